@@ -21,6 +21,7 @@ import org.consulkv.http.listener.RequestHandler;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.request.QueryString;
 import org.consulkv.http.request.RequestPath;
+import org.consulkv.http.stream.EventStream;
 import org.consulkv.runtime.Bytes;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;
@@ -55,6 +56,9 @@ public final class ApiCall implements RequestHandler {
 
   /// How often a retry was scheduled because there was no leader.
   private int attempts;
+
+  /// The client's request if this call is one of the reads that its stream consists of.
+  private @Nullable ApiCall streamRequest;
 
   /// @param target path and query as the client sent them
   /// @param mayWrite whether the client's address is in `allow_write_http_from`
@@ -121,11 +125,31 @@ public final class ApiCall implements RequestHandler {
       if (!wellFormed) {
         send(reply(500));
       } else if (new RequestAdmission(this, path.text()).isGranted(mayWrite)
+          && !EventStream.opens(this)
           && !api.routing().forwards(this)) {
         answerHere();
       }
     } catch (ApiException e) {
       fail(e);
+    }
+  }
+
+  /// Executes one read for the stream that this request has opened. The read is routed and
+  /// authorized like any other, but is not admitted, audited or measured again.
+  ///
+  /// @param readTarget the same path, with the parameters of the read
+  public void readForStream(String readTarget, Exchange receiver) {
+    ApiCall read = new ApiCall(api, route, methodName, path, readTarget, headers, false, null);
+    read.streamRequest = this;
+    read.exchange = receiver;
+    read.startNanos = System.nanoTime();
+    try {
+      read.query = QueryString.of(readTarget);
+      if (!api.routing().forwards(read)) {
+        read.answerHere();
+      }
+    } catch (QueryString.Malformed | RuntimeException e) {
+      read.sendError(e);
     }
   }
 
@@ -249,6 +273,8 @@ public final class ApiCall implements RequestHandler {
   public void auditDenial() {
     if (exchange instanceof AuditedExchange audited) {
       audited.markDenied();
+    } else if (streamRequest != null) {
+      streamRequest.auditDenial();
     }
   }
 
@@ -317,6 +343,9 @@ public final class ApiCall implements RequestHandler {
 
   /// The response settings of the agent that the client is connected to.
   public ResponseSettings settings() {
+    if (streamRequest != null) {
+      return streamRequest.settings().compact();
+    }
     return origin == null ? api.config().answers() : origin.settings();
   }
 
@@ -404,7 +433,7 @@ public final class ApiCall implements RequestHandler {
 
   public void send(Response reply) {
     exchange().send(reply);
-    if (method != null && origin == null) {
+    if (method != null && origin == null && streamRequest == null) {
       method.recorder().record(System.nanoTime() - startNanos, reply.status());
     }
   }

@@ -54,6 +54,7 @@ import org.consulkv.http.read.WaitTimes;
 import org.consulkv.http.session.SessionRoutes;
 import org.consulkv.http.snapshot.SnapshotRoutes;
 import org.consulkv.http.status.StatusRoutes;
+import org.consulkv.http.stream.ChangeFeeds;
 import org.consulkv.http.txn.TxnRoutes;
 import org.consulkv.http.ui.BrowsingRoutes;
 import org.consulkv.http.ui.RuleRoutes;
@@ -194,7 +195,8 @@ public final class HttpServer implements AutoCloseable {
             agent.metrics().counter("rpc.query"));
     agent.metrics().gauge("rpc.queries_blocking", () -> server.blockingQueries().parked());
     Routes routes = new Routes();
-    new KvRoutes(reading, server.kv(), routing).addTo(routes, config.maxValueBytes());
+    new KvRoutes(reading, server.kv(), routing, new ChangeFeeds(reading, routing, server))
+        .addTo(routes, config.maxValueBytes());
     new TxnRoutes(
             reading,
             server.transactions(),

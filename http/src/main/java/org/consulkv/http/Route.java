@@ -17,6 +17,12 @@ import org.jspecify.annotations.Nullable;
 public final class Route {
   /// Differences in behaviour between groups of endpoints.
   public enum Trait {
+    /// GET supports blocking queries, and therefore streams.
+    BLOCKING,
+
+    /// Blocking queries take `?hash` instead of `?index`.
+    BLOCKS_ON_HASH,
+
     /// Error responses have the headers of a query, with an unknown leader.
     ERRORS_CARRY_META,
     /// Requests with a token that does not exist fail with status 500 instead of 403.
@@ -102,6 +108,11 @@ public final class Route {
     methods.add(new Method(method, permission, endpoint, bodyLimit, scope, (_, _) -> {}));
     allow += "," + method;
     return this;
+  }
+
+  /// Adds a GET that supports blocking queries, and therefore streams.
+  public Route onBlockingGet(Permission permission, Endpoint endpoint) {
+    return on("GET", permission, endpoint).with(Trait.BLOCKING);
   }
 
   public Route with(Trait... more) {

@@ -1,83 +1,98 @@
 package org.consulkv.state;
 
-import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// The most recent changes, in order. When a limit is reached, the oldest ones are dropped.
+/// The most recent changes of the key-value table, in order, from which streams are served. When a
+/// limit is reached, the oldest ones are dropped.
 ///
-/// Threading: written by the apply thread; read by any thread without a lock. A reader's position
-/// in the linked list keeps the changes after it reachable.
+/// Threading: guarded by its own lock, which readers hold only to copy references.
 public final class ChangeLog {
+  /// Retained changes prolong garbage collections, so a log that was never read keeps fewer.
+  private static final int UNREAD_LIMIT = 4096;
+
   private final int limit;
   private final long limitBytes;
-  private volatile Link oldest;
-  private Link newest;
+  private @Nullable Change[] ring;
+  private int oldest;
   private int size;
   private long bytes;
 
-  /// An element of the linked list. The first one holds no change any more, only the index after
-  /// which the log begins.
-  private static final class Link {
-    final long index;
-    final @Nullable Change change;
-    final long bytes;
-    volatile @Nullable Link next;
-
-    Link(long index, @Nullable Change change, long bytes) {
-      this.index = index;
-      this.change = change;
-      this.bytes = bytes;
-    }
-  }
+  /// All changes with a greater index are in the log.
+  private long completeAfter;
 
   /// @param limit maximum number of changes
   /// @param limitBytes maximum memory for the previous rows of these changes, approximately
   ChangeLog(int limit, long limitBytes) {
     this.limit = limit;
     this.limitBytes = limitBytes;
-    oldest = new Link(0, null, 0);
-    newest = oldest;
+    ring = new Change[Math.min(limit, UNREAD_LIMIT)];
   }
 
   /// Returns all changes after the index, in order; empty if some of them were dropped already.
-  public Optional<List<Change>> since(long index) {
-    Link link = oldest;
-    if (link.index > index) {
+  public synchronized Optional<List<Change>> since(long index) {
+    if (ring.length < limit) {
+      ring = copy(0, limit);
+      oldest = 0;
+    }
+    if (index < completeAfter) {
       return Optional.empty();
     }
-    List<Change> changes = new ArrayList<>();
-    for (Link next = link.next; next != null; next = next.next) {
-      if (next.index > index && next.change != null) {
-        changes.add(next.change);
+    int low = 0;
+    int high = size;
+    while (low < high) {
+      int middle = (low + high) >>> 1;
+      if (at(middle).index() <= index) {
+        low = middle + 1;
+      } else {
+        high = middle;
       }
     }
-    return Optional.of(changes);
+    return Optional.of(Arrays.asList(copy(low, size - low)));
   }
 
-  void append(Change change, long retainedBytes) {
-    Link link = new Link(change.index(), change, retainedBytes);
-    newest.next = link;
-    newest = link;
-    size++;
-    bytes += retainedBytes;
-    while (size > limit || bytes > limitBytes) {
-      Link next = oldest.next;
-      if (next == null) {
-        return;
-      }
-      size--;
-      bytes -= next.bytes;
-      oldest = next; // its change is dropped, its index is where the log begins now
+  private Change at(int position) {
+    return Objects.requireNonNull(ring[(oldest + position) % ring.length]);
+  }
+
+  /// Copies the changes from a position on to the start of a new array.
+  private Change[] copy(int position, int length) {
+    Change[] copied = new Change[length];
+    int start = (oldest + position) % ring.length;
+    int beforeWrap = Math.min(size - position, ring.length - start);
+    System.arraycopy(ring, start, copied, 0, beforeWrap);
+    System.arraycopy(ring, 0, copied, beforeWrap, size - position - beforeWrap);
+    return copied;
+  }
+
+  synchronized void append(Change change, long retainedBytes) {
+    if (size == ring.length) {
+      dropOldest();
     }
+    ring[(oldest + size++) % ring.length] = change;
+    bytes += retainedBytes;
+    while (bytes > limitBytes) {
+      dropOldest();
+    }
+  }
+
+  private void dropOldest() {
+    Change dropped = at(0);
+    ring[oldest] = null;
+    oldest = (oldest + 1) % ring.length;
+    size--;
+    bytes -= dropped.retainedBytes();
+    completeAfter = Math.max(completeAfter, dropped.index());
   }
 
   /// Drops all changes after the whole state was replaced. The log begins at this index.
-  void restart(long index) {
-    newest = new Link(index, null, 0);
-    oldest = newest;
+  synchronized void restart(long index) {
+    Arrays.fill(ring, null);
     size = 0;
     bytes = 0;
+    completeAfter = index;
   }
 }

@@ -16,7 +16,7 @@ import org.consulkv.state.kv.KvTable;
 /// Threading: [#apply], [#capture] and [#restore] are called by the log's apply thread only;
 /// [#snapshot], [#changes] and [#checksums] by any thread.
 public final class Store implements StateMachine<Outcome> {
-  private static final int DEFAULT_CHANGE_LIMIT = 1024;
+  private static final int DEFAULT_CHANGE_LIMIT = 65_536;
 
   private static final long DEFAULT_CHANGE_LIMIT_BYTES = 16L << 20;
 
@@ -26,6 +26,7 @@ public final class Store implements StateMachine<Outcome> {
   private volatile Snapshot current = Snapshot.empty();
   private volatile long bytes;
   private volatile long keys;
+  private volatile long notifiedIndex;
 
   /// The next value of `keys`; confined to the apply thread.
   private long pendingKeys;
@@ -53,6 +54,12 @@ public final class Store implements StateMachine<Outcome> {
     return current;
   }
 
+  /// The index up to which all watches have fired. An armed watch that has not fired yet is not
+  /// affected by any change up to this index.
+  public long notifiedIndex() {
+    return notifiedIndex;
+  }
+
   /// Approximate memory of all rows.
   public long bytes() {
     return bytes;
@@ -63,7 +70,7 @@ public final class Store implements StateMachine<Outcome> {
     return keys;
   }
 
-  /// The most recent changes, in order. For a moment it can contain changes that [#snapshot] does
+  /// The most recent changes of keys. For a moment it can contain changes that [#snapshot] does
   /// not.
   public ChangeLog changes() {
     return changes;
@@ -130,9 +137,9 @@ public final class Store implements StateMachine<Outcome> {
     bytes = txn.bytes(bytes);
     Consumer<Change> currentObserver = observer;
     txn.eachChange((change, retainedBytes) -> {
-      changes.append(change, retainedBytes);
       currentObserver.accept(change);
       if (change.table() == KvTable.TABLE) {
+        changes.append(change, retainedBytes);
         pendingKeys += (change.after() == null ? 0 : 1) - (change.before() == null ? 0 : 1);
       }
     });
@@ -142,5 +149,6 @@ public final class Store implements StateMachine<Outcome> {
     keys = pendingKeys;
     current = next;
     txn.fireWatches();
+    notifiedIndex = next.index();
   }
 }

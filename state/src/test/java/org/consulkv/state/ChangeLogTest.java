@@ -64,6 +64,20 @@ class ChangeLogTest {
     assertThat(small.changes().since(index - 12)).isEmpty();
   }
 
+  @Test
+  void keepsMoreChangesOnceItWasRead() {
+    ChangeLog log = new ChangeLog(6_000, 1);
+    for (int index = 1; index <= 9_000; index++) {
+      log.append(new Change(index, KvTable.TABLE, Bytes.EMPTY, null, null), 0);
+      if (index == 5_000) {
+        assertThat(log.since(900)).isEmpty();
+      }
+    }
+
+    assertThat(log.since(2_999)).isEmpty();
+    assertThat(log.since(3_000).orElseThrow()).hasSize(6_000).map(Change::index).isSorted();
+  }
+
   private void put(String key, String value) {
     apply(new KvCommand.Set(Key.of(key), Bytes.utf8(value), 0));
   }

@@ -36,7 +36,7 @@ final class AclTokenRoutes {
     routes.at("/v1/acl/token").on("PUT", Permission.ACL_WRITE, create);
     routes
         .at("/v1/acl/token/")
-        .on("GET", AclRequests.READ, primary.unlessReplicated(this::read))
+        .onBlockingGet(AclRequests.READ, primary.unlessReplicated(this::read))
         .on(
             "PUT",
             Permission.ACL_WRITE,
@@ -49,7 +49,7 @@ final class AclTokenRoutes {
         .with(ERRORS_CARRY_META);
     routes
         .at("/v1/acl/tokens")
-        .on("GET", AclRequests.READ, primary.unlessReplicated(this::list))
+        .onBlockingGet(AclRequests.READ, primary.unlessReplicated(this::list))
         .with(ERRORS_CARRY_META);
   }
 

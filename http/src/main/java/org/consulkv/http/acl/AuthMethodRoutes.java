@@ -32,27 +32,25 @@ final class AuthMethodRoutes {
     routes.at("/v1/acl/auth-method").on("PUT", Permission.ACL_WRITE, this::createMethod);
     routes
         .at("/v1/acl/auth-method/")
-        .on("GET", AclRequests.READ, this::readMethod)
+        .onBlockingGet(AclRequests.READ, this::readMethod)
         .on("PUT", Permission.ACL_WRITE, this::updateMethod)
         .on("DELETE", Permission.ACL_WRITE, this::deleteMethod)
         .with(ERRORS_CARRY_META);
     routes
         .at("/v1/acl/auth-methods")
-        .on(
-            "GET",
-            AclRequests.READ,
-            call -> requests.read(call, new AclReads.AuthMethods(call.pretty())))
+        .onBlockingGet(
+            AclRequests.READ, call -> requests.read(call, new AclReads.AuthMethods(call.pretty())))
         .with(ERRORS_CARRY_META);
     routes.at("/v1/acl/binding-rule").on("PUT", Permission.ACL_WRITE, this::createRule);
     routes
         .at("/v1/acl/binding-rule/")
-        .on("GET", AclRequests.READ, this::readRule)
+        .onBlockingGet(AclRequests.READ, this::readRule)
         .on("PUT", Permission.ACL_WRITE, this::updateRule)
         .on("DELETE", Permission.ACL_WRITE, this::deleteRule)
         .with(ERRORS_CARRY_META);
     routes
         .at("/v1/acl/binding-rules")
-        .on("GET", AclRequests.READ, this::listRules)
+        .onBlockingGet(AclRequests.READ, this::listRules)
         .with(ERRORS_CARRY_META);
   }
 

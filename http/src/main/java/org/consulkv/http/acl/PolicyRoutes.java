@@ -29,33 +29,34 @@ final class PolicyRoutes {
     routes.at("/v1/acl/policy").on("PUT", Permission.ACL_WRITE, primary.always(this::createPolicy));
     routes
         .at("/v1/acl/policy/")
-        .on("GET", AclRequests.READ, this::readPolicy)
+        .onBlockingGet(AclRequests.READ, this::readPolicy)
         .on("PUT", Permission.ACL_WRITE, primary.always(this::updatePolicy))
         .on("DELETE", Permission.ACL_WRITE, primary.always(this::deletePolicy))
         .with(ERRORS_CARRY_META);
     routes
         .at("/v1/acl/policy/name/")
-        .on("GET", AclRequests.READ, this::readPolicyByName)
+        .onBlockingGet(AclRequests.READ, this::readPolicyByName)
         .with(ERRORS_CARRY_META);
     routes
         .at("/v1/acl/policies")
-        .on(
-            "GET",
-            AclRequests.READ,
-            call -> requests.read(call, new AclReads.Policies(call.pretty())))
+        .onBlockingGet(
+            AclRequests.READ, call -> requests.read(call, new AclReads.Policies(call.pretty())))
         .with(ERRORS_CARRY_META);
     routes.at("/v1/acl/role").on("PUT", Permission.ACL_WRITE, primary.always(this::createRole));
     routes
         .at("/v1/acl/role/")
-        .on("GET", AclRequests.READ, this::readRole)
+        .onBlockingGet(AclRequests.READ, this::readRole)
         .on("PUT", Permission.ACL_WRITE, primary.always(this::updateRole))
         .on("DELETE", Permission.ACL_WRITE, primary.always(this::deleteRole))
         .with(ERRORS_CARRY_META);
     routes
         .at("/v1/acl/role/name/")
-        .on("GET", AclRequests.READ, this::readRoleByName)
+        .onBlockingGet(AclRequests.READ, this::readRoleByName)
         .with(ERRORS_CARRY_META);
-    routes.at("/v1/acl/roles").on("GET", AclRequests.READ, this::listRoles).with(ERRORS_CARRY_META);
+    routes
+        .at("/v1/acl/roles")
+        .onBlockingGet(AclRequests.READ, this::listRoles)
+        .with(ERRORS_CARRY_META);
   }
 
   private void createPolicy(ApiCall call) {

@@ -55,7 +55,8 @@ public final class ServiceRoutes {
             routes.at("/v1/agent/services").on("GET", Permission.FILTERED, this::services),
             routes
                 .at("/v1/agent/service/")
-                .on("GET", Permission.DECIDED_BY_ENDPOINT, this::service),
+                .onBlockingGet(Permission.DECIDED_BY_ENDPOINT, this::service)
+                .with(Route.Trait.BLOCKS_ON_HASH),
             routes
                 .at("/v1/agent/service/register")
                 .on("PUT", Permission.DECIDED_BY_ENDPOINT, this::register),

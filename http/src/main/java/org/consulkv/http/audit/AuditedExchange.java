@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.listener.Exchange;
+import org.consulkv.http.listener.PacedResponse;
 import org.consulkv.http.listener.PendingResponse;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.listener.ResponseStream;
@@ -115,6 +116,12 @@ public final class AuditedExchange implements Exchange {
   public ResponseStream stream(Response reply) {
     complete(reply);
     return delegate.stream(reply);
+  }
+
+  @Override
+  public PacedResponse streamPaced(Response reply) {
+    complete(reply);
+    return delegate.streamPaced(reply);
   }
 
   @Override

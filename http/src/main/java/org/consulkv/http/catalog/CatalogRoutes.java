@@ -41,18 +41,19 @@ public final class CatalogRoutes {
         .on("GET", Permission.NONE, this::datacenters)
         .with(Route.Trait.CACHED);
     Route services =
-        routes.at("/v1/catalog/services").on("GET", Permission.FILTERED, this::services);
-    Route service = routes.at("/v1/catalog/service/").on("GET", Permission.FILTERED, this::service);
+        routes.at("/v1/catalog/services").onBlockingGet(Permission.FILTERED, this::services);
+    Route service =
+        routes.at("/v1/catalog/service/").onBlockingGet(Permission.FILTERED, this::service);
     List.of(
-            routes.at("/v1/catalog/nodes").on("GET", Permission.FILTERED, this::nodes),
+            routes.at("/v1/catalog/nodes").onBlockingGet(Permission.FILTERED, this::nodes),
             services.with(Route.Trait.CACHED_AND_REFRESHED, Route.Trait.REFUSES_NAMESPACES),
             service.with(Route.Trait.CACHED_AND_REFRESHED, Route.Trait.REFUSES_NAMESPACES),
             routes
                 .at("/v1/catalog/node/")
-                .on("GET", Permission.FILTERED, call -> node(call, false)),
+                .onBlockingGet(Permission.FILTERED, call -> node(call, false)),
             routes
                 .at("/v1/catalog/node-services/")
-                .on("GET", Permission.FILTERED, call -> node(call, true)))
+                .onBlockingGet(Permission.FILTERED, call -> node(call, true)))
         .forEach(
             route -> route.with(Route.Trait.ERRORS_CARRY_META, Route.Trait.REPORTS_CONSISTENCY));
   }

@@ -29,9 +29,9 @@ public final class HealthRoutes {
 
   public void addTo(Routes routes) {
     List.of(
-            routes.at("/v1/health/node/").on("GET", Permission.FILTERED, this::nodeChecks),
-            routes.at("/v1/health/checks/").on("GET", Permission.FILTERED, this::serviceChecks),
-            routes.at("/v1/health/state/").on("GET", Permission.FILTERED, this::checksInState))
+            routes.at("/v1/health/node/").onBlockingGet(Permission.FILTERED, this::nodeChecks),
+            routes.at("/v1/health/checks/").onBlockingGet(Permission.FILTERED, this::serviceChecks),
+            routes.at("/v1/health/state/").onBlockingGet(Permission.FILTERED, this::checksInState))
         .forEach(route ->
             route.with(
                 Route.Trait.ERRORS_CARRY_META,
@@ -39,7 +39,7 @@ public final class HealthRoutes {
                 Route.Trait.REFUSES_NAMESPACES));
     routes
         .at("/v1/health/service/")
-        .on("GET", Permission.FILTERED, this::health)
+        .onBlockingGet(Permission.FILTERED, this::health)
         .with(
             Route.Trait.REPORTS_CONSISTENCY,
             Route.Trait.REFUSES_NAMESPACES,

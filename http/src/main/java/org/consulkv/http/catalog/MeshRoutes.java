@@ -28,17 +28,17 @@ public final class MeshRoutes {
     List.of(
             routes
                 .at("/v1/health/connect/")
-                .on("GET", Permission.FILTERED, call -> health(call, Target.CONNECT)),
+                .onBlockingGet(Permission.FILTERED, call -> health(call, Target.CONNECT)),
             routes
                 .at("/v1/health/ingress/")
-                .on("GET", Permission.FILTERED, call -> health(call, Target.INGRESS)))
+                .onBlockingGet(Permission.FILTERED, call -> health(call, Target.INGRESS)))
         .forEach(
             route -> route.with(Route.Trait.REPORTS_CONSISTENCY, Route.Trait.REFUSES_NAMESPACES));
     List.of(
-            routes.at("/v1/catalog/connect/").on("GET", Permission.FILTERED, this::instances),
+            routes.at("/v1/catalog/connect/").onBlockingGet(Permission.FILTERED, this::instances),
             routes
                 .at("/v1/catalog/gateway-services/")
-                .on("GET", Permission.on(Resource.SERVICE, Access.READ), this::gatewayServices))
+                .onBlockingGet(Permission.on(Resource.SERVICE, Access.READ), this::gatewayServices))
         .forEach(
             route -> route.with(Route.Trait.ERRORS_CARRY_META, Route.Trait.REPORTS_CONSISTENCY));
   }

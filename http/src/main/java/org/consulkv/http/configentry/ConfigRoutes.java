@@ -33,7 +33,7 @@ public final class ConfigRoutes {
     routes.at("/v1/config").on("PUT", Permission.DECIDED_BY_ENDPOINT, this::put);
     routes
         .at("/v1/config/")
-        .on("GET", Permission.rule("service:read", ConfigRoutes::requireRead), this::get)
+        .onBlockingGet(Permission.rule("service:read", ConfigRoutes::requireRead), this::get)
         .on("DELETE", Permission.DECIDED_BY_ENDPOINT, this::delete);
   }
 

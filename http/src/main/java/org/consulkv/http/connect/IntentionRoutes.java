@@ -46,7 +46,7 @@ public final class IntentionRoutes {
   public void addTo(Routes routes) {
     routes
         .at("/v1/connect/intentions")
-        .on("GET", Permission.FILTERED, guarded(routing, this::list))
+        .onBlockingGet(Permission.FILTERED, guarded(routing, this::list))
         .on("POST", Permission.DECIDED_BY_ENDPOINT, guarded(routing, this::create))
         .with(Route.Trait.ERRORS_CARRY_META);
     routes
@@ -61,8 +61,7 @@ public final class IntentionRoutes {
         .on("DELETE", Permission.DECIDED_BY_ENDPOINT, guarded(routing, this::delete));
     routes
         .at("/v1/connect/intentions/match")
-        .on(
-            "GET",
+        .onBlockingGet(
             Permission.rule("intention:read", IntentionRoutes::requireMatch),
             guarded(routing, this::match))
         .with(

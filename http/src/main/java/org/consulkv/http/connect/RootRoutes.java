@@ -56,7 +56,7 @@ public final class RootRoutes {
     for (String path : List.of("/v1/connect/ca/roots", "/v1/agent/connect/ca/roots")) {
       routes
           .at(path)
-          .on("GET", Permission.NONE, guarded(routing, this::get))
+          .onBlockingGet(Permission.NONE, guarded(routing, this::get))
           .with(Route.Trait.ERRORS_CARRY_META);
     }
   }

@@ -49,11 +49,11 @@ public final class CoordinateRoutes {
     routes.at("/v1/coordinate/datacenters").on("GET", Permission.NONE, this::datacenters);
     routes
         .at("/v1/coordinate/nodes")
-        .on("GET", Permission.FILTERED, this::nodes)
+        .onBlockingGet(Permission.FILTERED, this::nodes)
         .with(Route.Trait.ERRORS_CARRY_META);
     routes
         .at("/v1/coordinate/node/")
-        .on("GET", Permission.on(Resource.NODE, Access.READ), this::node)
+        .onBlockingGet(Permission.on(Resource.NODE, Access.READ), this::node)
         .with(Route.Trait.ERRORS_CARRY_META);
     routes.at("/v1/coordinate/update").on("PUT", Permission.DECIDED_BY_ENDPOINT, this::update);
   }

@@ -41,7 +41,7 @@ public final class EventRoutes {
         .answeredBy(Scope.DATACENTER);
     routes
         .at("/v1/event/list")
-        .on("GET", Permission.FILTERED, this::list)
+        .onBlockingGet(Permission.FILTERED, this::list)
         .answeredBy(Scope.DATACENTER);
   }
 

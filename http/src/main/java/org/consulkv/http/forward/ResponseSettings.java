@@ -17,6 +17,11 @@ public record ResponseSettings(boolean pretty, String translatesFor, Duration di
         agent.role().dev(), agent.dns().translatesFor(), agent.queries().discoveryMaxStale());
   }
 
+  /// The same without indentation.
+  public ResponseSettings compact() {
+    return pretty ? new ResponseSettings(false, translatesFor, discoveryMaxStale) : this;
+  }
+
   /// Whether `translate_wan_addrs` is set.
   public boolean translates() {
     return !translatesFor.isEmpty();

@@ -32,6 +32,12 @@ public final class KvJson {
   /// Writes one entry. An empty value is written as `null`.
   public static void entry(JsonGenerator json, KvEntry entry) throws IOException {
     json.writeStartObject();
+    fields(json, entry);
+    json.writeEndObject();
+  }
+
+  /// Writes the fields of an entry into the current object.
+  public static void fields(JsonGenerator json, KvEntry entry) throws IOException {
     json.writeFieldName(LOCK_INDEX);
     json.writeNumber(entry.lockIndex());
     json.writeFieldName(KEY);
@@ -54,7 +60,6 @@ public final class KvJson {
     json.writeNumber(entry.createIndex());
     json.writeFieldName(MODIFY_INDEX);
     json.writeNumber(entry.modifyIndex());
-    json.writeEndObject();
   }
 
   static void keys(JsonGenerator json, List<Key> keys) throws IOException {

@@ -13,6 +13,7 @@ import org.consulkv.http.access.ResultFilter;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
 import org.consulkv.http.request.QueryString;
+import org.consulkv.http.stream.ChangeFeeds;
 import org.consulkv.runtime.Bytes;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;
@@ -34,9 +35,12 @@ public final class KvRoutes {
 
   private final ReadHandler reading;
   private final KvWrites writes;
+  private final ChangeFeeds changes;
   private final RequestRouting routing;
 
-  public KvRoutes(ReadHandler reading, KvWrites writes, RequestRouting routing) {
+  public KvRoutes(
+      ReadHandler reading, KvWrites writes, RequestRouting routing, ChangeFeeds changes) {
+    this.changes = changes;
     this.reading = reading;
     this.writes = writes;
     this.routing = routing;
@@ -49,7 +53,7 @@ public final class KvRoutes {
         .on("GET", Permission.rule("key:read", KvRoutes::requireRead), this::get)
         .on("PUT", Permission.rule("key:write", KvRoutes::requireWrite), this::put, maxValueBytes)
         .on("DELETE", Permission.rule("key:write", KvRoutes::requireDelete), this::delete)
-        .with(Route.Trait.REFUSES_NAMESPACES);
+        .with(Route.Trait.BLOCKING, Route.Trait.REFUSES_NAMESPACES);
   }
 
   /// Results of `?recurse` and `?keys` are filtered. With `acl.enable_key_list_policy`, they also
@@ -94,6 +98,8 @@ public final class KvRoutes {
     if (query.isEmpty()) {
       reading.answer(
           call, options, new KvReads.One(required(key), false, pretty), ResultFilter.none());
+    } else if (ChangeFeeds.isPoll(call)) {
+      changes.answer(call, options);
     } else if (query.has("keys")) {
       reading.answer(call, options, new KvReads.Keys(key, separator(query), pretty), KEYS);
     } else if (query.has("recurse")) {

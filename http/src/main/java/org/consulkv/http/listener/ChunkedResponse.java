@@ -64,7 +64,7 @@ final class ChunkedResponse implements ResponseStream {
   /// and fails if it reads nothing for too long. If the body cannot be completed, the connection is
   /// closed, so that the client notices that it is incomplete.
   void write(Response reply, boolean gzip) {
-    var out = new BufferedOutputStream(new Pieces(), HttpLimits.PIECE_BYTES);
+    OutputStream out = output();
     try {
       if (gzip) {
         compress(reply, out);
@@ -82,6 +82,11 @@ final class ChunkedResponse implements ResponseStream {
     } finally {
       reply.release();
     }
+  }
+
+  /// Returns a buffered stream that blocks while the client reads slowly.
+  OutputStream output() {
+    return new BufferedOutputStream(new Pieces(), HttpLimits.PIECE_BYTES);
   }
 
   private static void compress(Response reply, OutputStream out) throws IOException {

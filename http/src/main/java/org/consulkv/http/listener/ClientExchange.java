@@ -103,6 +103,13 @@ final class ClientExchange implements Exchange {
     return chunked;
   }
 
+  @Override
+  public PacedResponse streamPaced(Response reply) {
+    ChunkedResponse chunked = chunkedResponse();
+    connection.beginStream(this, reply, chunked);
+    return new PacedResponse(connection.channel(), chunked, chunks());
+  }
+
   private ChunkedResponse chunkedResponse() {
     return new ChunkedResponse(
         connection.channel(), chunks(), this::streamEnded, HttpLimits.STALLED_CLIENT);

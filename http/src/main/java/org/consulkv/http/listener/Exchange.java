@@ -34,6 +34,11 @@ public interface Exchange {
   /// Begins a response that continues until [ResponseStream#end]. Any thread.
   ResponseStream stream(Response reply);
 
+  /// Begins a response that continues until [PacedResponse#end]. Only for clients of this agent.
+  default PacedResponse streamPaced(Response reply) {
+    throw new IllegalStateException("the request has no connection of its own");
+  }
+
   /// Registers a response that is sent later. It is notified if the client disconnects, or has
   /// already done so, and if the listener stops.
   void setPending(PendingResponse answer);

@@ -169,6 +169,23 @@ public final class Response {
     return Arrays.copyOf(headers.bytes(), headers.length());
   }
 
+  /// The value of a header that was added with this name; empty if there is none.
+  public String headerValue(HeaderName name) {
+    byte[] lines = headers.bytes();
+    for (int start = 0; start < headers.length(); ) {
+      int end = start;
+      while (end < headers.length() && lines[end] != '\r') {
+        end++;
+      }
+      int value = start + name.bytes.length;
+      if (value <= end && Arrays.equals(lines, start, value, name.bytes, 0, name.bytes.length)) {
+        return new String(lines, value, end - value, ISO_8859_1);
+      }
+      start = end + 2;
+    }
+    return "";
+  }
+
   /// Whether the body is streamed.
   public boolean isLong() {
     return longBody != null;

@@ -55,12 +55,12 @@ public final class QueryRoutes {
     Route.Trait[] traits = {Route.Trait.ERRORS_CARRY_META, Route.Trait.REPORTS_CONSISTENCY};
     routes
         .at("/v1/query")
-        .on("GET", Permission.FILTERED, this::list)
+        .onBlockingGet(Permission.FILTERED, this::list)
         .on("POST", Permission.DECIDED_BY_ENDPOINT, this::create)
         .with(traits);
     routes
         .at("/v1/query/")
-        .on("GET", Permission.FILTERED, this::get)
+        .onBlockingGet(Permission.FILTERED, this::get)
         .on("PUT", Permission.DECIDED_BY_ENDPOINT, this::update)
         .on("DELETE", Permission.DECIDED_BY_ENDPOINT, this::delete)
         .with(traits)

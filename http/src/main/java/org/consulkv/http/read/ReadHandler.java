@@ -90,7 +90,7 @@ public final class ReadHandler {
   }
 
   /// Estimated memory of a query: its text and the compiled filter.
-  static long queryBytes(ApiCall call) {
+  public static long queryBytes(ApiCall call) {
     return (long) call.target().length() * COMPILED_BYTES;
   }
 

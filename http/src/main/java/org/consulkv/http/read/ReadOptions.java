@@ -71,7 +71,8 @@ public record ReadOptions(
     return index < 0 ? Long.MAX_VALUE : index;
   }
 
-  private static Duration maxWait(String text) {
+  /// Parses the value of `?wait`; zero if it is empty.
+  public static Duration maxWait(String text) {
     if (text.isEmpty()) {
       return Duration.ZERO;
     }

@@ -4,6 +4,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.StringJoiner;
 
 /// The query parameters of a request, in the order in which they were sent.
 ///
@@ -68,6 +70,21 @@ public final class QueryString {
   /// The query as it was sent, without the question mark.
   public String raw() {
     return raw;
+  }
+
+  /// The query as it was sent, without the parameters of these names.
+  public String rawWithout(Set<String> names) {
+    StringJoiner kept = new StringJoiner("&");
+    int at = 0;
+    for (String parameter : raw.split("&", -1)) {
+      if (!parameter.isEmpty()) {
+        if (!names.contains(pairs[at])) {
+          kept.add(parameter);
+        }
+        at += 2;
+      }
+    }
+    return kept.toString();
   }
 
   public boolean isEmpty() {

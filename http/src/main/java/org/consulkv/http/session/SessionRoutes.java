@@ -49,9 +49,9 @@ public final class SessionRoutes {
                 .at("/v1/session/renew/")
                 .timedAs("session.renew")
                 .on("PUT", Permission.DECIDED_BY_ENDPOINT, this::renew),
-            routes.at("/v1/session/info/").on("GET", Permission.FILTERED, this::info),
-            routes.at("/v1/session/node/").on("GET", Permission.FILTERED, this::node),
-            routes.at("/v1/session/list").on("GET", Permission.FILTERED, this::list))
+            routes.at("/v1/session/info/").onBlockingGet(Permission.FILTERED, this::info),
+            routes.at("/v1/session/node/").onBlockingGet(Permission.FILTERED, this::node),
+            routes.at("/v1/session/list").onBlockingGet(Permission.FILTERED, this::list))
         .forEach(
             route -> route.with(Route.Trait.ERRORS_CARRY_META, Route.Trait.REFUSES_NAMESPACES));
   }

@@ -27,9 +27,9 @@ public final class BrowsingRoutes {
 
   public void addTo(Routes routes) {
     Permission list = new Permission(Permission.Kind.FILTERED, "", BrowsingRoutes::requireList);
-    routes.at("/v1/internal/ui/health").on("GET", Permission.FILTERED, this::health);
-    routes.at("/v1/internal/ui/folder").on("GET", list, this::folder);
-    routes.at("/v1/internal/ui/entries").on("GET", list, this::entries);
+    routes.at("/v1/internal/ui/health").onBlockingGet(Permission.FILTERED, this::health);
+    routes.at("/v1/internal/ui/folder").onBlockingGet(list, this::folder);
+    routes.at("/v1/internal/ui/entries").onBlockingGet(list, this::entries);
   }
 
   private void health(ApiCall call) {

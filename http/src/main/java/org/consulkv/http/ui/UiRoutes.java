@@ -35,12 +35,14 @@ public final class UiRoutes {
 
   public void addTo(Routes routes) {
     List.of(
-            routes.at("/v1/internal/ui/nodes").on("GET", Permission.FILTERED, this::nodes),
-            routes.at("/v1/internal/ui/node/").on("GET", Permission.FILTERED, this::node),
-            routes.at("/v1/internal/ui/services").on("GET", Permission.FILTERED, this::services),
+            routes.at("/v1/internal/ui/nodes").onBlockingGet(Permission.FILTERED, this::nodes),
+            routes.at("/v1/internal/ui/node/").onBlockingGet(Permission.FILTERED, this::node),
+            routes
+                .at("/v1/internal/ui/services")
+                .onBlockingGet(Permission.FILTERED, this::services),
             routes
                 .at("/v1/internal/ui/catalog-overview")
-                .on("GET", Permission.OPERATOR_READ, this::overview))
+                .onBlockingGet(Permission.OPERATOR_READ, this::overview))
         .forEach(route -> route.with(Route.Trait.ERRORS_CARRY_META));
   }
 

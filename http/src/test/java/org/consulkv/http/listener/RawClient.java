@@ -183,6 +183,11 @@ public final class RawClient implements AutoCloseable {
     }
   }
 
+  /// Reads this many bytes, or fewer if the connection ends.
+  public byte[] read(int length) throws IOException {
+    return in.readNBytes(length);
+  }
+
   @Override
   public void close() throws IOException {
     try {

@@ -1,12 +1,17 @@
 package org.consulkv.server.acl;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
+import org.consulkv.base.text.Quoting;
 import org.consulkv.runtime.Bytes;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +32,9 @@ public final class Authorizer {
   private final Set<Rule> rules;
   private final boolean allowByDefault;
   private final int hash;
+
+  /// Computed at the first use.
+  private volatile @Nullable String keyRulesDigest;
 
   /// The rules of resources with names.
   private final Map<Resource, NameRules> named = new EnumMap<>(Resource.class);
@@ -123,6 +131,24 @@ public final class Authorizer {
     return resource.isNamed()
         ? rules(resource).allowsUnder(prefix, access, allowByDefault && access != Access.DENY)
         : allows(resource, access);
+  }
+
+  /// A hash of the rules for keys, which is the same on all servers.
+  public String keyRulesDigest() {
+    String digest = keyRulesDigest;
+    if (digest == null) {
+      List<String> sorted =
+          rules.stream()
+              .filter(rule -> rule.resource() == Resource.KEY)
+              .map(rule -> rule.access().word() + rule.prefix() + Quoting.go(rule.name()))
+              .sorted()
+              .toList();
+      UUID hashed =
+          UUID.nameUUIDFromBytes((allowByDefault + String.join("", sorted)).getBytes(UTF_8));
+      digest = HexFormat.of().toHexDigits(hashed.getLeastSignificantBits());
+      keyRulesDigest = digest;
+    }
+    return digest;
   }
 
   private NameRules rules(Resource resource) {

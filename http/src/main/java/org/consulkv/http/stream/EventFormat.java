@@ -1,0 +1,95 @@
+package org.consulkv.http.stream;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import java.io.IOException;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.consulkv.http.json.Json;
+
+/// How the events of a stream are framed. In both formats, an event is a JSON object on one line.
+enum EventFormat {
+  SSE("text/event-stream"),
+  NDJSON("application/x-ndjson");
+
+  private static final Pattern QUALITY = Pattern.compile(";\\s*q=([01](?:\\.\\d*)?)");
+
+  private final String mediaType;
+
+  EventFormat(String mediaType) {
+    this.mediaType = mediaType;
+  }
+
+  /// The format that an `Accept` header prefers; empty unless it prefers one to plain JSON.
+  static Optional<EventFormat> accepted(String header) {
+    if (header.indexOf('-') < 0) {
+      return Optional.empty(); // spares ordinary reads the parsing
+    }
+    String[] ranges = header.toLowerCase(Locale.ROOT).split(",", -1);
+    double best = quality(ranges, "application/json");
+    EventFormat preferred = null;
+    for (EventFormat format : values()) {
+      double quality = quality(ranges, format.mediaType);
+      if (quality > best) {
+        best = quality;
+        preferred = format;
+      }
+    }
+    return Optional.ofNullable(preferred);
+  }
+
+  private static double quality(String[] ranges, String mediaType) {
+    for (String range : ranges) {
+      if (range.split(";", 2)[0].strip().equals(mediaType)) {
+        Matcher quality = QUALITY.matcher(range);
+        return quality.find() ? Double.parseDouble(quality.group(1)) : 1;
+      }
+    }
+    return 0;
+  }
+
+  String mediaType() {
+    return mediaType;
+  }
+
+  /// What precedes the JSON object of an event.
+  ///
+  /// @param id empty if the event has none
+  String prefix(String type, String id) {
+    return this == NDJSON
+        ? ""
+        : "event: " + type + (id.isEmpty() ? "" : "\nid: " + id) + "\ndata: ";
+  }
+
+  /// What follows the JSON object of an event.
+  String suffix() {
+    return this == NDJSON ? "\n" : "\n\n";
+  }
+
+  /// Encodes an event.
+  ///
+  /// @param id empty if the event has none
+  /// @param fields writes the fields after `Type` and `ID`
+  byte[] event(String type, String id, Json.Content fields) {
+    return Json.bytes(false, json -> write(json, type, id, fields));
+  }
+
+  /// Like [#event], for one of several events.
+  void write(JsonGenerator json, String type, String id, Json.Content fields) throws IOException {
+    json.setRootValueSeparator(null);
+    json.writeRaw(prefix(type, id));
+    json.writeStartObject();
+    json.writeStringField("Type", type);
+    if (!id.isEmpty()) {
+      json.writeStringField("ID", id);
+    }
+    fields.write(json);
+    json.writeEndObject();
+    json.writeRaw(suffix());
+  }
+
+  byte[] heartbeat(String id) {
+    return event("heartbeat", id, _ -> {});
+  }
+}

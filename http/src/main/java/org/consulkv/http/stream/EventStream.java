@@ -1,0 +1,240 @@
+package org.consulkv.http.stream;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.netty.handler.codec.http.HttpHeaderNames;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import org.consulkv.http.ApiCall;
+import org.consulkv.http.Route;
+import org.consulkv.http.listener.PacedResponse;
+import org.consulkv.http.listener.PendingResponse;
+import org.consulkv.http.listener.Response;
+import org.consulkv.http.read.ReadOptions;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The stream of one client. It sends one poll at a time, and the next only when the client has
+/// read the events of the last, so a slow client causes no queue. A poll names the position of the
+/// stream, so any server can answer it, and a failed one can be repeated.
+///
+/// Threading: confined to the connection's event loop.
+public abstract sealed class EventStream implements PendingResponse
+    permits ResultStream, ChangeStream {
+  private static final Logger LOG = LoggerFactory.getLogger(EventStream.class);
+
+  static final String LAST_EVENT_ID = "Last-Event-ID";
+
+  /// Half of the time after which common proxies close an idle connection.
+  private static final Duration DEFAULT_WAIT = Duration.ofSeconds(30);
+
+  private static final Duration MIN_WAIT = Duration.ofSeconds(1);
+
+  /// Pause after a poll that failed, or returned early without progress.
+  private static final Duration RETRY_PAUSE = Duration.ofMillis(250);
+
+  /// How long failed polls are repeated. After that, the client should try another agent.
+  private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(20);
+
+  /// Keeps proxies from caching or buffering events.
+  private static final byte[] UNBUFFERED =
+      "Cache-Control: no-store\r\nX-Accel-Buffering: no\r\n".getBytes(ISO_8859_1);
+
+  final ApiCall call;
+  final EventFormat format;
+
+  /// The id of the last event, or the one after which the client wants to continue.
+  String position = "";
+
+  private final Duration wait;
+  private @Nullable PacedResponse output;
+  private @Nullable PollExchange poll;
+  private String polledPosition = "";
+  private long earliestRepeatNanos;
+  private OptionalLong failingSinceNanos = OptionalLong.empty();
+  private boolean transferring;
+  private boolean ended;
+
+  EventStream(ApiCall call, EventFormat format) {
+    this.call = call;
+    this.format = format;
+    Duration requested = ReadOptions.maxWait(call.query().first("wait"));
+    wait = requested.isPositive() ? Collections.max(List.of(requested, MIN_WAIT)) : DEFAULT_WAIT;
+  }
+
+  /// Opens a stream if the request asks for one and its route supports it.
+  ///
+  /// @return false if the request is to be answered as usual
+  /// @throws ApiException if a parameter of the stream is malformed
+  public static boolean opens(ApiCall call) {
+    if (!call.methodName().equals("GET")
+        || !call.route().has(Route.Trait.BLOCKING)
+        || call.origin().isPresent()) {
+      return false;
+    }
+    EventFormat format = EventFormat.accepted(call.header(HttpHeaderNames.ACCEPT)).orElse(null);
+    if (format == null) {
+      return false;
+    }
+    if (call.query().has("raw")) {
+      throw ApiCall.badRequest("Cannot specify ?raw for a stream");
+    }
+    EventStream stream =
+        ChangeStream.isRequested(call)
+            ? new ChangeStream(call, format)
+            : new ResultStream(call, format);
+    call.exchange().setPending(stream);
+    stream.poll(false);
+    return true;
+  }
+
+  /// The parameters of the next poll, except `wait`.
+  ///
+  /// @param blocks whether the poll waits for a change
+  abstract String parameters(boolean blocks);
+
+  /// Whether the response to a poll is a result and not an error.
+  abstract boolean isResult(Response reply);
+
+  /// Writes the events for a result, releases it, and arranges the next poll.
+  abstract void deliver(Response reply);
+
+  final void poll(boolean blocks) {
+    if (!ended) {
+      poll = new PollExchange(this, call.exchange());
+      polledPosition = position;
+      earliestRepeatNanos = System.nanoTime() + (blocks ? RETRY_PAUSE.toNanos() : 0);
+      String path = call.target().split("\\?", 2)[0];
+      call.readForStream(path + "?wait=" + wait.toMillis() + "ms&" + parameters(blocks), poll);
+    }
+  }
+
+  /// Waits for the next change as soon as the client can take more events.
+  final void proceed() {
+    long pauseNanos = position.equals(polledPosition) ? earliestRepeatNanos - System.nanoTime() : 0;
+    output().whenWritable(() -> pollAfter(pauseNanos, true));
+  }
+
+  private void pollAfter(long nanos, boolean blocks) {
+    if (nanos <= 0) {
+      poll(blocks);
+    } else {
+      var _ = call.exchange().loop().schedule(() -> poll(blocks), nanos, TimeUnit.NANOSECONDS);
+    }
+  }
+
+  final void receive(Response reply) {
+    poll = null;
+    if (ended) {
+      reply.release();
+    } else if (isResult(reply)) {
+      failingSinceNanos = OptionalLong.empty();
+      deliver(reply);
+    } else if (output == null) {
+      ended = true;
+      call.send(reply);
+    } else if ((reply.status() >= 500 || reply.status() == 429) && mayRetry()) {
+      reply.release();
+      pollAfter(RETRY_PAUSE.toNanos(), false);
+    } else {
+      end(reply.status(), new String(reply.takeBody(), UTF_8));
+    }
+  }
+
+  private boolean mayRetry() {
+    long now = System.nanoTime();
+    long since = failingSinceNanos.orElse(now);
+    failingSinceNanos = OptionalLong.of(since);
+    return now - since < RETRY_TIMEOUT.toNanos();
+  }
+
+  /// The response to the client, whose head is sent at the first call.
+  final PacedResponse output() {
+    if (output == null) {
+      Response head = call.reply(200).header(Response.CONTENT_TYPE, format.mediaType());
+      output = call.exchange().streamPaced(head.headerLines(UNBUFFERED));
+    }
+    return output;
+  }
+
+  /// Writes the events for a long response on a virtual thread, and releases the response.
+  ///
+  /// @param then runs on the event loop if all events were written
+  final void transfer(Response reply, Response.LongBody events, Runnable then) {
+    PacedResponse client = output();
+    OutputStream out = client.blockingOutput();
+    transferring = true;
+    Thread.startVirtualThread(() -> {
+      Runnable next = client::abort;
+      try {
+        events.writeTo(out);
+        out.flush();
+        next = then;
+      } catch (IOException e) {
+        LOG.debug("stream was not sent completely client={}", call.clientIp(), e);
+      } catch (RuntimeException | OutOfMemoryError e) {
+        LOG.error("failed to write stream client={}", call.clientIp(), e);
+      } finally {
+        reply.release();
+      }
+      afterTransfer(next);
+    });
+  }
+
+  private void afterTransfer(Runnable next) {
+    try {
+      call.exchange()
+          .loop()
+          .execute(() -> {
+            transferring = false;
+            next.run();
+          });
+    } catch (RejectedExecutionException e) {
+      LOG.debug("stream ended with the listener client={}", call.clientIp(), e);
+    }
+  }
+
+  /// Ends the stream with an error.
+  final void end(int status, String message) {
+    onClientDisconnected();
+    if (output == null) {
+      call.send(Response.text(status, message));
+    } else if (transferring) {
+      output.abort();
+    } else {
+      output.write(
+          format.event(
+              "error",
+              "",
+              json -> {
+                json.writeNumberField("Status", status);
+                json.writeStringField("Message", message);
+              }));
+      output.end();
+    }
+  }
+
+  @Override
+  public final void onClientDisconnected() {
+    ended = true;
+    if (poll != null) {
+      poll.cancel();
+      poll = null;
+    }
+  }
+
+  @Override
+  public final void answerNow() {
+    if (!ended) {
+      end(503, "this agent is stopping");
+    }
+  }
+}

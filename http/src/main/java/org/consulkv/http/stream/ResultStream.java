@@ -1,0 +1,185 @@
+package org.consulkv.http.stream;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.OutputStream;
+import java.lang.ref.WeakReference;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Set;
+import org.consulkv.http.ApiCall;
+import org.consulkv.http.GoNumberParser;
+import org.consulkv.http.Headers;
+import org.consulkv.http.Route;
+import org.consulkv.http.listener.Response;
+import org.consulkv.runtime.Bytes;
+import org.jspecify.annotations.Nullable;
+
+/// A stream of whole results. Its polls are the ordinary blocking queries of the endpoint.
+///
+/// Threading: confined to the connection's event loop.
+final class ResultStream extends EventStream {
+  private static final Set<String> REPLACED = Set.of("index", "hash", "wait", "pretty");
+  private static final Set<String> REPLACED_OR_STALE =
+      Set.of("index", "hash", "wait", "pretty", "stale", "max_stale", "cached");
+  private static final byte[] NULL = "null".getBytes(UTF_8);
+
+  /// Coalesced queries share a body, which each event loop hashes only once.
+  private static final ThreadLocal<@Nullable HashedBody> LAST_HASHED = new ThreadLocal<>();
+
+  private record HashedBody(WeakReference<byte[]> body, Bytes digest) {}
+
+  private final boolean byHash;
+  private final String clientParameters;
+
+  /// The hash of the result that the client has; null before the first poll has returned.
+  private @Nullable Bytes digest;
+
+  /// Whether the next poll, and whether the current one, must not be stale.
+  private boolean confirmsNext;
+
+  private boolean confirms;
+
+  ResultStream(ApiCall call, EventFormat format) {
+    super(call, format);
+    byHash = call.route().has(Route.Trait.BLOCKS_ON_HASH);
+    clientParameters = call.query().rawWithout(REPLACED);
+    String header = call.header(LAST_EVENT_ID);
+    position = header.isEmpty() ? call.query().first(cursorName()) : header;
+    if (!byHash && !position.isEmpty() && !GoNumberParser.isUnsigned(position)) {
+      throw ApiCall.badRequest("Invalid " + (header.isEmpty() ? "index" : LAST_EVENT_ID));
+    }
+  }
+
+  private String cursorName() {
+    return byHash ? "hash" : "index";
+  }
+
+  private String idOf(Response reply) {
+    return reply.headerValue(byHash ? Headers.CONTENT_HASH : Headers.INDEX);
+  }
+
+  @Override
+  String parameters(boolean blocks) {
+    confirms = confirmsNext;
+    confirmsNext = false;
+    if (confirms) {
+      return "leader&" + call.query().rawWithout(REPLACED_OR_STALE);
+    }
+    return blocks ? cursorName() + "=" + position + "&" + clientParameters : clientParameters;
+  }
+
+  @Override
+  boolean isResult(Response reply) {
+    boolean isJson = reply.headerValue(Response.CONTENT_TYPE).equals("application/json");
+    return ((reply.status() == 200 && isJson) || reply.status() == 404) && !idOf(reply).isEmpty();
+  }
+
+  @Override
+  void deliver(Response reply) {
+    String id = idOf(reply);
+    if (!confirms && isBehind(id)) {
+      // Either a stale server has answered, or a snapshot was restored: the leader knows which.
+      reply.release();
+      confirmsNext = true;
+      poll(false);
+    } else if (!reply.isLong()) {
+      deliverWhole(reply, id);
+    } else if (id.equals(position)) {
+      compareLong(reply);
+    } else {
+      deliverLong(reply, id);
+    }
+  }
+
+  private boolean isBehind(String id) {
+    return !byHash
+        && !position.isEmpty()
+        && Long.compareUnsigned(Long.parseUnsignedLong(id), Long.parseUnsignedLong(position)) < 0;
+  }
+
+  private void deliverWhole(Response reply, String id) {
+    byte[] body = reply.status() == 200 ? reply.takeBody() : NULL;
+    reply.release();
+    Bytes current = digestOf(body);
+    if (digest == null ? id.equals(position) : current.equals(digest)) {
+      output().write(format.heartbeat(id));
+    } else {
+      output().write(prefix(reply, id), body, suffix());
+    }
+    advance(id, current);
+  }
+
+  private void deliverLong(Response reply, String id) {
+    MessageDigest hash = sha256();
+    transfer(
+        reply,
+        out -> {
+          out.write(prefix(reply, id));
+          reply.writeBodyTo(new DigestOutputStream(out, hash));
+          out.write(suffix());
+        },
+        () -> advance(id, Bytes.owning(hash.digest())));
+  }
+
+  /// A result with the known index differs if the caller's permissions have changed. A long one
+  /// cannot be kept in memory, so it is then read a second time.
+  private void compareLong(Response reply) {
+    MessageDigest hash = sha256();
+    transfer(
+        reply,
+        _ -> reply.writeBodyTo(new DigestOutputStream(OutputStream.nullOutputStream(), hash)),
+        () -> {
+          Bytes current = Bytes.owning(hash.digest());
+          if (digest == null || current.equals(digest)) {
+            output().write(format.heartbeat(position));
+            advance(position, current);
+          } else {
+            position = "";
+            poll(false);
+          }
+        });
+  }
+
+  private void advance(String id, Bytes current) {
+    position = id;
+    digest = current;
+    proceed();
+  }
+
+  /// The event up to the value of its last field, which is the body of the response.
+  private byte[] prefix(Response reply, String id) {
+    StringBuilder event = new StringBuilder(format.prefix("result", id));
+    event.append("{\"Type\":\"result\",\"ID\":\"").append(id).append('"');
+    if (!byHash) {
+      event.append(",\"Index\":").append(id);
+    }
+    event.append(",\"Status\":").append(reply.status());
+    if (!reply.headerValue(Headers.FILTERED).isEmpty()) {
+      event.append(",\"Filtered\":true");
+    }
+    return event.append(",\"Result\":").toString().getBytes(UTF_8);
+  }
+
+  private byte[] suffix() {
+    return ("}" + format.suffix()).getBytes(UTF_8);
+  }
+
+  private static Bytes digestOf(byte[] body) {
+    HashedBody last = LAST_HASHED.get();
+    if (last == null || !last.body().refersTo(body)) {
+      last = new HashedBody(new WeakReference<>(body), Bytes.owning(sha256().digest(body)));
+      LAST_HASHED.set(last);
+    }
+    return last.digest();
+  }
+
+  private static MessageDigest sha256() {
+    try {
+      return MessageDigest.getInstance("SHA-256");
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every JDK has SHA-256", e);
+    }
+  }
+}
