@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import javax.net.ssl.KeyManager;
 import org.consulkv.agent.acl.AgentTokens;
+import org.consulkv.agent.connect.ServiceIdentities;
 import org.consulkv.agent.coordinate.DatacenterCoordinates;
 import org.consulkv.agent.event.UserEvents;
 import org.consulkv.agent.keyring.KeyringOperations;
@@ -44,6 +45,9 @@ public interface Agent extends AutoCloseable {
   default Optional<KeyManager> autoCertificate() {
     return Optional.empty();
   }
+
+  /// Issues certificates to services.
+  ServiceIdentities identities();
 
   /// This agent's own services and checks.
   LocalState local();

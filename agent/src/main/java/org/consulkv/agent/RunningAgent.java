@@ -10,6 +10,7 @@ import java.util.function.Function;
 import javax.net.ssl.KeyManager;
 import org.consulkv.agent.acl.AgentTokens;
 import org.consulkv.agent.cluster.ClusterMembership;
+import org.consulkv.agent.connect.ServiceIdentities;
 import org.consulkv.agent.coordinate.DatacenterCoordinates;
 import org.consulkv.agent.event.UserEvents;
 import org.consulkv.agent.keyring.DatacenterKeyrings;
@@ -44,6 +45,7 @@ public final class RunningAgent implements Agent {
   private final ClusterMembership cluster;
   private final UserEvents events;
   private final DatacenterKeyrings keyrings;
+  private final ServiceIdentities identities;
   private final CompletableFuture<Integer> ended;
   private final ConfigReload configReload;
   private final LeaveSequence leaveSequence;
@@ -71,6 +73,16 @@ public final class RunningAgent implements Agent {
             dependencies.randomSource(),
             cluster::fire);
     cluster.onEvent(events::receive);
+    identities =
+        new ServiceIdentities(
+            config,
+            node.server(),
+            node.router(),
+            node.rpcMethods(),
+            node.tokens(),
+            dependencies.clock(),
+            dependencies.timers(),
+            dependencies.randomSource());
     leaveSequence = new LeaveSequence(node, cluster, dependencies.timers());
     keyrings = new DatacenterKeyrings(cluster, node.router(), config.node().datacenter());
     node.server().ifPresent(server -> keyrings.addTo(node.rpcMethods(), server));
@@ -260,6 +272,11 @@ public final class RunningAgent implements Agent {
   }
 
   @Override
+  public ServiceIdentities identities() {
+    return identities;
+  }
+
+  @Override
   public LocalState local() {
     return local.state();
   }
@@ -350,6 +367,7 @@ public final class RunningAgent implements Agent {
   @Override
   public void close() {
     SERVER_LOG.info("shutting down server");
+    identities.close();
     local.close();
     metrics.close();
     node.close();

@@ -38,6 +38,7 @@ import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.codec.CommandCodec;
 import org.consulkv.state.codec.ProtobufFields;
+import org.consulkv.state.connect.ServiceCa;
 import org.consulkv.state.query.PreparedQuery;
 import org.consulkv.state.query.QueryCommand;
 import org.consulkv.state.query.QueryQueries;
@@ -145,6 +146,16 @@ class RpcPermissionsTest {
               "node \"n\" { policy = \"write\" }",
               secret -> message(1, "n", 2, secret, 3, publicKey),
               answer -> !answer.startsWith(REFUSED));
+      case "connect.sign" ->
+          new Call(
+              "service \"web\" { policy = \"write\" }",
+              secret -> message(1, secret, 2, "web", 3, publicKey),
+              "CERTIFICATE");
+      case "connect.sign-intermediate" ->
+          new Call(
+              "operator = \"write\"",
+              secret -> message(1, secret, 2, "ec", 3, publicKey),
+              "CERTIFICATE");
       case "keyring" -> new Call("keyring = \"read\"", RpcPermissionsTest::listKeys, GOSSIP_KEY);
       default -> throw new AssertionError("add the permissions of " + method + " to this test");
     };
@@ -156,6 +167,7 @@ class RpcPermissionsTest {
     assertThat(methods).containsAll(BETWEEN_SERVERS);
     return methods.stream()
         .filter(method -> !BETWEEN_SERVERS.contains(method))
+        .filter(method -> !method.equals("connect.roots"))
         .map(method -> dynamicTest(method, () -> check(method, call(method))));
   }
 
@@ -168,6 +180,15 @@ class RpcPermissionsTest {
     assertThat(methods.names())
         .filteredOn(method -> methods.permits(CallerRole.ANONYMOUS, method))
         .containsExactly("auto-encrypt.sign");
+  }
+
+  @Test
+  void theRootsArePublicAndOmitThePrivateKey() {
+    String answer = send("connect.roots", Bytes.EMPTY);
+    ServiceCa ca = secured.agent.agent.identities().authority().stored().orElseThrow();
+    assertThat(answer)
+        .contains(ca.activeRoot())
+        .doesNotContain(new String(ca.signer().privateKey().shared(), ISO_8859_1));
   }
 
   private void check(String method, Call call) {

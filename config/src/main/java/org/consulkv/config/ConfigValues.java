@@ -77,6 +77,11 @@ final class ConfigValues {
         : defaultValue;
   }
 
+  /// Returns a value of any type; null if it is not set.
+  @Nullable Object any(String path) {
+    return find(path, KeySpec.Kind.ANY);
+  }
+
   /// Returns a list whose elements may have any type.
   List<?> list(String path) {
     return find(path, KeySpec.Kind.LIST) instanceof List<?> list ? list : List.of();

@@ -38,6 +38,8 @@ class KeySchemaTest {
           Map.entry("checks", "[{ name = \"c\" ttl = \"10s\" }]"),
           Map.entry("client_addr", "\"127.0.0.9\""),
           Map.entry("config_entries.bootstrap", "[{ kind = \"mesh\" }]"),
+          Map.entry("connect.ca_config", "{ leaf_cert_ttl = \"2h\" }"),
+          Map.entry("connect.ca_encryption_keys", "[\"" + "A".repeat(43) + "=\"]"),
           Map.entry("connect.enabled", "false"),
           Map.entry("datacenter", "\"east\""),
           Map.entry("default_intention_policy", "\"deny\""),
@@ -123,6 +125,7 @@ class KeySchemaTest {
   Iterable<DynamicTest> everyActiveKeyChangesTheConfiguration() {
     return KeySchema.CONSUL.paths().entrySet().stream()
         .filter(key -> key.getValue().state() == State.ACTIVE)
+        .filter(key -> !key.getKey().equals("connect.ca_provider")) // has only one valid value
         .map(key ->
             DynamicTest.dynamicTest(
                 key.getKey(), () -> assertChanges(key.getKey(), key.getValue())))

@@ -9,7 +9,9 @@ import java.util.Optional;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.X509ExtendedTrustManager;
 import org.consulkv.agent.AgentException;
+import org.consulkv.agent.tls.AgentTrustManager;
 import org.consulkv.agent.tls.TlsFiles;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.config.TlsConfig;
@@ -43,9 +45,10 @@ final class Certificates {
       builder.ciphers(config.enabledSuites());
     }
     if (config.verifyIncoming()) {
-      builder
-          .trustManager(TlsFiles.trust(config.caFile(), config.caPath()))
-          .clientAuth(ClientAuth.REQUIRE);
+      var configured =
+          (X509ExtendedTrustManager)
+              TlsFiles.trust(config.caFile(), config.caPath()).getTrustManagers()[0];
+      builder.trustManager(new AgentTrustManager(configured)).clientAuth(ClientAuth.REQUIRE);
     }
     try {
       var context = (JdkSslContext) builder.build();

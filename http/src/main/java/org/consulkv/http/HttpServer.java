@@ -33,7 +33,10 @@ import org.consulkv.http.catalog.MeshRoutes;
 import org.consulkv.http.catalog.RegisterRoutes;
 import org.consulkv.http.configentry.ConfigRoutes;
 import org.consulkv.http.connect.AuthorizeRoutes;
+import org.consulkv.http.connect.CaAccess;
+import org.consulkv.http.connect.CaConfigRoutes;
 import org.consulkv.http.connect.IntentionRoutes;
+import org.consulkv.http.connect.LeafRoutes;
 import org.consulkv.http.connect.RootRoutes;
 import org.consulkv.http.coordinate.CoordinateRoutes;
 import org.consulkv.http.event.EventRoutes;
@@ -63,7 +66,6 @@ import org.consulkv.runtime.MemoryBudget;
 import org.consulkv.runtime.SystemClock;
 import org.consulkv.runtime.SystemRandomSource;
 import org.consulkv.server.Server;
-import org.consulkv.server.ca.CertificateAuthority;
 import org.consulkv.server.intention.IntentionWrites;
 
 /// The HTTP API of one agent: assembles the routes and listens on the configured addresses.
@@ -245,10 +247,10 @@ public final class HttpServer implements AutoCloseable {
       Executor mayBlock,
       Routes routes) {
     var clock = new SystemClock();
-    var authority =
-        new CertificateAuthority(
-            server, clock, () -> agent.config().rpcTls().autoEncrypt().caGeneration());
-    new RootRoutes(reading, routing, authority, mayBlock).addTo(routes);
+    var ca = new CaAccess(agent.identities(), routing, mayBlock);
+    new RootRoutes(reading, ca).addTo(routes);
+    new CaConfigRoutes(reading, ca).addTo(routes);
+    new LeafRoutes(reading, agent.identities().leaves()).addTo(routes);
     new IntentionRoutes(reading, routing, new IntentionWrites(server, clock, mayBlock))
         .addTo(routes);
     new AuthorizeRoutes(reading, routing).addTo(routes);

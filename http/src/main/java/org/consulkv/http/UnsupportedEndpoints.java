@@ -16,8 +16,6 @@ final class UnsupportedEndpoints {
   private static final int STATUS = 501;
 
   private static final String[][] ROUTES = {
-    {"/v1/agent/connect/ca/leaf/", "GET"},
-    {"/v1/connect/ca/configuration", "GET", "PUT"},
     {"/v1/discovery-chain/", "GET", "POST"},
     {"/v1/internal/federation-states", "GET"},
     {"/v1/internal/ui/service-topology/", "GET"},
@@ -49,9 +47,7 @@ final class UnsupportedEndpoints {
 
   private static Permission permission(String path) {
     return switch (path) {
-      case "/v1/connect/ca/configuration" -> Permission.OPERATOR_WRITE;
       case "/v1/internal/federation-states" -> Permission.OPERATOR_READ;
-      case "/v1/agent/connect/ca/leaf/" -> Permission.on(Resource.SERVICE, Access.WRITE);
       default -> Permission.on(Resource.SERVICE, Access.READ);
     };
   }

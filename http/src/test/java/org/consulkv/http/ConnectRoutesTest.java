@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.List;
 import org.consulkv.http.listener.RawClient;
 import org.consulkv.http.listener.RawClient.Answer;
-import org.consulkv.state.ca.CaTable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -193,9 +192,10 @@ class ConnectRoutesTest {
     try (ForwardingCluster cluster = new ForwardingCluster();
         RawClient follower = cluster.toFollower();
         RawClient client = cluster.toClientAgent()) {
-      assertThat(CaTable.root(cluster.leader.store.snapshot())).isEmpty();
+      assertThat(cluster.leader.agent.identities().authority().stored()).isEmpty();
       JsonNode roots = json(follower.get(ROOTS).answer());
-      String stored = CaTable.root(cluster.leader.store.snapshot()).orElseThrow().certificate();
+      String stored =
+          cluster.leader.agent.identities().authority().stored().orElseThrow().activeRoot();
       assertThat(roots.at("/Roots/0/RootCert").asText()).isEqualTo(stored);
       assertThat(json(client.get("/v1/agent/connect/ca/roots").answer())).isEqualTo(roots);
       assertThat(client.get(ROOTS + "?pem=true").answer().text()).isEqualTo(stored);

@@ -13,6 +13,7 @@ import org.consulkv.agent.Agent;
 import org.consulkv.agent.AgentSelf;
 import org.consulkv.agent.Member;
 import org.consulkv.agent.acl.AgentTokens;
+import org.consulkv.agent.connect.ServiceIdentities;
 import org.consulkv.agent.coordinate.DatacenterCoordinates;
 import org.consulkv.agent.event.UserEvents;
 import org.consulkv.agent.keyring.KeyringOperations;
@@ -50,6 +51,7 @@ final class FakeAgent implements Agent {
   private final Router router;
   private final RpcMethods rpc = new RpcMethods();
   private final Registrations registrations;
+  private final ServiceIdentities identities;
   private final CompletableFuture<Integer> ended = new CompletableFuture<>();
   private final UserEvents events =
       new UserEvents("node1", () -> Map.of("web", Set.of("v1")), new SystemRandomSource());
@@ -68,6 +70,8 @@ final class FakeAgent implements Agent {
             new Node(RunningApi.NODE_ID, "node1", "127.0.0.1", "dc1", null, null, 0, 0),
             clock,
             new DeferredOutputs(timers, randomSource, Duration.ZERO));
+    identities =
+        new ServiceIdentities(config, server, router, rpc, tokens, clock, timers, randomSource);
     var runners =
         new CheckRunners(
             CheckSettings.DEFAULT, clock, timers, randomSource, AliasSource.NONE, local::report);
@@ -117,6 +121,11 @@ final class FakeAgent implements Agent {
   @Override
   public AgentTokens tokens() {
     return tokens;
+  }
+
+  @Override
+  public ServiceIdentities identities() {
+    return identities;
   }
 
   @Override

@@ -99,10 +99,10 @@ class RouteTest {
   void returns501ForUnsupportedEndpoints() throws IOException {
     try (RunningApi api = new RunningApi();
         RawClient client = api.client()) {
-      Answer answer = client.get("/v1/connect/ca/configuration").answer();
+      Answer answer = client.get("/v1/internal/federation-states").answer();
       assertThat(answer.status()).isEqualTo(501);
       assertThat(answer.text())
-          .isEqualTo("/v1/connect/ca/configuration is not implemented in this release");
+          .isEqualTo("/v1/internal/federation-states is not implemented in this release");
     }
   }
 

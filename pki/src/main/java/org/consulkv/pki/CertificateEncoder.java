@@ -1,6 +1,8 @@
 package org.consulkv.pki;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.math.BigInteger;
 import java.net.InetAddress;
 import java.security.GeneralSecurityException;
@@ -8,6 +10,7 @@ import java.security.KeyPair;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.SecureRandom;
+import java.security.Signature;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -18,10 +21,13 @@ import java.util.List;
 import javax.security.auth.x500.X500Principal;
 import org.bouncycastle.asn1.ASN1ObjectIdentifier;
 import org.bouncycastle.asn1.DERIA5String;
+import org.bouncycastle.asn1.DERNull;
 import org.bouncycastle.asn1.DEROctetString;
 import org.bouncycastle.asn1.DERUTF8String;
+import org.bouncycastle.asn1.pkcs.PKCSObjectIdentifiers;
 import org.bouncycastle.asn1.x500.X500NameBuilder;
 import org.bouncycastle.asn1.x500.style.BCStyle;
+import org.bouncycastle.asn1.x509.AlgorithmIdentifier;
 import org.bouncycastle.asn1.x509.AuthorityKeyIdentifier;
 import org.bouncycastle.asn1.x509.BasicConstraints;
 import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
@@ -32,15 +38,17 @@ import org.bouncycastle.asn1.x509.GeneralSubtree;
 import org.bouncycastle.asn1.x509.KeyPurposeId;
 import org.bouncycastle.asn1.x509.KeyUsage;
 import org.bouncycastle.asn1.x509.NameConstraints;
+import org.bouncycastle.asn1.x9.X9ObjectIdentifiers;
+import org.bouncycastle.cert.X509CertificateHolder;
 import org.bouncycastle.cert.X509v3CertificateBuilder;
 import org.bouncycastle.cert.jcajce.JcaX509ExtensionUtils;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
-import org.bouncycastle.operator.OperatorCreationException;
-import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
+import org.bouncycastle.operator.ContentSigner;
+import org.bouncycastle.operator.RuntimeOperatorException;
 import org.jspecify.annotations.Nullable;
 
-/// Encodes certificates with Bouncy Castle; the JDK computes the signatures. No other class refers
-/// to the library, so it is loaded only when a certificate is signed.
+/// Encodes certificates with Bouncy Castle; the JDK computes the signatures. The library is loaded
+/// only when a certificate is signed.
 ///
 /// @see "RFC 5280, section 4"
 final class CertificateEncoder {
@@ -87,16 +95,58 @@ final class CertificateEncoder {
             ? ids.createAuthorityKeyIdentifier(issuerKeys.getPublic())
             : new AuthorityKeyIdentifier(
                 ids.createAuthorityKeyIdentifier(authority).getKeyIdentifierOctets());
-    PrivateKey key = issuerKeys.getPrivate();
-    String algorithm = key.getAlgorithm().equals("RSA") ? "SHA256withRSA" : "SHA256withECDSA";
+
     try {
       addUsages(builder, request);
+      // An intermediate signs only leaf certificates.
+      builder.addExtension(
+          Extension.basicConstraints,
+          true,
+          request.authority() && authority != null
+              ? new BasicConstraints(0)
+              : new BasicConstraints(request.authority()));
       builder.addExtension(
           Extension.subjectKeyIdentifier, false, ids.createSubjectKeyIdentifier(subject));
       builder.addExtension(Extension.authorityKeyIdentifier, false, issuerId);
       addNames(builder, request);
-      return builder.build(new JcaContentSignerBuilder(algorithm).build(key)).getEncoded();
-    } catch (IOException | OperatorCreationException e) {
+      return builder.build(new JdkSigner(issuerKeys.getPrivate())).getEncoded();
+    } catch (IOException | RuntimeOperatorException e) {
+      throw new CertificateException(e.getMessage(), e);
+    }
+  }
+
+  /// Returns a copy of a root that another authority has signed, in DER.
+  static byte[] crossSign(
+      X509Certificate root, String uri, X509Certificate authority, PrivateKey key)
+      throws GeneralSecurityException {
+    var builder =
+        new JcaX509v3CertificateBuilder(
+            authority.getSubjectX500Principal(),
+            new BigInteger(SERIAL_BITS, RANDOM).setBit(SERIAL_BITS),
+            root.getNotBefore(),
+            root.getNotAfter(),
+            root.getSubjectX500Principal(),
+            root.getPublicKey());
+    try {
+      var original = new X509CertificateHolder(root.getEncoded());
+      for (ASN1ObjectIdentifier id : original.getExtensions().getExtensionOIDs()) {
+        if (!id.equals(Extension.authorityKeyIdentifier)
+            && !id.equals(Extension.subjectAlternativeName)) {
+          builder.addExtension(original.getExtension(id));
+        }
+      }
+      byte[] issuerId =
+          new JcaX509ExtensionUtils()
+              .createAuthorityKeyIdentifier(authority)
+              .getKeyIdentifierOctets();
+      builder.addExtension(
+          Extension.authorityKeyIdentifier, false, new AuthorityKeyIdentifier(issuerId));
+      builder.addExtension(
+          Extension.subjectAlternativeName,
+          false,
+          new GeneralNames(ascii(GeneralName.uniformResourceIdentifier, uri)));
+      return builder.build(new JdkSigner(key)).getEncoded();
+    } catch (IOException | RuntimeOperatorException e) {
       throw new CertificateException(e.getMessage(), e);
     }
   }
@@ -113,8 +163,6 @@ final class CertificateEncoder {
               .toArray(KeyPurposeId[]::new);
       builder.addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(purposes));
     }
-    builder.addExtension(
-        Extension.basicConstraints, true, new BasicConstraints(request.authority()));
   }
 
   private static void addNames(X509v3CertificateBuilder builder, CertificateRequest request)
@@ -151,6 +199,42 @@ final class CertificateEncoder {
           GeneralName.iPAddress, new DEROctetString(InetAddress.ofLiteral(text).getAddress()));
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException("not an IP address: " + text, e);
+    }
+  }
+
+  /// Replaces the library's signer, which first loads the identifiers of all its algorithms.
+  private static final class JdkSigner implements ContentSigner {
+    private final ByteArrayOutputStream content = new ByteArrayOutputStream();
+    private final PrivateKey key;
+    private final boolean rsa;
+
+    JdkSigner(PrivateKey key) {
+      this.key = key;
+      rsa = key.getAlgorithm().equals("RSA");
+    }
+
+    @Override
+    public AlgorithmIdentifier getAlgorithmIdentifier() {
+      return rsa
+          ? new AlgorithmIdentifier(PKCSObjectIdentifiers.sha256WithRSAEncryption, DERNull.INSTANCE)
+          : new AlgorithmIdentifier(X9ObjectIdentifiers.ecdsa_with_SHA256);
+    }
+
+    @Override
+    public OutputStream getOutputStream() {
+      return content;
+    }
+
+    @Override
+    public byte[] getSignature() {
+      try {
+        Signature signature = Signature.getInstance(rsa ? "SHA256withRSA" : "SHA256withECDSA");
+        signature.initSign(key);
+        signature.update(content.toByteArray());
+        return signature.sign();
+      } catch (GeneralSecurityException e) {
+        throw new RuntimeOperatorException(e.getMessage(), e);
+      }
     }
   }
 }

@@ -6,16 +6,19 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.InvalidKeyException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.PrivateKey;
 import java.security.PublicKey;
+import java.security.SignatureException;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.spec.ECGenParameterSpec;
 import java.time.InstantSource;
 import java.util.Base64;
+import java.util.Objects;
 import javax.security.auth.x500.X500Principal;
 import org.consulkv.base.pem.PemKey;
 import org.consulkv.base.pem.PemStores;
@@ -69,6 +72,28 @@ public final class Issuer {
         CertificateEncoder.sign(request, subject, name, keys, certificate, clock.instant()));
   }
 
+  /// Certifies the name and key of another root, so that those who trust this authority accept the
+  /// certificates of that root. Returns PEM.
+  ///
+  /// @param uri the only alternative name of the new certificate
+  public String crossSign(X509Certificate root, String uri) throws GeneralSecurityException {
+    return pem(
+        "CERTIFICATE",
+        CertificateEncoder.crossSign(
+            root, uri, Objects.requireNonNull(certificate), keys.getPrivate()));
+  }
+
+  /// Whether a certificate has the name and the signature of an authority.
+  public static boolean hasIssued(X509Certificate authority, X509Certificate certificate)
+      throws GeneralSecurityException {
+    try {
+      certificate.verify(authority.getPublicKey());
+      return certificate.getIssuerX500Principal().equals(authority.getSubjectX500Principal());
+    } catch (SignatureException | InvalidKeyException e) {
+      return false; // signed with another key, or with another kind of key
+    }
+  }
+
   /// Parses the first certificate of a text in PEM.
   public static X509Certificate parse(String pem) throws CertificateException {
     return (X509Certificate)
@@ -81,7 +106,12 @@ public final class Issuer {
     return pem("PRIVATE KEY", key.getEncoded());
   }
 
-  private static String pem(String label, byte[] der) {
+  /// Encodes a certificate as PEM.
+  public static String pem(X509Certificate certificate) throws CertificateException {
+    return pem("CERTIFICATE", certificate.getEncoded());
+  }
+
+  static String pem(String label, byte[] der) {
     String lines = Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(der);
     return "-----BEGIN " + label + "-----\n" + lines + "\n-----END " + label + "-----\n";
   }

@@ -136,9 +136,9 @@ class StateUpgradeTest {
         .hasMessageContaining("server s2 runs an older release");
 
     assertThat(store.snapshot().index()).isEqualTo(index);
-    versions.put("s2", 2);
+    versions.put("s2", StateVersion.latest());
     restore(server, archive, spool);
-    assertThat(store.snapshot().version()).isEqualTo(2);
+    assertThat(store.snapshot().version()).isEqualTo(StateVersion.latest());
   }
 
   private static void restore(Server server, ByteArrayOutputStream archive, Path spool) {

@@ -11,6 +11,8 @@ import org.consulkv.state.catalog.CatalogApply;
 import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.configentry.ConfigApply;
 import org.consulkv.state.configentry.ConfigCommand;
+import org.consulkv.state.connect.ServiceCaApply;
+import org.consulkv.state.connect.ServiceCaCommand;
 import org.consulkv.state.coordinate.CoordinateApply;
 import org.consulkv.state.coordinate.CoordinateCommand;
 import org.consulkv.state.kv.KvApply;
@@ -41,6 +43,7 @@ final class CommandDispatcher {
       case ConfigCommand config -> ConfigApply.apply(txn, config);
       case AclCommand acl -> AclApply.apply(txn, acl);
       case CaCommand ca -> CaApply.apply(txn, ca);
+      case ServiceCaCommand ca -> ServiceCaApply.apply(txn, ca);
       case Command.Ignored ignored -> new Outcome.Ignored(ignored.kind());
       default -> throw new Invariant.Broken("no capability applies " + command.getClass());
     };

@@ -10,6 +10,7 @@ import org.consulkv.state.autopilot.AutopilotTable;
 import org.consulkv.state.ca.CaTable;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.configentry.ConfigTable;
+import org.consulkv.state.connect.ServiceCaTable;
 import org.consulkv.state.coordinate.CoordinateTable;
 import org.consulkv.state.kv.KvTable;
 import org.consulkv.state.query.QueryTable;
@@ -39,7 +40,8 @@ final class Schema {
           AclTables.AUTH_METHODS,
           AclTables.BINDING_RULES,
           AclTables.BOOTSTRAP,
-          CaTable.TABLE);
+          CaTable.TABLE,
+          ServiceCaTable.TABLE);
 
   static final Map<String, Table<?>> BY_NAME =
       TABLES.stream().collect(Collectors.toUnmodifiableMap(Table::name, Function.identity()));

@@ -15,6 +15,8 @@ package org.consulkv.state;
 ///   apart;
 /// - the hyphens in ids of sessions and queries may be at any position;
 /// - transactions can read a node by its id.
+///
+/// Version 3 adds the certificate authority for services.
 public final class StateVersion {
   /// The version of a new store, and of releases that do not report one.
   public static final int FIRST = 1;
@@ -24,6 +26,6 @@ public final class StateVersion {
   /// The latest version that this release supports. A method, so that tests can run a server that
   /// supports less.
   public static int latest() {
-    return 2;
+    return 3;
   }
 }

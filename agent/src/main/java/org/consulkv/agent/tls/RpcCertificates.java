@@ -64,7 +64,8 @@ final class RpcCertificates {
     CallerVerifier verifier =
         trust == null
             ? null
-            : new CallerVerifier(trust, name, config.autoEncrypt().allowTls(), builtInRoot);
+            : new CallerVerifier(
+                new AgentTrustManager(trust), name, config.autoEncrypt().allowTls(), builtInRoot);
     SSLContext context = context(verifier);
     TlsConfig files = config.certificates();
     TlsFiles.requireSupported(files.enabledSuites(), context.createSSLEngine());

@@ -1,5 +1,6 @@
 package org.consulkv.http.connect;
 
+import org.consulkv.agent.connect.ServiceIdentities;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.RequestRouting;
@@ -16,9 +17,7 @@ public final class ConnectRequests {
 
   /// @throws ApiException if `connect.enabled` is false
   public static void requireEnabled(ApiCall call) {
-    require(
-        call.api().config().connect().enabled(),
-        "Connect must be enabled in order to use this endpoint");
+    require(call.api().config().connect().enabled(), ServiceIdentities.DISABLED);
   }
 
   /// Checks the datacenter and `connect.enabled` before the endpoint runs.

@@ -7,12 +7,9 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
+import java.util.stream.Collectors;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.GoNumberParser;
-import org.consulkv.http.RequestRouting;
 import org.consulkv.http.Route;
 import org.consulkv.http.Routes;
 import org.consulkv.http.access.Permission;
@@ -24,39 +21,29 @@ import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;
 import org.consulkv.server.blocking.BlockingQuery;
-import org.consulkv.server.ca.CertificateAuthority;
-import org.consulkv.server.ca.PublicRoot;
+import org.consulkv.server.connect.PublicCertificate;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.WatchSet;
-import org.consulkv.state.ca.CaTable;
+import org.consulkv.state.connect.ServiceCa;
 
-/// The root of the built-in certificate authority. The first request makes the leader create it.
+/// The roots of the certificate authority for services.
 public final class RootRoutes {
-  private static final ResponseFormat<Optional<PublicRoot>> JSON =
-      ResponseFormat.json(RootRoutes::writeRoots);
+  private static final ResponseFormat<ServiceCa> JSON = ResponseFormat.json(RootRoutes::writeRoots);
 
   private final ReadHandler reading;
-  private final RequestRouting routing;
-  private final CertificateAuthority authority;
-  private final Executor mayBlock;
+  private final CaAccess ca;
 
-  public RootRoutes(
-      ReadHandler reading,
-      RequestRouting routing,
-      CertificateAuthority authority,
-      Executor mayBlock) {
+  public RootRoutes(ReadHandler reading, CaAccess ca) {
     this.reading = reading;
-    this.routing = routing;
-    this.authority = authority;
-    this.mayBlock = mayBlock;
+    this.ca = ca;
   }
 
   public void addTo(Routes routes) {
     for (String path : List.of("/v1/connect/ca/roots", "/v1/agent/connect/ca/roots")) {
       routes
           .at(path)
-          .onBlockingGet(Permission.NONE, guarded(routing, this::get))
+          .onBlockingGet(Permission.NONE, guarded(ca.routing(), this::get))
           .with(Route.Trait.ERRORS_CARRY_META);
     }
   }
@@ -64,13 +51,7 @@ public final class RootRoutes {
   private void get(ApiCall call) {
     ReadOptions options = reading.options(call);
     var query = new Roots(wantsPem(call), call.pretty());
-    if (authority.trustedRoot().isPresent()) {
-      reading.answerPublic(call, options, query);
-    } else if (!routing.forwardsToLeader(call)) {
-      call.follow(
-          CompletableFuture.runAsync(authority::createRoot, mayBlock),
-          _ -> reading.answerPublic(call, options, query));
-    }
+    ca.whenCreated(call, () -> reading.answerPublic(call, options, query));
   }
 
   private static boolean wantsPem(ApiCall call) {
@@ -83,21 +64,20 @@ public final class RootRoutes {
     }
   }
 
-  /// The result is empty if a snapshot without a root is restored during the query.
   private record Roots(boolean pem, boolean pretty)
-      implements BlockingQuery<ReadResult<Optional<PublicRoot>>> {
+      implements BlockingQuery<ReadResult<ServiceCa>> {
     @Override
-    public Indexed<ReadResult<Optional<PublicRoot>>> evaluate(Snapshot snapshot, WatchSet watches) {
-      Optional<PublicRoot> root = CaTable.root(snapshot, watches).map(PublicRoot::of);
-      return snapshot.indexed(
-          snapshot.lastIndex(CaTable.TABLE),
-          new ReadResult<>(root, pem ? new PemFormat() : JSON, pretty));
+    public Indexed<ReadResult<ServiceCa>> evaluate(Snapshot snapshot, WatchSet watches) {
+      Indexed<ServiceCa> found = CaAccess.read(snapshot, watches);
+      return new Indexed<>(
+          found.index(),
+          new ReadResult<>(found.value().publicPart(), pem ? new PemFormat() : JSON, pretty));
     }
   }
 
-  private record PemFormat() implements ResponseFormat<Optional<PublicRoot>> {
+  private record PemFormat() implements ResponseFormat<ServiceCa> {
     @Override
-    public int status(Optional<PublicRoot> root) {
+    public int status(ServiceCa ca) {
       return 200;
     }
 
@@ -107,46 +87,59 @@ public final class RootRoutes {
     }
 
     @Override
-    public long expectedBytes(Optional<PublicRoot> root) {
-      return root.map(PublicRoot::pem).orElse("").length();
+    public long expectedBytes(ServiceCa ca) {
+      return bundle(ca).length();
     }
 
     @Override
-    public void write(Optional<PublicRoot> root, boolean pretty, OutputStream out)
-        throws IOException {
-      out.write(root.map(PublicRoot::pem).orElse("").getBytes(US_ASCII));
+    public void write(ServiceCa ca, boolean pretty, OutputStream out) throws IOException {
+      out.write(bundle(ca).getBytes(US_ASCII));
     }
   }
 
-  private static void writeRoots(JsonGenerator json, Optional<PublicRoot> root) throws IOException {
+  /// Only roots: clients use the result as their trust store.
+  private static String bundle(ServiceCa ca) {
+    return ca.roots().stream().map(ServiceCa.Root::certificate).collect(Collectors.joining());
+  }
+
+  private static void writeRoots(JsonGenerator json, ServiceCa ca) throws IOException {
     json.writeStartObject();
-    json.writeStringField("ActiveRootID", root.map(PublicRoot::id).orElse(""));
-    json.writeStringField("TrustDomain", root.map(PublicRoot::trustDomain).orElse(""));
+    json.writeStringField("ActiveRootID", PublicCertificate.of(ca.activeRoot()).id());
+    json.writeStringField("TrustDomain", ca.trustDomain());
     json.writeArrayFieldStart("Roots");
-    if (root.isPresent()) {
-      writeRoot(json, root.get());
+    for (ServiceCa.Root root : ca.roots()) {
+      writeRoot(json, ca, root.certificate());
     }
     json.writeEndArray();
     json.writeEndObject();
   }
 
-  private static void writeRoot(JsonGenerator json, PublicRoot root) throws IOException {
+  private static void writeRoot(JsonGenerator json, ServiceCa ca, String pem) throws IOException {
+    PublicCertificate root = PublicCertificate.of(pem);
+    boolean active = pem.equals(ca.activeRoot());
     json.writeStartObject();
     json.writeStringField("ID", root.id());
     json.writeStringField("Name", "Consul CA Root Cert");
     json.writeFieldName("SerialNumber"); // clients decode it into 64 bits
-    Json.unsigned(json, root.certificate().getSerialNumber().longValue());
-    json.writeStringField("SigningKeyID", root.keyId());
-    json.writeStringField("ExternalTrustDomain", root.trustDomain().replace(".consul", ""));
-    json.writeStringField("NotBefore", root.certificate().getNotBefore().toInstant().toString());
-    json.writeStringField("NotAfter", root.certificate().getNotAfter().toInstant().toString());
-    json.writeStringField("RootCert", root.pem());
-    json.writeNullField("IntermediateCerts");
-    json.writeBooleanField("Active", true);
-    json.writeStringField("PrivateKeyType", "ec");
+    Json.unsigned(json, root.x509().getSerialNumber().longValue());
+    json.writeStringField(
+        "SigningKeyID", (active ? PublicCertificate.of(ca.signer().certificate()) : root).keyId());
+    json.writeStringField("ExternalTrustDomain", ca.trustDomain().replace(".consul", ""));
+    json.writeStringField("NotBefore", root.notBefore().toString());
+    json.writeStringField("NotAfter", root.notAfter().toString());
+    json.writeStringField("RootCert", pem);
+    json.writeFieldName("IntermediateCerts");
+    List<String> chain = ca.signer().chain();
+    if (active && !chain.isEmpty()) {
+      json.writeArray(chain.toArray(String[]::new), 0, chain.size());
+    } else {
+      json.writeNull();
+    }
+    json.writeBooleanField("Active", active);
+    json.writeStringField("PrivateKeyType", root.keyType());
     json.writeNumberField("PrivateKeyBits", root.keyBits());
-    json.writeNumberField("CreateIndex", root.index());
-    json.writeNumberField("ModifyIndex", root.index());
+    json.writeNumberField("CreateIndex", ca.createIndex());
+    json.writeNumberField("ModifyIndex", ca.modifyIndex());
     json.writeEndObject();
   }
 }

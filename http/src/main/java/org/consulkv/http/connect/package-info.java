@@ -1,4 +1,4 @@
-/// `/v1/connect` and `/v1/agent/connect`: intentions and the root certificate.
+/// Intentions, certificates of services and discovery chains.
 @NullMarked
 package org.consulkv.http.connect;
 

@@ -27,8 +27,8 @@ import org.consulkv.state.ca.CaTable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The built-in certificate authority. The leader creates its root when it is first needed. From
-/// then on every server can sign, also while there is no leader.
+/// The certificate authority of `auto_encrypt`. The leader creates its root when it is first
+/// needed. From then on every server can sign, also while there is no leader.
 ///
 /// Threading: thread-safe.
 public final class CertificateAuthority {
@@ -52,18 +52,6 @@ public final class CertificateAuthority {
   /// The certificate of the root in PEM; empty if there is none to trust.
   public Optional<String> trustedRoot() {
     return stored().filter(this::isTrusted).map(CaRoot::certificate);
-  }
-
-  /// Creates the root unless there is a valid one. Blocks.
-  ///
-  /// @throws ApiException if this server cannot store it
-  public void createRoot() {
-    try {
-      CaRoot _ = rootValidUntil(clock.now());
-    } catch (GeneralSecurityException e) {
-      throw new ApiException(
-          ErrorKind.INTERNAL, "cannot create the root certificate: " + e.getMessage(), e);
-    }
   }
 
   /// Signs a certificate. The caller has checked that the subject may have these names. Blocks.

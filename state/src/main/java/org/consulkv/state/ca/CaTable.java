@@ -19,10 +19,6 @@ public final class CaTable {
 
   /// The root; empty until it is first needed.
   public static Optional<CaRoot> root(StateView view) {
-    return root(view, WatchSet.NONE);
-  }
-
-  public static Optional<CaRoot> root(StateView view, WatchSet watches) {
-    return view.first(ID, ACTIVE, watches);
+    return view.first(ID, ACTIVE, WatchSet.NONE);
   }
 }

@@ -15,6 +15,7 @@ import org.consulkv.state.autopilot.AutopilotCodec;
 import org.consulkv.state.ca.CaCodec;
 import org.consulkv.state.catalog.CatalogCommandCodec;
 import org.consulkv.state.configentry.ConfigCommandCodec;
+import org.consulkv.state.connect.ServiceCaCodec;
 import org.consulkv.state.coordinate.CoordinateCommandCodec;
 import org.consulkv.state.kv.KvCommandCodec;
 import org.consulkv.state.query.QueryCommandCodec;
@@ -51,7 +52,8 @@ public final class CommandCodec {
               AutopilotCodec.KINDS,
               ConfigCommandCodec.KINDS,
               AclCommandCodec.KINDS,
-              CaCodec.KINDS)
+              CaCodec.KINDS,
+              ServiceCaCodec.KINDS)
           .<CommandKind<?>>flatMap(List::stream)
           .toList();
 

@@ -1,0 +1,44 @@
+package org.consulkv.agent.connect;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.consulkv.agent.router.RoutedCall;
+import org.consulkv.agent.router.Router;
+import org.consulkv.runtime.Bytes;
+import org.consulkv.server.connect.CaClient;
+import org.consulkv.server.connect.CaClient.Signed;
+import org.consulkv.state.connect.ServiceCa;
+
+/// Calls a [CaRpcHandler].
+///
+/// @param sender delivers a call to a server
+record CaRpcClient(Function<RoutedCall, CompletableFuture<Bytes>> sender, Router router)
+    implements CaClient {
+  static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+  @Override
+  public CompletableFuture<ServiceCa> roots(long index) {
+    return call(CaMessages.ROOTS, new CaMessages.Request("", "", Bytes.EMPTY, index, false))
+        .thenApply(CaMessages::roots);
+  }
+
+  @Override
+  public CompletableFuture<Signed> signLeaf(String token, String service, Bytes publicKey) {
+    return call(CaMessages.SIGN_LEAF, new CaMessages.Request(token, service, publicKey, 0, false))
+        .thenApply(CaMessages::signed);
+  }
+
+  @Override
+  public CompletableFuture<Signed> signIntermediate(String token, String keyType, Bytes publicKey) {
+    return call(
+            CaMessages.SIGN_INTERMEDIATE,
+            new CaMessages.Request(token, keyType, publicKey, 0, false))
+        .thenApply(CaMessages::signed);
+  }
+
+  private CompletableFuture<Bytes> call(String method, CaMessages.Request request) {
+    Duration timeout = request.index() == 0 ? TIMEOUT : TIMEOUT.plus(CaRpcHandler.MAX_WAIT);
+    return sender.apply(new RoutedCall(method, request.encode(), true, timeout, router.nanos()));
+  }
+}

@@ -1,0 +1,156 @@
+package org.consulkv.agent.connect;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.consulkv.agent.connect.CaMessages.Request;
+import org.consulkv.agent.router.RoutedCall;
+import org.consulkv.agent.router.Router;
+import org.consulkv.agent.router.RpcErrors;
+import org.consulkv.runtime.Bytes;
+import org.consulkv.runtime.Timers;
+import org.consulkv.runtime.rpc.RpcMethods;
+import org.consulkv.server.ApiException;
+import org.consulkv.server.Consistency;
+import org.consulkv.server.ErrorKind;
+import org.consulkv.server.Server;
+import org.consulkv.server.acl.Access;
+import org.consulkv.server.acl.Resource;
+import org.consulkv.server.blocking.BlockingQuery;
+import org.consulkv.server.blocking.ParkedQuery;
+import org.consulkv.server.blocking.Waiter;
+import org.consulkv.server.connect.ServiceAuthority;
+import org.consulkv.state.Indexed;
+import org.consulkv.state.Snapshot;
+import org.consulkv.state.WatchSet;
+import org.consulkv.state.connect.ServiceCa;
+import org.consulkv.state.connect.ServiceCaTable;
+
+/// Answers the calls to the certificate authority on a server, and checks their tokens.
+///
+/// Threading: thread-safe. Signs on virtual threads.
+final class CaRpcHandler {
+  /// The longest wait for a change of the roots.
+  static final Duration MAX_WAIT = Duration.ofMinutes(2);
+
+  private static final Executor MAY_BLOCK = Thread::startVirtualThread;
+
+  private final Server server;
+  private final ServiceAuthority authority;
+  private final Router router;
+  private final Timers timers;
+  private final boolean enabled;
+
+  /// @param enabled `connect.enabled`
+  CaRpcHandler(
+      Server server, ServiceAuthority authority, Router router, Timers timers, boolean enabled) {
+    this.server = server;
+    this.authority = authority;
+    this.router = router;
+    this.timers = timers;
+    this.enabled = enabled;
+  }
+
+  void addTo(RpcMethods methods) {
+    for (String method :
+        List.of(CaMessages.ROOTS, CaMessages.SIGN_LEAF, CaMessages.SIGN_INTERMEDIATE)) {
+      methods.on(method, request -> RpcErrors.translate(() -> answer(method, request)));
+    }
+  }
+
+  CompletableFuture<Bytes> answer(String method, Bytes encoded) {
+    if (!enabled) {
+      return CompletableFuture.failedFuture(
+          new ApiException(ErrorKind.REFUSED, ServiceIdentities.DISABLED));
+    }
+    Request request = CaMessages.request(encoded);
+    return server
+        .reads()
+        .barrier(Consistency.DEFAULT)
+        .thenCompose(_ -> {
+          Supplier<CompletableFuture<Bytes>> work = () -> runOrForward(method, request);
+          return method.equals(CaMessages.ROOTS)
+              ? awaitChange(request.index()).thenCompose(_ -> work.get())
+              : server.withToken(request.token(), work);
+        });
+  }
+
+  private CompletableFuture<Bytes> runOrForward(String method, Request request) {
+    return CompletableFuture.supplyAsync(
+        () -> {
+          try {
+            return run(method, request);
+          } catch (ApiException e) {
+            if (e.kind() != ErrorKind.NO_LEADER || request.forwarded()) {
+              throw e;
+            }
+            var call =
+                new RoutedCall(
+                    method, request.forward().encode(), true, CaRpcClient.TIMEOUT, router.nanos());
+            return router.toLeader(call).join().orElseGet(() -> run(method, request));
+          }
+        },
+        MAY_BLOCK);
+  }
+
+  private Bytes run(String method, Request request) {
+    if (method.equals(CaMessages.ROOTS)) {
+      return CaMessages.encode(authority.getOrCreate());
+    }
+    try {
+      if (method.equals(CaMessages.SIGN_LEAF)) {
+        requireWrite(request.token(), Resource.SERVICE, request.subject());
+        return CaMessages.encode(authority.signLeaf(request.subject(), request.publicKey()));
+      }
+      requireWrite(request.token(), Resource.OPERATOR, "");
+      return CaMessages.encode(authority.signIntermediate(request.subject(), request.publicKey()));
+    } catch (ApiException e) {
+      return CaMessages.refusal(e);
+    }
+  }
+
+  private void requireWrite(String token, Resource resource, String name) {
+    if (!server
+        .aclResolver()
+        .resolve(server.reads().snapshot(), token)
+        .authorizer()
+        .allows(resource, Access.WRITE, name)) {
+      throw new ApiException(ErrorKind.FORBIDDEN, "Permission denied");
+    }
+  }
+
+  /// Completes when the authority no longer has this index, or after [#MAX_WAIT].
+  private CompletableFuture<Void> awaitChange(long index) {
+    if (authority.stored().filter(ca -> ca.modifyIndex() == index).isEmpty()) {
+      return CompletableFuture.completedFuture(null);
+    }
+    CompletableFuture<Void> changed = new CompletableFuture<>();
+    ParkedQuery parked =
+        server.blockingQueries().ask(new CaQuery(), index, new ChangeWaiter(changed, MAY_BLOCK));
+    Timers.Scheduled timeout = timers.after(MAX_WAIT, parked::expire);
+    return changed.whenComplete((_, _) -> timeout.cancel());
+  }
+
+  private record CaQuery() implements BlockingQuery<Optional<ServiceCa>> {
+    @Override
+    public Indexed<Optional<ServiceCa>> evaluate(Snapshot snapshot, WatchSet watches) {
+      return ServiceCaTable.get(snapshot, watches);
+    }
+  }
+
+  private record ChangeWaiter(CompletableFuture<Void> changed, Executor executor)
+      implements Waiter<Optional<ServiceCa>> {
+    @Override
+    public void answer(Indexed<Optional<ServiceCa>> result) {
+      changed.complete(null);
+    }
+
+    @Override
+    public void fail(RuntimeException failure) {
+      changed.completeExceptionally(failure);
+    }
+  }
+}

@@ -1,0 +1,23 @@
+package org.consulkv.agent.connect;
+
+import java.time.Instant;
+import org.consulkv.server.connect.CaClient;
+
+/// The certificate of a service with its private key.
+///
+/// @param privateKey in PEM
+/// @param index for blocking queries. Signing writes nothing to the log, so it is the time of issue
+///   in milliseconds, which also increases across restarts of the agent.
+public record Leaf(
+    CaClient.Signed signed,
+    String privateKey,
+    String serialNumber,
+    Instant validAfter,
+    Instant validBefore,
+    long index) {
+  /// Omits the private key.
+  @Override
+  public String toString() {
+    return "Leaf[" + signed.uri() + ", serialNumber=" + serialNumber + "]";
+  }
+}

@@ -1,0 +1,98 @@
+package org.consulkv.agent.connect;
+
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import org.consulkv.agent.acl.AgentTokens;
+import org.consulkv.agent.router.Router;
+import org.consulkv.config.AgentConfig;
+import org.consulkv.config.ConnectConfig;
+import org.consulkv.config.NodeConfig;
+import org.consulkv.runtime.Clock;
+import org.consulkv.runtime.RandomSource;
+import org.consulkv.runtime.Timers;
+import org.consulkv.runtime.rpc.RpcMethods;
+import org.consulkv.server.Server;
+import org.consulkv.server.connect.CaClient;
+import org.consulkv.server.connect.CaMaintenance;
+import org.consulkv.server.connect.ServiceAuthority;
+import org.jspecify.annotations.Nullable;
+
+/// Assembles the parts of an agent that issue certificates to services. None of them generates a
+/// key or calls a server before the first request.
+///
+/// Threading: thread-safe.
+public final class ServiceIdentities implements AutoCloseable {
+  public static final String DISABLED = "Connect must be enabled in order to use this endpoint";
+
+  private final LeafCache leaves;
+  private final @Nullable ServiceAuthority authority;
+  private final @Nullable CaMaintenance maintenance;
+
+  /// @param server empty on a client agent
+  /// @param methods receives the methods of a server
+  public ServiceIdentities(
+      AgentConfig config,
+      Optional<Server> server,
+      Router router,
+      RpcMethods methods,
+      AgentTokens tokens,
+      Clock clock,
+      Timers timers,
+      RandomSource random) {
+    Executor mayBlock = Thread::startVirtualThread;
+    CaClient client;
+    if (server.isEmpty()) {
+      authority = null;
+      maintenance = null;
+      client = new CaRpcClient(router::toServer, router);
+    } else {
+      ConnectConfig connect = config.connect();
+      Optional<CaClient> primary = primary(config.node(), router);
+      authority =
+          new ServiceAuthority(
+              server.get(),
+              connect.ca(),
+              connect.caEncryption(),
+              primary.map(it ->
+                  new ServiceAuthority.Primary(
+                      it, () -> tokens.secret(AgentTokens.Kind.REPLICATION))),
+              clock,
+              random);
+      maintenance = new CaMaintenance(server.get(), authority, primary, timers, mayBlock);
+      if (connect.enabled()) {
+        maintenance.start();
+      }
+      var handler = new CaRpcHandler(server.get(), authority, router, timers, connect.enabled());
+      handler.addTo(methods);
+      client = new CaRpcClient(call -> handler.answer(call.method(), call.request()), router);
+    }
+    leaves = new LeafCache(client, clock, timers, random, mayBlock, LeafCache.MAX_ENTRIES);
+  }
+
+  private static Optional<CaClient> primary(NodeConfig node, Router router) {
+    String name = node.primaryDatacenter();
+    return name.equals(node.datacenter())
+        ? Optional.empty()
+        : Optional.of(new CaRpcClient(call -> router.toDatacenter(name, call), router));
+  }
+
+  public LeafCache leaves() {
+    return leaves;
+  }
+
+  /// @throws IllegalStateException on a client agent, which forwards the requests that need it
+  public ServiceAuthority authority() {
+    if (authority == null) {
+      throw new IllegalStateException("a client agent has no certificate authority");
+    }
+    return authority;
+  }
+
+  @Override
+  public void close() {
+    leaves.close();
+    if (maintenance != null) {
+      maintenance.close();
+    }
+  }
+}

@@ -1,0 +1,198 @@
+package org.consulkv.agent.connect;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.consulkv.pki.CertificateRequest;
+import org.consulkv.pki.Issuer;
+import org.consulkv.runtime.Bytes;
+import org.consulkv.server.ApiException;
+import org.consulkv.server.ErrorKind;
+import org.consulkv.server.connect.CaClient;
+import org.consulkv.server.connect.CaClient.Signed;
+import org.consulkv.server.connect.PublicCertificate;
+import org.consulkv.state.configentry.ConfigValue.Fields;
+import org.consulkv.state.connect.ServiceCa;
+import org.consulkv.testkit.time.SeededRandomSource;
+import org.consulkv.testkit.time.VirtualTime;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class LeafCacheTest {
+  private static final Duration LIFE = Duration.ofMinutes(100);
+
+  private final VirtualTime time = new VirtualTime();
+  private final FakeCa ca;
+  private final LeafCache cache;
+
+  LeafCacheTest() throws GeneralSecurityException {
+    ca = new FakeCa(Issuer.newKeys());
+    cache = new LeafCache(ca, time, time, new SeededRandomSource(1), Runnable::run, 10);
+  }
+
+  private final class FakeCa implements CaClient {
+    final KeyPair keys;
+    Duration life = LIFE;
+    String root;
+    long index = 1;
+    int requests;
+    @Nullable ErrorKind failure;
+    CompletableFuture<Void> rotated = new CompletableFuture<>();
+    CompletableFuture<Void> delivery = CompletableFuture.completedFuture(null);
+
+    FakeCa(KeyPair keys) {
+      this.keys = keys;
+      root = certificate();
+    }
+
+    String certificate() {
+      try {
+        return Issuer.of("ca", keys)
+            .sign(CertificateRequest.ofAuthority("ca", life), keys.getPublic(), time::now);
+      } catch (GeneralSecurityException e) {
+        throw new AssertionError(e);
+      }
+    }
+
+    void rotate() {
+      root = certificate();
+      index++;
+      rotated.complete(null);
+      rotated = new CompletableFuture<>();
+    }
+
+    @Override
+    public CompletableFuture<ServiceCa> roots(long known) {
+      return known == index
+          ? rotated.thenCompose(_ -> roots(0))
+          : CompletableFuture.completedFuture(
+              new ServiceCa(
+                  "x",
+                  Fields.NONE,
+                  List.of(new ServiceCa.Root(root, 0)),
+                  new ServiceCa.Signer(root, List.of(), Bytes.EMPTY, ""),
+                  1,
+                  index));
+    }
+
+    @Override
+    public CompletableFuture<Signed> signLeaf(String token, String service, Bytes publicKey) {
+      requests++;
+      if (failure != null) {
+        return CompletableFuture.failedFuture(new ApiException(failure, failure.name()));
+      }
+      var signed =
+          new Signed(List.of(certificate()), service, PublicCertificate.of(root).id(), index);
+      return delivery.thenApply(_ -> signed);
+    }
+
+    @Override
+    public CompletableFuture<Signed> signIntermediate(String token, String type, Bytes key) {
+      throw new AssertionError("agents need no intermediate");
+    }
+  }
+
+  private Leaf get(String service) {
+    return cache.get(service, "", 0).resultNow();
+  }
+
+  private CompletableFuture<Leaf> next(String service) {
+    return cache.get(service, "", get(service).index());
+  }
+
+  @Test
+  void sharesACertificateOnlyBetweenRequestsWithTheSameToken() {
+    Leaf first = get("web");
+    assertThat(get("web")).isSameAs(first);
+    assertThat(cache.get("web", "other", 0).resultNow().privateKey())
+        .isNotEqualTo(first.privateKey());
+  }
+
+  @Test
+  void spreadsRenewalsBetween60And90PercentOfTheLife() {
+    var renewed = IntStream.range(0, 10).mapToObj(i -> next("s" + i)).toList();
+    time.advance(Duration.ofMinutes(59));
+    assertThat(renewed).noneMatch(CompletableFuture::isDone);
+    time.advance(Duration.ofMinutes(31));
+    assertThat(renewed).map(leaf -> leaf.resultNow().index()).doesNotHaveDuplicates();
+  }
+
+  @Test
+  void renewsAfterARotationAlsoWhatWasSignedJustBeforeIt() {
+    CompletableFuture<Leaf> renewed = next("web");
+    time.advance(Duration.ofSeconds(1));
+    ca.delivery = new CompletableFuture<>();
+    CompletableFuture<Leaf> late = cache.get("late", "", 0);
+    ca.rotate();
+    ca.delivery.complete(null);
+    time.advance(Duration.ofSeconds(2));
+    assertThat(late.resultNow().signed().caIndex()).isEqualTo(1);
+    assertThat(get("late").signed().caIndex()).isEqualTo(2);
+    assertThat(renewed.resultNow().signed().caIndex()).isEqualTo(2);
+  }
+
+  @Test
+  void keepsAValidCertificateWhileRenewalsFail() {
+    Leaf first = get("web");
+    CompletableFuture<Leaf> renewed = next("web");
+    ca.failure = ErrorKind.NO_LEADER;
+    ca.rotate();
+    time.advance(Duration.ofMinutes(1));
+    assertThat(get("web")).isSameAs(first);
+    ca.failure = null;
+    time.advance(Duration.ofSeconds(15));
+    assertThat(renewed).isCompleted();
+  }
+
+  @Test
+  void neverReturnsAnExpiredCertificate() {
+    ca.life = Duration.ofMinutes(2);
+    Leaf _ = get("web");
+    ca.failure = ErrorKind.NO_LEADER;
+    time.advance(ca.life);
+    assertThat(cache.get("web", "", 0).exceptionNow()).hasMessage("NO_LEADER");
+  }
+
+  @Test
+  void dropsACertificateWhoseTokenIsRefused() {
+    CompletableFuture<Leaf> renewed = next("web");
+    ca.failure = ErrorKind.FORBIDDEN;
+    time.advance(Duration.ofMinutes(90));
+    assertThat(renewed.exceptionNow()).hasMessage("FORBIDDEN");
+    assertThat(cache.cached("web", "")).isEmpty();
+  }
+
+  @Test
+  void backsOffAtTheRateLimit() {
+    ca.failure = ErrorKind.TOO_MANY_REQUESTS;
+    var waiting = IntStream.range(0, 10).mapToObj(i -> cache.get("s" + i, "", 0)).toList();
+    time.advance(Duration.ofSeconds(20));
+    assertThat(ca.requests).isBetween(20, 50);
+    ca.failure = null;
+    time.advance(Duration.ofSeconds(10));
+    assertThat(waiting).allSatisfy(leaf -> assertThat(leaf).isCompleted());
+  }
+
+  @Test
+  void evictsOnlyCertificatesThatNobodyWaitsFor() {
+    var waiting = IntStream.range(0, 10).mapToObj(i -> next("s" + i)).toList();
+    assertThatThrownBy(() -> get("more")).hasMessageContaining("limit 10");
+    waiting.get(3).cancel(false);
+    Leaf _ = get("more");
+    assertThat(cache.cached("s3", "")).isEmpty();
+  }
+
+  @Test
+  void stopsRenewingAnUnusedCertificate() {
+    ca.life = Duration.ofDays(3);
+    Leaf _ = get("web");
+    time.advance(Duration.ofDays(30));
+    assertThat(ca.requests).isEqualTo(2);
+  }
+}

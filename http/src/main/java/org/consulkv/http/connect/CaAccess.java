@@ -1,0 +1,41 @@
+package org.consulkv.http.connect;
+
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.consulkv.agent.connect.ServiceIdentities;
+import org.consulkv.http.ApiCall;
+import org.consulkv.http.RequestRouting;
+import org.consulkv.server.ApiException;
+import org.consulkv.server.ErrorKind;
+import org.consulkv.state.Indexed;
+import org.consulkv.state.Snapshot;
+import org.consulkv.state.WatchSet;
+import org.consulkv.state.connect.ServiceCa;
+import org.consulkv.state.connect.ServiceCaTable;
+
+/// Gives endpoints on servers the certificate authority, which the first request creates.
+public record CaAccess(ServiceIdentities identities, RequestRouting routing, Executor mayBlock) {
+  /// Runs the step when the authority exists, or forwards the request to the leader.
+  void whenCreated(ApiCall call, Runnable step) {
+    if (identities.authority().stored().isPresent()) {
+      step.run();
+    } else if (!routing.forwardsToLeader(call)) {
+      call.follow(
+          CompletableFuture.supplyAsync(identities.authority()::getOrCreate, mayBlock),
+          _ -> step.run());
+    }
+  }
+
+  /// @throws ApiException if a snapshot without an authority was restored during the request
+  static Indexed<ServiceCa> read(Snapshot snapshot, WatchSet watches) {
+    Indexed<Optional<ServiceCa>> found = ServiceCaTable.get(snapshot, watches);
+    return new Indexed<>(
+        found.index(),
+        found
+            .value()
+            .orElseThrow(() ->
+                new ApiException(
+                    ErrorKind.REFUSED, "the certificate authority is not initialized; try again")));
+  }
+}

@@ -1,0 +1,142 @@
+package org.consulkv.http.connect;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.netty.util.concurrent.Future;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.consulkv.agent.connect.Leaf;
+import org.consulkv.agent.connect.LeafCache;
+import org.consulkv.http.ApiCall;
+import org.consulkv.http.Headers;
+import org.consulkv.http.Route;
+import org.consulkv.http.Routes;
+import org.consulkv.http.access.Permission;
+import org.consulkv.http.listener.PendingResponse;
+import org.consulkv.http.listener.Response;
+import org.consulkv.http.read.ReadHandler;
+import org.consulkv.http.read.ReadOptions;
+import org.consulkv.server.ApiException;
+import org.consulkv.server.ErrorKind;
+import org.consulkv.server.acl.Access;
+import org.consulkv.server.acl.Resource;
+import org.consulkv.server.connect.SpiffeIds;
+
+/// `/v1/agent/connect/ca/leaf/:service`.
+public final class LeafRoutes {
+  /// How long a request waits if there is no certificate yet, whatever its parameter `wait` is.
+  private static final Duration ISSUE_TIMEOUT = Duration.ofSeconds(45);
+
+  private final ReadHandler reading;
+  private final LeafCache leaves;
+
+  public LeafRoutes(ReadHandler reading, LeafCache leaves) {
+    this.reading = reading;
+    this.leaves = leaves;
+  }
+
+  public void addTo(Routes routes) {
+    routes
+        .at("/v1/agent/connect/ca/leaf/")
+        .on("GET", Permission.on(Resource.SERVICE, Access.WRITE), this::get)
+        .with(Route.Trait.REFUSES_NAMESPACES);
+  }
+
+  private void get(ApiCall call) {
+    ConnectRequests.requireEnabled(call);
+    ReadOptions options = ReadOptions.of(call);
+    SpiffeIds.requireServiceName(call.restText());
+    String datacenter = call.query().first("dc");
+    if (!datacenter.isEmpty() && !datacenter.equals(call.api().config().datacenter())) {
+      throw ApiCall.badRequest(
+          "Invalid dc: an agent issues certificates only for its own datacenter");
+    }
+    Optional<Leaf> cached = leaves.cached(call.restText(), call.effectiveToken());
+    new LeafRead(call, cached, leaves.get(call.restText(), call.effectiveToken(), options.index()))
+        .await(cached.isPresent() ? reading.waitNanos(options.maxWait()) : ISSUE_TIMEOUT.toNanos());
+  }
+
+  /// Threading: its connection's event loop.
+  private final class LeafRead implements PendingResponse {
+    private final ApiCall call;
+    private final Optional<Leaf> cached;
+    private final CompletableFuture<Leaf> next;
+
+    LeafRead(ApiCall call, Optional<Leaf> cached, CompletableFuture<Leaf> next) {
+      this.call = call;
+      this.cached = cached;
+      this.next = next;
+    }
+
+    void await(long waitNanos) {
+      if (next.isDone()) {
+        call.follow(next, this::send);
+        return;
+      }
+      call.exchange().setPending(this);
+      Future<?> timer =
+          call.exchange().loop().schedule(this::answerNow, waitNanos, TimeUnit.NANOSECONDS);
+      var _ =
+          next.whenCompleteAsync(
+              (leaf, failure) -> {
+                timer.cancel(false);
+                if (failure == null) {
+                  call.authorizeAgain(() -> send(leaf), call::fail);
+                } else if (!next.isCancelled()) {
+                  call.sendError(failure);
+                }
+              },
+              call.exchange().loop());
+    }
+
+    @Override
+    public boolean isForChange() {
+      return cached.isPresent();
+    }
+
+    @Override
+    public void onClientDisconnected() {
+      next.cancel(false);
+    }
+
+    @Override
+    public void answerNow() {
+      leaves
+          .cached(call.restText(), call.effectiveToken())
+          .ifPresentOrElse(
+              next::complete,
+              () ->
+                  next.completeExceptionally(
+                      new ApiException(
+                          ErrorKind.OVERLOADED,
+                          "no certificate yet: the servers are unavailable or limit the rate of"
+                              + " signing")));
+    }
+
+    private void send(Leaf leaf) {
+      Response reply =
+          call.reply(200).header(Headers.INDEX, leaf.index()).headerLines(Headers.LEADER_IS_HERE);
+      call.json(
+          cached.equals(Optional.of(leaf))
+              ? reply.headerLines(Headers.CACHE_HIT).header(Headers.AGE, 0)
+              : reply.headerLines(Headers.CACHE_MISS),
+          json -> write(json, call.restText(), leaf));
+    }
+  }
+
+  private static void write(JsonGenerator json, String service, Leaf leaf) throws IOException {
+    json.writeStartObject();
+    json.writeStringField("SerialNumber", leaf.serialNumber());
+    json.writeStringField("CertPEM", String.join("", leaf.signed().chain()));
+    json.writeStringField("PrivateKeyPEM", leaf.privateKey());
+    json.writeStringField("Service", service);
+    json.writeStringField("ServiceURI", leaf.signed().uri());
+    json.writeStringField("ValidAfter", leaf.validAfter().toString());
+    json.writeStringField("ValidBefore", leaf.validBefore().toString());
+    json.writeNumberField("CreateIndex", leaf.index());
+    json.writeNumberField("ModifyIndex", leaf.index());
+    json.writeEndObject();
+  }
+}

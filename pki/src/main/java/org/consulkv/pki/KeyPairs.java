@@ -1,0 +1,117 @@
+package org.consulkv.pki;
+
+import java.io.IOException;
+import java.io.StringReader;
+import java.security.GeneralSecurityException;
+import java.security.InvalidKeyException;
+import java.security.KeyFactory;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.security.PublicKey;
+import java.security.interfaces.ECPrivateKey;
+import java.security.interfaces.ECPublicKey;
+import java.security.interfaces.RSAPublicKey;
+import java.security.spec.PKCS8EncodedKeySpec;
+import java.security.spec.X509EncodedKeySpec;
+import java.util.Locale;
+import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
+import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
+import org.bouncycastle.crypto.params.AsymmetricKeyParameter;
+import org.bouncycastle.crypto.params.ECPrivateKeyParameters;
+import org.bouncycastle.crypto.params.ECPublicKeyParameters;
+import org.bouncycastle.crypto.params.RSAKeyParameters;
+import org.bouncycastle.crypto.params.RSAPrivateCrtKeyParameters;
+import org.bouncycastle.crypto.util.PrivateKeyFactory;
+import org.bouncycastle.crypto.util.SubjectPublicKeyInfoFactory;
+import org.bouncycastle.openssl.PEMKeyPair;
+import org.bouncycastle.openssl.PEMParser;
+
+/// Generates, parses and encodes elliptic curve and RSA keys.
+public final class KeyPairs {
+  private KeyPairs() {}
+
+  /// @param type `ec` or `rsa`
+  public static KeyPair generate(String type, int bits) throws GeneralSecurityException {
+    KeyPairGenerator generator = KeyPairGenerator.getInstance(type);
+    generator.initialize(bits);
+    return generator.generateKeyPair();
+  }
+
+  /// `ec` or `rsa`.
+  public static String type(PublicKey key) {
+    return key.getAlgorithm().toLowerCase(Locale.ROOT);
+  }
+
+  /// The size of an elliptic curve or RSA key.
+  public static int bits(PublicKey key) {
+    return key instanceof RSAPublicKey rsa
+        ? rsa.getModulus().bitLength()
+        : ((ECPublicKey) key).getParams().getOrder().bitLength();
+  }
+
+  /// Encodes an elliptic curve key as `EC PRIVATE KEY` (SEC 1), the format that Consul returns.
+  public static String sec1Pem(KeyPair keys) throws GeneralSecurityException {
+    var info = SubjectPublicKeyInfo.getInstance(keys.getPublic().getEncoded());
+    var key =
+        new org.bouncycastle.asn1.sec.ECPrivateKey(
+            bits(keys.getPublic()),
+            ((ECPrivateKey) keys.getPrivate()).getS(),
+            info.getPublicKeyData(),
+            info.getAlgorithm().getParameters());
+    try {
+      return Issuer.pem("EC PRIVATE KEY", key.getEncoded());
+    } catch (IOException e) {
+      throw new InvalidKeyException("cannot encode the private key", e);
+    }
+  }
+
+  /// Parses a private key in PEM (PKCS #8, PKCS #1 or SEC 1) and computes its public key.
+  public static KeyPair parse(String pem) throws GeneralSecurityException {
+    return Parser.parse(pem);
+  }
+
+  /// A separate class, so that the library's parsers are loaded only for a key of the operator.
+  private static final class Parser {
+    /// Enough for RSA keys of 8192 bits. The parser is recursive, so this also limits its depth.
+    private static final int MAX_CHARACTERS = 8192;
+
+    static KeyPair parse(String pem) throws GeneralSecurityException {
+      if (pem.length() > MAX_CHARACTERS) {
+        throw new InvalidKeyException("longer than " + MAX_CHARACTERS + " characters");
+      }
+      try (PEMParser parser = new PEMParser(new StringReader(pem))) {
+        for (Object block = parser.readObject(); block != null; block = parser.readObject()) {
+          if (block instanceof PEMKeyPair pair) {
+            return complete(pair.getPrivateKeyInfo());
+          }
+          if (block instanceof PrivateKeyInfo info) {
+            return complete(info);
+          }
+        }
+      } catch (IOException | RuntimeException e) { // the library throws both for malformed input
+        throw new InvalidKeyException("malformed private key", e);
+      }
+      throw new InvalidKeyException("no unencrypted private key in PEM");
+    }
+
+    private static KeyPair complete(PrivateKeyInfo info)
+        throws IOException, GeneralSecurityException {
+      AsymmetricKeyParameter publicKey =
+          switch (PrivateKeyFactory.createKey(info)) {
+            case ECPrivateKeyParameters ec ->
+                new ECPublicKeyParameters(
+                    ec.getParameters().getG().multiply(ec.getD()), ec.getParameters());
+            case RSAPrivateCrtKeyParameters rsa ->
+                new RSAKeyParameters(false, rsa.getModulus(), rsa.getPublicExponent());
+            default -> throw new InvalidKeyException("neither an elliptic curve nor an RSA key");
+          };
+      KeyFactory factory =
+          KeyFactory.getInstance(publicKey instanceof RSAKeyParameters ? "RSA" : "EC");
+      byte[] encoded =
+          SubjectPublicKeyInfoFactory.createSubjectPublicKeyInfo(publicKey).getEncoded();
+      return new KeyPair(
+          factory.generatePublic(new X509EncodedKeySpec(encoded)),
+          factory.generatePrivate(new PKCS8EncodedKeySpec(info.getEncoded())));
+    }
+  }
+}

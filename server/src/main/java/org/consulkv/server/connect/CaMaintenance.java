@@ -1,0 +1,92 @@
+package org.consulkv.server.connect;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import org.consulkv.runtime.AsyncErrors;
+import org.consulkv.runtime.Timers;
+import org.consulkv.server.Server;
+import org.consulkv.state.connect.ServiceCa;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Keeps an existing authority up to date while this server leads. In a secondary datacenter, it
+/// watches the roots of the primary one.
+///
+/// Threading: one round at a time; the timer is guarded by its own lock.
+public final class CaMaintenance implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger("agent.server.connect");
+  private static final Duration INTERVAL = Duration.ofMinutes(1);
+  private static final Duration WATCH_PAUSE = Duration.ofSeconds(1);
+  private static final Duration RETRY_PAUSE = Duration.ofSeconds(10);
+
+  private final Server server;
+  private final ServiceAuthority authority;
+  private final Optional<CaClient> primary;
+  private final Timers timers;
+  private final Executor mayBlock;
+  private Timers.@Nullable Scheduled next;
+  private volatile boolean closed;
+
+  /// @param primary empty in the primary datacenter
+  public CaMaintenance(
+      Server server,
+      ServiceAuthority authority,
+      Optional<CaClient> primary,
+      Timers timers,
+      Executor mayBlock) {
+    this.server = server;
+    this.authority = authority;
+    this.primary = primary;
+    this.timers = timers;
+    this.mayBlock = mayBlock;
+  }
+
+  public void start() {
+    schedule(primary.isEmpty() ? INTERVAL : WATCH_PAUSE, 0);
+  }
+
+  private synchronized void schedule(Duration delay, long primaryIndex) {
+    if (!closed) {
+      next =
+          timers.after(
+              delay,
+              () -> {
+                if (server.leads() && authority.stored().isPresent()) {
+                  mayBlock.execute(() -> round(primaryIndex));
+                } else {
+                  start();
+                }
+              });
+    }
+  }
+
+  private void round(long primaryIndex) {
+    try {
+      if (primary.isEmpty()) {
+        authority.maintain();
+        schedule(INTERVAL, 0);
+      } else {
+        ServiceCa remote = primary.get().roots(primaryIndex).join();
+        authority.follow(remote);
+        schedule(WATCH_PAUSE, remote.modifyIndex());
+      }
+    } catch (RuntimeException e) {
+      if (!closed && server.leads()) {
+        LOG.atWarn()
+            .addKeyValue("error", AsyncErrors.cause(e).getMessage())
+            .log("failed to update the certificate authority for services, will retry");
+      }
+      schedule(RETRY_PAUSE, 0);
+    }
+  }
+
+  @Override
+  public synchronized void close() {
+    closed = true;
+    if (next != null) {
+      next.cancel();
+    }
+  }
+}

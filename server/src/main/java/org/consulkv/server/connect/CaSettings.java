@@ -1,0 +1,269 @@
+package org.consulkv.server.connect;
+
+import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.consulkv.base.text.GoDuration;
+import org.consulkv.base.text.Quoting;
+import org.consulkv.pki.Issuer;
+import org.consulkv.pki.KeyPairs;
+import org.consulkv.server.ApiException;
+import org.consulkv.server.ErrorKind;
+import org.consulkv.state.configentry.ConfigValue;
+import org.consulkv.state.configentry.ConfigValue.Absent;
+import org.consulkv.state.configentry.ConfigValue.Fields;
+import org.consulkv.state.configentry.ConfigValue.Numeric;
+import org.consulkv.state.configentry.ConfigValue.Text;
+
+/// The configuration of the built-in provider, from the API or from `connect.ca_config`.
+///
+/// @param fields with the documented names; create it with [#parse], or from stored fields
+public record CaSettings(Fields fields) {
+  public static final String PROVIDER = "consul";
+
+  private static final String LEAF_TTL = "LeafCertTTL";
+  private static final String INTERMEDIATE_TTL = "IntermediateCertTTL";
+  private static final String ROOT_TTL = "RootCertTTL";
+  private static final String KEY_TYPE = "PrivateKeyType";
+  private static final String KEY_BITS = "PrivateKeyBits";
+  private static final String PRIVATE_KEY = "PrivateKey";
+  private static final String ROOT_CERT = "RootCert";
+  private static final String PER_SECOND = "CSRMaxPerSecond";
+  private static final String CONCURRENT = "CSRMaxConcurrent";
+  private static final String CLUSTER_ID = "ClusterID";
+
+  /// Configurations of old releases of Consul contain it. It never had an effect.
+  private static final String ROTATION_PERIOD = "RotationPeriod";
+
+  private static final List<String> NAMES =
+      List.of(
+          LEAF_TTL,
+          INTERMEDIATE_TTL,
+          ROOT_TTL,
+          KEY_TYPE,
+          KEY_BITS,
+          PRIVATE_KEY,
+          ROOT_CERT,
+          PER_SECOND,
+          CONCURRENT,
+          CLUSTER_ID,
+          ROTATION_PERIOD);
+  private static final int MAX_CERTIFICATE_CHARACTERS = 8192;
+
+  public static final CaSettings DEFAULT =
+      new CaSettings(
+          Fields.NONE.with(INTERMEDIATE_TTL, new Text("8760h")).with(LEAF_TTL, new Text("72h")));
+
+  /// Names are compared without case and underscores. Empty and null values select the default.
+  ///
+  /// @throws ApiException if a field is unknown or invalid
+  public static CaSettings parse(Fields given) {
+    Fields fields = DEFAULT.fields;
+    Set<String> seen = new HashSet<>();
+    for (var field : given.fields().entrySet()) {
+      String name =
+          NAMES.stream()
+              .filter(field.getKey().replace("_", "")::equalsIgnoreCase)
+              .findFirst()
+              .orElseThrow(() -> invalid("unknown field " + Quoting.go(field.getKey())));
+      require(seen.add(name), name + " is given more than once");
+      if (!(field.getValue() instanceof Absent) && !field.getValue().equals(new Text(""))) {
+        fields = fields.with(name, field.getValue());
+      }
+    }
+    CaSettings settings = new CaSettings(fields);
+    settings.validate();
+    return settings;
+  }
+
+  private void validate() {
+    require(
+        leafTtl().compareTo(Duration.ofHours(1)) >= 0,
+        "leaf cert TTL must be greater or equal than 1h0m0s");
+    require(
+        leafTtl().compareTo(Duration.ofDays(365)) <= 0,
+        "leaf cert TTL must be less than 8760h0m0s");
+    for (String name : List.of(INTERMEDIATE_TTL, ROOT_TTL)) {
+      Duration ttl = name.equals(ROOT_TTL) ? rootTtl() : intermediateTtl();
+      require(
+          ttl.compareTo(leafTtl().multipliedBy(3)) >= 0,
+          name + " must be at least 3 times " + LEAF_TTL);
+    }
+    requireKeySize(KEY_TYPE + " and " + KEY_BITS, keyType(), keyBits());
+    require(signaturesPerSecond() >= 0, PER_SECOND + " must not be negative");
+    require(concurrentSignatures() >= 0, CONCURRENT + " must not be negative");
+    require(
+        clusterId().matches("(\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12})?"),
+        CLUSTER_ID + " must be a UUID");
+    Duration _ = duration(ROTATION_PERIOD, Duration.ZERO);
+    Optional<KeyPair> keys = keys();
+    Optional<X509Certificate> root = root();
+    if (keys.isPresent() && root.isPresent()) {
+      require(
+          keys.get().getPublic().equals(root.get().getPublicKey()),
+          "PrivateKey does not belong to RootCert");
+    }
+  }
+
+  private static void requireKeySize(String field, String type, int bits) {
+    require(
+        Set.of("ec256", "ec384", "ec521", "rsa2048", "rsa3072", "rsa4096").contains(type + bits),
+        field + " must be ec with 256, 384 or 521 bits, or rsa with 2048, 3072 or 4096 bits");
+  }
+
+  Duration leafTtl() {
+    return duration(LEAF_TTL, Duration.ofDays(3));
+  }
+
+  Duration intermediateTtl() {
+    return duration(INTERMEDIATE_TTL, Duration.ofDays(365));
+  }
+
+  Duration rootTtl() {
+    return duration(ROOT_TTL, Duration.ofDays(3650));
+  }
+
+  String keyType() {
+    return fields.has(KEY_TYPE) ? text(KEY_TYPE).toLowerCase(Locale.ROOT) : "ec";
+  }
+
+  int keyBits() {
+    int bits = whole(KEY_BITS);
+    return bits != 0 ? bits : keyType().equals("rsa") ? 2048 : 256;
+  }
+
+  /// For each server; 0 for no limit.
+  double signaturesPerSecond() {
+    return number(PER_SECOND, 50);
+  }
+
+  /// For each server; 0 for no limit.
+  int concurrentSignatures() {
+    return whole(CONCURRENT);
+  }
+
+  /// The first label of the trust domain; empty for a random one.
+  String clusterId() {
+    return text(CLUSTER_ID).toLowerCase(Locale.ROOT);
+  }
+
+  public boolean hasKey() {
+    return fields.has(PRIVATE_KEY);
+  }
+
+  public boolean hasRoot() {
+    return fields.has(ROOT_CERT);
+  }
+
+  /// The operator's key for the root.
+  Optional<KeyPair> keys() {
+    if (!hasKey()) {
+      return Optional.empty();
+    }
+    try {
+      KeyPair keys = KeyPairs.parse(text(PRIVATE_KEY));
+      requireKeySize(PRIVATE_KEY, KeyPairs.type(keys.getPublic()), KeyPairs.bits(keys.getPublic()));
+      return Optional.of(keys);
+    } catch (GeneralSecurityException e) {
+      throw invalid(PRIVATE_KEY + ": " + e.getMessage());
+    }
+  }
+
+  /// The operator's root certificate.
+  Optional<X509Certificate> root() {
+    if (!hasRoot()) {
+      return Optional.empty();
+    }
+    String pem = text(ROOT_CERT);
+    // It is stored and returned as given, so it must not include a private key.
+    require(
+        pem.length() <= MAX_CERTIFICATE_CHARACTERS
+            && pem.indexOf("-----BEGIN") == pem.lastIndexOf("-----BEGIN"),
+        "RootCert must be one certificate of at most 8 KiB");
+    try {
+      X509Certificate root = Issuer.parse(pem);
+      boolean[] usage = root.getKeyUsage();
+      int keyCertSign = 5;
+      require(
+          root.getBasicConstraints() >= 0 && (usage == null || usage[keyCertSign]),
+          "RootCert is not a CA certificate");
+      require(Issuer.hasIssued(root, root), "RootCert is not self-signed");
+      return Optional.of(root);
+    } catch (GeneralSecurityException e) {
+      throw invalid(ROOT_CERT + ": " + e.getMessage());
+    }
+  }
+
+  /// The fields without the private key, which is stored only once, and encrypted.
+  Fields stored() {
+    return without(List.of(PRIVATE_KEY));
+  }
+
+  /// The same in a secondary datacenter, whose root is that of the primary one.
+  Fields storedInSecondary() {
+    return without(List.of(PRIVATE_KEY, ROOT_CERT, CLUSTER_ID));
+  }
+
+  private Fields without(List<String> names) {
+    Map<String, ConfigValue> kept = new LinkedHashMap<>(fields.fields());
+    names.forEach(kept::remove);
+    return new Fields(kept);
+  }
+
+  private String text(String name) {
+    require(!fields.has(name) || fields.get(name) instanceof Text, name + " must be a string");
+    return fields.text(name);
+  }
+
+  private int whole(String name) {
+    double number = number(name, 0);
+    require(number == (int) number, name + " must be a whole number");
+    return (int) number;
+  }
+
+  private double number(String name, double byDefault) {
+    return switch (fields.get(name)) {
+      case null -> byDefault;
+      case Numeric(double number) when Double.isFinite(number) -> number;
+      case Text(String text) when text.matches("-?[0-9]{1,9}(\\.[0-9]{1,9})?") ->
+          Double.parseDouble(text);
+      default -> throw invalid(name + " must be a number");
+    };
+  }
+
+  private Duration duration(String name, Duration byDefault) {
+    try {
+      return switch (fields.get(name)) {
+        case null -> byDefault;
+        case Numeric(double nanos) -> Duration.ofNanos((long) nanos);
+        default -> GoDuration.parse(text(name));
+      };
+    } catch (IllegalArgumentException e) {
+      throw invalid(name + ": " + e.getMessage());
+    }
+  }
+
+  static void require(boolean holds, String problem) {
+    if (!holds) {
+      throw invalid(problem);
+    }
+  }
+
+  private static ApiException invalid(String problem) {
+    return new ApiException(ErrorKind.REFUSED, "error configuring provider: " + problem);
+  }
+
+  /// Omits the private key.
+  @Override
+  public String toString() {
+    return "CaSettings[" + stored() + "]";
+  }
+}

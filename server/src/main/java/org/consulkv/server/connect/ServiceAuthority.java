@@ -1,0 +1,301 @@
+package org.consulkv.server.connect;
+
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
+import java.security.KeyPair;
+import java.security.PublicKey;
+import java.security.cert.X509Certificate;
+import java.security.spec.X509EncodedKeySpec;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
+import org.consulkv.pki.CertificateRequest;
+import org.consulkv.pki.Issuer;
+import org.consulkv.pki.KeyEncryption;
+import org.consulkv.pki.KeyPairs;
+import org.consulkv.runtime.Bytes;
+import org.consulkv.runtime.Clock;
+import org.consulkv.runtime.RandomSource;
+import org.consulkv.server.ApiException;
+import org.consulkv.server.Consistency;
+import org.consulkv.server.ErrorKind;
+import org.consulkv.server.LogErrors;
+import org.consulkv.server.Server;
+import org.consulkv.server.connect.CaClient.Signed;
+import org.consulkv.state.WatchSet;
+import org.consulkv.state.connect.ServiceCa;
+import org.consulkv.state.connect.ServiceCa.Signer;
+import org.consulkv.state.connect.ServiceCaCommand;
+import org.consulkv.state.connect.ServiceCaOutcome;
+import org.consulkv.state.connect.ServiceCaTable;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The certificate authority for services on one server. The leader creates it when it is first
+/// needed, and changes it; every server signs. Callers check permissions.
+///
+/// All methods except [#stored] block. They throw an [ApiException], of the kind `NO_LEADER` if
+/// only the leader can do the work.
+///
+/// Threading: thread-safe; its own lock orders the changes.
+public final class ServiceAuthority {
+  private static final Logger LOG = LoggerFactory.getLogger("agent.server.connect");
+
+  /// Not the service's name: some clients accept the common name as a host name.
+  private static final String LEAF_COMMON_NAME = "Consul Service";
+
+  private final Server server;
+  private final CaSettings initial;
+  private final Optional<Primary> primary;
+  private final Clock clock;
+  private final CaChanges changes;
+  private final SigningLimiter limiter = new SigningLimiter();
+
+  /// How a secondary datacenter reaches the primary one.
+  ///
+  /// @param token returns the secret of the replication token
+  public record Primary(CaClient client, Supplier<String> token) {}
+
+  /// @param initial the settings of a new authority
+  /// @param primary empty in the primary datacenter
+  public ServiceAuthority(
+      Server server,
+      CaSettings initial,
+      KeyEncryption encryption,
+      Optional<Primary> primary,
+      Clock clock,
+      RandomSource random) {
+    this.server = server;
+    this.initial = initial;
+    this.primary = primary;
+    this.clock = clock;
+    changes = new CaChanges(encryption, clock, random);
+  }
+
+  /// The authority in this server's state.
+  public Optional<ServiceCa> stored() {
+    return ServiceCaTable.get(server.reads().snapshot(), WatchSet.NONE).value();
+  }
+
+  /// Returns the authority, and creates it if there is none.
+  public ServiceCa getOrCreate() {
+    return stored().orElseGet(() -> create(initial));
+  }
+
+  private ServiceCa create(CaSettings settings) {
+    requireLeader();
+    // Outside the lock, so that requests do not queue while the primary datacenter is down.
+    Optional<ServiceCa> remote = primary.map(it -> await(it.client().roots(0)));
+    return change(() -> {
+      Optional<ServiceCa> existing = stored();
+      if (existing.isPresent()) {
+        return existing.get();
+      }
+      return remote.isEmpty()
+          ? changes.create(settings)
+          : new ServiceCa(
+              remote.get().trustDomain(),
+              settings.storedInSecondary(),
+              remote.get().roots(),
+              newIntermediate(settings),
+              0,
+              0);
+    });
+  }
+
+  /// Replaces the settings, and rotates the root if they describe another one.
+  ///
+  /// @param force whether to rotate even if the old root cannot cross-sign the new one
+  public void configure(CaSettings settings, boolean force) {
+    CaSettings.require(
+        primary.isEmpty() || settings.fields().equals(settings.storedInSecondary()),
+        "PrivateKey, RootCert and ClusterID can be set only in the primary datacenter");
+    change(() ->
+        primary.isEmpty()
+            ? changes.configure(getOrCreate(), settings, force)
+            : renewIntermediate(getOrCreate().withConfig(settings.stored())));
+  }
+
+  /// In the primary datacenter: removes replaced roots and renews the active one when it is due.
+  public void maintain() {
+    change(() -> changes.renewRoot(changes.tidy(getOrCreate())));
+  }
+
+  /// In a secondary datacenter: adopts the primary one's roots and renews the intermediate.
+  public void follow(ServiceCa remote) {
+    // Two steps: services must trust a new root even if there is no new intermediate yet.
+    change(() -> changes.tidy(changes.trust(getOrCreate(), remote.trustDomain(), remote.roots())));
+    change(() -> renewIntermediate(getOrCreate()));
+  }
+
+  private ServiceCa renewIntermediate(ServiceCa ca) throws GeneralSecurityException {
+    CaSettings settings = new CaSettings(ca.config());
+    X509Certificate current = Issuer.parse(ca.signer().certificate());
+    boolean usable =
+        Issuer.hasIssued(Issuer.parse(ca.activeRoot()), current)
+            && KeyPairs.bits(current.getPublicKey()) == settings.keyBits()
+            && !changes.isPastHalfLife(ca.signer());
+    return usable ? ca : ca.withSigner(newIntermediate(settings));
+  }
+
+  private Signer newIntermediate(CaSettings settings) throws GeneralSecurityException {
+    Primary remote = primary.orElseThrow();
+    KeyPair keys = KeyPairs.generate(settings.keyType(), settings.keyBits());
+    try {
+      Signed signed =
+          await(
+              remote
+                  .client()
+                  .signIntermediate(
+                      remote.token().get(),
+                      settings.keyType(),
+                      Bytes.owning(keys.getPublic().getEncoded())));
+      return changes.signer(signed.chain().getFirst(), signed.chain(), keys.getPrivate());
+    } catch (ApiException e) {
+      String hint =
+          e.kind() == ErrorKind.FORBIDDEN ? "; acl.tokens.replication needs operator:write" : "";
+      throw new ApiException(
+          ErrorKind.REFUSED,
+          "the primary datacenter signed no intermediate certificate: " + e.getMessage() + hint,
+          e);
+    }
+  }
+
+  /// Signs the certificate of a service, within the rate limits.
+  public Signed signLeaf(String service, Bytes publicKey) {
+    ServiceCa ca = getOrCreate();
+    CaSettings settings = new CaSettings(ca.config());
+    String uri = SpiffeIds.ofService(ca.trustDomain(), server.config().datacenter(), service);
+    limiter.acquire(settings, clock.nanos());
+    try {
+      List<String> usages = List.of(CertificateRequest.SERVER_AUTH, CertificateRequest.CLIENT_AUTH);
+      return sign(
+          ca,
+          new CertificateRequest(
+              LEAF_COMMON_NAME,
+              List.of(),
+              List.of(),
+              List.of(uri),
+              false,
+              usages,
+              List.of(),
+              life(ca, settings.leafTtl())),
+          "ec",
+          publicKey);
+    } catch (GeneralSecurityException e) {
+      throw failed(e);
+    } finally {
+      limiter.release();
+    }
+  }
+
+  /// Signs the certificate of a secondary datacenter.
+  public Signed signIntermediate(String keyType, Bytes publicKey) {
+    if (primary.isPresent()) {
+      throw new ApiException(
+          ErrorKind.REFUSED, server.config().datacenter() + " is not the primary datacenter");
+    }
+    ServiceCa ca = getOrCreate();
+    try {
+      if (Issuer.parse(ca.signer().certificate()).getBasicConstraints() < 1) {
+        throw new ApiException(
+            ErrorKind.REFUSED,
+            "the path length of the signing certificate permits no intermediates");
+      }
+      Duration life = life(ca, new CaSettings(ca.config()).intermediateTtl());
+      Signed signed =
+          sign(
+              ca,
+              changes.authorityRequest("Intermediate", ca.trustDomain(), life),
+              keyType,
+              publicKey);
+      LOG.atInfo()
+          .addKeyValue("id", PublicCertificate.of(signed.chain().getFirst()).id())
+          .log("signed an intermediate certificate");
+      return signed;
+    } catch (GeneralSecurityException e) {
+      throw failed(e);
+    }
+  }
+
+  /// No certificate outlives the one that signs it.
+  private Duration life(ServiceCa ca, Duration wanted) throws GeneralSecurityException {
+    Instant end = Issuer.parse(ca.signer().certificate()).getNotAfter().toInstant();
+    Duration left = Duration.between(clock.now(), end);
+    if (!left.isPositive()) {
+      throw new ApiException(
+          ErrorKind.REFUSED, "the certificate of the authority expired at " + end);
+    }
+    return left.compareTo(wanted) < 0 ? left : wanted;
+  }
+
+  private Signed sign(ServiceCa ca, CertificateRequest request, String keyType, Bytes publicKey)
+      throws GeneralSecurityException {
+    if (!changes.encryption().canDecrypt(ca.signer().encryptionKeyId())) {
+      requireLeader(); // which has the key while a new one is rolled out
+    }
+    PublicKey subject =
+        KeyFactory.getInstance(keyType).generatePublic(new X509EncodedKeySpec(publicKey.toArray()));
+    List<String> chain = new ArrayList<>(ca.signer().chain());
+    chain.addFirst(changes.issuer(ca.signer()).sign(request, subject, clock::now));
+    return new Signed(
+        chain,
+        request.uris().getFirst(),
+        PublicCertificate.of(ca.signer().certificate()).id(),
+        ca.modifyIndex());
+  }
+
+  private interface Change {
+    ServiceCa next() throws GeneralSecurityException;
+  }
+
+  private synchronized ServiceCa change(Change change) {
+    requireLeader();
+    await(server.reads().barrier(Consistency.DEFAULT));
+    ServiceCa next;
+    try {
+      next = change.next();
+    } catch (GeneralSecurityException e) {
+      throw failed(e);
+    }
+    if (stored().equals(Optional.of(next))) {
+      return next;
+    }
+    if (!(await(server.writes().proposeAsLeader(new ServiceCaCommand.Replace(next)))
+        instanceof ServiceCaOutcome.Stored(ServiceCa ca))) {
+      throw new ApiException(
+          ErrorKind.NO_LEADER, "the certificate authority was changed concurrently; try again");
+    }
+    LOG.atInfo()
+        .addKeyValue("active_root", PublicCertificate.of(ca.activeRoot()).id())
+        .addKeyValue("roots", ca.roots().size())
+        .addKeyValue("encryption_key", ca.signer().encryptionKeyId())
+        .log("updated the certificate authority for services");
+    return ca;
+  }
+
+  private void requireLeader() {
+    if (!server.leads()) {
+      throw new ApiException(ErrorKind.NO_LEADER, "No cluster leader");
+    }
+  }
+
+  private static <T extends @Nullable Object> T await(CompletableFuture<T> future) {
+    try {
+      return future.join();
+    } catch (CompletionException e) {
+      throw LogErrors.translate(e);
+    }
+  }
+
+  private static ApiException failed(GeneralSecurityException cause) {
+    return new ApiException(
+        ErrorKind.REFUSED, "cannot create the certificate: " + cause.getMessage(), cause);
+  }
+}
