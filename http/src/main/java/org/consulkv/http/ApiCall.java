@@ -389,7 +389,7 @@ public final class ApiCall implements RequestHandler {
   public String token() {
     String given = query.first("token");
     if (given.isEmpty()) {
-      given = header("X-Consul-Token");
+      given = header(Headers.TOKEN);
     }
     if (!given.isEmpty()) {
       return given;

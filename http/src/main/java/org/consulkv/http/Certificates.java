@@ -2,9 +2,11 @@ package org.consulkv.http;
 
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.JdkSslContext;
+import io.netty.handler.ssl.OpenSsl;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
+import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
@@ -24,7 +26,10 @@ final class Certificates {
   /// @throws AgentException if a certificate or key cannot be read or used
   static SslContext of(AgentConfig config, Optional<KeyManager> automatic) {
     return automatic.isPresent() && config.rpcTls().autoEncrypt().forHttps()
-        ? build(SslContextBuilder.forServer(automatic.get()), config.https())
+        ? build(
+            SslContextBuilder.forServer(automatic.get())
+                .sslProvider(provider("EC", config.https())),
+            config.https())
         : of(config.https());
   }
 
@@ -36,11 +41,21 @@ final class Certificates {
         config.hasCertificate()
             ? TlsFiles.keys(config.certFile(), config.keyFile())
             : TlsFiles.noKeys();
-    return build(SslContextBuilder.forServer(keys), config);
+    SslProvider provider =
+        config.hasCertificate()
+            ? provider(TlsFiles.keyAlgorithm(config.certFile()), config)
+            : SslProvider.JDK;
+    return build(SslContextBuilder.forServer(keys).sslProvider(provider), config);
+  }
+
+  /// BoringSSL is faster (ADR 0260). The JDK supports more kinds of keys and more cipher suites.
+  private static SslProvider provider(String keyAlgorithm, TlsConfig config) {
+    boolean usual = List.of("EC", "RSA").contains(keyAlgorithm) && config.cipherSuites().isEmpty();
+    return usual && OpenSsl.isAvailable() ? SslProvider.OPENSSL : SslProvider.JDK;
   }
 
   private static SslContext build(SslContextBuilder builder, TlsConfig config) {
-    builder.sslProvider(SslProvider.JDK).protocols(config.protocols());
+    builder.protocols(config.protocols());
     if (!config.enabledSuites().isEmpty()) {
       builder.ciphers(config.enabledSuites());
     }
@@ -51,8 +66,10 @@ final class Certificates {
       builder.trustManager(new AgentTrustManager(configured)).clientAuth(ClientAuth.REQUIRE);
     }
     try {
-      var context = (JdkSslContext) builder.build();
-      TlsFiles.requireSupported(config.enabledSuites(), context.context().createSSLEngine());
+      SslContext context = builder.build();
+      if (context instanceof JdkSslContext jdk) {
+        TlsFiles.requireSupported(config.enabledSuites(), jdk.context().createSSLEngine());
+      }
       return context;
     } catch (SSLException | IllegalArgumentException e) {
       throw new AgentException("Failed to start the HTTPS API: " + e.getMessage(), e);

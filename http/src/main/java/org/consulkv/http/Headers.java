@@ -2,10 +2,14 @@ package org.consulkv.http;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.netty.util.AsciiString;
 import org.consulkv.http.listener.Response.HeaderName;
 
 /// Names and lines of the headers in Consul's responses.
 public final class Headers {
+  /// The request header with the token.
+  static final AsciiString TOKEN = AsciiString.cached("X-Consul-Token");
+
   public static final HeaderName INDEX = HeaderName.of("X-Consul-Index");
   public static final HeaderName KNOWN_LEADER = HeaderName.of("X-Consul-Knownleader");
   public static final HeaderName LAST_CONTACT = HeaderName.of("X-Consul-Lastcontact");

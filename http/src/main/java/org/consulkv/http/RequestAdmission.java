@@ -2,6 +2,7 @@ package org.consulkv.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.netty.util.AsciiString;
 import org.consulkv.agent.limit.RequestLimiter;
 import org.consulkv.http.listener.Response;
 import org.consulkv.server.ApiException;
@@ -13,6 +14,9 @@ import org.consulkv.server.ErrorKind;
 ///
 /// Threading: the connection's event loop.
 final class RequestAdmission {
+  private static final AsciiString NAMESPACE = AsciiString.cached("X-Consul-Namespace");
+  private static final AsciiString PARTITION = AsciiString.cached("X-Consul-Partition");
+
   private final ApiCall call;
   private final String path;
 
@@ -88,12 +92,12 @@ final class RequestAdmission {
 
   private void refuseNamespaces() {
     if (call.route().has(Route.Trait.REFUSES_NAMESPACES)) {
-      refuseEnterprise("ns", "X-Consul-Namespace", "Namespaces");
-      refuseEnterprise("partition", "X-Consul-Partition", "Partitions");
+      refuseEnterprise("ns", NAMESPACE, "Namespaces");
+      refuseEnterprise("partition", PARTITION, "Partitions");
     }
   }
 
-  private void refuseEnterprise(String parameter, String header, String what) {
+  private void refuseEnterprise(String parameter, AsciiString header, String what) {
     String found =
         !call.query().isEmpty() && !call.query().first(parameter).isEmpty()
             ? "query parameter: \"" + parameter + "\""

@@ -33,6 +33,17 @@ public final class TlsFiles {
     }
   }
 
+  /// The algorithm of a certificate's key, such as `EC`.
+  ///
+  /// @throws AgentException if the file cannot be read or is malformed
+  public static String keyAlgorithm(String certFile) {
+    try {
+      return PemStores.certificates(Path.of(certFile)).getFirst().getPublicKey().getAlgorithm();
+    } catch (IOException e) {
+      throw new AgentException("Failed to load cert/key pair: " + reason(e), e);
+    }
+  }
+
   /// Detects that only one of the two files was replaced, which would fail every handshake.
   public static void requireMatchingKey(Path certFile, Path keyFile)
       throws IOException, GeneralSecurityException {

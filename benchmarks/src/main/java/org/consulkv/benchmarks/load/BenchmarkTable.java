@@ -9,45 +9,70 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
 import org.consulkv.benchmarks.load.Workload.Measurement;
 
 /// Runs the workloads and prints their results as a Markdown table.
 ///
-/// Arguments: the executable, the number of rounds, the seconds per round, and the names of the
-/// workloads (default: all). Each row shows the round with the median result.
+/// Arguments: the executables, separated by commas; the number of rounds; the seconds per round;
+/// and the names of the workloads (default: all). Several executables, and workloads that are
+/// joined by `+`, are measured in [Turns]. Each row shows the round with the median result.
 public final class BenchmarkTable {
   private static final int PUT_KEYS = 10_000;
   private static final int TXN_SETS = 10;
 
   public static void main(String[] args) throws IOException {
-    // Agents run in directories of their own. A name without a slash is looked up in the PATH.
-    Path consul = args[0].contains("/") ? Path.of(args[0]).toAbsolutePath() : Path.of(args[0]);
+    List<String> executables = List.of(args[0].split(",", -1));
     int rounds = Integer.parseInt(args[1]);
     Duration measured = Duration.ofSeconds(Integer.parseInt(args[2]));
     List<String> names = List.of(args).subList(3, args.length);
-    var setting = new Workload.Setting(consul, measured, measured, Security.NONE);
 
-    Map<String, Workload> workloads = workloads();
-    List<String> selected = names.isEmpty() ? List.copyOf(workloads.keySet()) : names;
-    if (!workloads.keySet().containsAll(selected)) {
-      System.err.println("Unknown workload. Choose from: " + String.join(" ", workloads.keySet()));
+    Set<String> known = workloads().keySet();
+    List<List<String>> groups =
+        (names.isEmpty() ? known : names)
+            .stream().map(group -> List.of(group.split("[+]", -1))).toList();
+    if (!groups.stream().allMatch(known::containsAll)) {
+      System.err.println("Unknown workload. Choose from: " + String.join(" ", known));
       System.exit(2);
     }
 
     // Each round runs all workloads, so that changing load on the machine affects all rows alike.
     var results = new LinkedHashMap<String, List<Measurement>>();
     for (int round = 1; round <= rounds; round++) {
-      for (String name : selected) {
-        Measurement result = Objects.requireNonNull(workloads.get(name)).run(setting);
-        results.computeIfAbsent(name, _ -> new ArrayList<>()).add(result);
-        System.err.println("round " + round + ", " + name + ": " + result.result());
+      for (List<String> group : groups) {
+        for (Row row : compare(group, executables, measured)) {
+          results.computeIfAbsent(row.name(), _ -> new ArrayList<>()).add(row.measurement());
+          System.err.println(
+              "round " + round + ", " + row.name() + ": " + row.measurement().result());
+        }
       }
     }
     System.out.println("| workload | result | server CPU | more |");
     System.out.println("| --- | --- | --- | --- |");
     results.forEach((name, all) ->
         System.out.println("| " + name + " | " + Measurement.median(all).result() + " |"));
+  }
+
+  private record Row(String name, Measurement measurement) {}
+
+  private static List<Row> compare(List<String> names, List<String> executables, Duration measured)
+      throws IOException {
+    Turns turns = new Turns();
+    List<Callable<Row>> rows = new ArrayList<>();
+    for (String name : names) {
+      Workload workload = Objects.requireNonNull(workloads().get(name));
+      for (String executable : executables) {
+        // Agents run in directories of their own. A name without a slash is looked up in the PATH.
+        Path consul =
+            executable.contains("/") ? Path.of(executable).toAbsolutePath() : Path.of(executable);
+        var setting = new Workload.Setting(consul, measured, measured, Security.NONE, turns);
+        String label = executables.size() == 1 ? name : name + " (" + executable + ")";
+        rows.add(() -> new Row(label, workload.run(setting)));
+      }
+    }
+    return turns.runAll(rows);
   }
 
   private static Map<String, Workload> workloads() {

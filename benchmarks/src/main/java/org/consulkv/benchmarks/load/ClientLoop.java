@@ -19,12 +19,10 @@ final class ClientLoop implements AutoCloseable {
   }
 
   private final Selector selector;
-  private final ByteBuffer received;
+  private final ByteBuffer received = ByteBuffer.allocateDirect(1 << 20);
   private final List<Connection> connections = new ArrayList<>();
 
   ClientLoop(ServerProcess server, Security security, int size) throws IOException {
-    // Ciphers are fastest on arrays, sockets on direct memory.
-    received = security.https() ? ByteBuffer.allocate(1 << 20) : ByteBuffer.allocateDirect(1 << 20);
     selector = Selector.open();
     for (int i = 0; i < size; i++) {
       Connection connection = Connection.open(i, server, security);

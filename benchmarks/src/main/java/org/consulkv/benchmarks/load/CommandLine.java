@@ -23,6 +23,7 @@ final class CommandLine implements Workload {
               "bench/key");
       double[] millis = new double[RUNS];
       for (int i = 0; i < RUNS; i++) {
+        setting.turns().pass();
         long start = System.nanoTime();
         run(command);
         millis[i] = (System.nanoTime() - start) / 1e6;

@@ -34,13 +34,11 @@ record DnsThroughput(int instances, Type type) implements Workload {
         ServiceWorkloads.register(client, instances);
       }
       try (Run run = new Run(server)) {
-        run.forNanos(setting.warmUp().toNanos());
+        setting.turns().run(setting.warmUp(), run::runUntil);
         run.latencies = new Histogram();
         run.lost = 0;
         double cpu = server.cpuSeconds();
-        long start = System.nanoTime();
-        run.forNanos(setting.measured().toNanos());
-        double seconds = (System.nanoTime() - start) / 1e9;
+        double seconds = setting.turns().run(setting.measured(), run::runUntil);
         double micros = (server.cpuSeconds() - cpu) * 1e6;
         double rate = run.latencies.total() / seconds;
         return Measurement.of(
@@ -60,6 +58,7 @@ record DnsThroughput(int instances, Type type) implements Workload {
   private static final class Socket {
     private final DatagramChannel channel;
     private long sentNanos;
+    private boolean waiting;
 
     Socket(DatagramChannel channel) {
       this.channel = channel;
@@ -71,6 +70,7 @@ record DnsThroughput(int instances, Type type) implements Workload {
     private final ByteBuffer question = question();
     private final ByteBuffer received = ByteBuffer.allocateDirect(1 << 16);
     private Histogram latencies = new Histogram();
+    private long endNanos;
     private int lost;
     private int answerBytes;
 
@@ -80,19 +80,33 @@ record DnsThroughput(int instances, Type type) implements Workload {
         channel.configureBlocking(false);
         Socket socket = new Socket(channel);
         channel.register(selector, SelectionKey.OP_READ, socket);
-        ask(socket);
       }
     }
 
     private void ask(Socket socket) throws IOException {
+      socket.waiting = true;
       socket.sentNanos = System.nanoTime();
       socket.channel.write(question.rewind());
     }
 
-    void forNanos(long time) throws IOException {
-      long end = System.nanoTime() + time;
+    private void next(Socket socket) throws IOException {
+      socket.waiting = false;
+      if (System.nanoTime() < endNanos) {
+        ask(socket);
+      }
+    }
+
+    private boolean isWaiting() {
+      return selector.keys().stream().anyMatch(key -> ((Socket) key.attachment()).waiting);
+    }
+
+    void runUntil(long endNanos) throws IOException {
+      this.endNanos = endNanos;
+      for (SelectionKey key : selector.keys()) {
+        ask((Socket) key.attachment());
+      }
       long nextLook = System.nanoTime();
-      while (System.nanoTime() < end) {
+      while (System.nanoTime() < endNanos || isWaiting()) {
         selector.selectNow();
         if (selector.selectedKeys().isEmpty()) {
           selector.select(10);
@@ -120,15 +134,15 @@ record DnsThroughput(int instances, Type type) implements Workload {
       }
       answerBytes = length;
       latencies.add(System.nanoTime() - socket.sentNanos);
-      ask(socket);
+      next(socket);
     }
 
     private void askAgain() throws IOException {
       for (SelectionKey key : selector.keys()) {
         Socket socket = (Socket) key.attachment();
-        if (System.nanoTime() - socket.sentNanos > RESEND_MILLIS * 1_000_000L) {
+        if (socket.waiting && System.nanoTime() - socket.sentNanos > RESEND_MILLIS * 1_000_000L) {
           lost++;
-          ask(socket);
+          next(socket);
         }
       }
     }

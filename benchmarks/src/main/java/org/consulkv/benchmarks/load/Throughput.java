@@ -38,12 +38,10 @@ record Throughput(Preparation preparation, RequestSource requests) implements Wo
     }
     try (ClientLoop loop = new ClientLoop(asked, setting.security(), CONNECTIONS)) {
       Run run = new Run(loop);
-      run.forTime(setting.warmUp());
+      setting.turns().run(setting.warmUp(), run::runUntil);
       run.reset();
       double cpu = cpuSeconds(servers);
-      long start = System.nanoTime();
-      run.forTime(setting.measured());
-      double seconds = (System.nanoTime() - start) / 1e9;
+      double seconds = setting.turns().run(setting.measured(), run::runUntil);
       double micros = (cpuSeconds(servers) - cpu) * 1e6;
       Histogram latencies = run.latencies;
       double rate = latencies.total() / seconds;
@@ -72,18 +70,24 @@ record Throughput(Preparation preparation, RequestSource requests) implements Wo
     private final ClientLoop loop;
     private Histogram latencies = new Histogram();
     private long sent;
+    private long endNanos;
+    private int busyConnections;
 
-    Run(ClientLoop loop) throws IOException {
+    Run(ClientLoop loop) {
       this.loop = loop;
-      for (Connection connection : loop.connections()) {
-        connection.send(requests.next(sent++));
-      }
     }
 
-    void forTime(Duration time) throws IOException {
-      long end = System.nanoTime() + time.toNanos();
-      while (System.nanoTime() < end) {
+    void runUntil(long endNanos) throws IOException {
+      this.endNanos = endNanos;
+      for (Connection connection : loop.connections()) {
+        connection.send(requests.next(sent++));
+        busyConnections++;
+      }
+      while (busyConnections > 0) {
         loop.poll(this::answered, 100);
+        if (System.nanoTime() - endNanos > Duration.ofMinutes(1).toNanos()) {
+          throw new IOException(busyConnections + " requests were not answered");
+        }
       }
     }
 
@@ -97,7 +101,11 @@ record Throughput(Preparation preparation, RequestSource requests) implements Wo
         throw new IOException("status " + status);
       }
       latencies.add(System.nanoTime() - connection.sentNanos());
-      connection.send(requests.next(sent++));
+      if (System.nanoTime() < endNanos) {
+        connection.send(requests.next(sent++));
+      } else {
+        busyConnections--;
+      }
     }
   }
 }

@@ -1,34 +1,33 @@
 package org.consulkv.benchmarks.load;
 
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.handler.ssl.SslContextBuilder;
 import java.io.EOFException;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.CertificateFactory;
-import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult;
-import javax.net.ssl.TrustManagerFactory;
 
-/// The client side of TLS on one connection.
+/// The client side of TLS on one connection. It uses the distribution's BoringSSL, to leave the
+/// cores to the server.
 ///
 /// Threading: confined to the thread of its [ClientLoop].
 final class TlsSession {
   private final SocketChannel channel;
   private final SSLEngine engine;
-  private final ByteBuffer incoming = ByteBuffer.allocate(1 << 17);
-  private final ByteBuffer outgoing = ByteBuffer.allocate(1 << 15);
+  private final ByteBuffer incoming = ByteBuffer.allocateDirect(1 << 17);
+  private final ByteBuffer outgoing = ByteBuffer.allocateDirect(1 << 15);
 
   /// Performs the handshake on a channel in blocking mode.
   TlsSession(SocketChannel channel, Path caFile) throws IOException {
     this.channel = channel;
-    engine = trusting(caFile).createSSLEngine();
-    engine.setUseClientMode(true);
+    engine =
+        SslContextBuilder.forClient()
+            .trustManager(caFile.toFile())
+            .build()
+            .newEngine(ByteBufAllocator.DEFAULT, "localhost", 0);
     engine.beginHandshake();
     ByteBuffer discarded = ByteBuffer.allocate(incoming.capacity());
     while (engine.getHandshakeStatus() != SSLEngineResult.HandshakeStatus.NOT_HANDSHAKING) {
@@ -43,22 +42,6 @@ final class TlsSession {
           }
         }
       }
-    }
-  }
-
-  private static SSLContext trusting(Path caFile) throws IOException {
-    try (InputStream pem = Files.newInputStream(caFile)) {
-      KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
-      store.load(null, null);
-      store.setCertificateEntry(
-          "ca", CertificateFactory.getInstance("X.509").generateCertificate(pem));
-      var trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-      trust.init(store);
-      SSLContext context = SSLContext.getInstance("TLS");
-      context.init(null, trust.getTrustManagers(), null);
-      return context;
-    } catch (GeneralSecurityException e) {
-      throw new IOException("cannot read the certificate authority " + caFile, e);
     }
   }
 

@@ -2,6 +2,8 @@ package org.consulkv.benchmarks.load;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.consulkv.benchmarks.load.Workload.Measurement;
@@ -15,14 +17,15 @@ import org.consulkv.benchmarks.load.Workload.Measurement;
 record Watchers(
     int watchers, String path, Throughput.Preparation preparation, Change change, Result result)
     implements Workload {
-  private static final int WRITES = 5;
+  private static final int WARM_UP_WRITES = 5;
+  private static final int WRITES = 9;
   private static final long QUIET_MILLIS = 300;
 
   interface Change {
     ByteBuffer with(long number);
   }
 
-  /// Measurement of the last write.
+  /// Measurement of one write.
   ///
   /// @param millis time until the last watcher was answered
   /// @param cpuSeconds CPU time of the server meanwhile
@@ -65,9 +68,9 @@ record Watchers(
           connection.send(Requests.get(path));
         }
         awaitAll(loop);
-        WakeResult woken = new WakeResult(watchers, 0, 0, 0);
-        long warm = System.nanoTime() + setting.warmUp().toNanos();
-        for (int write = 1; write <= WRITES || System.nanoTime() < warm; write++) {
+        List<WakeResult> results = new ArrayList<>();
+        for (int write = 1; write <= WARM_UP_WRITES + WRITES; write++) {
+          setting.turns().pass();
           park(loop, server);
           double parked = (server.residentBytes() - residentBefore) / (double) watchers;
           double cpuBefore = server.cpuSeconds();
@@ -76,9 +79,11 @@ record Watchers(
           awaitAll(loop);
           double millis = (System.nanoTime() - start) / 1e6;
           client.await();
-          woken = new WakeResult(watchers, millis, server.cpuSeconds() - cpuBefore, parked);
+          if (write > WARM_UP_WRITES) {
+            results.add(new WakeResult(watchers, millis, server.cpuSeconds() - cpuBefore, parked));
+          }
         }
-        return result.of(woken);
+        return Measurement.median(results.stream().map(result::of).toList());
       }
     }
   }

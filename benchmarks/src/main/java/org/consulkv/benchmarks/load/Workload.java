@@ -16,13 +16,15 @@ interface Workload {
   /// The same workload with access control or TLS; for [Throughput] and [Watchers] on one server.
   default Workload with(Security security) {
     return setting ->
-        run(new Setting(setting.consul(), setting.warmUp(), setting.measured(), security));
+        run(
+            new Setting(
+                setting.consul(), setting.warmUp(), setting.measured(), security, setting.turns()));
   }
 
   /// @param consul the executable
   /// @param warmUp time during which requests are not counted
   /// @param measured time during which requests are counted
-  record Setting(Path consul, Duration warmUp, Duration measured, Security security) {}
+  record Setting(Path consul, Duration warmUp, Duration measured, Security security, Turns turns) {}
 
   /// Result of one round.
   ///

@@ -229,7 +229,13 @@ public final class ReadHandler {
   private <T> void send(
       ApiCall call, Route route, ReadOptions options, Indexed<ReadResult<T>> result) {
     ReadResult<T> found = result.value();
-    Response reply = head(call.reply(found.status()), route, options, result, call.hasToken());
+    Response reply =
+        head(
+            call.reply(found.status()),
+            route,
+            options,
+            result,
+            found.isFiltered() && call.hasToken());
     call.send(found.addTo(reply, call.exchange().allocator()));
   }
 

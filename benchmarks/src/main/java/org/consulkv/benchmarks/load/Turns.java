@@ -1,0 +1,67 @@
+package org.consulkv.benchmarks.load;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
+
+/// Lets the workloads that are compared take turns. The speed of a shared machine changes by a
+/// factor of two within a minute; with short turns, that affects all of them alike.
+///
+/// Threading: each workload has a thread, and one of them runs at a time.
+final class Turns {
+  private static final Duration LENGTH = Duration.ofMillis(200);
+
+  private final Semaphore turn = new Semaphore(1, true);
+
+  interface Load {
+    /// Sends requests until [System#nanoTime] reaches `endNanos`, then waits for their responses.
+    void runUntil(long endNanos) throws IOException;
+  }
+
+  /// Runs the workloads and returns their results in the same order. One that never calls [#pass]
+  /// runs without interruption.
+  <T> List<T> runAll(List<Callable<T>> workloads) throws IOException {
+    List<Future<T>> results = new ArrayList<>();
+    try (var threads = Executors.newCachedThreadPool()) {
+      workloads.forEach(workload -> results.add(threads.submit(() -> inTurn(workload))));
+    }
+    for (Future<T> result : results) {
+      if (result.state() == Future.State.FAILED) {
+        throw new IOException("a workload failed", result.exceptionNow());
+      }
+    }
+    return results.stream().map(Future::resultNow).toList();
+  }
+
+  private <T> T inTurn(Callable<T> workload) throws Exception {
+    turn.acquire();
+    try {
+      return workload.call();
+    } finally {
+      turn.release();
+    }
+  }
+
+  /// Ends the caller's turn and waits for its next one.
+  void pass() {
+    turn.release();
+    turn.acquireUninterruptibly();
+  }
+
+  /// Runs a load in turns that add up to about `total`, and returns their exact sum in seconds.
+  double run(Duration total, Load load) throws IOException {
+    long nanos = 0;
+    for (long left = total.dividedBy(LENGTH); left > 0; left--) {
+      pass();
+      long start = System.nanoTime();
+      load.runUntil(start + LENGTH.toNanos());
+      nanos += System.nanoTime() - start;
+    }
+    return nanos / 1e9;
+  }
+}
