@@ -226,7 +226,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
-          <fork>true</fork>
+          <!-- The -J options apply when Maven itself runs on another JDK and starts javac; otherwise .mvn/jvm.config does. -->
           <showWarnings>true</showWarnings>
           <compilerArgs>
             <arg>-Xlint:all,-path,-processing,-serial,-classfile,-requires-automatic</arg>

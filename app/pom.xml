@@ -112,6 +112,23 @@
               <overWriteSnapshots>true</overWriteSnapshots>
             </configuration>
           </execution>
+          <!-- Otherwise Netty searches all jars for its native libraries at each start, and copies them to /tmp. -->
+          <execution>
+            <id>dist-native</id>
+            <phase>package</phase>
+            <goals>
+              <goal>unpack-dependencies</goal>
+            </goals>
+            <configuration>
+              <includeClassifiers>linux-x86_64,linux-aarch_64</includeClassifiers>
+              <includes>META-INF/native/*.so</includes>
+              <outputDirectory>${dist}/lib/native</outputDirectory>
+              <overWriteReleases>true</overWriteReleases>
+              <fileMappers>
+                <org.codehaus.plexus.components.io.filemappers.FlattenFileMapper/>
+              </fileMappers>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <plugin>

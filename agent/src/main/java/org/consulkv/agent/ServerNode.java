@@ -17,6 +17,7 @@ import org.consulkv.agent.lifecycle.ServerPort;
 import org.consulkv.agent.metrics.Metrics;
 import org.consulkv.agent.snapshot.ScheduledSnapshots;
 import org.consulkv.base.text.AddressFormat;
+import org.consulkv.base.time.Durations;
 import org.consulkv.config.AclConfig;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.config.RaftConfig.SnapshotSchedule;
@@ -234,7 +235,7 @@ final class ServerNode implements AutoCloseable {
             clusterRpc,
             log.file()::cluster,
             config.raft().autopilot(),
-            HEARTBEAT.multipliedBy(config.raft().multiplier()),
+            Durations.multiply(HEARTBEAT, config.raft().multiplier()),
             new ServerMetrics(metrics)));
   }
 

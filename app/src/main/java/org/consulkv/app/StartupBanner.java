@@ -24,8 +24,8 @@ final class StartupBanner {
                  Node name: '%s'
                 Datacenter: '%s' (Segment: '%s')
                     Server: %s (Bootstrap: %s)
-               Client Addr: %s (HTTP: %d, HTTPS: %d, gRPC: %d, DNS: %d)
-              Cluster Addr: %s (LAN: %d, WAN: %d)
+               Client Addr: %s (HTTP: %s, HTTPS: %s, gRPC: %s, DNS: %s)
+              Cluster Addr: %s (LAN: %s, WAN: %s)
                    Encrypt: Gossip: %s, TLS-Outgoing: %s, TLS-Incoming: %s, Auto-Encrypt-TLS: %s
 
         ==> Log data will now stream in as it occurs:

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.consulkv.base.time.Durations;
 import org.consulkv.checks.Prober.ProberFactory;
 import org.jspecify.annotations.Nullable;
 
@@ -41,7 +42,7 @@ final class SystemProberFactory implements ProberFactory {
   /// Half of the interval, so that waiting for an answer does not delay the next run, but at most
   /// ten seconds.
   private static Duration udpWait(CheckDefinition check) {
-    Duration half = PeriodicCheck.interval(check).dividedBy(2);
+    Duration half = Durations.divide(PeriodicCheck.interval(check), 2);
     Duration max = Duration.ofSeconds(10);
     return half.compareTo(max) < 0 ? half : max;
   }

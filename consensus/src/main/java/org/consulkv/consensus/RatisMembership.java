@@ -13,6 +13,7 @@ import org.apache.ratis.protocol.exceptions.LeaderNotReadyException;
 import org.apache.ratis.protocol.exceptions.LeaderSteppingDownException;
 import org.apache.ratis.protocol.exceptions.NotLeaderException;
 import org.apache.ratis.protocol.exceptions.ReconfigurationInProgressException;
+import org.consulkv.base.time.Durations;
 import org.consulkv.runtime.AsyncErrors;
 import org.consulkv.runtime.LogException;
 import org.consulkv.runtime.LogException.Reason;
@@ -113,7 +114,7 @@ final class RatisMembership<R> implements LogMembership {
     if (id.isEmpty()) {
       List<String> reachable =
           leader.reachableFollowers().stream().filter(others::contains).toList();
-      Duration timeout = TRANSFER_TIMEOUT.dividedBy(Math.max(1, reachable.size()));
+      Duration timeout = Durations.divide(TRANSFER_TIMEOUT, Math.max(1, reachable.size()));
       return transfer(leader, reachable.iterator(), timeout, "no other voter is reachable");
     }
     return others.contains(id)

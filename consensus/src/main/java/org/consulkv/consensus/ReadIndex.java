@@ -9,6 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
+import org.consulkv.base.time.Durations;
 import org.consulkv.runtime.AsyncErrors;
 import org.consulkv.runtime.Bytes;
 import org.consulkv.runtime.LogException;
@@ -79,7 +80,7 @@ final class ReadIndex {
         new RequestCoalescer<>(
             this::fetch,
             timers,
-            timeout.multipliedBy(2),
+            Durations.multiply(timeout, 2),
             () -> noLeader("timed out waiting for the leader"));
   }
 
@@ -133,7 +134,7 @@ final class ReadIndex {
   private CompletableFuture<ReadPoint> fetch() {
     String leader = requireOpen().leader().orElseThrow(() -> noLeader("no known leader"));
     return peers
-        .call(leader, READ, Bytes.EMPTY, timeout.multipliedBy(2))
+        .call(leader, READ, Bytes.EMPTY, Durations.multiply(timeout, 2))
         .handle((answer, failure) -> {
           if (failure != null) {
             throw noLeader("the leader cannot be reached: " + cause(failure).getMessage());

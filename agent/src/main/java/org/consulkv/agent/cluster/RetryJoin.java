@@ -7,6 +7,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.consulkv.agent.AgentException;
 import org.consulkv.base.text.GoDuration;
+import org.consulkv.base.time.Durations;
 import org.consulkv.config.JoinConfig;
 import org.consulkv.runtime.Timers;
 import org.consulkv.runtime.Timers.Scheduled;
@@ -142,7 +143,7 @@ final class RetryJoin implements AutoCloseable {
     Duration delay = untilCounted;
     if (attempts == 1 && earlyDelay.compareTo(untilCounted) < 0) {
       delay = earlyDelay;
-      earlyDelay = earlyDelay.multipliedBy(2);
+      earlyDelay = Durations.multiply(earlyDelay, 2);
     }
     untilCounted = untilCounted.minus(delay);
     return delay;

@@ -18,6 +18,7 @@ import org.consulkv.agent.cache.CacheLimits;
 import org.consulkv.agent.cache.Fetcher.FetchResult;
 import org.consulkv.agent.cluster.ServerDirectory;
 import org.consulkv.agent.metrics.Metrics.Counter;
+import org.consulkv.base.time.Durations;
 import org.consulkv.runtime.Bytes;
 import org.consulkv.runtime.Clock;
 import org.consulkv.runtime.RandomSource;
@@ -291,7 +292,7 @@ public final class Router implements AutoCloseable {
 
     /// The approximate pause after this number of attempts.
     Duration pause(int tries) {
-      return FIRST_PAUSE.multipliedBy(1L << Math.min(tries, DOUBLINGS));
+      return Durations.multiply(FIRST_PAUSE, 1L << Math.min(tries, DOUBLINGS));
     }
   }
 }

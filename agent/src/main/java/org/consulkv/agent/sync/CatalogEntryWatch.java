@@ -2,6 +2,7 @@ package org.consulkv.agent.sync;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.consulkv.base.time.Durations;
 import org.consulkv.runtime.RandomSource;
 import org.consulkv.runtime.Timers;
 import org.consulkv.runtime.Timers.Scheduled;
@@ -93,7 +94,7 @@ public final class CatalogEntryWatch implements AutoCloseable {
       if (pauseReset != null) {
         pauseReset.cancel();
       }
-      pauseReset = timers.after(MAX_PAUSE.multipliedBy(2), this::resetPause);
+      pauseReset = timers.after(Durations.multiply(MAX_PAUSE, 2), this::resetPause);
     }
     seenIndex = index;
     timers.after(MIN_QUERY_INTERVAL, () -> query(index));
@@ -115,7 +116,7 @@ public final class CatalogEntryWatch implements AutoCloseable {
 
   private static Duration pause(int changes) {
     int doublings = Math.clamp(changes - CHANGES_WITHOUT_BACKOFF, 0, 6);
-    Duration pause = MIN_PAUSE.multipliedBy(1L << doublings);
+    Duration pause = Durations.multiply(MIN_PAUSE, 1L << doublings);
     return pause.compareTo(MAX_PAUSE) < 0 ? pause : MAX_PAUSE;
   }
 

@@ -1,6 +1,7 @@
 package org.consulkv.agent.sync;
 
 import java.time.Duration;
+import org.consulkv.base.time.Durations;
 import org.consulkv.runtime.RandomSource;
 
 /// When to sync. As in Consul, a full sync runs once a minute, and less often in large clusters,
@@ -23,7 +24,7 @@ public record SyncIntervals(Duration interval, Duration retry, Duration leaderRe
     for (long size = SMALL_CLUSTER; size < nodes; size *= 2) {
       doublings++;
     }
-    Duration scaled = interval.multipliedBy(1 + doublings);
+    Duration scaled = Durations.multiply(interval, 1 + doublings);
     return scaled.plus(upTo(scaled, randomSource));
   }
 

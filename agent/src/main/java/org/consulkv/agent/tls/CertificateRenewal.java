@@ -3,6 +3,7 @@ package org.consulkv.agent.tls;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import org.consulkv.base.time.Durations;
 import org.consulkv.runtime.Clock;
 import org.consulkv.runtime.RandomSource;
 import org.consulkv.runtime.Timers;
@@ -93,7 +94,8 @@ final class CertificateRenewal implements AutoCloseable {
     running = false;
     failures = 0;
     earliestNanos = clock.nanos() + MIN_PAUSE.toNanos();
-    schedule(lifetime.dividedBy(2).plusNanos(randomSource.below(1 + lifetime.toNanos() / 5)));
+    schedule(
+        Durations.divide(lifetime, 2).plusNanos(randomSource.below(1 + lifetime.toNanos() / 5)));
   }
 
   private synchronized void failed() {

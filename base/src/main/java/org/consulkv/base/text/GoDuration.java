@@ -1,6 +1,5 @@
 package org.consulkv.base.text;
 
-import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.Map;
 
@@ -17,7 +16,6 @@ public final class GoDuration {
           "s", 1_000_000_000L,
           "m", 60_000_000_000L,
           "h", 3_600_000_000_000L);
-  private static final BigDecimal LARGEST = BigDecimal.valueOf(Long.MAX_VALUE);
 
   private GoDuration() {}
 
@@ -35,10 +33,10 @@ public final class GoDuration {
     if (rest.isEmpty()) {
       throw invalid(text);
     }
-    BigDecimal nanos = BigDecimal.ZERO;
+    long nanos = 0;
     while (!rest.isEmpty()) {
       int numberEnd = numberEnd(rest);
-      BigDecimal number = number(rest.substring(0, numberEnd), text);
+      String number = number(rest.substring(0, numberEnd), text);
       rest = rest.substring(numberEnd);
       int unitEnd = unitEnd(rest);
       if (unitEnd == 0) {
@@ -50,14 +48,14 @@ public final class GoDuration {
         throw new IllegalArgumentException(
             "time: unknown unit " + Quoting.go(unit) + " in duration " + Quoting.go(text));
       }
-      nanos = nanos.add(number.multiply(BigDecimal.valueOf(unitNanos)));
-      if (nanos.compareTo(LARGEST) > 0) {
+      try {
+        nanos = Math.addExact(nanos, nanos(number, unitNanos));
+      } catch (ArithmeticException _) {
         throw invalid(text);
       }
       rest = rest.substring(unitEnd);
     }
-    long value = nanos.longValue();
-    return Duration.ofNanos(negative ? -value : value);
+    return Duration.ofNanos(negative ? -nanos : nanos);
   }
 
   public static String format(Duration duration) {
@@ -85,8 +83,14 @@ public final class GoDuration {
   }
 
   private static String decimal(long nanos, long unitNanos) {
-    BigDecimal value = BigDecimal.valueOf(nanos).divide(BigDecimal.valueOf(unitNanos));
-    return value.signum() == 0 ? "0" : value.stripTrailingZeros().toPlainString();
+    var text = new StringBuilder().append(nanos / unitNanos);
+    if (nanos % unitNanos != 0) {
+      text.append('.');
+    }
+    for (long rest = nanos % unitNanos; rest != 0; rest = rest * 10 % unitNanos) {
+      text.append(rest * 10 / unitNanos);
+    }
+    return text.toString();
   }
 
   private static int numberEnd(String text) {
@@ -109,13 +113,29 @@ public final class GoDuration {
     return c >= '0' && c <= '9';
   }
 
-  private static BigDecimal number(String digits, String text) {
+  private static String number(String digits, String text) {
     if (digits.chars().noneMatch(c -> c != '.')
         || digits.indexOf('.') != digits.lastIndexOf('.')
         || digits.length() > 64) {
       throw invalid(text);
     }
-    return new BigDecimal(digits.startsWith(".") ? "0" + digits : digits);
+    return digits;
+  }
+
+  /// Rounds down to whole nanoseconds.
+  ///
+  /// @throws ArithmeticException if the result overflows
+  private static long nanos(String number, long unitNanos) {
+    int point = number.contains(".") ? number.indexOf('.') : number.length();
+    long whole = 0;
+    for (int i = 0; i < point; i++) {
+      whole = Math.addExact(Math.multiplyExact(whole, 10), number.charAt(i) - '0');
+    }
+    long fraction = 0;
+    for (int i = number.length() - 1; i > point; i--) {
+      fraction = (fraction + (number.charAt(i) - '0') * unitNanos) / 10;
+    }
+    return Math.addExact(Math.multiplyExact(whole, unitNanos), fraction);
   }
 
   private static IllegalArgumentException invalid(String text) {

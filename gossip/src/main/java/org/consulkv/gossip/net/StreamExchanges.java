@@ -28,6 +28,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
+import org.consulkv.base.time.Durations;
 import org.consulkv.gossip.msgpack.MalformedException;
 import org.consulkv.gossip.swim.Address;
 import org.consulkv.gossip.wire.StreamAssembler;
@@ -127,7 +128,7 @@ final class StreamExchanges {
                         .addLast(new ReadTimeoutHandler(limitMillis, TimeUnit.MILLISECONDS))
                         .addLast(
                             new ResponseReader(
-                                codec, limit.multipliedBy(MESSAGE_TIMEOUTS), answer));
+                                codec, Durations.multiply(limit, MESSAGE_TIMEOUTS), answer));
                   }
                 })
             .connect(with.toSocketAddress());
@@ -296,7 +297,7 @@ final class StreamExchanges {
       private final Address from;
 
       RequestReader(Address from) {
-        super(codec, timeout.multipliedBy(MESSAGE_TIMEOUTS));
+        super(codec, Durations.multiply(timeout, MESSAGE_TIMEOUTS));
         this.from = from;
       }
 

@@ -7,6 +7,7 @@ import static java.time.Duration.ofSeconds;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;
+import org.consulkv.base.time.Durations;
 import org.consulkv.gossip.swim.SwimConfig;
 
 /// Timings and limits of what Serf adds to the membership protocol.
@@ -71,6 +72,6 @@ public record SerfConfig(
   /// The default timeout of a query, in a pool of this size.
   Duration queryTimeout(int members) {
     long scale = (long) Math.ceil(Math.log10(members + 1.0));
-    return swim.gossipInterval().multipliedBy(queryTimeoutMult * scale);
+    return Durations.multiply(swim.gossipInterval(), queryTimeoutMult * scale);
   }
 }

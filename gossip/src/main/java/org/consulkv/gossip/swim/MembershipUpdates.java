@@ -2,6 +2,7 @@ package org.consulkv.gossip.swim;
 
 import java.util.List;
 import java.util.function.Consumer;
+import org.consulkv.base.time.Durations;
 import org.consulkv.gossip.swim.SwimEffect.Joined;
 import org.consulkv.gossip.swim.SwimEffect.MemberGone;
 import org.consulkv.gossip.swim.SwimEffect.NameTaken;
@@ -157,7 +158,7 @@ final class MembershipUpdates {
       expected = 0;
     }
     var min = context.config.suspicionMin(members);
-    var max = min.multipliedBy(context.config.suspicionMaxMult());
+    var max = Durations.multiply(min, context.config.suspicionMaxMult());
     var suspicion = new Suspicion(update.from(), context.nowNanos(), min, max, expected);
     entry.setSuspicion(suspicion);
     scheduleDead(entry, suspicion.endNanos());

@@ -4,6 +4,7 @@ import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 
 import java.time.Duration;
+import org.consulkv.base.time.Durations;
 
 /// Timings and limits of the membership protocol. They should be the same for all members of a
 /// pool.
@@ -113,7 +114,7 @@ public record SwimConfig(
       return pushPullInterval;
     }
     long factor = (long) Math.ceil(log2(members) - log2(32)) + 1;
-    return pushPullInterval.multipliedBy(factor);
+    return Durations.multiply(pushPullInterval, factor);
   }
 
   private static double log2(double value) {

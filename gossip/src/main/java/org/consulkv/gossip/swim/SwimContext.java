@@ -3,6 +3,7 @@ package org.consulkv.gossip.swim;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.consulkv.base.time.Durations;
 import org.consulkv.gossip.swim.SwimEffect.SendPacket;
 import org.consulkv.runtime.Bytes;
 import org.consulkv.runtime.RandomSource;
@@ -150,7 +151,7 @@ final class SwimContext {
     }
 
     Duration scale(Duration duration) {
-      return duration.multipliedBy(score + 1L);
+      return Durations.multiply(duration, score + 1L);
     }
   }
 }

@@ -1,6 +1,7 @@
 package org.consulkv.http.read;
 
 import java.time.Duration;
+import org.consulkv.base.time.Durations;
 import org.consulkv.runtime.RandomSource;
 
 /// How long blocking queries wait.
@@ -23,7 +24,7 @@ public record WaitTimes(RandomSource randomSource, Duration defaultWait, Duratio
   /// The longest wait that [#nanos] may return.
   public Duration longest(Duration requested) {
     Duration wait = wait(requested);
-    return wait.plus(wait.dividedBy(JITTER_DIVISOR));
+    return wait.plus(Durations.divide(wait, JITTER_DIVISOR));
   }
 
   private Duration wait(Duration requested) {

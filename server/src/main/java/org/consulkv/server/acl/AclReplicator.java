@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import org.consulkv.base.time.Durations;
 import org.consulkv.runtime.AsyncErrors;
 import org.consulkv.runtime.Clock;
 import org.consulkv.runtime.Timers;
@@ -175,7 +176,7 @@ public final class AclReplicator {
     lastError = clock.now();
     lastErrorMessage = String.valueOf(AsyncErrors.cause(failure).getMessage());
     LOG.atWarn().addKeyValue("error", lastErrorMessage).log("ACL replication failed, will retry");
-    schedule(FIRST_RETRY.multipliedBy(1L << failures), false);
+    schedule(Durations.multiply(FIRST_RETRY, 1L << failures), false);
     failures = Math.min(failures + 1, MAX_DOUBLINGS);
   }
 }

@@ -2,6 +2,7 @@ package org.consulkv.server.memory;
 
 import java.time.Duration;
 import java.util.function.LongSupplier;
+import org.consulkv.base.time.Durations;
 import org.consulkv.runtime.Clock;
 import org.consulkv.runtime.Heap;
 import org.slf4j.Logger;
@@ -118,7 +119,7 @@ public final class StoreCapacity {
     rowsBefore = rows;
     observe(rows);
     boolean capacityChanged = Math.abs(known() - before) > heap.maxBytes() / 100;
-    Duration longer = collectionInterval.multipliedBy(2);
+    Duration longer = Durations.multiply(collectionInterval, 2);
     collectionInterval =
         capacityChanged
             ? COLLECTION_INTERVAL

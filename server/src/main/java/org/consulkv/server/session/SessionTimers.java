@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.consulkv.base.time.Durations;
 import org.consulkv.runtime.Timers;
 import org.consulkv.runtime.Timers.Scheduled;
 import org.consulkv.server.LogErrors;
@@ -93,7 +94,7 @@ final class SessionTimers {
 
   private void schedule(Deadline deadline) {
     deadline.scheduled =
-        timers.after(deadline.ttl.multipliedBy(TTL_MULTIPLIER), () -> expire(deadline));
+        timers.after(Durations.multiply(deadline.ttl, TTL_MULTIPLIER), () -> expire(deadline));
   }
 
   private void expire(Deadline deadline) {
@@ -135,7 +136,7 @@ final class SessionTimers {
           .log("failed to destroy expired session, will retry");
       deadline.scheduled =
           timers.after(
-              FIRST_RETRY_DELAY.multipliedBy(1L << (attempt - 1)),
+              Durations.multiply(FIRST_RETRY_DELAY, 1L << (attempt - 1)),
               () -> {
                 if (isCurrent(deadline)) {
                   tryToDestroy(deadline, attempt + 1);

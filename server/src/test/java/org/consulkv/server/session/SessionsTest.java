@@ -81,7 +81,7 @@ class SessionsTest {
   @Test
   void doNotExpireWithoutATtl() {
     String id = create("", "", Duration.ZERO);
-    node.time.advance(Duration.ofDays(365));
+    node.time.advance(Duration.ofDays(3)); // longer than twice the longest TTL
     assertThat(alive()).containsExactly(id);
     assertThat(sessions.renew(id)).isPresent();
   }
