@@ -22,7 +22,7 @@ final class CommandGroups {
   /// Marks commands that are not available in this version.
   private static Entry marked(Entry entry) {
     String name = entry.name();
-    boolean planned = PlannedGroups.find(name) != null || PlannedCommands.find(name) != null;
+    boolean planned = PlannedCommands.find(name) != null;
     return planned ? entry(name, entry.synopsis() + " (not available)") : entry;
   }
 
@@ -123,7 +123,7 @@ final class CommandGroups {
       case "tls ca" ->
           group(name, "Creates a certificate authority.", entry("create", "Creates one"));
       case "tls cert" -> group(name, "Creates certificates.", entry("create", "Creates one"));
-      default -> name.startsWith("acl") ? acl(name) : PlannedGroups.find(name);
+      default -> name.startsWith("acl") ? acl(name) : ConnectGroups.find(name);
     };
   }
 

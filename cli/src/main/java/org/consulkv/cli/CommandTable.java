@@ -25,6 +25,7 @@ import org.consulkv.cli.configentry.ConfigDelete;
 import org.consulkv.cli.configentry.ConfigList;
 import org.consulkv.cli.configentry.ConfigRead;
 import org.consulkv.cli.configentry.ConfigWrite;
+import org.consulkv.cli.connect.ConnectCommands;
 import org.consulkv.cli.debug.Debug;
 import org.consulkv.cli.event.Event;
 import org.consulkv.cli.event.Keyring;
@@ -117,6 +118,15 @@ final class CommandTable {
       case "services register" -> new ServicesRegister(agent.hclReader());
       case "tls ca create" -> new TlsCaCreate();
       case "tls cert create" -> new TlsCertCreate();
+      case "connect ca get-config",
+          "connect ca set-config",
+          "intention check",
+          "intention create",
+          "intention delete",
+          "intention get",
+          "intention list",
+          "intention match" ->
+          ConnectCommands.find(name);
       case "login", "logout" -> AclCommands.find(name);
       default -> name.startsWith("acl ") ? AclCommands.find(name) : PlannedCommands.find(name);
     };

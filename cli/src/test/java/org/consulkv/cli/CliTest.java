@@ -58,9 +58,9 @@ class CliTest {
 
   @Test
   void reportsCommandsThatAreNotAvailable() {
-    assertThat(shell.run("intention", "list")).isEqualTo(1);
+    assertThat(shell.run("connect", "proxy")).isEqualTo(1);
     assertThat(shell.err())
-        .isEqualTo("Error: \"consul intention list\" is not available yet in this version\n");
+        .isEqualTo("Error: \"consul connect proxy\" is not available yet in this version\n");
   }
 
   @Test

@@ -9,7 +9,7 @@ class CommandGroupsTest {
   void marksCommandsThatAreNotAvailable() {
     assertThat(CommandGroups.topHelp().lines().filter(line -> line.endsWith("(not available)")))
         .map(line -> line.strip().split(" ", 2)[0])
-        .contains("intention", "connect")
-        .doesNotContain("acl", "agent", "login", "kv", "lock", "watch");
+        .contains("exec")
+        .doesNotContain("acl", "intention", "connect", "agent", "login", "kv", "lock", "watch");
   }
 }

@@ -15,7 +15,16 @@ import org.jspecify.annotations.Nullable;
 final class WatchConfigBuilder {
   private static final Set<String> TYPES =
       Set.of(
-          "key", "keyprefix", "services", "nodes", "service", "checks", "event", "agent_service");
+          "key",
+          "keyprefix",
+          "services",
+          "nodes",
+          "service",
+          "checks",
+          "event",
+          "agent_service",
+          "connect_roots",
+          "connect_leaf");
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private WatchConfigBuilder() {}
@@ -32,13 +41,6 @@ final class WatchConfigBuilder {
     String type = block.text("type");
     if (type.isEmpty()) {
       throw new ConfigException(block.path() + ": Watch type must be specified");
-    }
-    if (type.startsWith("connect_")) {
-      throw new ConfigException(
-          block.path()
-              + ": Watches of type "
-              + type
-              + " need the service mesh, which this version does not have");
     }
     if (!TYPES.contains(type)) {
       throw new ConfigException(block.path() + ": Unsupported watch type: " + type);
@@ -66,7 +68,7 @@ final class WatchConfigBuilder {
         switch (type) {
           case "key" -> "key";
           case "keyprefix" -> "prefix";
-          case "service" -> "service";
+          case "service", "connect_leaf" -> "service";
           case "agent_service" -> "service_id";
           default -> "";
         };

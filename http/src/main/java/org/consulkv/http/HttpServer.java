@@ -35,6 +35,7 @@ import org.consulkv.http.configentry.ConfigRoutes;
 import org.consulkv.http.connect.AuthorizeRoutes;
 import org.consulkv.http.connect.CaAccess;
 import org.consulkv.http.connect.CaConfigRoutes;
+import org.consulkv.http.connect.DiscoveryChainRoutes;
 import org.consulkv.http.connect.IntentionRoutes;
 import org.consulkv.http.connect.LeafRoutes;
 import org.consulkv.http.connect.RootRoutes;
@@ -61,6 +62,7 @@ import org.consulkv.http.stream.ChangeFeeds;
 import org.consulkv.http.txn.TxnRoutes;
 import org.consulkv.http.ui.BrowsingRoutes;
 import org.consulkv.http.ui.RuleRoutes;
+import org.consulkv.http.ui.TopologyRoutes;
 import org.consulkv.http.ui.UiRoutes;
 import org.consulkv.runtime.MemoryBudget;
 import org.consulkv.runtime.SystemClock;
@@ -219,6 +221,7 @@ public final class HttpServer implements AutoCloseable {
         .addTo(routes);
     new CoordinateRoutes(reading, server.coordinates(), routing, agent::datacenters).addTo(routes);
     new UiRoutes(reading, config.datacenter()).addTo(routes);
+    new TopologyRoutes(reading, config.datacenter()).addTo(routes);
     new BrowsingRoutes(reading, server.failureTimes()).addTo(routes);
     new RuleRoutes(reading, routing, server.aclResolver()).addTo(routes);
     new StatusRoutes(server.raft(), routing).addTo(routes);
@@ -249,6 +252,7 @@ public final class HttpServer implements AutoCloseable {
     var clock = new SystemClock();
     var ca = new CaAccess(agent.identities(), routing, mayBlock);
     new RootRoutes(reading, ca).addTo(routes);
+    new DiscoveryChainRoutes(reading, ca).addTo(routes);
     new CaConfigRoutes(reading, ca).addTo(routes);
     new LeafRoutes(reading, agent.identities().leaves()).addTo(routes);
     new IntentionRoutes(reading, routing, new IntentionWrites(server, clock, mayBlock))

@@ -7,6 +7,7 @@ import static org.consulkv.http.RunningApi.MANAGEMENT;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.consulkv.http.listener.RawClient;
@@ -143,6 +144,14 @@ class ConnectRoutesTest {
         .isEqualTo(403);
     assertThat(send("PUT", exact("b", "VAULT"), token, ALLOW).text()).contains("only in case");
     assertThat(send("PUT", exact("b", "va*"), token, ALLOW).text()).contains("partial values");
+    String entry =
+        "{'Kind':'service-intentions','Name':'VAULT','Sources':[{'Name':'b','Action':'allow'}]}";
+    assertThat(send("PUT", "/v1/config", token, entry).status()).isEqualTo(403);
+    for (String method : List.of("GET", "DELETE")) {
+      assertThat(send(method, "/v1/config/service-intentions/VAULT", token, "").status())
+          .isEqualTo(403);
+    }
+    assertThat(allowed("a", "vault")).isTrue();
     assertThat(allowed("b", "vault")).isFalse();
   }
 
@@ -200,6 +209,48 @@ class ConnectRoutesTest {
       assertThat(json(client.get("/v1/agent/connect/ca/roots").answer())).isEqualTo(roots);
       assertThat(client.get(ROOTS + "?pem=true").answer().text()).isEqualTo(stored);
       assertThat(client.get(ROOTS + "?pem=maybe").answer().status()).isEqualTo(400);
+    }
+  }
+
+  @Test
+  void refusesIntentionsThatCouldNeverMatch() throws IOException {
+    String entry =
+        "{'Kind':'service-intentions','Name':'%s','Sources':[{'Name':'a','Permissions':[%s]}]}";
+    String permission = "{'Action':'deny','HTTP':{'PathExact':'/'}}";
+    assertThat(send("PUT", "/v1/config", MANAGEMENT, entry.formatted("l4", permission)).text())
+        .contains("incompatible with L7");
+    assertThat(send("PUT", "/v1/config", MANAGEMENT, entry.formatted("*", permission)).text())
+        .contains("wildcard");
+    assertThat(send("PUT", "/v1/config", MANAGEMENT, entry.formatted("l4", ALLOW)).text())
+        .contains("HTTP is required");
+    assertThat(
+            send(
+                    "POST",
+                    INTENTIONS,
+                    MANAGEMENT,
+                    "{'SourceName':'default/a','DestinationName':'b','Action':'deny'}")
+                .text())
+        .contains("must not contain");
+  }
+
+  @Test
+  void issuesALeafOnlyForTheServiceOfTheToken() throws IOException {
+    String token = api.token("service \"own\" { policy = \"write\" }");
+    String leaf = "/v1/agent/connect/ca/leaf/";
+    assertThat(send("GET", leaf + "own", token, "").header("X-Cache")).isEqualTo("MISS");
+    assertThat(send("GET", leaf + "own", token, "").header("X-Cache")).isEqualTo("HIT");
+    assertThat(send("GET", leaf + "own", "", "").status()).isEqualTo(403);
+    assertThat(send("GET", leaf + "OWN", token, "").status()).isEqualTo(403);
+  }
+
+  @Test
+  void letsTheLeaderSignWhatAFollowerCannot() throws IOException {
+    try (ForwardingCluster cluster = new ForwardingCluster();
+        RawClient follower = cluster.toFollower()) {
+      cluster.log.follow(Duration.ZERO);
+      assertThat(
+              json(follower.get("/v1/agent/connect/ca/leaf/web").answer()).path("Service").asText())
+          .isEqualTo("web");
     }
   }
 }

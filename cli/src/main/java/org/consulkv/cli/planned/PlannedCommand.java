@@ -3,7 +3,6 @@ package org.consulkv.cli.planned;
 import java.util.List;
 import org.consulkv.cli.command.ClientFlags;
 import org.consulkv.cli.command.Command;
-import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
@@ -16,7 +15,6 @@ public final class PlannedCommand extends Command {
   private final String name;
   private final String usage;
   private Requirement requirement = PlannedCommand::nothing;
-  private int status = ExitCode.FAILED;
 
   /// Checks the required arguments.
   interface Requirement {
@@ -79,20 +77,6 @@ public final class PlannedCommand extends Command {
     return this;
   }
 
-  PlannedCommand failsWith(int exitStatus) {
-    status = exitStatus;
-    return this;
-  }
-
-  boolean isGiven(String flag) {
-    for (Flag declared : flags.sorted()) {
-      if (declared.name().equals(flag)) {
-        return declared.isSet();
-      }
-    }
-    return false;
-  }
-
   @Override
   protected String usage() {
     return usage;
@@ -102,8 +86,7 @@ public final class PlannedCommand extends Command {
   protected int run(List<String> arguments, Terminal terminal) {
     String missing = requirement.missing(this, arguments);
     if (!missing.isEmpty()) {
-      terminal.error(missing);
-      return status;
+      return terminal.fail(missing);
     }
     return terminal.fail("Error: \"consul " + name + "\" is not available yet in this version");
   }

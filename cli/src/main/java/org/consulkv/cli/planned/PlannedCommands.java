@@ -12,7 +12,7 @@ public final class PlannedCommands {
   public static @Nullable Command find(String name) {
     int space = name.indexOf(' ');
     return switch (space < 0 ? name : name.substring(0, space)) {
-      case "intention", "connect" -> PlannedMesh.find(name);
+      case "connect" -> PlannedMesh.find(name);
       case "exec" -> exec();
       default -> null;
     };

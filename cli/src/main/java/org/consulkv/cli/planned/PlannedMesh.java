@@ -2,58 +2,15 @@ package org.consulkv.cli.planned;
 
 import static org.consulkv.cli.command.RequestScope.AGENT;
 import static org.consulkv.cli.command.RequestScope.DATACENTER;
-import static org.consulkv.cli.command.RequestScope.NAMESPACE;
 
-import org.consulkv.cli.command.ExitCode;
 import org.jspecify.annotations.Nullable;
 
-/// `consul intention` and `connect`.
+/// The subcommands of `consul connect` that run or configure proxies.
 final class PlannedMesh {
   private PlannedMesh() {}
 
   static @Nullable PlannedCommand find(String name) {
     return switch (name) {
-      case "intention create" ->
-          new PlannedCommand(name, "SRC DST", "Allows or denies a connection.", NAMESPACE)
-              .flag("allow", "Allows the connection.")
-              .flag("deny", "Denies the connection.")
-              .flag("file", "The arguments are files with intentions as JSON.")
-              .flag("meta=list", "Metadata, as key=value; may be repeated.")
-              .flag("replace", "Replaces an intention that exists.")
-              .requires((command, arguments) ->
-                  arguments.size() == 2 || command.isGiven("file")
-                      ? ""
-                      : "Error: Must specify two arguments: source and destination");
-      case "intention check" ->
-          new PlannedCommand(name, "SRC DST", "Checks whether a connection is allowed.", NAMESPACE)
-              .failsWith(ExitCode.NO_MATCH)
-              .requires((command, arguments) ->
-                  arguments.size() == 2
-                      ? ""
-                      : "Error: command requires exactly two arguments: src and dst");
-      case "intention match" ->
-          new PlannedCommand(name, "SRC_OR_DST", "Lists the intentions for a name.", NAMESPACE)
-              .flag("destination", "The name is a destination.")
-              .flag("source", "The name is a source.");
-      case "intention get", "intention delete" ->
-          new PlannedCommand(name, "SRC DST", "Prints or deletes an intention.", NAMESPACE);
-      case "intention list" -> new PlannedCommand(name, "", "Lists all intentions.", NAMESPACE);
-      default -> connect(name);
-    };
-  }
-
-  private static @Nullable PlannedCommand connect(String name) {
-    return switch (name) {
-      case "connect ca get-config" ->
-          new PlannedCommand(
-              name, "", "Prints the certificate authority's configuration.", DATACENTER);
-      case "connect ca set-config" ->
-          new PlannedCommand(
-                  name, "", "Changes the certificate authority's configuration.", DATACENTER)
-              .flag("config-file=string", "File with the configuration as JSON.")
-              .flag(
-                  "force-without-cross-signing",
-                  "Changes it even if proxies may lose their connections.");
       case "connect expose" ->
           new PlannedCommand(name, "", "Exposes a service through an ingress gateway.", DATACENTER)
               .flag("host=list", "Host name of the service; may be repeated.")

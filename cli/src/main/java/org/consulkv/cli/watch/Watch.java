@@ -45,7 +45,7 @@ public final class Watch extends ClientCommand {
       flags.string(
           "type",
           "What to watch: key, keyprefix, services, nodes, service, checks, event or"
-              + " agent_service.");
+              + " agent_service. For certificates: connect_roots, connect_leaf.");
 
   public Watch() {
     super(RequestScope.DATACENTER);

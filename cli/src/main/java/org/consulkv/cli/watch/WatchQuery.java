@@ -39,11 +39,10 @@ public final class WatchQuery {
       case "event" -> "/v1/event/list";
       case "agent_service" ->
           "/v1/agent/service/" + PercentEncoding.segment(required(spec.serviceId(), "service_id"));
-      case "connect_roots", "connect_leaf" ->
-          throw new CommandError(
-              "Watches of type "
-                  + spec.type()
-                  + " need the service mesh, which this version does not have");
+      case "connect_roots" -> "/v1/agent/connect/ca/roots";
+      case "connect_leaf" ->
+          "/v1/agent/connect/ca/leaf/"
+              + PercentEncoding.segment(required(spec.service(), "service"));
       default -> throw new CommandError("Unsupported watch type: " + spec.type());
     };
   }

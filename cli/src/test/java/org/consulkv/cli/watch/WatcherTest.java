@@ -194,9 +194,9 @@ class WatcherTest {
   }
 
   @Test
-  void refusesWatchesOfTheServiceMesh() {
-    assertThat(shell.run("watch", "-type=connect_roots")).isEqualTo(1);
-    assertThat(shell.err()).contains("service mesh");
+  void refusesAWatchOfALeafWithoutAService() {
+    assertThat(shell.run("watch", "-type=connect_leaf")).isEqualTo(1);
+    assertThat(shell.err()).contains("a single service");
   }
 
   @Test

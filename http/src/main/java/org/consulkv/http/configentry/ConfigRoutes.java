@@ -1,6 +1,7 @@
 package org.consulkv.http.configentry;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.GoNumberParser;
@@ -14,11 +15,24 @@ import org.consulkv.http.read.ReadOptions;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;
 import org.consulkv.server.configentry.ConfigEntries;
+import org.consulkv.server.intention.IntentionWrites;
+import org.consulkv.state.WatchSet;
 import org.consulkv.state.configentry.ConfigEntry;
+import org.consulkv.state.configentry.ConfigQueries;
 import org.consulkv.state.configentry.ConfigValue.Fields;
 
 /// `/v1/config`.
 public final class ConfigRoutes {
+  /// The stored name may differ in case from the requested one.
+  private static final ResultFilter<Optional<ConfigEntry>> READABLE_ENTRY =
+      new ResultFilter<>(
+          ConfigPermissions.READABLE.passesAll(),
+          (caller, found) -> {
+            found.ifPresent(
+                entry -> require(ConfigPermissions.mayRead(caller, entry.kind(), entry.name())));
+            return found;
+          });
+
   private final ReadHandler reading;
   private final ConfigEntries entries;
   private final RequestRouting routing;
@@ -49,9 +63,16 @@ public final class ConfigRoutes {
     ConfigEntry entry = ConfigEntries.parse(body);
     call.auditResources(() -> List.of(entry.kind() + ":" + entry.name()));
     require(ConfigPermissions.mayWrite(call.caller(), entry.kind(), entry.name()));
-    call.follow(
-        entries.put(entry, expectedIndex),
-        written -> call.json(json -> json.writeBoolean(written)));
+    afterBarrier(
+        call,
+        entry.kind(),
+        entry.name(),
+        () -> {
+          IntentionWrites.requireMatchingProtocol(reading.snapshot(), entry);
+          call.follow(
+              entries.put(entry, expectedIndex),
+              written -> call.json(json -> json.writeBoolean(written)));
+        });
   }
 
   private static OptionalLong expectedIndex(String cas) {
@@ -88,8 +109,7 @@ public final class ConfigRoutes {
       reading.answer(
           call, options, new ConfigReads.OfKind(kind, call.pretty()), ConfigPermissions.READABLE);
     } else {
-      reading.answer(
-          call, options, new ConfigReads.One(kind, name, call.pretty()), ResultFilter.none());
+      reading.answer(call, options, new ConfigReads.One(kind, name, call.pretty()), READABLE_ENTRY);
     }
   }
 
@@ -103,12 +123,29 @@ public final class ConfigRoutes {
     ConfigEntries.requireKind(kind, ErrorKind.BAD_REQUEST);
     routing.require(call);
     require(ConfigPermissions.mayWrite(call.caller(), kind, path.substring(slash + 1)));
-    call.follow(
-        entries.delete(kind, path.substring(slash + 1)),
-        _ ->
-            call.json(json -> {
-              json.writeStartObject();
-              json.writeEndObject();
-            }));
+    String name = path.substring(slash + 1);
+    afterBarrier(
+        call,
+        kind,
+        name,
+        () ->
+            call.follow(
+                entries.delete(kind, name),
+                _ -> call.json(json -> ConfigJson.write(json, Fields.NONE))));
+  }
+
+  /// Entries are found without case, but rules are case-sensitive. So a write also needs the
+  /// permission for the name of the entry that it replaces.
+  private void afterBarrier(ApiCall call, String kind, String name, Runnable write) {
+    reading.afterBarrier(
+        call,
+        ReadOptions.PLAIN,
+        () -> {
+          ConfigQueries.get(reading.snapshot(), WatchSet.NONE, kind, name)
+              .value()
+              .ifPresent(stored ->
+                  require(ConfigPermissions.mayWrite(call.caller(), kind, stored.name())));
+          write.run();
+        });
   }
 }

@@ -23,6 +23,7 @@ import org.consulkv.server.acl.Access;
 import org.consulkv.server.acl.Resource;
 import org.consulkv.server.intention.Intention;
 import org.consulkv.server.intention.IntentionQueries;
+import org.consulkv.state.WatchSet;
 
 /// The two endpoints that decide whether one service may connect to another.
 public final class AuthorizeRoutes {
@@ -97,9 +98,14 @@ public final class AuthorizeRoutes {
   }
 
   private Decision decide(ApiCall call, String source, String destination) {
-    return IntentionQueries.deciding(reading.snapshot(), source, destination)
+    return IntentionQueries.deciding(reading.snapshot(), WatchSet.NONE, source, destination)
         .map(intention -> new Decision(intention.allowsConnection(), reason(intention)))
         .orElseGet(() -> byDefault(call));
+  }
+
+  /// Whether connections without an intention are allowed.
+  public static boolean allowsByDefault(ApiCall call) {
+    return byDefault(call).allowed();
   }
 
   private static Decision byDefault(ApiCall call) {

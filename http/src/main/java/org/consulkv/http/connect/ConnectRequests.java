@@ -9,14 +9,14 @@ import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;
 
 /// Checks and parameters that the endpoints of this package share.
-public final class ConnectRequests {
+final class ConnectRequests {
   static final String NAMESPACE = "default";
   static final String UNDECODABLE = "Bad request: Request decode failed: ";
 
   private ConnectRequests() {}
 
   /// @throws ApiException if `connect.enabled` is false
-  public static void requireEnabled(ApiCall call) {
+  static void requireEnabled(ApiCall call) {
     require(call.api().config().connect().enabled(), ServiceIdentities.DISABLED);
   }
 

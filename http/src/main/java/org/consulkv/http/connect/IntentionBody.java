@@ -39,6 +39,10 @@ record IntentionBody(String id, String destination, Fields source) {
       IntentionBody body = read(call.body("http"));
       require(!body.source.text("Name").isEmpty(), "SourceName must be set");
       require(!body.destination.isEmpty(), "DestinationName must be set");
+      // "default/web" would be stored as a name that no certificate has.
+      require(
+          !body.source.text("Name").contains("/") && !body.destination.contains("/"),
+          "SourceName and DestinationName must not contain '/'");
       require(
           !body.source.has("Permissions"),
           "Permissions must not be set when using the legacy APIs");

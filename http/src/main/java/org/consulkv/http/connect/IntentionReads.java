@@ -23,8 +23,8 @@ import org.consulkv.state.configentry.ConfigValue;
 import org.consulkv.state.configentry.ConfigValue.Fields;
 
 /// The blocking queries on intentions, and their JSON.
-final class IntentionReads {
-  static final ResultFilter<List<Intention>> READABLE =
+public final class IntentionReads {
+  public static final ResultFilter<List<Intention>> READABLE =
       ResultFilter.each((caller, each) -> each.isReadableBy(caller), Resource.INTENTION);
 
   static final Selectors<Intention> SELECTORS =
@@ -41,7 +41,7 @@ final class IntentionReads {
           .number("Precedence", Intention::precedence)
           .build();
 
-  private static final ResponseFormat<List<Intention>> LIST =
+  public static final ResponseFormat<List<Intention>> LIST =
       ResponseFormat.list(IntentionReads::write);
   private static final ResponseFormat<Map<String, List<Intention>>> MATCHES =
       ResponseFormat.json(IntentionReads::writeMatches);

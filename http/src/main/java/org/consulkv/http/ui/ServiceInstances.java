@@ -5,8 +5,12 @@ import org.consulkv.http.access.ResultFilter;
 import org.consulkv.server.acl.Authorizer;
 import org.consulkv.server.acl.Resource;
 import org.consulkv.server.catalog.CatalogPermissions;
+import org.consulkv.state.Snapshot;
+import org.consulkv.state.WatchSet;
+import org.consulkv.state.catalog.CatalogQueries;
 import org.consulkv.state.catalog.CatalogQueries.Health;
 import org.consulkv.state.catalog.CatalogQueries.Instance;
+import org.consulkv.state.catalog.Service;
 
 /// The instances of a service, from which its summary is computed.
 ///
@@ -25,7 +29,20 @@ record ServiceInstances(String name, List<Health> instances, List<Instance> prox
     return readable.equals(all) ? all : readable;
   }
 
-  private ServiceInstances readableBy(Authorizer caller) {
+  static ServiceInstances of(Snapshot snapshot, String name) {
+    return new ServiceInstances(
+        name,
+        CatalogQueries.health(snapshot, WatchSet.NONE, name).value(),
+        proxiesOf(snapshot, name));
+  }
+
+  static List<Instance> proxiesOf(Snapshot snapshot, String name) {
+    return CatalogQueries.connectNodes(snapshot, WatchSet.NONE, name).value().stream()
+        .filter(instance -> instance.service().kind().equals(Service.PROXY))
+        .toList();
+  }
+
+  ServiceInstances readableBy(Authorizer caller) {
     return new ServiceInstances(
         name,
         ResultFilter.readable(caller, instances, CatalogPermissions::mayRead),

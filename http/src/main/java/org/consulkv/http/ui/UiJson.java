@@ -40,6 +40,12 @@ final class UiJson {
   static void service(JsonGenerator json, ServiceSummary summary, String datacenter)
       throws IOException {
     json.writeStartObject();
+    serviceFields(json, summary, datacenter);
+    json.writeEndObject();
+  }
+
+  static void serviceFields(JsonGenerator json, ServiceSummary summary, String datacenter)
+      throws IOException {
     if (!summary.kind().isEmpty()) {
       json.writeStringField("Kind", summary.kind());
     }
@@ -60,7 +66,6 @@ final class UiJson {
     json.writeBooleanField("TransparentProxy", summary.hasTransparentProxy());
     json.writeBooleanField("ConnectedWithProxy", summary.hasProxy());
     json.writeBooleanField("ConnectedWithGateway", false);
-    json.writeEndObject();
   }
 
   private static void texts(JsonGenerator json, SortedSet<String> texts) throws IOException {

@@ -17,7 +17,6 @@ import org.consulkv.state.catalog.CatalogQueries.NodeServices;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Node;
-import org.consulkv.state.catalog.Service;
 
 /// The queries of `GET /v1/internal/ui`.
 final class UiReads {
@@ -59,10 +58,7 @@ final class UiReads {
         List<Health> selected =
             filter.of(CatalogQueries.health(snapshot, WatchSet.NONE, name).value());
         if (!selected.isEmpty()) {
-          List<Instance> proxies =
-              CatalogQueries.connectNodes(snapshot, WatchSet.NONE, name).value().stream()
-                  .filter(instance -> instance.service().kind().equals(Service.PROXY))
-                  .toList();
+          List<Instance> proxies = ServiceInstances.proxiesOf(snapshot, name);
           summaries.add(new ServiceInstances(name, selected, proxies));
         }
       }

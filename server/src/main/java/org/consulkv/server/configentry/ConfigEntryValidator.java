@@ -195,6 +195,9 @@ final class ConfigEntryValidator {
         require(
             ACTIONS.contains(permissions.get(p).text("Action")),
             permission + ".Action must be set to 'allow' or 'deny'");
+        require(
+            !permissions.get(p).object("HTTP").fields().isEmpty(),
+            permission + ".HTTP is required");
         path(permission + ".HTTP ", permissions.get(p).object("HTTP"));
       }
     }

@@ -56,8 +56,9 @@ public final class IntentionQueries {
   }
 
   /// The intention that decides about a connection; empty if the default policy does.
-  public static Optional<Intention> deciding(Snapshot snapshot, String source, String destination) {
-    return to(snapshot, WatchSet.NONE, destination).stream()
+  public static Optional<Intention> deciding(
+      Snapshot snapshot, WatchSet watches, String source, String destination) {
+    return to(snapshot, watches, destination).stream()
         .filter(each -> appliesTo(each, source))
         .findFirst();
   }

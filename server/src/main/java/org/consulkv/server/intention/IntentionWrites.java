@@ -18,6 +18,7 @@ import org.consulkv.server.Consistency;
 import org.consulkv.server.ErrorKind;
 import org.consulkv.server.Server;
 import org.consulkv.server.configentry.ConfigEntries;
+import org.consulkv.state.Snapshot;
 import org.consulkv.state.WatchSet;
 import org.consulkv.state.configentry.ConfigEntry;
 import org.consulkv.state.configentry.ConfigQueries;
@@ -54,7 +55,7 @@ public final class IntentionWrites {
         destination,
         sources -> {
           if (source.has("Permissions")) {
-            requireHttp(destination);
+            requireHttp(server.reads().snapshot(), destination);
           }
           int index = indexOf(sources, "Name", source.text("Name"));
           if (index < 0) {
@@ -108,12 +109,20 @@ public final class IntentionWrites {
     return sources.stream().map(source -> source.text(field)).toList().indexOf(value);
   }
 
-  private void requireHttp(String destination) {
+  /// @throws ApiException if the entry has intentions with permissions for a service without HTTP
+  public static void requireMatchingProtocol(Snapshot snapshot, ConfigEntry entry) {
+    if (entry.kind().equals(SERVICE_INTENTIONS)
+        && entry.data().objects("Sources").stream().anyMatch(source -> source.has("Permissions"))) {
+      requireHttp(snapshot, entry.name());
+    }
+  }
+
+  private static void requireHttp(Snapshot snapshot, String destination) {
     if (destination.equals(Intention.WILDCARD)) {
       throw new ApiException(
           ErrorKind.REFUSED, "Permissions cannot be specified for a wildcard destination");
     }
-    String protocol = ConfigQueries.protocol(server.reads().snapshot(), destination);
+    String protocol = ConfigQueries.protocol(snapshot, WatchSet.NONE, destination);
     if (!List.of("http", "http2", "grpc").contains(protocol)) {
       throw new ApiException(
           ErrorKind.REFUSED,

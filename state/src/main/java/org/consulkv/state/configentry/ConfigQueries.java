@@ -20,8 +20,8 @@ public final class ConfigQueries {
   }
 
   /// The protocol of a service according to its defaults and those of all proxies.
-  public static String protocol(StateView view, String service) {
-    return ConfigLookup.of(view, WatchSet.NONE).protocol(service);
+  public static String protocol(StateView view, WatchSet watches, String service) {
+    return ConfigLookup.of(view, watches).protocol(service);
   }
 
   /// `GET /v1/config/:kind`, in the order of the names.

@@ -7,8 +7,8 @@ import org.consulkv.cli.command.CommandGroup;
 import org.jspecify.annotations.Nullable;
 
 /// Commands of the service mesh that have subcommands.
-final class PlannedGroups {
-  private PlannedGroups() {}
+final class ConnectGroups {
+  private ConnectGroups() {}
 
   static @Nullable CommandGroup find(String name) {
     return switch (name) {
@@ -27,10 +27,10 @@ final class PlannedGroups {
               name,
               "Manages the service mesh.",
               entry("ca", "Manages its certificate authority"),
-              entry("envoy", "Runs Envoy as a proxy"),
-              entry("expose", "Exposes a service through an ingress gateway"),
-              entry("proxy", "Runs the built-in proxy"),
-              entry("redirect-traffic", "Redirects a host's traffic to a proxy"));
+              entry("envoy", "Runs Envoy as a proxy (not available)"),
+              entry("expose", "Exposes a service through an ingress gateway (not available)"),
+              entry("proxy", "Runs the built-in proxy (not available)"),
+              entry("redirect-traffic", "Redirects a host's traffic to a proxy (not available)"));
       case "connect ca" ->
           group(
               name,

@@ -1,0 +1,61 @@
+package org.consulkv.cli.connect;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.util.List;
+import org.consulkv.cli.client.Request;
+import org.consulkv.cli.command.Command;
+import org.consulkv.cli.command.CommandError;
+import org.consulkv.cli.command.InputFiles;
+import org.consulkv.cli.json.JsonError;
+import org.consulkv.cli.json.JsonObject;
+import org.consulkv.cli.json.JsonReader;
+import org.consulkv.cli.json.JsonWriter;
+import org.jspecify.annotations.Nullable;
+
+/// The commands of this package, by name, and what they share.
+public final class ConnectCommands {
+  private ConnectCommands() {}
+
+  public static @Nullable Command find(String name) {
+    return switch (name) {
+      case "connect ca get-config" -> new CaGetConfig();
+      case "connect ca set-config" -> new CaSetConfig();
+      case "intention check" -> new IntentionCheck();
+      case "intention create" -> new IntentionCreate();
+      case "intention delete" -> new IntentionDelete();
+      case "intention get" -> new IntentionGet();
+      case "intention list" -> new IntentionList();
+      case "intention match" -> new IntentionMatch();
+      default -> null;
+    };
+  }
+
+  static void requireNone(List<String> arguments) {
+    if (!arguments.isEmpty()) {
+      throw new CommandError("Too many arguments (expected 0, got " + arguments.size() + ")");
+    }
+  }
+
+  static JsonObject object(@Nullable Object json) {
+    if (json instanceof JsonObject object) {
+      return object;
+    }
+    throw new CommandError("Error: expected a JSON object");
+  }
+
+  static JsonObject readObject(String path) {
+    try {
+      return object(JsonReader.read(InputFiles.read(path)));
+    } catch (IOException e) {
+      throw new CommandError("Error reading " + path + ": " + e.getMessage());
+    } catch (JsonError e) {
+      throw new CommandError("Error parsing " + path + ": " + e.text());
+    }
+  }
+
+  static void send(Request request, JsonObject body) {
+    request.body(JsonWriter.compact(body).getBytes(UTF_8)).sendOk().close();
+  }
+}

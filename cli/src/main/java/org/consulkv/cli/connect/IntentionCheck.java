@@ -1,0 +1,54 @@
+package org.consulkv.cli.connect;
+
+import java.util.List;
+import org.consulkv.cli.client.Client;
+import org.consulkv.cli.client.ClientError;
+import org.consulkv.cli.client.Request;
+import org.consulkv.cli.command.ClientCommand;
+import org.consulkv.cli.command.ExitCode;
+import org.consulkv.cli.command.RequestScope;
+import org.consulkv.cli.command.Terminal;
+
+/// `consul intention check`.
+final class IntentionCheck extends ClientCommand {
+
+  IntentionCheck() {
+    super(RequestScope.NAMESPACE);
+  }
+
+  @Override
+  protected String usage() {
+    return """
+    Usage: consul intention check [options] SRC DST
+
+      Checks whether a connection is allowed. The exit status is 0 if it is, 1 if it
+      is denied, and 2 after an error.
+    """;
+  }
+
+  @Override
+  protected String failure() {
+    return "Error checking the connection";
+  }
+
+  @Override
+  protected int run(List<String> arguments, Client client, Terminal terminal) {
+    if (arguments.size() != 2) {
+      terminal.error("Error: command requires exactly two arguments: src and dst");
+      return ExitCode.NO_MATCH;
+    }
+    try {
+      Request request =
+          client
+              .get(Intentions.PATH + "/check")
+              .param("source", arguments.getFirst())
+              .param("destination", arguments.getLast());
+      boolean allowed = ConnectCommands.object(request.sendOk().json()).isTrue("Allowed");
+      terminal.print(allowed ? "Allowed" : "Denied");
+      return allowed ? ExitCode.OK : ExitCode.FAILED;
+    } catch (ClientError e) {
+      terminal.error(failure() + ": " + e.text());
+      return ExitCode.NO_MATCH;
+    }
+  }
+}

@@ -1,0 +1,37 @@
+package org.consulkv.cli.connect;
+
+import java.util.List;
+import org.consulkv.cli.client.Client;
+import org.consulkv.cli.command.ClientCommand;
+import org.consulkv.cli.command.ExitCode;
+import org.consulkv.cli.command.RequestScope;
+import org.consulkv.cli.command.Terminal;
+
+/// `consul intention delete`.
+final class IntentionDelete extends ClientCommand {
+
+  IntentionDelete() {
+    super(RequestScope.NAMESPACE);
+  }
+
+  @Override
+  protected String usage() {
+    return """
+    Usage: consul intention delete [options] SRC DST | ID
+
+      Deletes an intention.
+    """;
+  }
+
+  @Override
+  protected String failure() {
+    return "Error deleting the intention";
+  }
+
+  @Override
+  protected int run(List<String> arguments, Client client, Terminal terminal) {
+    Intentions.one(client, "DELETE", arguments).sendOk().close();
+    terminal.print("Intention deleted.");
+    return ExitCode.OK;
+  }
+}

@@ -1,0 +1,53 @@
+package org.consulkv.cli.connect;
+
+import java.util.List;
+import org.consulkv.cli.client.Client;
+import org.consulkv.cli.command.ClientCommand;
+import org.consulkv.cli.command.Columns;
+import org.consulkv.cli.command.ExitCode;
+import org.consulkv.cli.command.RequestScope;
+import org.consulkv.cli.command.Terminal;
+import org.consulkv.cli.json.JsonObject;
+
+/// `consul intention list`.
+final class IntentionList extends ClientCommand {
+
+  IntentionList() {
+    super(RequestScope.NAMESPACE);
+  }
+
+  @Override
+  protected String usage() {
+    return """
+    Usage: consul intention list [options]
+
+      Lists all intentions. The exit status is 2 if there are none.
+    """;
+  }
+
+  @Override
+  protected String failure() {
+    return "Failed to retrieve the intentions list";
+  }
+
+  @Override
+  protected int run(List<String> arguments, Client client, Terminal terminal) {
+    ConnectCommands.requireNone(arguments);
+    List<JsonObject> all = JsonObject.objectsOf(client.get(Intentions.PATH).sendOk().json());
+    if (all.isEmpty()) {
+      terminal.error("There are no intentions.");
+      return ExitCode.NO_MATCH;
+    }
+    Columns rows = new Columns().row("ID", "Source", "Action", "Destination", "Precedence");
+    for (JsonObject each : all) {
+      rows.row(
+          each.text("ID"),
+          each.text("SourceName"),
+          Intentions.action(each),
+          each.text("DestinationName"),
+          Long.toString(each.number("Precedence")));
+    }
+    terminal.print(rows.toString());
+    return ExitCode.OK;
+  }
+}

@@ -1,0 +1,142 @@
+package org.consulkv.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.util.List;
+import org.consulkv.http.listener.RawClient;
+import org.consulkv.testkit.machine.Await;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+
+/// What the recorded scenarios about discovery chains and the topology do not cover.
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class DiscoveryChainRoutesTest {
+  private static final String CHAIN = "/v1/discovery-chain/";
+
+  private final RunningApi api = RunningApi.secured();
+
+  @BeforeAll
+  void useHttp() throws IOException {
+    entry(
+        "proxy-defaults", "global", "'Config':{'protocol':'http'},'MeshGateway':{'Mode':'local'}");
+  }
+
+  @AfterAll
+  void close() {
+    api.close();
+  }
+
+  private JsonNode call(String method, String target, String body) throws IOException {
+    return json(api.send(RunningApi.MANAGEMENT, method, target, body.replace('\'', '"')));
+  }
+
+  private static JsonNode json(RawClient.Answer answer) throws IOException {
+    assertThat(answer.status()).as(answer.text()).isEqualTo(200);
+    return new ObjectMapper().readTree(answer.text());
+  }
+
+  private void entry(String kind, String name, String fields) throws IOException {
+    call("PUT", "/v1/config", "{'Kind':'%s','Name':'%s',%s}".formatted(kind, name, fields));
+  }
+
+  private void split(String name, String first, String second) throws IOException {
+    entry(
+        "service-splitter",
+        name,
+        "'Splits':[{'Weight':25,'Service':'%s'},{'Weight':75,'Service':'%s'}]"
+            .formatted(first, second));
+  }
+
+  @Test
+  void flattensNestedSplittersUnlessTheUpstreamUsesTcp() throws IOException {
+    entry("service-resolver", "c", "'LoadBalancer':{'Policy':'maglev'}");
+    split("b", "b", "c");
+    split("a", "b", "a");
+    JsonNode splitter = call("GET", CHAIN + "a", "").at("/Chain/Nodes/splitter:a.default");
+    assertThat(splitter.findValuesAsText("Weight")).containsExactly("6.25", "18.75", "75");
+    assertThat(splitter.findValuesAsText("NextNode"))
+        .containsExactly(
+            "resolver:b.default.dc1", "resolver:c.default.dc1", "resolver:a.default.dc1");
+    assertThat(splitter.at("/LoadBalancer/Policy").asText()).isEqualTo("maglev");
+    assertThat(call("POST", CHAIN + "a", "{'override_protocol':'TCP'}").at("/Chain/Nodes"))
+        .hasSize(1);
+  }
+
+  @Test
+  void followsRedirectsAndUsesGatewaysOnlyForOtherDatacenters() throws IOException {
+    entry(
+        "service-resolver",
+        "new",
+        "'DefaultSubset':'v1','Subsets':{'v1':{}},'Failover':{'*':{'Datacenters':['dc2','dc1']}}");
+    entry("service-resolver", "old", "'Redirect':{'Service':'new','Datacenter':'dc2'}");
+    JsonNode chain = call("GET", CHAIN + "old", "").path("Chain");
+    assertThat(chain.at("/Nodes/resolver:v1.new.default.dc2/Resolver/Failover/Targets"))
+        .map(JsonNode::asText)
+        .containsExactly("v1.new.default.dc1");
+    assertThat(chain.at("/Targets/v1.new.default.dc2/MeshGateway/Mode").asText())
+        .isEqualTo("local");
+    assertThat(
+            call("POST", CHAIN + "old", "{'OverrideMeshGateway':{'Mode':'remote'}}")
+                .findValuesAsText("Mode"))
+        .containsExactly("remote");
+  }
+
+  @Test
+  void blocksUntilAnEntryOfTheChainChanges() throws Exception {
+    String index =
+        api.send(RunningApi.MANAGEMENT, "GET", CHAIN + "late", "").header("X-Consul-Index");
+    try (RawClient client = api.client()) {
+      client.get(CHAIN + "late?token=" + RunningApi.MANAGEMENT + "&index=" + index);
+      Await.until(() -> api.parked() > 0);
+      entry("service-defaults", "late", "'ExternalSNI':'example.com'");
+      assertThat(json(client.answer()).findValuesAsText("SNI")).containsExactly("example.com");
+    }
+  }
+
+  @Test
+  void refusesAChainThatGrowsExponentially() throws IOException {
+    for (int i = 0; i < 15; i++) {
+      split("x" + i, "x" + (i + 1), "x" + (i + 1));
+    }
+    assertThat(api.send(RunningApi.MANAGEMENT, "GET", CHAIN + "x0", "").text())
+        .contains("too many splits");
+  }
+
+  @Test
+  void summarizesTheReadableUpstreamsDownstreamsAndServicesOfGateways() throws IOException {
+    for (String service :
+        List.of(
+            "'web'",
+            "'db'",
+            "'p','Kind':'connect-proxy','Port':1,'Proxy':{'DestinationServiceName':'web','Upstreams':[{'DestinationName':'db','LocalBindPort':1}]}")) {
+      call(
+          "PUT",
+          "/v1/catalog/register",
+          "{'Node':'n','Address':'10.0.0.1','Service':{'Service':" + service + "}}");
+    }
+    entry("service-intentions", "db", "'Sources':[{'Name':'web','Action':'allow'}]");
+    entry("terminating-gateway", "out", "'Services':[{'Name':'db'}]");
+    String ui = "/v1/internal/ui/";
+    assertThat(
+            call("GET", ui + "service-topology/web?kind=", "")
+                .at("/Upstreams/0/Intention/Allowed")
+                .asBoolean())
+        .isTrue();
+    assertThat(call("GET", ui + "service-topology/db?kind=", "").at("/Downstreams/0/Name").asText())
+        .isEqualTo("web");
+    assertThat(call("GET", ui + "gateway-services-nodes/out", "").at("/0/InstanceCount").asInt())
+        .isOne();
+    assertThat(call("GET", ui + "gateway-intentions/out", "").at("/0/SourceName").asText())
+        .isEqualTo("web");
+
+    String token = api.token("service \"db\" { policy = \"read\" }");
+    JsonNode filtered = json(api.send(token, "GET", ui + "service-topology/db?kind=", ""));
+    assertThat(filtered.required("Downstreams")).isEmpty();
+    assertThat(filtered.path("FilteredByACLs").asBoolean()).isTrue();
+  }
+}

@@ -1,0 +1,5 @@
+/// Compiles discovery chains from routers, splitters and resolvers.
+@NullMarked
+package org.consulkv.server.discovery;
+
+import org.jspecify.annotations.NullMarked;
