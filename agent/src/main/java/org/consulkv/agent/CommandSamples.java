@@ -28,7 +28,7 @@ final class CommandSamples {
   static CommandSamples ofWrites(Metrics metrics) {
     return new CommandSamples(kind ->
         switch (kind) {
-          case 1, 2, 3, 4, 5, 6, 7 -> metrics.sample("kvs.apply");
+          case 1, 2, 3, 4, 5, 6, 7, 11, 12, 16 -> metrics.sample("kvs.apply");
           case 8 -> metrics.sample("leader.reapTombstones");
           case 20, 21 -> metrics.sample("session.apply");
           case 30 -> metrics.sample("catalog.register");

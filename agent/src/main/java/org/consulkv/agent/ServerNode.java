@@ -20,6 +20,7 @@ import org.consulkv.base.text.AddressFormat;
 import org.consulkv.base.time.Durations;
 import org.consulkv.config.AclConfig;
 import org.consulkv.config.AgentConfig;
+import org.consulkv.config.KvConfig;
 import org.consulkv.config.RaftConfig.SnapshotSchedule;
 import org.consulkv.consensus.rpc.RpcConnections;
 import org.consulkv.consensus.rpc.RpcLimits;
@@ -41,6 +42,7 @@ import org.consulkv.server.acl.AclSettings;
 import org.consulkv.server.autopilot.ServerReport;
 import org.consulkv.state.Store;
 import org.consulkv.state.configentry.ConfigEntry;
+import org.consulkv.state.history.HistoryRetention;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -295,8 +297,16 @@ final class ServerNode implements AutoCloseable {
         defaults.tombstoneTtl(),
         defaults.tombstoneGranularity(),
         config.raft().rpcHoldTimeout(),
-        ServerLimits.DEFAULT,
+        serverLimits(config.kv()),
         acl(config));
+  }
+
+  private static ServerLimits serverLimits(KvConfig kv) {
+    var retention =
+        new HistoryRetention(kv.historyMaxAge(), kv.historyMaxVersions(), kv.historyMaxBytes());
+    return ServerLimits.DEFAULT.withKv(
+        kv.txnMaxOps(),
+        kv.historyEnabled().map(enabled -> enabled ? retention : HistoryRetention.OFF));
   }
 
   private static AclSettings acl(AgentConfig config) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.util.Collections;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.consulkv.cli.client.Response;
@@ -25,7 +26,7 @@ class RemoteDatacenterTest {
 
   @BeforeAll
   static void join() throws IOException {
-    both = new TwoDatacenters("");
+    both = new TwoDatacenters("kv_history { enabled = true } limits { txn_max_ops = 100 }");
     both.west.put(
         "/v1/catalog/register",
         """
@@ -49,6 +50,37 @@ class RemoteDatacenterTest {
     assertThat(both.agent(at).get(key)).startsWith("404");
     assertThat(both.agent(at).consul("kv", "get", "-datacenter", "dc2", key.substring(7)))
         .isEqualTo("far\n");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"east", "inside"})
+  void supportsTheExtensionsOfTheKeyValueStore(String at) {
+    TestAgent agent = both.agent(at);
+    String dc = "-datacenter=dc2";
+    String key = at + "/a";
+    String session =
+        agent.put("/v1/session/create?dc=dc2", "{\"Node\":\"west\"}").split("\"", -1)[3];
+    String fence =
+        agent
+            .consul(
+                "kv", "put", dc, "-acquire", "-fence", "-session=" + session, "-ttl=1h", key, "1")
+            .strip();
+    assertThat(agent.consul("kv", "renew", dc, "-ttl=150m", key)).startsWith("Success!");
+    assertThat(agent.consul("kv", "get", dc, "-ttl", key)).startsWith("2h");
+    String set = "{\"KV\":{\"Verb\":\"set\",\"Key\":\"" + at + "/b\",\"Value\":\"AP8=\"}}";
+    assertThat(agent.put("/v1/txn?dc=dc2", Collections.nCopies(101, set).toString()))
+        .startsWith("413");
+    assertThat(agent.put("/v1/txn?dc=dc2", Collections.nCopies(100, set).toString()))
+        .startsWith("200");
+    assertThat(agent.consul("kv", "get", dc, "-keys", "-limit=1", at + "/"))
+        .contains(key, "More results: -cursor=");
+    assertThat(agent.consul("kv", "diff", dc, "-recurse", "-from=" + fence, at))
+        .contains("/b (missing)", "+base64:AP8=")
+        .doesNotContain(key);
+    assertThat(agent.consul("kv", "rollback", dc, "-recurse", "-at=" + fence, at))
+        .contains("0 written, 1 deleted");
+    assertThat(agent.consul("kv", "history", dc, at + "/b")).contains("(deleted)");
+    assertThat(agent.get("/v1/kv/" + key + "?at=1&dc=dc2")).startsWith("410");
   }
 
   @ParameterizedTest

@@ -78,7 +78,10 @@ final class CommandGroups {
 
                   $ consul kv put redis/config/connections 5
                   $ consul kv get redis/config/connections
-                  $ consul kv delete redis/config/connections\
+                  $ consul kv delete redis/config/connections
+
+              In addition to Consul's subcommands, "renew" restarts the TTL of a key, and
+              "history", "diff" and "rollback" show and restore former values.\
               """,
               entry("delete", "Deletes a key or all keys under a prefix"),
               entry("export", "Prints all keys under a prefix as JSON"),

@@ -56,6 +56,7 @@ final class AgentConfigBuilder {
         ui(),
         queries(),
         cache(),
+        KvConfig.of(values),
         new SessionConfig(values.duration("session_ttl_min", SessionConfig.DEFAULT.ttlMin())),
         acl(),
         checks(),

@@ -227,6 +227,11 @@ public final class ApiCall implements RequestHandler {
     return Optional.ofNullable(caller);
   }
 
+  /// The accessor of the caller's token; empty while access control is disabled.
+  public String accessor() {
+    return caller == null ? "" : caller.accessor();
+  }
+
   /// Whether the caller sent a token, or the agent's default token applies, and it was resolved.
   public boolean hasToken() {
     return caller != null && !effectiveToken().isEmpty();

@@ -19,6 +19,7 @@ public final class Headers {
   /// Set if the caller sent a token and entries that it may not read were removed from the result.
   public static final HeaderName FILTERED = HeaderName.of("X-Consul-Results-Filtered-By-Acls");
 
+  public static final HeaderName FENCE = HeaderName.of("X-Consul-Fence");
   public static final HeaderName ALLOW = HeaderName.of("Allow");
   public static final HeaderName CONTENT_HASH = HeaderName.of("X-Consul-Contenthash");
   public static final HeaderName REASON = HeaderName.of("X-Consul-Reason");
@@ -52,6 +53,11 @@ public final class Headers {
           "Content-Security-Policy: sandbox");
 
   private Headers() {}
+
+  /// The header lines of a page of JSON results that is not the last one.
+  public static byte[] jsonWithCursor(String cursor) {
+    return lines("Content-Type: application/json", "X-Consul-Next-Cursor: " + cursor);
+  }
 
   private static byte[] line(String text) {
     return lines(text);

@@ -1,6 +1,7 @@
 package org.consulkv.server;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.consulkv.runtime.Bytes;
 import org.consulkv.runtime.LogStatus;
 import org.consulkv.runtime.ReplicatedLog;
@@ -14,9 +15,13 @@ import org.consulkv.state.codec.CommandCodec;
 ///
 /// Threading: thread-safe.
 public final class CommandProposer {
+  /// The author of commands that no token is responsible for.
+  public static final Supplier<String> NO_AUTHOR = () -> "";
+
   private final ReplicatedLog<Outcome> log;
   private final MemoryGuard memory;
   private final StateUpgrade upgrade;
+  private final CommandStamper stamper;
   private final LeaderRetry leaderWait;
   private final LeaderRetry withoutWaiting;
 
@@ -24,10 +29,12 @@ public final class CommandProposer {
       ReplicatedLog<Outcome> log,
       MemoryGuard memory,
       StateUpgrade upgrade,
+      CommandStamper stamper,
       LeaderRetry leaderWait) {
     this.log = log;
     this.memory = memory;
     this.upgrade = upgrade;
+    this.stamper = stamper;
     this.leaderWait = leaderWait.unless(() -> othersLead(log));
     withoutWaiting = leaderWait.unless(() -> true);
   }
@@ -41,22 +48,28 @@ public final class CommandProposer {
   /// Proposes a client's command. The future completes on the log's thread when the command is
   /// durable and applied, or fails with an [ApiException].
   public CompletableFuture<Outcome> propose(Command command) {
-    Bytes encoded = CommandCodec.encode(command);
+    return propose(command, NO_AUTHOR);
+  }
+
+  /// @param author returns the accessor of the caller's token; called at once if history is enabled
+  public CompletableFuture<Outcome> propose(Command command, Supplier<String> author) {
+    Bytes encoded = CommandCodec.encode(command, stamper.stamp(command, author));
     try {
       memory.admit(command, encoded.length());
     } catch (ApiException memoryFull) {
       return CompletableFuture.failedFuture(memoryFull);
     }
-    return propose(command, encoded, leaderWait);
+    return submit(command, encoded, leaderWait);
   }
 
   /// Like [#propose], for commands that the leader decides itself. It never waits for a leader: the
   /// next leader has to decide again.
   public CompletableFuture<Outcome> proposeAsLeader(Command command) {
-    return propose(command, CommandCodec.encode(command), withoutWaiting);
+    return submit(
+        command, CommandCodec.encode(command, stamper.stamp(command, NO_AUTHOR)), withoutWaiting);
   }
 
-  private CompletableFuture<Outcome> propose(Command command, Bytes encoded, LeaderRetry wait) {
+  private CompletableFuture<Outcome> submit(Command command, Bytes encoded, LeaderRetry wait) {
     return upgrade.isRequiredFor(command)
         ? requireStateVersion(CommandCodec.version(command))
             .thenCompose(_ -> wait.call(() -> log.propose(encoded)))

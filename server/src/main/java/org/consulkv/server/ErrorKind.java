@@ -9,6 +9,8 @@ public enum ErrorKind {
   FORBIDDEN,
   /// Something that the request refers to does not exist.
   NOT_FOUND,
+  /// The request refers to a past state that is no longer retained.
+  GONE,
   /// The request, or a part of it, is larger than a limit.
   TOO_LARGE,
   /// This client sends too many requests or uses too many resources; it can retry later.

@@ -5,6 +5,7 @@ import org.consulkv.server.acl.AclMaintenance;
 import org.consulkv.server.acl.AclReplicator;
 import org.consulkv.server.autopilot.Autopilot;
 import org.consulkv.server.autopilot.AutopilotConfigStore;
+import org.consulkv.server.kv.KvMaintenance;
 import org.consulkv.server.kv.TombstoneReaper;
 import org.consulkv.server.membership.Reconciler;
 import org.consulkv.server.session.Sessions;
@@ -22,6 +23,7 @@ final class LeaderDuties implements LeadershipListener {
   private final AclReplicator replicator;
   private final Sessions sessions;
   private final TombstoneReaper reaper;
+  private final KvMaintenance kv;
   private final Reconciler reconciler;
   private final AutopilotConfigStore autopilotConfig;
   private final Autopilot autopilot;
@@ -32,6 +34,7 @@ final class LeaderDuties implements LeadershipListener {
       AclReplicator replicator,
       Sessions sessions,
       TombstoneReaper reaper,
+      KvMaintenance kv,
       Reconciler reconciler,
       AutopilotConfigStore autopilotConfig,
       Autopilot autopilot) {
@@ -40,6 +43,7 @@ final class LeaderDuties implements LeadershipListener {
     this.replicator = replicator;
     this.sessions = sessions;
     this.reaper = reaper;
+    this.kv = kv;
     this.reconciler = reconciler;
     this.autopilotConfig = autopilotConfig;
     this.autopilot = autopilot;
@@ -54,6 +58,7 @@ final class LeaderDuties implements LeadershipListener {
       replicator.start();
       sessions.start();
       reaper.start();
+      kv.start();
       reconciler.start();
       autopilotConfig.start();
       autopilot.start();
@@ -67,6 +72,7 @@ final class LeaderDuties implements LeadershipListener {
     autopilot.stop();
     autopilotConfig.stop();
     reconciler.stop();
+    kv.stop();
     reaper.stop();
     sessions.stop();
     replicator.stop();

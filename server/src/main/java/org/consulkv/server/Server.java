@@ -23,6 +23,7 @@ import org.consulkv.server.catalog.CatalogWrites;
 import org.consulkv.server.catalog.FailureTimes;
 import org.consulkv.server.configentry.ConfigEntries;
 import org.consulkv.server.coordinate.CoordinateBatcher;
+import org.consulkv.server.kv.KvMaintenance;
 import org.consulkv.server.kv.KvWrites;
 import org.consulkv.server.kv.LockDelays;
 import org.consulkv.server.kv.TombstoneReaper;
@@ -93,7 +94,8 @@ public final class Server implements AutoCloseable {
     memory = new MemoryGuard(config.nodeName(), new StoreCapacity(heap, store::bytes, clock));
     var upgrade =
         new StateUpgrade(log, store::snapshot, leaderWait, context.pool(), context.calls());
-    writes = new CommandProposer(log, memory, upgrade, leaderWait);
+    var stamper = new CommandStamper(store::snapshot, clock, randomSource, config.limits());
+    writes = new CommandProposer(log, memory, upgrade, stamper, leaderWait);
     blockingQueries =
         new BlockingQueries(store::snapshot, Thread::startVirtualThread, config.limits().parked());
     kv = new KvWrites(writes, lockDelays);
@@ -175,6 +177,7 @@ public final class Server implements AutoCloseable {
             aclReplicator,
             sessions,
             reaper,
+            new KvMaintenance(writes, store::snapshot, clock, timers, config.limits().history()),
             reconciler,
             autopilotConfig,
             autopilot);

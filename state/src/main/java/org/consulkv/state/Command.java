@@ -16,4 +16,7 @@ public interface Command {
   /// Raises the [StateVersion], whose rules apply from the next command on. Changes no row and
   /// takes no index.
   record RaiseVersion(int version) implements Command {}
+
+  /// A command of any other kind with its [Stamp].
+  record Stamped(Command command, Stamp stamp) implements Command {}
 }

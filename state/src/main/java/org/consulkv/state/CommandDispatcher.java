@@ -15,6 +15,9 @@ import org.consulkv.state.connect.ServiceCaApply;
 import org.consulkv.state.connect.ServiceCaCommand;
 import org.consulkv.state.coordinate.CoordinateApply;
 import org.consulkv.state.coordinate.CoordinateCommand;
+import org.consulkv.state.history.HistoryApply;
+import org.consulkv.state.history.HistoryCommand;
+import org.consulkv.state.kv.ExtendedKvCommand;
 import org.consulkv.state.kv.KvApply;
 import org.consulkv.state.kv.KvCommand;
 import org.consulkv.state.query.QueryApply;
@@ -33,6 +36,8 @@ final class CommandDispatcher {
   static Outcome apply(Transaction txn, Command command) {
     return switch (command) {
       case KvCommand kv -> KvApply.apply(txn, kv);
+      case ExtendedKvCommand kv -> KvApply.apply(txn, kv);
+      case HistoryCommand history -> HistoryApply.apply(txn, history);
       case SessionCommand session -> SessionApply.apply(txn, session);
       case CatalogCommand catalog -> CatalogApply.apply(txn, catalog);
       case CoordinateCommand coordinate -> CoordinateApply.apply(txn, coordinate);

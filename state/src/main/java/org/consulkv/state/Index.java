@@ -59,6 +59,15 @@ public final class Index<T, K> {
     return Bytes.utf8(joined.toString());
   }
 
+  /// Encodes a number so that the order of the bytes is that of the numbers.
+  public static Bytes numberKey(long number) {
+    byte[] bytes = new byte[Long.BYTES];
+    for (int i = 0; i < bytes.length; i++) {
+      bytes[i] = (byte) (number >>> (56 - 8 * i));
+    }
+    return Bytes.owning(bytes);
+  }
+
   public Table<T> table() {
     if (table == null) {
       throw new IllegalStateException("index " + name + " belongs to no table");

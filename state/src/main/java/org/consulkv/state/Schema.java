@@ -12,6 +12,9 @@ import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.configentry.ConfigTable;
 import org.consulkv.state.connect.ServiceCaTable;
 import org.consulkv.state.coordinate.CoordinateTable;
+import org.consulkv.state.history.HistoryTables;
+import org.consulkv.state.kv.ExpiryTables;
+import org.consulkv.state.kv.FenceTable;
 import org.consulkv.state.kv.KvTable;
 import org.consulkv.state.query.QueryTable;
 import org.consulkv.state.restore.UploadTable;
@@ -41,7 +44,12 @@ final class Schema {
           AclTables.BINDING_RULES,
           AclTables.BOOTSTRAP,
           CaTable.TABLE,
-          ServiceCaTable.TABLE);
+          ServiceCaTable.TABLE,
+          ExpiryTables.DEADLINES,
+          ExpiryTables.CLOCK,
+          FenceTable.TABLE,
+          HistoryTables.CHANGES,
+          HistoryTables.STATUS);
 
   static final Map<String, Table<?>> BY_NAME =
       TABLES.stream().collect(Collectors.toUnmodifiableMap(Table::name, Function.identity()));

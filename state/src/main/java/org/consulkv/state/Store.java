@@ -8,6 +8,8 @@ import java.util.function.Consumer;
 import org.consulkv.runtime.Bytes;
 import org.consulkv.runtime.StateMachine;
 import org.consulkv.state.codec.CommandCodec;
+import org.consulkv.state.history.HistoryApply;
+import org.consulkv.state.kv.ExpiryApply;
 import org.consulkv.state.kv.KvTable;
 
 /// The state of a server: applies commands and provides snapshots. Its index counts commands: each
@@ -109,7 +111,19 @@ public final class Store implements StateMachine<Outcome> {
       return new Outcome.VersionRaised();
     }
     txn.beginCommand();
-    return CommandDispatcher.apply(txn, command);
+    return command instanceof Command.Stamped stamped
+        ? apply(txn, stamped.command(), stamped.stamp())
+        : apply(txn, command, Stamp.NONE);
+  }
+
+  private static Outcome apply(Transaction txn, Command command, Stamp stamp) {
+    Stamp.ClockReading clock = stamp.clock();
+    if (clock != null) {
+      ExpiryApply.advanceClock(txn, clock);
+    }
+    Outcome outcome = CommandDispatcher.apply(txn, command);
+    HistoryApply.record(txn, stamp);
+    return outcome;
   }
 
   @Override

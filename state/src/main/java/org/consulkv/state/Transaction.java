@@ -1,6 +1,7 @@
 package org.consulkv.state;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.ObjLongConsumer;
@@ -123,6 +124,18 @@ public final class Transaction extends StateView {
       edit.lastIndex = index;
     }
     return rows;
+  }
+
+  /// The changes that the current command has made to a table so far, in order.
+  public List<Change> changesOfCommand(Table<?> table) {
+    List<Change> found = new ArrayList<>(1);
+    for (int i = changes.size() - 1; i >= 0 && changes.get(i).index() == index; i--) {
+      if (changes.get(i).table() == table) {
+        found.add(changes.get(i));
+      }
+    }
+    Collections.reverse(found);
+    return found;
   }
 
   /// Marks the present state, for a command that may have to be undone.

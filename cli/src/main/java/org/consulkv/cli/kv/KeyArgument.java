@@ -14,4 +14,12 @@ record KeyArgument(String text, String error) {
     String key = arguments.isEmpty() ? "" : arguments.getFirst();
     return new KeyArgument(key.startsWith("/") ? key.substring(1) : key, "");
   }
+
+  /// Like [#of], but a missing argument is an error unless it is optional.
+  static KeyArgument required(List<String> arguments, boolean optional) {
+    KeyArgument argument = of(arguments);
+    return argument.text.isEmpty() && argument.error.isEmpty() && !optional
+        ? new KeyArgument("", "Error! Missing KEY argument")
+        : argument;
+  }
 }

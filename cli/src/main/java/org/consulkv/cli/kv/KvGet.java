@@ -11,6 +11,7 @@ import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagKind;
+import org.consulkv.cli.json.JsonObject;
 
 /// `consul kv get`.
 public final class KvGet extends ClientCommand {
@@ -40,6 +41,18 @@ public final class KvGet extends ClientCommand {
           "String to use as a separator between keys. The default value is \"/\", but this option"
               + " is only taken into account when paired with the -keys flag.");
 
+  private final Flag at = flags.string("at", "Reads as of an index or a time.").hide();
+  private final Flag ttl = flags.toggle("ttl", "Prints the time until the key expires.").hide();
+  private final Flag count = flags.toggle("count", "Prints the number of results.").hide();
+
+  /// They are sent as parameters of the same name.
+  private final List<Flag> listFlags =
+      List.of(
+          flags.string("filter", "Lists only keys that match the expression.").hide(),
+          flags.string("depth", "Number of levels below the prefix.").hide(),
+          flags.string("limit", "Maximum number of results.").hide(),
+          flags.string("cursor", "Continues a list that -limit has cut.").hide());
+
   public KvGet() {
     super(RequestScope.NAMESPACE);
   }
@@ -65,6 +78,12 @@ public final class KvGet extends ClientCommand {
       With -keys, lists the keys under a prefix, up to the next separator:
 
           $ consul kv get -keys redis/
+
+      With -keys or -recurse, you can add -filter=EXPRESSION, -depth=LEVELS, -count,
+      and -limit=N, which reports the -cursor of the next page on standard error.
+
+      With -at=INDEX or -at=2026-01-31T12:00:00Z, reads from the history. With -ttl,
+      prints the time until the key expires.
     """;
   }
 
@@ -84,18 +103,82 @@ public final class KvGet extends ClientCommand {
       return terminal.fail("Error! Missing KEY argument");
     }
     Request request = client.get("/v1/kv/" + PercentEncoding.key(key));
+    boolean list = keys.isOn() || recurse.isOn();
+    if (!list && hasListFlags()) {
+      return terminal.fail(
+          "Error! -filter, -depth, -count, -limit and -cursor require -keys or -recurse");
+    }
+    for (Flag flag : listFlags) {
+      if (flag.isSet()) {
+        request.param(flag.name(), flag.text());
+      }
+    }
+    if (at.isSet()) {
+      request.param("at", at.text());
+    }
+    if (ttl.isOn()) {
+      return list
+          ? terminal.fail("Error! -ttl requires a single key")
+          : printTtl(request, key, terminal);
+    }
+    if (!separator.text().isEmpty() && (keys.isOn() || hasListFlags())) {
+      request.param("separator", separator.text());
+    }
+    if (count.isOn()) {
+      return printCount(request, terminal);
+    }
     if (keys.isOn()) {
       return printKeys(request, terminal);
     }
     return recurse.isOn() ? printTree(request, terminal) : printOne(request, key, terminal);
   }
 
+  private boolean hasListFlags() {
+    for (Flag flag : listFlags) {
+      if (flag.isSet()) {
+        return true;
+      }
+    }
+    return count.isOn();
+  }
+
+  private Response send(Request request, Terminal terminal) {
+    if (!at.isSet() && !hasListFlags()) {
+      return KvPair.orNotFound(request.send());
+    }
+    Response response = KvPair.orExplained(request.send());
+    String cursor = response.header("X-Consul-Next-Cursor");
+    if (!cursor.isEmpty()) {
+      terminal.error("More results: -cursor=" + cursor);
+    }
+    return response;
+  }
+
+  private int printCount(Request request, Terminal terminal) {
+    request.param(keys.isOn() ? "keys" : "recurse", "").param("count", "");
+    if (!(request.sendOk().json() instanceof JsonObject result)) {
+      return terminal.fail("Error! The servers do not support -count");
+    }
+    terminal.print(Long.toString(result.number("Count")));
+    return ExitCode.OK;
+  }
+
+  private static int printTtl(Request request, String key, Terminal terminal) {
+    Response response = KvPair.orExplained(request.param("details", "").send());
+    if (response.status() == KvPair.NOT_FOUND) {
+      return terminal.fail("Error! No key exists at: " + key);
+    }
+    String remaining = JsonObject.objectsOf(response.json()).getFirst().text("ExpiresIn");
+    if (remaining.isEmpty()) {
+      return terminal.fail("Error! Key has no TTL: " + key);
+    }
+    terminal.print(remaining);
+    return ExitCode.OK;
+  }
+
   private int printKeys(Request request, Terminal terminal) {
     request.param("keys", "");
-    if (!separator.text().isEmpty()) {
-      request.param("separator", separator.text());
-    }
-    Response response = KvPair.orNotFound(request.send());
+    Response response = send(request, terminal);
     if (response.status() == KvPair.NOT_FOUND) {
       return ExitCode.OK;
     }
@@ -106,7 +189,7 @@ public final class KvGet extends ClientCommand {
   }
 
   private int printTree(Request request, Terminal terminal) {
-    Response response = KvPair.orNotFound(request.param("recurse", "").send());
+    Response response = send(request.param("recurse", ""), terminal);
     if (response.status() == KvPair.NOT_FOUND) {
       return ExitCode.OK;
     }
@@ -125,7 +208,7 @@ public final class KvGet extends ClientCommand {
   }
 
   private int printOne(Request request, String key, Terminal terminal) {
-    Response response = KvPair.orNotFound(request.send());
+    Response response = send(request, terminal);
     if (response.status() == KvPair.NOT_FOUND) {
       return terminal.fail("Error! No key exists at: " + key);
     }

@@ -67,4 +67,12 @@ record KvPair(
     }
     return response;
   }
+
+  /// Like [#orNotFound], but the error includes the agent's explanation.
+  static Response orExplained(Response response) {
+    if (response.status() != OK && response.status() != NOT_FOUND) {
+      throw response.unexpected();
+    }
+    return orNotFound(response);
+  }
 }

@@ -3,6 +3,7 @@ package org.consulkv.cli.kv;
 import java.util.List;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.Request;
+import org.consulkv.cli.client.Response;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.InputFiles;
@@ -38,6 +39,10 @@ public final class KvPut extends ClientCommand {
   private final Flag session =
       flags.string("session", "The `id` of an existing session, for -acquire and -release.");
 
+  private final Flag ttl = flags.string("ttl", "Deletes the key after this time.").hide();
+  private final Flag fence =
+      flags.toggle("fence", "With -acquire, prints only the fencing number.").hide();
+
   public KvPut() {
     super(RequestScope.NAMESPACE);
   }
@@ -61,6 +66,12 @@ public final class KvPut extends ClientCommand {
       To write only if the session acquires the lock:
 
           $ consul kv put -acquire -session=abc123 redis/lock/update host1
+
+      Add -fence to print only the fencing number of the lock.
+
+      To delete the key after 30 seconds, unless it is written or renewed before:
+
+          $ consul kv put -ttl=30s workers/host1 idle
     """;
   }
 
@@ -87,6 +98,12 @@ public final class KvPut extends ClientCommand {
       return terminal.fail("Error! Missing -session (required with -acquire and -release)");
     }
     Request request = KvWrite.put(client, key, value, keyFlags.number());
+    if (ttl.isSet()) {
+      request.param("ttl", ttl.text());
+    }
+    if (fence.isOn()) {
+      return acquireWithFence(request, terminal);
+    }
     if (cas.isOn()) {
       return checkAndSet(request, key, terminal);
     }
@@ -121,6 +138,22 @@ public final class KvPut extends ClientCommand {
             + (index == 0
                 ? ": CAS performed with index=0 and key already exists."
                 : ": CAS failed"));
+  }
+
+  private int acquireWithFence(Request request, Terminal terminal) {
+    if (!acquire.isOn() || cas.isOn() || release.isOn()) {
+      return terminal.fail("Error! -fence requires -acquire without -cas and -release");
+    }
+    Response response = request.param("acquire", session.text()).param("details", "").sendOk();
+    if (!response.text().contains("true")) {
+      return terminal.fail("Error! Did not acquire lock");
+    }
+    String number = response.header("X-Consul-Fence");
+    if (number.isEmpty()) {
+      return terminal.fail("Error! Lock acquired, but the servers do not support fencing numbers");
+    }
+    terminal.print(number);
+    return ExitCode.OK;
   }
 
   private static int lock(Request request, String verb, String key, Terminal terminal) {

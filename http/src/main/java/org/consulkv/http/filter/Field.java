@@ -5,6 +5,7 @@ import com.google.re2j.PatternSyntaxException;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.consulkv.base.text.Quoting;
@@ -62,6 +63,9 @@ interface Field<T> {
 
   /// A string.
   record TextField<T>(Function<T, String> text) implements Field<T> {
+    /// Limits the work of one match, which cannot be interrupted.
+    private static final long MAX_MATCH_STEPS = 50_000_000;
+
     @Override
     public Predicate<T> matching(Match match, int depth) {
       Field.requireEnd(match, depth);
@@ -73,19 +77,29 @@ interface Field<T> {
         case NOT_IN -> owner -> !text.apply(owner).contains(value);
         case MATCHES -> matches(value);
         case NOT_MATCHES -> matches(value).negate();
-        case IS_EMPTY, IS_NOT_EMPTY -> throw Field.unsupported(match);
+        default -> throw Field.unsupported(match);
       };
     }
 
     /// @param regex a regular expression whose [#cost] was checked
     private Predicate<T> matches(String regex) {
+      long cost = cost(regex);
       Pattern pattern;
       try {
         pattern = Pattern.compile(regex);
       } catch (PatternSyntaxException e) {
         throw malformed(regex, e);
       }
-      return owner -> pattern.matcher(text.apply(owner)).find();
+      return owner -> {
+        String subject = text.apply(owner);
+        if (cost * subject.length() > MAX_MATCH_STEPS) {
+          throw Filter.tooLarge(
+              "a regular expression is too large for a value of "
+                  + subject.length()
+                  + " characters");
+        }
+        return pattern.matcher(subject).find();
+      };
     }
 
     /// The cost of a regular expression, in units of [RegexLimits].
@@ -115,8 +129,7 @@ interface Field<T> {
       return switch (match.operator()) {
         case EQUAL -> equalTo(match);
         case NOT_EQUAL -> equalTo(match).negate();
-        case IN, NOT_IN, IS_EMPTY, IS_NOT_EMPTY, MATCHES, NOT_MATCHES ->
-            throw Field.unsupported(match);
+        default -> throw Field.unsupported(match);
       };
     }
 
@@ -134,6 +147,20 @@ interface Field<T> {
     }
   }
 
+  /// An unsigned number that also supports `<`, `<=`, `>` and `>=`.
+  record OrderedField<T>(ToLongFunction<T> number) implements Field<T> {
+    @Override
+    public Predicate<T> matching(Match match, int depth) {
+      Field.requireEnd(match, depth);
+      IntPredicate accepts = match.operator().order().orElseThrow(() -> Field.unsupported(match));
+      if (!GoNumberParser.isUnsigned(match.value())) {
+        throw Field.wrongType(match, "ParseUint", "invalid syntax");
+      }
+      long value = Long.parseUnsignedLong(match.value());
+      return owner -> accepts.test(Long.compareUnsigned(number.applyAsLong(owner), value));
+    }
+  }
+
   /// A boolean.
   record FlagField<T>(Predicate<T> flag) implements Field<T> {
     @Override
@@ -142,8 +169,7 @@ interface Field<T> {
       return switch (match.operator()) {
         case EQUAL -> equalTo(match);
         case NOT_EQUAL -> equalTo(match).negate();
-        case IN, NOT_IN, IS_EMPTY, IS_NOT_EMPTY, MATCHES, NOT_MATCHES ->
-            throw Field.unsupported(match);
+        default -> throw Field.unsupported(match);
       };
     }
 
@@ -168,7 +194,7 @@ interface Field<T> {
         case NOT_IN -> contains(match.value()).negate();
         case IS_EMPTY -> this::isEmpty;
         case IS_NOT_EMPTY -> owner -> !isEmpty(owner);
-        case EQUAL, NOT_EQUAL, MATCHES, NOT_MATCHES -> throw Field.unsupported(match);
+        default -> throw Field.unsupported(match);
       };
     }
 
@@ -200,7 +226,7 @@ interface Field<T> {
       return switch (match.operator()) {
         case IS_EMPTY -> this::isEmpty;
         case IS_NOT_EMPTY -> owner -> !isEmpty(owner);
-        case EQUAL, NOT_EQUAL, IN, NOT_IN, MATCHES, NOT_MATCHES -> throw Field.unsupported(match);
+        default -> throw Field.unsupported(match);
       };
     }
 
@@ -223,7 +249,7 @@ interface Field<T> {
         case NOT_IN -> has(match.value()).negate();
         case IS_EMPTY -> this::isEmpty;
         case IS_NOT_EMPTY -> owner -> !isEmpty(owner);
-        case EQUAL, NOT_EQUAL, MATCHES, NOT_MATCHES -> throw Field.unsupported(match);
+        default -> throw Field.unsupported(match);
       };
     }
 

@@ -3,8 +3,10 @@ package org.consulkv.http.filter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.consulkv.http.filter.Expression.And;
 import org.consulkv.http.filter.Expression.Match;
 import org.consulkv.http.filter.Expression.Not;
@@ -47,32 +49,35 @@ public final class Filter<T> implements Predicate<T> {
       return new Filter<>("", selectors, value -> true);
     }
     try {
-      Expression expression = FilterParser.parse(text);
+      Expression expression = FilterParser.parse(text, selectors.hasOrder());
       requireAffordable(regexCost(expression));
-      return new Filter<>(text, selectors, compile(expression, selectors));
+      return new Filter<>(
+          text, selectors, compile(expression, selectors, UnaryOperator.identity()));
     } catch (FilterException e) {
       throw new ApiException(ErrorKind.REFUSED, errorPrefix + e.getMessage(), e);
     }
   }
 
-  private static <T> Predicate<T> compile(Expression expression, Selectors<T> selectors) {
+  /// @param each wraps each comparison
+  private static <T> Predicate<T> compile(
+      Expression expression, Selectors<T> selectors, UnaryOperator<Predicate<T>> each) {
     return switch (expression) {
       case And(var operands) -> {
-        List<Predicate<T>> all = compileAll(operands, selectors);
+        List<Predicate<T>> all = compileAll(operands, selectors, each);
         yield value -> all.stream().allMatch(one -> one.test(value));
       }
       case Or(var operands) -> {
-        List<Predicate<T>> all = compileAll(operands, selectors);
+        List<Predicate<T>> all = compileAll(operands, selectors, each);
         yield value -> all.stream().anyMatch(one -> one.test(value));
       }
-      case Not(var negated) -> compile(negated, selectors).negate();
-      case Match match -> selectors.matching(match, 0);
+      case Not(var negated) -> compile(negated, selectors, each).negate();
+      case Match match -> each.apply(selectors.matching(match, 0));
     };
   }
 
   private static <T> List<Predicate<T>> compileAll(
-      List<Expression> operands, Selectors<T> selectors) {
-    return operands.stream().map(operand -> compile(operand, selectors)).toList();
+      List<Expression> operands, Selectors<T> selectors, UnaryOperator<Predicate<T>> each) {
+    return operands.stream().map(operand -> compile(operand, selectors, each)).toList();
   }
 
   /// The total cost of the regular expressions.
@@ -104,6 +109,27 @@ public final class Filter<T> implements Predicate<T> {
   @Override
   public boolean test(T value) {
     return predicate.test(value);
+  }
+
+  /// Returns this filter for one evaluation over large values. It throws an [ApiException] when its
+  /// comparisons have taken too long together.
+  public Predicate<T> withTimeLimit() {
+    if (isEmpty()) {
+      return predicate;
+    }
+    var spentNanos = new AtomicLong();
+    return compile(
+        FilterParser.parse(text, selectors.hasOrder()),
+        selectors,
+        comparison ->
+            value -> {
+              long startNanos = System.nanoTime();
+              boolean holds = comparison.test(value);
+              if (spentNanos.addAndGet(System.nanoTime() - startNanos) > MAX_NANOS) {
+                throw tooLarge("testing the values takes longer than a second");
+              }
+              return holds;
+            });
   }
 
   /// Returns the accepted values in their order.

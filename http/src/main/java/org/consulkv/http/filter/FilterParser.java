@@ -27,16 +27,19 @@ final class FilterParser {
 
   private final FilterInput in;
   private final FilterTokenizer tokens;
+  private final boolean ordered;
   private int depth;
   private int comparisons;
 
-  private FilterParser(String text) {
+  private FilterParser(String text, boolean ordered) {
+    this.ordered = ordered;
     in = new FilterInput(text);
     tokens = new FilterTokenizer(in);
   }
 
-  static Expression parse(String text) {
-    var parser = new FilterParser(text);
+  /// @param ordered whether `<`, `<=`, `>` and `>=` are operators
+  static Expression parse(String text, boolean ordered) {
+    var parser = new FilterParser(text, ordered);
     Expression whole = parser.whole();
     if (whole == null) {
       throw parser.in.noMatch();
@@ -172,11 +175,22 @@ final class FilterParser {
 
   private @Nullable Operator sign() {
     in.skipSpace();
-    Operator operator = in.take("==") ? Operator.EQUAL : in.take("!=") ? Operator.NOT_EQUAL : null;
+    Operator operator =
+        in.take("==") ? Operator.EQUAL : in.take("!=") ? Operator.NOT_EQUAL : order();
     if (operator != null) {
       in.skipSpace();
     }
     return operator;
+  }
+
+  private @Nullable Operator order() {
+    if (ordered && in.take("<")) {
+      return in.take("=") ? Operator.AT_MOST : Operator.LESS;
+    }
+    if (ordered && in.take(">")) {
+      return in.take("=") ? Operator.AT_LEAST : Operator.GREATER;
+    }
+    return null;
   }
 
   private @Nullable Operator word() {

@@ -1,5 +1,8 @@
 package org.consulkv.http.filter;
 
+import java.util.Optional;
+import java.util.function.IntPredicate;
+
 /// A comparison operator.
 enum Operator {
   EQUAL("Equal"),
@@ -9,7 +12,11 @@ enum Operator {
   IS_EMPTY("Is Empty"),
   IS_NOT_EMPTY("Is Not Empty"),
   MATCHES("Matches"),
-  NOT_MATCHES("Not Matches");
+  NOT_MATCHES("Not Matches"),
+  LESS("Less"),
+  AT_MOST("Less Or Equal"),
+  GREATER("Greater"),
+  AT_LEAST("Greater Or Equal");
 
   private final String text;
 
@@ -31,7 +38,20 @@ enum Operator {
   boolean holdsIfMissing() {
     return switch (this) {
       case NOT_EQUAL, NOT_IN, IS_EMPTY, NOT_MATCHES -> true;
-      case EQUAL, IN, IS_NOT_EMPTY, MATCHES -> false;
+      case EQUAL, IN, IS_NOT_EMPTY, MATCHES, LESS, AT_MOST, GREATER, AT_LEAST -> false;
+    };
+  }
+
+  /// The test for the result of a `compareTo`; empty if the operator does not compare numbers.
+  Optional<IntPredicate> order() {
+    return switch (this) {
+      case EQUAL -> Optional.of(order -> order == 0);
+      case NOT_EQUAL -> Optional.of(order -> order != 0);
+      case LESS -> Optional.of(order -> order < 0);
+      case AT_MOST -> Optional.of(order -> order <= 0);
+      case GREATER -> Optional.of(order -> order > 0);
+      case AT_LEAST -> Optional.of(order -> order >= 0);
+      case IN, NOT_IN, IS_EMPTY, IS_NOT_EMPTY, MATCHES, NOT_MATCHES -> Optional.empty();
     };
   }
 }

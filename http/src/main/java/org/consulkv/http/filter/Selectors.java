@@ -1,5 +1,6 @@
 package org.consulkv.http.filter;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +32,12 @@ public final class Selectors<T> {
     return new Builder<>();
   }
 
+  /// Whether filters may use `<`, `<=`, `>` and `>=`. Elsewhere they are syntax errors, as in
+  /// Consul.
+  boolean hasOrder() {
+    return fields.values().stream().anyMatch(field -> field instanceof Field.OrderedField);
+  }
+
   /// Compiles one comparison.
   ///
   /// @param depth number of the selector's parts that were resolved
@@ -54,6 +61,16 @@ public final class Selectors<T> {
 
     public Builder<T> number(String name, ToLongFunction<T> value) {
       return field(name, new NumberField<>(value));
+    }
+
+    /// An unsigned number that also supports `<`, `<=`, `>` and `>=`.
+    public Builder<T> ordered(String name, ToLongFunction<T> value) {
+      return field(name, new Field.OrderedField<>(value));
+    }
+
+    /// A document of any structure.
+    public Builder<T> json(String name, Function<T, JsonNode> value) {
+      return field(name, new JsonField<>(value));
     }
 
     public Builder<T> flag(String name, Predicate<T> value) {

@@ -9,6 +9,7 @@ import java.util.function.ToLongFunction;
 import org.consulkv.http.Headers;
 import org.consulkv.http.json.Json;
 import org.consulkv.http.read.ResponseFormat;
+import org.consulkv.state.history.HistoryQueries;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvEntry;
 
@@ -31,13 +32,19 @@ final class KvFormats {
   static final ResponseFormat<List<Key>> ALL_KEYS =
       new ListFormat<>(KvJson::keys, KvFormats::keyBytes, false);
 
+  static final ResponseFormat<List<HistoryQueries.Version>> VERSIONS =
+      new ListFormat<>(
+          KvJson::versions,
+          version -> 160 + (version.entry() == null ? 0 : entryBytes(version.entry())),
+          true);
+
   private KvFormats() {}
 
-  private static long entryBytes(KvEntry entry) {
+  static long entryBytes(KvEntry entry) {
     return 256L + entry.key().encoded().length() + entry.value().length() * 4L / 3;
   }
 
-  private static long keyBytes(Key key) {
+  static long keyBytes(Key key) {
     return 16L + key.encoded().length();
   }
 

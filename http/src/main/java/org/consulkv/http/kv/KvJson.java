@@ -3,9 +3,14 @@ package org.consulkv.http.kv;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.io.SerializedString;
 import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import org.consulkv.base.text.GoDuration;
 import org.consulkv.http.json.Json;
+import org.consulkv.state.history.HistoryQueries;
 import org.consulkv.state.kv.Key;
+import org.consulkv.state.kv.KvDetails;
 import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.session.SessionId;
 
@@ -31,8 +36,22 @@ public final class KvJson {
 
   /// Writes one entry. An empty value is written as `null`.
   public static void entry(JsonGenerator json, KvEntry entry) throws IOException {
+    entry(json, entry, KvDetails.NONE);
+  }
+
+  /// Writes one entry with those details that it has.
+  public static void entry(JsonGenerator json, KvEntry entry, KvDetails details)
+      throws IOException {
     json.writeStartObject();
     fields(json, entry);
+    if (!details.ttl().isZero()) {
+      json.writeStringField("TTL", GoDuration.format(details.ttl()));
+      json.writeStringField(
+          "ExpiresIn", GoDuration.format(Duration.ofMillis(details.expiresIn().toMillis())));
+    }
+    if (details.fence() != 0) {
+      json.writeNumberField("Fence", details.fence());
+    }
     json.writeEndObject();
   }
 
@@ -60,6 +79,29 @@ public final class KvJson {
     json.writeNumber(entry.createIndex());
     json.writeFieldName(MODIFY_INDEX);
     json.writeNumber(entry.modifyIndex());
+  }
+
+  static void versions(JsonGenerator json, List<HistoryQueries.Version> versions)
+      throws IOException {
+    json.writeStartArray();
+    for (HistoryQueries.Version version : versions) {
+      KvEntry entry = version.entry();
+      json.writeStartObject();
+      json.writeNumberField("Index", version.index());
+      if (version.timeMillis() != 0) {
+        json.writeStringField("Time", Instant.ofEpochMilli(version.timeMillis()).toString());
+        json.writeStringField("AccessorID", version.author());
+      }
+      json.writeBooleanField("Deleted", entry == null);
+      json.writeFieldName("KV");
+      if (entry == null) {
+        json.writeNull();
+      } else {
+        entry(json, entry);
+      }
+      json.writeEndObject();
+    }
+    json.writeEndArray();
   }
 
   static void keys(JsonGenerator json, List<Key> keys) throws IOException {

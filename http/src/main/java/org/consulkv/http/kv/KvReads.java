@@ -5,14 +5,18 @@ import java.util.Optional;
 import org.consulkv.http.read.ReadResult;
 import org.consulkv.runtime.Bytes;
 import org.consulkv.server.blocking.BlockingQuery;
+import org.consulkv.server.kv.HistoryErrors;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.WatchSet;
+import org.consulkv.state.history.HistoryPoint;
+import org.consulkv.state.history.HistoryQueries;
+import org.consulkv.state.history.HistoryUnavailableException;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.kv.KvQueries;
 
-/// The queries of `GET /v1/kv`: one key, `?recurse` and `?keys`.
+/// The queries of `GET /v1/kv`: one key, `?recurse` and `?keys`; and the past of one key.
 final class KvReads {
   private KvReads() {}
 
@@ -47,6 +51,52 @@ final class KvReads {
               keys.value(),
               prefix.encoded().isEmpty() ? KvFormats.ALL_KEYS : KvFormats.KEYS,
               pretty));
+    }
+  }
+
+  record Detailed(Key key, boolean pretty) implements BlockingQuery<ReadResult<KvPage>> {
+    @Override
+    public Indexed<ReadResult<KvPage>> evaluate(Snapshot snapshot, WatchSet watches) {
+      Indexed<Optional<KvEntry>> found = KvQueries.get(snapshot, watches, key);
+      List<KvPage.Item> items =
+          found.value().stream()
+              .map(entry -> new KvPage.Item(entry, KvQueries.details(snapshot, key)))
+              .toList();
+      return new Indexed<>(
+          found.index(),
+          new ReadResult<>(new KvPage.Entries(items), new KvPage.Format(null), pretty));
+    }
+  }
+
+  record Past(Key key, HistoryPoint at, boolean raw, boolean pretty)
+      implements BlockingQuery<ReadResult<Optional<KvEntry>>> {
+    @Override
+    public Indexed<ReadResult<Optional<KvEntry>>> evaluate(Snapshot snapshot, WatchSet watches) {
+      try {
+        Optional<KvEntry> entry =
+            HistoryQueries.get(snapshot, key, HistoryQueries.indexOf(snapshot, at));
+        return new Indexed<>(
+            KvQueries.get(snapshot, watches, key).index(),
+            new ReadResult<>(entry, raw ? KvFormats.RAW : KvFormats.ENTRY, pretty));
+      } catch (HistoryUnavailableException e) {
+        throw HistoryErrors.of(e.reason());
+      }
+    }
+  }
+
+  record Versions(Key key, int limit, boolean pretty)
+      implements BlockingQuery<ReadResult<List<HistoryQueries.Version>>> {
+    @Override
+    public Indexed<ReadResult<List<HistoryQueries.Version>>> evaluate(
+        Snapshot snapshot, WatchSet watches) {
+      try {
+        return new Indexed<>(
+            KvQueries.get(snapshot, watches, key).index(),
+            new ReadResult<>(
+                HistoryQueries.versions(snapshot, key, limit), KvFormats.VERSIONS, pretty));
+      } catch (HistoryUnavailableException e) {
+        throw HistoryErrors.of(e.reason());
+      }
     }
   }
 }

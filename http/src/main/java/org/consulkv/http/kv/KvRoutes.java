@@ -1,15 +1,18 @@
 package org.consulkv.http.kv;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.GoNumberParser;
+import org.consulkv.http.Headers;
 import org.consulkv.http.RequestRouting;
 import org.consulkv.http.Route;
 import org.consulkv.http.Routes;
 import org.consulkv.http.access.Permission;
 import org.consulkv.http.access.ResultFilter;
+import org.consulkv.http.listener.Response;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
 import org.consulkv.http.request.QueryString;
@@ -20,10 +23,13 @@ import org.consulkv.server.ErrorKind;
 import org.consulkv.server.acl.Access;
 import org.consulkv.server.acl.Resource;
 import org.consulkv.server.kv.KvWrites;
+import org.consulkv.state.history.HistoryPoint;
 import org.consulkv.state.kv.Key;
+import org.consulkv.state.kv.KvCommand;
 import org.consulkv.state.kv.KvEntry;
+import org.consulkv.state.kv.KvOutcome;
 
-/// `/v1/kv/:key`.
+/// `/v1/kv/:key`, and the extensions `/v1/kv-renew`, `/v1/kv-history` and `/v1/kv-rollback`.
 public final class KvRoutes {
   private static final ResultFilter<List<KvEntry>> ENTRIES =
       ResultFilter.each(
@@ -54,6 +60,21 @@ public final class KvRoutes {
         .on("PUT", Permission.rule("key:write", KvRoutes::requireWrite), this::put, maxValueBytes)
         .on("DELETE", Permission.rule("key:write", KvRoutes::requireDelete), this::delete)
         .with(Route.Trait.BLOCKING, Route.Trait.REFUSES_NAMESPACES);
+    routes
+        .at("/v1/kv-renew/")
+        .on("PUT", Permission.rule("key:write", KvRoutes::requireWrite), this::renew)
+        .with(Route.Trait.REFUSES_NAMESPACES);
+    routes
+        .at("/v1/kv-history/")
+        .on(
+            "GET",
+            Permission.rule("key:read", call -> requireKey(call, Access.READ)),
+            this::history)
+        .with(Route.Trait.BLOCKING, Route.Trait.REFUSES_NAMESPACES);
+    routes
+        .at("/v1/kv-rollback/")
+        .on("PUT", Permission.rule("key:write", KvRoutes::requireDelete), this::rollback)
+        .with(Route.Trait.REFUSES_NAMESPACES);
   }
 
   /// Results of `?recurse` and `?keys` are filtered. With `acl.enable_key_list_policy`, they also
@@ -100,10 +121,22 @@ public final class KvRoutes {
           call, options, new KvReads.One(required(key), false, pretty), ResultFilter.none());
     } else if (ChangeFeeds.isPoll(call)) {
       changes.answer(call, options);
+    } else if ((query.has("keys") || query.has("recurse")) && KvListOptions.areUsedBy(query)) {
+      KvListOptions list = KvListOptions.parse(key, query, separator(query));
+      reading.answer(
+          call, options, new KvListQuery(list, pretty, call.caller()), ResultFilter.none());
     } else if (query.has("keys")) {
       reading.answer(call, options, new KvReads.Keys(key, separator(query), pretty), KEYS);
     } else if (query.has("recurse")) {
       reading.answer(call, options, new KvReads.Recurse(key, pretty), ENTRIES);
+    } else if (query.has("details")) {
+      refuseConflict(query, "details", "raw", "at");
+      reading.answer(
+          call, options, new KvReads.Detailed(required(key), pretty), ResultFilter.none());
+    } else if (query.has("at")) {
+      var past =
+          new KvReads.Past(required(key), KvParameters.point(query), query.has("raw"), pretty);
+      reading.answer(call, options, past, ResultFilter.none());
     } else {
       boolean raw = query.has("raw");
       reading.answer(
@@ -134,16 +167,80 @@ public final class KvRoutes {
     refuseConflict(query, "cas", "acquire", "release");
     long flags = query.value("flags").map(GoNumberParser::unsigned).orElse(0L);
     Optional<Long> cas = query.value("cas").map(GoNumberParser::unsigned);
+    Duration ttl = KvParameters.ttl(query);
     Bytes value = Bytes.owning(call.body("kv_max_value_size"));
     routing.require(call);
+    KvCommand.ValueWrite write;
     if (cas.isPresent()) {
-      answer(call, writes.compareAndSet(key, value, flags, cas.get()));
+      write = new KvCommand.CompareAndSet(key, value, flags, cas.get());
     } else if (query.has("acquire")) {
-      answer(call, writes.lock(key, value, flags, query.first("acquire")));
+      write = new KvCommand.Lock(key, value, flags, query.first("acquire"));
     } else if (query.has("release")) {
-      answer(call, writes.unlock(key, value, flags, query.first("release")));
+      write = new KvCommand.Unlock(key, value, flags, query.first("release"));
     } else {
-      answer(call, writes.set(key, value, flags));
+      write = new KvCommand.Set(key, value, flags);
+    }
+    if (ttl.isZero() && !query.has("details")) {
+      answer(call, writesOf(call).write(write));
+    } else {
+      call.follow(writesOf(call).write(write, ttl), outcome -> answerWithFence(call, outcome));
+    }
+  }
+
+  private static void answerWithFence(ApiCall call, KvOutcome outcome) {
+    Response reply = call.reply(200);
+    if (outcome instanceof KvOutcome.Acquired(long fence)) {
+      reply.header(Headers.FENCE, fence);
+    }
+    call.json(reply, json -> json.writeBoolean(!(outcome instanceof KvOutcome.Refused)));
+  }
+
+  private KvWrites writesOf(ApiCall call) {
+    return call.api().access().isEnabled() ? writes.by(call::accessor) : writes;
+  }
+
+  private void renew(ApiCall call) {
+    Key key = required(new Key(call.rest()));
+    refuseUnsupported(call.query(), "cas", "acquire", "release", "recurse");
+    Duration ttl = KvParameters.ttl(call.query());
+    routing.require(call);
+    answer(call, writes.renew(key, ttl));
+  }
+
+  private void history(ApiCall call) {
+    Key key = required(new Key(call.rest()));
+    refuseUnsupported(call.query(), "recurse", "at", "filter");
+    int limit = KvParameters.positive(call.query(), "limit", Integer.MAX_VALUE);
+    reading.answer(
+        call,
+        reading.options(call),
+        new KvReads.Versions(key, limit, call.pretty()),
+        ResultFilter.none());
+  }
+
+  private void rollback(ApiCall call) {
+    boolean recurse = call.query().has("recurse");
+    Key key = recurse ? new Key(call.rest()) : required(new Key(call.rest()));
+    refuseUnsupported(call.query(), "cas", "filter", "depth", "limit");
+    HistoryPoint point = KvParameters.point(call.query());
+    routing.require(call);
+    call.follow(
+        writesOf(call).rollback(key, recurse, point),
+        restored ->
+            call.json(json -> {
+              json.writeStartObject();
+              json.writeNumberField("Written", restored.written());
+              json.writeNumberField("Deleted", restored.deleted());
+              json.writeEndObject();
+            }));
+  }
+
+  /// Refuses parameters of other requests from which a client could expect a narrower effect.
+  private static void refuseUnsupported(QueryString query, String... names) {
+    for (String name : names) {
+      if (query.has(name)) {
+        throw ApiCall.badRequest("This request does not support the parameter " + name);
+      }
     }
   }
 
@@ -152,6 +249,7 @@ public final class KvRoutes {
     checkReadParameters(call);
     Key key = new Key(call.rest());
     refuseConflict(query, "recurse", "cas");
+    refuseUnsupported(query, "filter", "depth", "limit");
     boolean recurse = query.has("recurse");
     Optional<Long> cas = query.value("cas").map(GoNumberParser::unsigned);
     if (!recurse) {
@@ -159,11 +257,11 @@ public final class KvRoutes {
     }
     routing.require(call);
     if (recurse) {
-      answer(call, writes.deleteTree(key));
+      answer(call, writesOf(call).deleteTree(key));
     } else if (cas.isPresent()) {
-      answer(call, writes.deleteCas(key, cas.get()));
+      answer(call, writesOf(call).deleteCas(key, cas.get()));
     } else {
-      answer(call, writes.delete(key));
+      answer(call, writesOf(call).delete(key));
     }
   }
 
@@ -173,7 +271,7 @@ public final class KvRoutes {
     var _ = ReadOptions.of(call);
   }
 
-  private static void refuseConflict(QueryString query, String... exclusive) {
+  static void refuseConflict(QueryString query, String... exclusive) {
     int found = 0;
     for (String name : exclusive) {
       found += query.has(name) ? 1 : 0;

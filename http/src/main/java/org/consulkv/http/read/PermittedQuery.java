@@ -17,6 +17,9 @@ record PermittedQuery<T>(
   /// Returns the query itself if the caller may read everything.
   static <T> BlockingQuery<ReadResult<T>> of(
       BlockingQuery<ReadResult<T>> query, ResultFilter<T> filter, Authorizer caller) {
+    if (query instanceof SelfFilteringQuery<T> selfFiltering) {
+      return selfFiltering.forCaller(caller);
+    }
     return filter.passesAll().test(caller) ? query : new PermittedQuery<>(query, filter, caller);
   }
 

@@ -32,7 +32,8 @@ public final class ReadResult<T> {
     this(value, format, pretty, false);
   }
 
-  private ReadResult(T value, ResponseFormat<T> format, boolean pretty, boolean filtered) {
+  /// @param filtered whether anything was left out that the caller may not read
+  public ReadResult(T value, ResponseFormat<T> format, boolean pretty, boolean filtered) {
     this.value = value;
     this.format = format;
     this.pretty = pretty;

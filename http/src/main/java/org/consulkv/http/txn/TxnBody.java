@@ -1,30 +1,36 @@
 package org.consulkv.http.txn;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.consulkv.base.text.Quoting;
+import org.consulkv.http.ApiCall;
 import org.consulkv.http.catalog.CatalogBody;
 import org.consulkv.http.json.JsonDecodeException;
 import org.consulkv.http.json.JsonObject;
 import org.consulkv.http.json.JsonReader;
+import org.consulkv.http.kv.KvParameters;
 import org.consulkv.runtime.Bytes;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;
+import org.consulkv.server.catalog.RegistrationValidator;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.txn.CatalogVerb;
 import org.consulkv.state.txn.KvVerb;
+import org.consulkv.state.txn.TxnCommand;
 import org.consulkv.state.txn.TxnOp;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the operations in the body of `PUT /v1/txn`.
 final class TxnBody {
   private static final List<String> KV_FIELDS =
-      List.of("Verb", "Key", "Value", "Flags", "Index", "Session");
+      List.of("Verb", "Key", "Value", "Flags", "Index", "Session", "TTL");
+  private static final List<String> BRANCHES = List.of("If", "Then", "Else");
 
   private final String datacenter;
   private final long maxValueBytes;
@@ -34,8 +40,47 @@ final class TxnBody {
     this.maxValueBytes = maxValueBytes;
   }
 
-  List<TxnOp> read(byte[] body) throws JsonDecodeException {
-    JsonNode list = JsonReader.read(body);
+  /// @param details whether results include TTLs and fencing numbers
+  TxnCommand read(byte[] body, boolean details) throws JsonDecodeException {
+    JsonNode root = JsonReader.read(body);
+    if (root.isObject()) {
+      JsonObject fields = JsonObject.of(root, "Txn", "Txn");
+      if (BRANCHES.stream().anyMatch(fields::mentions)) {
+        return conditional(fields.onlyKnows(BRANCHES), details);
+      }
+    }
+    return new TxnCommand(operations(root), null, details);
+  }
+
+  private TxnCommand conditional(JsonObject fields, boolean details) throws JsonDecodeException {
+    List<TxnOp> all = new ArrayList<>(branch(fields, "If"));
+    if (!all.stream().allMatch(op -> op instanceof TxnOp.KvOp kv && kv.verb().isCheck())) {
+      throw ApiCall.badRequest(
+          "Invalid If: a condition must have a key and the verb check-index, check-session,"
+              + " check-not-exists or check-lock");
+    }
+    int thenStart = all.size();
+    all.addAll(branch(fields, "Then"));
+    int elseStart = all.size();
+    all.addAll(branch(fields, "Else"));
+    return new TxnCommand(all, new TxnCommand.Branches(thenStart, elseStart), details);
+  }
+
+  /// Refuses unknown verbs at once, because a branch that is rarely taken would hide them.
+  private List<TxnOp> branch(JsonObject fields, String name) throws JsonDecodeException {
+    List<TxnOp> operations = new ArrayList<>();
+    for (JsonObject element : fields.objects(name, "api.TxnOp")) {
+      TxnOp operation = operation(element);
+      if (operation == null || operation instanceof TxnOp.UnknownVerb) {
+        throw ApiCall.badRequest(
+            "Invalid " + name + ": operation " + operations.size() + " has no known verb");
+      }
+      operations.add(operation);
+    }
+    return operations;
+  }
+
+  private List<TxnOp> operations(JsonNode list) throws JsonDecodeException {
     if (list.isNull()) {
       return List.of();
     }
@@ -44,7 +89,7 @@ final class TxnBody {
     }
     List<TxnOp> operations = new ArrayList<>(list.size());
     for (JsonNode element : list) {
-      TxnOp operation = operation(element);
+      TxnOp operation = operation(JsonObject.of(element, "TxnOp", "api.TxnOp"));
       if (operation != null) {
         operations.add(operation);
       }
@@ -53,10 +98,8 @@ final class TxnBody {
   }
 
   /// Returns null for an element without an operation, which is ignored.
-  private @Nullable TxnOp operation(JsonNode element) throws JsonDecodeException {
-    JsonObject fields =
-        JsonObject.of(element, "TxnOp", "api.TxnOp")
-            .onlyKnows(List.of("KV", "Node", "Service", "Check"));
+  private @Nullable TxnOp operation(JsonObject fields) throws JsonDecodeException {
+    fields.onlyKnows(List.of("KV", "Node", "Service", "Check"));
     JsonObject kv = fields.object("KV", "api.KVTxnOp");
     if (kv != null) {
       return key(kv);
@@ -93,9 +136,13 @@ final class TxnBody {
     long index = fields.unsigned("Index");
     String session = fields.text("Session");
     Optional<KvVerb> verb = KvVerb.parse(word);
+    Duration ttl = fields.has("TTL") ? KvParameters.ttl("TTL", fields.text("TTL")) : Duration.ZERO;
+    if (!ttl.isZero() && verb.filter(KvVerb::takesTtl).isEmpty()) {
+      throw ApiCall.badRequest("Invalid TTL: not supported by the verb " + Quoting.go(word));
+    }
     // A missing key is reported before an unknown verb.
     return verb.isPresent() || key.encoded().isEmpty()
-        ? new TxnOp.KvOp(verb.orElse(KvVerb.GET), key, value, flags, index, session)
+        ? new TxnOp.KvOp(verb.orElse(KvVerb.GET), key, value, flags, index, session, ttl)
         : new TxnOp.UnknownVerb("KV", word);
   }
 
@@ -104,9 +151,20 @@ final class TxnBody {
     String word = fields.text("Verb");
     Optional<CatalogVerb> verb = CatalogVerb.parse(word);
     Node node = CatalogBody.node(fields.object("Node", "api.Node"), datacenter);
+    if (verb.filter(CatalogVerb::writes).isPresent()) {
+      requireNodeId(node);
+    }
     return verb.isPresent()
         ? new TxnOp.NodeOp(verb.get(), node)
         : new TxnOp.UnknownVerb("Node", word);
+  }
+
+  private static void requireNodeId(Node node) {
+    try {
+      RegistrationValidator.requireNodeId(node);
+    } catch (ApiException e) {
+      throw new ApiException(ErrorKind.BAD_REQUEST, String.valueOf(e.getMessage()), e);
+    }
   }
 
   private TxnOp service(JsonObject fields) throws JsonDecodeException {

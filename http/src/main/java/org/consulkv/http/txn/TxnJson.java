@@ -36,13 +36,16 @@ final class TxnJson {
 
   private static void outcome(JsonGenerator json, TxnOutcome outcome) throws IOException {
     switch (outcome) {
-      case TxnOutcome.Committed(List<TxnOutcome.Result> results) -> {
+      case TxnOutcome.Committed(var results, var succeeded) -> {
         json.writeArrayFieldStart("Results");
         for (TxnOutcome.Result result : results) {
           result(json, result);
         }
         json.writeEndArray();
         json.writeNullField("Errors");
+        if (succeeded != null) {
+          json.writeBooleanField("Succeeded", succeeded);
+        }
       }
       case TxnOutcome.RolledBack(List<TxnOutcome.Failure> failures) -> {
         json.writeNullField("Results");
@@ -61,9 +64,9 @@ final class TxnJson {
   private static void result(JsonGenerator json, TxnOutcome.Result result) throws IOException {
     json.writeStartObject();
     switch (result) {
-      case TxnOutcome.KvResult(KvEntry entry) -> {
+      case TxnOutcome.KvResult(var entry, var details) -> {
         json.writeFieldName("KV");
-        KvJson.entry(json, entry);
+        KvJson.entry(json, entry, details);
       }
       case TxnOutcome.MissingKeyResult(Key key) -> {
         json.writeFieldName("KV");

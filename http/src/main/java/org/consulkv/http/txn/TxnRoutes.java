@@ -14,7 +14,6 @@ import org.consulkv.server.txn.Transactions;
 import org.consulkv.server.txn.TxnPermissions;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.txn.TxnCommand;
-import org.consulkv.state.txn.TxnOp;
 import org.consulkv.state.txn.TxnOutcome;
 import org.consulkv.state.txn.TxnOutcome.Failure;
 
@@ -51,14 +50,13 @@ public final class TxnRoutes {
 
   private void put(ApiCall call) {
     byte[] body = call.body("txn_max_req_len");
-    List<TxnOp> operations;
+    TxnCommand transaction;
     try {
-      operations = bodies.read(body);
+      transaction = transactions.check(bodies.read(body, call.query().has("details")));
     } catch (JsonDecodeException e) {
       throw ApiCall.badRequest("Failed to parse body: " + e.getMessage());
     }
-    TxnCommand transaction = transactions.check(operations);
-    call.auditResources(() -> operations.stream().map(AuditResources::of).toList());
+    call.auditResources(() -> transaction.operations().stream().map(AuditResources::of).toList());
     if (transaction.readOnly()) {
       read(call, transaction);
     } else {
@@ -72,7 +70,7 @@ public final class TxnRoutes {
         return;
       }
       call.follow(
-          transactions.write(transaction).thenApply(permissions::readable),
+          transactions.write(transaction, call::accessor).thenApply(permissions::readable),
           outcome ->
               call.json(call.reply(status(outcome)), json -> TxnJson.written(json, outcome)));
     }

@@ -1,11 +1,18 @@
 package org.consulkv.server.kv;
 
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.consulkv.runtime.Bytes;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.CommandProposer;
 import org.consulkv.server.ErrorKind;
+import org.consulkv.state.Command;
 import org.consulkv.state.Outcome;
+import org.consulkv.state.history.HistoryCommand;
+import org.consulkv.state.history.HistoryOutcome;
+import org.consulkv.state.history.HistoryPoint;
+import org.consulkv.state.kv.ExtendedKvCommand;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvCommand;
 import org.consulkv.state.kv.KvOutcome;
@@ -13,16 +20,65 @@ import org.consulkv.state.kv.KvOutcome;
 /// Writes to single keys. Lock delays depend on the leader's clock and are decided here; everything
 /// else when the command is applied.
 ///
-/// Each future completes with the API's answer, `true` or `false`, or fails with an [ApiException].
+/// Each future completes with the API's answer, or fails with an [ApiException].
 ///
 /// Threading: thread-safe.
 public final class KvWrites {
   private final CommandProposer writes;
   private final LockDelays lockDelays;
+  private final Supplier<String> author;
 
   public KvWrites(CommandProposer writes, LockDelays lockDelays) {
+    this(writes, lockDelays, CommandProposer.NO_AUTHOR);
+  }
+
+  private KvWrites(CommandProposer writes, LockDelays lockDelays, Supplier<String> author) {
     this.writes = writes;
     this.lockDelays = lockDelays;
+    this.author = author;
+  }
+
+  /// The same writes, which the history attributes to the token with this accessor.
+  public KvWrites by(Supplier<String> accessor) {
+    return new KvWrites(writes, lockDelays, accessor);
+  }
+
+  /// Writes a value without a TTL.
+  public CompletableFuture<Boolean> write(KvCommand.ValueWrite write) {
+    return isDelayed(write) ? CompletableFuture.completedFuture(false) : propose(write);
+  }
+
+  /// Writes a value with a TTL, and reports the fencing number of a lock.
+  ///
+  /// @param ttl zero for none
+  public CompletableFuture<KvOutcome> write(KvCommand.ValueWrite write, Duration ttl) {
+    return isDelayed(write)
+        ? CompletableFuture.completedFuture(new KvOutcome.Refused(KvOutcome.Reason.LOCK_HELD))
+        : writes
+            .propose(new ExtendedKvCommand.Write(write, ttl), author)
+            .thenApply(KvWrites::checked);
+  }
+
+  private boolean isDelayed(KvCommand.ValueWrite write) {
+    return write instanceof KvCommand.Lock && lockDelays.isActive(write.key());
+  }
+
+  /// @param ttl zero for the one that the key has
+  public CompletableFuture<Boolean> renew(Key key, Duration ttl) {
+    return propose(new ExtendedKvCommand.Renew(key, ttl));
+  }
+
+  public CompletableFuture<HistoryOutcome.Restored> rollback(
+      Key key, boolean recurse, HistoryPoint point) {
+    return writes
+        .propose(new HistoryCommand.Rollback(key, recurse, point), author)
+        .thenApply(outcome ->
+            switch (outcome) {
+              case HistoryOutcome.Restored restored -> restored;
+              case HistoryOutcome.Unavailable(var reason) -> throw HistoryErrors.of(reason);
+              default ->
+                  throw new IllegalStateException("unexpected outcome of a rollback: " + outcome);
+            });
   }
 
   public CompletableFuture<Boolean> set(Key key, Bytes value, long flags) {
@@ -37,10 +93,7 @@ public final class KvWrites {
 
   /// @param session as the client wrote it
   public CompletableFuture<Boolean> lock(Key key, Bytes value, long flags, String session) {
-    if (lockDelays.isActive(key)) {
-      return CompletableFuture.completedFuture(false);
-    }
-    return propose(new KvCommand.Lock(key, value, flags, session));
+    return write(new KvCommand.Lock(key, value, flags, session));
   }
 
   /// @param session as the client wrote it
@@ -61,14 +114,15 @@ public final class KvWrites {
     return propose(new KvCommand.DeleteTree(prefix));
   }
 
-  private CompletableFuture<Boolean> propose(KvCommand command) {
-    return writes.propose(command).thenApply(KvWrites::answer);
+  private CompletableFuture<Boolean> propose(Command command) {
+    return writes
+        .propose(command, author)
+        .thenApply(outcome -> !(checked(outcome) instanceof KvOutcome.Refused));
   }
 
-  private static boolean answer(Outcome outcome) {
+  private static KvOutcome checked(Outcome outcome) {
     return switch (outcome) {
-      case KvOutcome.Done _ -> true;
-      case KvOutcome.Refused _ -> false;
+      case KvOutcome known -> known;
       case Outcome.Failed failed ->
           throw new ApiException(ErrorKind.REFUSED, "raft apply failed: " + failed.message());
       default ->

@@ -4,6 +4,8 @@ import org.consulkv.state.Command;
 import org.consulkv.state.acl.AclCommand;
 import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.configentry.ConfigCommand;
+import org.consulkv.state.history.HistoryCommand;
+import org.consulkv.state.kv.ExtendedKvCommand;
 import org.consulkv.state.kv.KvCommand;
 import org.consulkv.state.query.QueryCommand;
 import org.consulkv.state.restore.RestoreCommand;
@@ -25,6 +27,9 @@ enum MemoryDemand {
   static MemoryDemand of(Command command) {
     return switch (command) {
       case KvCommand kv -> of(kv);
+      case ExtendedKvCommand.Write write -> of(write.write());
+      case ExtendedKvCommand.Renew _ -> UPKEEP;
+      case HistoryCommand.Rollback _ -> DATA;
       case TxnCommand txn ->
           txn.operations().stream().map(MemoryDemand::of).reduce(NONE, MemoryDemand::larger);
       case RestoreCommand.Begin _ -> NONE;
@@ -64,13 +69,14 @@ enum MemoryDemand {
   private static MemoryDemand of(KvVerb verb) {
     return switch (verb) {
       case SET, CAS, LOCK -> DATA;
-      case UNLOCK -> UPKEEP;
+      case UNLOCK, RENEW -> UPKEEP;
       case GET,
           GET_OR_EMPTY,
           GET_TREE,
           CHECK_INDEX,
           CHECK_SESSION,
           CHECK_NOT_EXISTS,
+          CHECK_LOCK,
           DELETE,
           DELETE_TREE,
           DELETE_CAS ->

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.CommandProposer;
 import org.consulkv.server.ErrorKind;
@@ -36,20 +37,33 @@ public final class Transactions {
   ///
   /// @throws ApiException if it has too many operations
   public TxnCommand check(List<TxnOp> operations) {
+    return check(new TxnCommand(operations));
+  }
+
+  /// Returns the transaction.
+  ///
+  /// @throws ApiException if it has too many operations
+  public TxnCommand check(TxnCommand transaction) {
+    List<TxnOp> operations = transaction.operations();
     if (operations.size() > limit) {
       throw new ApiException(
           ErrorKind.TOO_LARGE,
           "Transaction contains too many operations (" + operations.size() + " > " + limit + ")");
     }
-    return new TxnCommand(operations);
+    return transaction;
   }
 
   /// Applies all operations or none. Operations that fail are part of the outcome; other failures
   /// are an [ApiException].
   public CompletableFuture<TxnOutcome> write(TxnCommand transaction) {
+    return write(transaction, CommandProposer.NO_AUTHOR);
+  }
+
+  /// @param author returns the accessor of the caller's token, for the history
+  public CompletableFuture<TxnOutcome> write(TxnCommand transaction, Supplier<String> author) {
     List<Failure> refused = refused(transaction);
     return refused.isEmpty()
-        ? writes.propose(transaction).thenApply(Transactions::outcome)
+        ? writes.propose(transaction, author).thenApply(Transactions::outcome)
         : CompletableFuture.completedFuture(new TxnOutcome.RolledBack(refused));
   }
 

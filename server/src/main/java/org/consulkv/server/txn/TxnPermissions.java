@@ -75,24 +75,25 @@ public final class TxnPermissions {
               ? Optional.empty()
               : Optional.of("key \"" + kv.key().text() + "\" doesn't exist");
       case GET_TREE -> Optional.empty();
-      case GET_OR_EMPTY, CHECK_INDEX, CHECK_SESSION, CHECK_NOT_EXISTS ->
+      case GET_OR_EMPTY, CHECK_INDEX, CHECK_SESSION, CHECK_NOT_EXISTS, CHECK_LOCK ->
           unless(caller.allows(Resource.KEY, Access.READ, key));
       case DELETE_TREE -> unless(caller.allowsUnder(Resource.KEY, Access.WRITE, key));
-      case SET, CAS, LOCK, UNLOCK, DELETE, DELETE_CAS ->
+      case SET, CAS, LOCK, UNLOCK, DELETE, DELETE_CAS, RENEW ->
           unless(caller.allows(Resource.KEY, Access.WRITE, key));
     };
   }
 
   /// The outcome without what the caller may not read.
   public TxnOutcome readable(TxnOutcome outcome) {
-    return outcome instanceof Committed(var results) && !results.stream().allMatch(this::mayRead)
-        ? new Committed(results.stream().filter(this::mayRead).toList())
+    return outcome instanceof Committed(var results, var succeeded)
+            && !results.stream().allMatch(this::mayRead)
+        ? new Committed(results.stream().filter(this::mayRead).toList(), succeeded)
         : outcome;
   }
 
   private boolean mayRead(Result result) {
     return switch (result) {
-      case TxnOutcome.KvResult(var entry) ->
+      case TxnOutcome.KvResult(var entry, _) ->
           caller.allows(Resource.KEY, Access.READ, entry.key().encoded());
       case TxnOutcome.MissingKeyResult _ -> true;
       case TxnOutcome.NodeResult(var node) -> CatalogPermissions.mayRead(caller, node);

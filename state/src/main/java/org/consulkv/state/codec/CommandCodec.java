@@ -1,6 +1,7 @@
 package org.consulkv.state.codec;
 
 import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.CodedOutputStream;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -10,6 +11,7 @@ import java.util.stream.Stream;
 import org.consulkv.runtime.Bytes;
 import org.consulkv.runtime.Invariant;
 import org.consulkv.state.Command;
+import org.consulkv.state.Stamp;
 import org.consulkv.state.acl.AclCommandCodec;
 import org.consulkv.state.autopilot.AutopilotCodec;
 import org.consulkv.state.ca.CaCodec;
@@ -17,19 +19,26 @@ import org.consulkv.state.catalog.CatalogCommandCodec;
 import org.consulkv.state.configentry.ConfigCommandCodec;
 import org.consulkv.state.connect.ServiceCaCodec;
 import org.consulkv.state.coordinate.CoordinateCommandCodec;
+import org.consulkv.state.history.HistoryCommandCodec;
+import org.consulkv.state.kv.ExtendedKvCommandCodec;
 import org.consulkv.state.kv.KvCommandCodec;
 import org.consulkv.state.query.QueryCommandCodec;
 import org.consulkv.state.restore.RestoreCommandCodec;
 import org.consulkv.state.session.SessionCommandCodec;
 import org.consulkv.state.txn.TxnCommandCodec;
+import org.jspecify.annotations.Nullable;
 
 /// Encodes and decodes commands in protobuf's wire format, so that servers of different releases
 /// can read each other's commands. A command is a message with its kind (1), whether a release that
-/// does not know the kind may skip it (2), and its content (3). Unknown fields are skipped.
+/// does not know the kind may skip it (2), its content (3) and optionally a [Stamp] (4 to 6).
+/// Unknown fields are skipped.
 public final class CommandCodec {
   private static final int KIND = 1;
   private static final int IGNORABLE = 2;
   private static final int CONTENT = 3;
+  private static final int TIME = 4;
+  private static final int AUTHOR = 5;
+  private static final int CLOCK = 6;
 
   private static final CommandKind<Command.RaiseVersion> RAISE_VERSION =
       new CommandKind<>(
@@ -43,6 +52,8 @@ public final class CommandCodec {
       Stream.of(
               List.of(RAISE_VERSION),
               KvCommandCodec.KINDS,
+              ExtendedKvCommandCodec.KINDS,
+              HistoryCommandCodec.KINDS,
               SessionCommandCodec.KINDS,
               CatalogCommandCodec.KINDS,
               CoordinateCommandCodec.KINDS,
@@ -87,20 +98,54 @@ public final class CommandCodec {
   }
 
   public static Bytes encode(Command command) {
+    return command instanceof Command.Stamped stamped
+        ? encode(stamped.command(), stamped.stamp())
+        : encode(command, null);
+  }
+
+  /// @param stamp null for none
+  public static Bytes encode(Command command, @Nullable Stamp stamp) {
     CommandKind<?> kind = kindOf(command);
     byte[] content = kind.encode(command);
     return Bytes.owning(
         ProtobufFields.message(
-            content.length + 16,
+            content.length + (stamp == null ? 16 : 112),
             out -> {
               out.writeUInt32(KIND, kind.number());
               out.writeByteArray(CONTENT, content);
+              if (stamp != null) {
+                writeStamp(stamp, out);
+              }
             }));
+  }
+
+  private static void writeStamp(Stamp stamp, CodedOutputStream out) throws IOException {
+    ProtobufFields.number(out, TIME, stamp.timeMillis());
+    ProtobufFields.text(out, AUTHOR, stamp.author());
+    Stamp.ClockReading clock = stamp.clock();
+    if (clock != null) {
+      out.writeByteArray(
+          CLOCK,
+          ProtobufFields.message(
+              40,
+              inner -> {
+                ProtobufFields.number(inner, 1, clock.source());
+                ProtobufFields.number(inner, 2, clock.nanos());
+                ProtobufFields.number(inner, 3, clock.appliedIndex());
+              }));
+    }
+  }
+
+  private static Stamp.ClockReading readClock(byte[] encoded) throws IOException {
+    DecodedFields fields = DecodedFields.read(CodedInputStream.newInstance(encoded));
+    return new Stamp.ClockReading(fields.number(1), fields.number(2), fields.number(3));
   }
 
   /// The [StateVersion] that the state must have before this command is proposed.
   public static int version(Command command) {
-    return kindOf(command).version(command);
+    return command instanceof Command.Stamped stamped
+        ? version(stamped.command())
+        : kindOf(command).version(command);
   }
 
   /// Returns the number of the command's kind without decoding the rest; -1 if it is not the first
@@ -132,10 +177,16 @@ public final class CommandCodec {
     boolean ignorable = false;
     int start = 0;
     int length = 0;
+    long timeMillis = 0;
+    String author = "";
+    Stamp.ClockReading clock = null;
     for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
       switch (ProtobufFields.field(tag)) {
         case KIND -> number = in.readUInt32();
         case IGNORABLE -> ignorable = in.readBool();
+        case TIME -> timeMillis = in.readUInt64();
+        case AUTHOR -> author = in.readString();
+        case CLOCK -> clock = readClock(in.readByteArray());
         case CONTENT -> { // decoded in place, without a copy
           length = in.readRawVarint32();
           start = in.getTotalBytesRead();
@@ -146,7 +197,10 @@ public final class CommandCodec {
     }
     CommandKind<?> kind = BY_NUMBER.get(number);
     if (kind != null) {
-      return kind.reader().read(CodedInputStream.newInstance(array, start, length));
+      Command command = kind.reader().read(CodedInputStream.newInstance(array, start, length));
+      return timeMillis == 0 && author.isEmpty() && clock == null
+          ? command
+          : new Command.Stamped(command, new Stamp(timeMillis, author, clock));
     }
     if (!ignorable) {
       throw new IOException("this release does not support command kind " + number);

@@ -59,7 +59,12 @@ public record CommandKind<C extends Command>(
     return Math.max(since, fields.applyAsInt(type.cast(command)));
   }
 
-  byte[] encode(Command command) {
+  public int estimatedSize(Command command) {
+    return size.applyAsInt(type.cast(command));
+  }
+
+  /// Encodes the fields of a command of this kind.
+  public byte[] encode(Command command) {
     C typed = type.cast(command);
     return ProtobufFields.message(size.applyAsInt(typed), out -> writer.write(typed, out));
   }

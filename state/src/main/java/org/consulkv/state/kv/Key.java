@@ -1,5 +1,7 @@
 package org.consulkv.state.kv;
 
+import java.util.Arrays;
+import java.util.Optional;
 import org.consulkv.runtime.Bytes;
 
 /// The key of an entry: any bytes, usually UTF-8 text with slashes. Only a prefix may be empty.
@@ -11,6 +13,23 @@ public record Key(Bytes encoded) implements Comparable<Key> {
 
   public String text() {
     return encoded.toUtf8();
+  }
+
+  /// The least key that is greater than this one.
+  public Key successor() {
+    return new Key(encoded.concat(Bytes.owning(new byte[1])));
+  }
+
+  /// The least key that is greater than all keys with this prefix; empty if there is none.
+  public Optional<Key> endOfPrefix() {
+    for (int i = encoded.length() - 1; i >= 0; i--) {
+      if (encoded.at(i) != 0xff) {
+        byte[] end = Arrays.copyOf(encoded.shared(), i + 1);
+        end[i]++;
+        return Optional.of(new Key(Bytes.owning(end)));
+      }
+    }
+    return Optional.empty();
   }
 
   @Override

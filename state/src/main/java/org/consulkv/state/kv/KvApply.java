@@ -1,5 +1,6 @@
 package org.consulkv.state.kv;
 
+import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import org.consulkv.runtime.Bytes;
@@ -46,6 +47,30 @@ public final class KvApply {
     };
   }
 
+  public static Outcome apply(Transaction txn, ExtendedKvCommand command) {
+    return switch (command) {
+      case ExtendedKvCommand.Write write -> apply(txn, write.write(), write.ttl());
+      case ExtendedKvCommand.Renew renew -> ExpiryApply.renew(txn, renew.key(), renew.ttl());
+      case ExtendedKvCommand.Expire expire -> {
+        ExpiryApply.due(txn, expire.limit()).forEach(key -> delete(txn, key));
+        yield KvOutcome.DONE;
+      }
+    };
+  }
+
+  private static Outcome apply(Transaction txn, KvCommand.ValueWrite write, Duration ttl) {
+    Outcome outcome = apply(txn, write);
+    if (!(outcome instanceof KvOutcome.Done)) {
+      return outcome;
+    }
+    if (!ttl.isZero()) {
+      ExpiryApply.renew(txn, write.key(), ttl);
+    }
+    return write instanceof Lock
+        ? new KvOutcome.Acquired(KvQueries.fence(txn, write.key()))
+        : outcome;
+  }
+
   public static Optional<KvEntry> entry(StateView view, Key key) {
     return view.first(KvTable.ID, key, WatchSet.NONE);
   }
@@ -77,6 +102,7 @@ public final class KvApply {
     if (old == null) {
       return write(txn, null, key, value, flags, 0, null);
     }
+    ExpiryApply.removeDeadline(txn, key);
     boolean keepsLockIndex =
         old.hasContent(value, flags) || (txn.version() == 1 && old.holder() != null);
     long lockIndex = keepsLockIndex ? old.lockIndex() : 0;
@@ -107,6 +133,9 @@ public final class KvApply {
         old.lockIndex() == lockIndex
             && Objects.equals(old.holder(), holder)
             && old.hasContent(value, flags);
+    if (holder == null) {
+      removeFence(txn, old);
+    }
     if (!same) {
       Key kept = old.key();
       txn.put(
@@ -135,6 +164,10 @@ public final class KvApply {
     } else if (!holder.equals(session.get())) {
       return new Refused(Reason.LOCK_HELD);
     }
+    ExpiryApply.removeDeadline(txn, lock.key());
+    if (txn.version() >= 3 && (holder == null || KvQueries.fence(txn, lock.key()) == 0)) {
+      txn.put(FenceTable.TABLE, new FenceTable.Fence(lock.key(), txn.index()));
+    }
     return write(txn, old, lock.key(), lock.value(), lock.flags(), lockIndex, session.get());
   }
 
@@ -147,13 +180,22 @@ public final class KvApply {
     if (old == null || old.holder() == null || !old.session().equals(session)) {
       return new Refused(Reason.LOCK_NOT_HELD);
     }
+    ExpiryApply.removeDeadline(txn, unlock.key());
     return write(txn, old, unlock.key(), unlock.value(), unlock.flags(), old.lockIndex(), null);
   }
 
+  private static void removeFence(Transaction txn, KvEntry entry) {
+    if (entry.holder() != null) {
+      txn.first(FenceTable.ID, entry.key()).ifPresent(fence -> txn.remove(FenceTable.TABLE, fence));
+    }
+  }
+
   private static KvOutcome delete(Transaction txn, Key key) {
+    ExpiryApply.removeDeadline(txn, key);
     Optional<KvEntry> old = entry(txn, key);
     if (old.isPresent()) {
       txn.remove(KvTable.TABLE, old.get());
+      removeFence(txn, old.get());
       txn.put(KvTable.TOMBSTONES, new Tombstone(key, txn.index()));
     }
     return KvOutcome.DONE;
@@ -161,6 +203,8 @@ public final class KvApply {
 
   private static KvOutcome deleteTree(Transaction txn, Key prefix) {
     if (!txn.removePrefix(KvTable.TABLE, prefix.encoded()).isEmpty()) {
+      txn.removePrefix(ExpiryTables.DEADLINES, prefix.encoded());
+      txn.removePrefix(FenceTable.TABLE, prefix.encoded());
       // One tombstone for the whole prefix replaces the older ones below it.
       txn.removePrefix(KvTable.TOMBSTONES, prefix.encoded());
       txn.put(KvTable.TOMBSTONES, new Tombstone(prefix, txn.index()));

@@ -13,7 +13,7 @@ import org.consulkv.state.session.SessionId;
 import org.jspecify.annotations.Nullable;
 
 /// Encodes the rows of the key-value tables.
-final class KvCodec {
+public final class KvCodec {
   private KvCodec() {}
 
   private static final int KEY = 1;
@@ -24,7 +24,7 @@ final class KvCodec {
   private static final int CREATE_INDEX = 6;
   private static final int MODIFY_INDEX = 7;
 
-  static final RowCodec<KvEntry> ENTRY =
+  public static final RowCodec<KvEntry> ENTRY =
       new RowCodec<>() {
         @Override
         public void write(KvEntry entry, CodedOutputStream out) throws IOException {

@@ -63,7 +63,7 @@ public final class KvCommandCodec {
   private KvCommandCodec() {}
 
   private static KvFields fields(Key key, Bytes value, long flags, long index, String session) {
-    return new KvFields(key, value, flags, index, session, 0);
+    return new KvFields(key, value, flags, index, session, 0, 0);
   }
 
   private static <C extends KvCommand> CommandKind<C> kind(

@@ -25,7 +25,7 @@ public record KvEntry(
     return Optional.ofNullable(holder);
   }
 
-  boolean hasContent(Bytes otherValue, long otherFlags) {
+  public boolean hasContent(Bytes otherValue, long otherFlags) {
     return flags == otherFlags && value.equals(otherValue);
   }
 

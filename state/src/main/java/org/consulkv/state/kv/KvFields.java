@@ -10,13 +10,16 @@ import org.consulkv.state.codec.ProtobufFields;
 /// of them.
 ///
 /// @param verb number of the `KvVerb`; only in transactions
-public record KvFields(Key key, Bytes value, long flags, long index, String session, int verb) {
+/// @param ttlNanos only in transactions
+public record KvFields(
+    Key key, Bytes value, long flags, long index, String session, int verb, long ttlNanos) {
   private static final int KEY = 1;
   private static final int VALUE = 2;
   private static final int FLAGS = 3;
   private static final int INDEX = 4;
   private static final int SESSION = 5;
   private static final int VERB = 6;
+  private static final int TTL = 7;
 
   /// Upper bound for the size of all fields except key, value and session.
   private static final int OTHER_FIELDS_BYTES = 64;
@@ -28,6 +31,7 @@ public record KvFields(Key key, Bytes value, long flags, long index, String sess
     ProtobufFields.number(out, INDEX, index);
     ProtobufFields.text(out, SESSION, session);
     ProtobufFields.number(out, VERB, verb);
+    ProtobufFields.number(out, TTL, ttlNanos);
   }
 
   /// Upper bound for the encoded size in bytes.
@@ -42,6 +46,7 @@ public record KvFields(Key key, Bytes value, long flags, long index, String sess
     long index = 0;
     String session = "";
     int verb = 0;
+    long ttlNanos = 0;
     for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
       switch (ProtobufFields.field(tag)) {
         case KEY -> key = ProtobufFields.readBytes(in);
@@ -50,9 +55,10 @@ public record KvFields(Key key, Bytes value, long flags, long index, String sess
         case INDEX -> index = in.readUInt64();
         case SESSION -> session = in.readString();
         case VERB -> verb = in.readUInt32();
+        case TTL -> ttlNanos = in.readUInt64();
         default -> in.skipField(tag);
       }
     }
-    return new KvFields(new Key(key), value, flags, index, session, verb);
+    return new KvFields(new Key(key), value, flags, index, session, verb, ttlNanos);
   }
 }

@@ -8,6 +8,9 @@ public sealed interface KvOutcome extends Outcome {
   /// The command was applied, or there was nothing to change. The API answers `true`.
   record Done() implements KvOutcome {}
 
+  /// Like [Done], with the fencing number of the lock.
+  record Acquired(long fence) implements KvOutcome {}
+
   /// Nothing changed. The API answers `false`.
   record Refused(Reason reason) implements KvOutcome {}
 
@@ -15,7 +18,9 @@ public sealed interface KvOutcome extends Outcome {
   enum Reason {
     STALE_INDEX,
     LOCK_HELD,
-    LOCK_NOT_HELD
+    LOCK_NOT_HELD,
+    KEY_MISSING,
+    NO_TTL
   }
 
   Done DONE = new Done();

@@ -1,5 +1,6 @@
 package org.consulkv.state.kv;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -66,6 +67,30 @@ public final class KvQueries {
     return listIndex(view, watches, prefix, view.lastIndexUnder(KvTable.ID, prefix.encoded()));
   }
 
+  /// The TTL and the fencing number of a key. They are not watched.
+  public static KvDetails details(StateView view, Key key) {
+    long fence = fence(view, key);
+    return view.first(ExpiryTables.ID, key, WatchSet.NONE)
+        .map(deadline ->
+            new KvDetails(Duration.ofNanos(deadline.ttlNanos()), remaining(view, deadline), fence))
+        .orElseGet(() -> new KvDetails(Duration.ZERO, Duration.ZERO, fence));
+  }
+
+  /// The fencing number of a key's lock; 0 if it has none.
+  public static long fence(StateView view, Key key) {
+    return view.first(FenceTable.ID, key, WatchSet.NONE).map(FenceTable.Fence::index).orElse(0L);
+  }
+
+  /// The remaining time of the key that expires first; empty if no key has a TTL.
+  public static Optional<Duration> nextExpiry(StateView view, WatchSet watches) {
+    return Optional.ofNullable(view.everything(ExpiryTables.DUE, watches).next())
+        .map(deadline -> remaining(view, deadline));
+  }
+
+  private static Duration remaining(StateView view, ExpiryTables.Deadline deadline) {
+    return Duration.ofNanos(Math.max(0, deadline.dueNanos() - ExpiryTables.elapsedNanos(view)));
+  }
+
   /// The index of the oldest tombstone; empty if there is none.
   public static OptionalLong oldestTombstone(StateView view) {
     KvTable.Tombstone oldest = view.everything(KvTable.TOMBSTONE_INDEX, WatchSet.NONE).next();
@@ -83,7 +108,7 @@ public final class KvQueries {
   }
 
   /// Returns the end of the first occurrence of the separator; -1 if there is none.
-  private static int endOfSeparator(Bytes separator, Bytes text, int from) {
+  public static int endOfSeparator(Bytes separator, Bytes text, int from) {
     for (int at = from; at + separator.length() <= text.length(); at++) {
       int matched = 0;
       while (matched < separator.length() && text.at(at + matched) == separator.at(matched)) {

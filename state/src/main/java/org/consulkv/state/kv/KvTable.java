@@ -33,7 +33,7 @@ public final class KvTable {
       Index.unique("id", Tombstone::start, Key::encoded);
 
   static final Index<Tombstone, Long> TOMBSTONE_INDEX =
-      Index.shared("index", Tombstone::index, KvTable::ordered);
+      Index.shared("index", Tombstone::index, Index::numberKey);
 
   public static final Table<Tombstone> TOMBSTONES =
       Table.of(1, "tombstones", KvCodec.TOMBSTONE, Tombstone::index, TOMBSTONE_ID, TOMBSTONE_INDEX);
@@ -43,15 +43,6 @@ public final class KvTable {
 
   public static final Table<Reaped> REAPED =
       Table.of(2, "tombstones-reaped", KvCodec.REAPED, Reaped::upToIndex, SINGLETON);
-
-  /// Encodes a number so that the order of the bytes is that of the numbers.
-  private static Bytes ordered(long number) {
-    byte[] bytes = new byte[Long.BYTES];
-    for (int i = 0; i < bytes.length; i++) {
-      bytes[i] = (byte) (number >>> (56 - 8 * i));
-    }
-    return Bytes.owning(bytes);
-  }
 
   static long reapedUpTo(Optional<Reaped> reaped) {
     return reaped.map(Reaped::upToIndex).orElse(0L);

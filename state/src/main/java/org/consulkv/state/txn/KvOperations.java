@@ -7,10 +7,12 @@ import org.consulkv.state.Outcome;
 import org.consulkv.state.StateView;
 import org.consulkv.state.Transaction;
 import org.consulkv.state.WatchSet;
+import org.consulkv.state.kv.ExtendedKvCommand;
 import org.consulkv.state.kv.KvApply;
 import org.consulkv.state.kv.KvCommand;
 import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.kv.KvOutcome;
+import org.consulkv.state.kv.KvQueries;
 import org.consulkv.state.kv.KvTable;
 import org.consulkv.state.session.SessionId;
 import org.consulkv.state.txn.TxnApply.Step;
@@ -31,10 +33,11 @@ final class KvOperations {
           write(txn, op, new KvCommand.Lock(op.key(), op.value(), op.flags(), op.session()));
       case UNLOCK ->
           write(txn, op, new KvCommand.Unlock(op.key(), op.value(), op.flags(), op.session()));
+      case RENEW -> write(txn, op, new ExtendedKvCommand.Renew(op.key(), op.ttl()));
       case DELETE -> remove(txn, op, new KvCommand.Delete(op.key()));
       case DELETE_TREE -> remove(txn, op, new KvCommand.DeleteTree(op.key()));
       case DELETE_CAS -> remove(txn, op, new KvCommand.DeleteCas(op.key(), op.index()));
-      case GET, GET_OR_EMPTY, GET_TREE, CHECK_INDEX, CHECK_SESSION, CHECK_NOT_EXISTS ->
+      case GET, GET_OR_EMPTY, GET_TREE, CHECK_INDEX, CHECK_SESSION, CHECK_NOT_EXISTS, CHECK_LOCK ->
           throw new Invariant.Broken(op.verb() + " does not write");
     };
   }
@@ -52,14 +55,22 @@ final class KvOperations {
           entry
               .map(e -> checkSession(op, e))
               .orElseGet(() -> missing("failed to check session, ", op));
+      case CHECK_LOCK ->
+          entry
+              .map(e -> checkLock(view, op, e))
+              .orElseGet(() -> missing("failed to check lock, ", op));
       case CHECK_NOT_EXISTS ->
           entry.isEmpty() ? Step.NOTHING : new Step.Failed("key " + quoted(op) + " exists");
-      case SET, CAS, LOCK, UNLOCK, DELETE, DELETE_TREE, DELETE_CAS ->
+      case SET, CAS, LOCK, UNLOCK, DELETE, DELETE_TREE, DELETE_CAS, RENEW ->
           throw new Invariant.Broken(op.verb() + " does not read");
     };
   }
 
-  private static Step write(Transaction txn, TxnOp.KvOp op, KvCommand command) {
+  private static Step write(Transaction txn, TxnOp.KvOp op, KvCommand.ValueWrite command) {
+    return write(txn, op, new ExtendedKvCommand.Write(command, op.ttl()));
+  }
+
+  private static Step write(Transaction txn, TxnOp.KvOp op, ExtendedKvCommand command) {
     return switch (KvApply.apply(txn, command)) {
       case KvOutcome.Refused refused -> new Step.Failed(refusal(op, refused.reason()));
       case Outcome.Failed failed -> new Step.Failed(failed.message());
@@ -76,6 +87,8 @@ final class KvOperations {
   private static String refusal(TxnOp.KvOp op, KvOutcome.Reason reason) {
     return switch (reason) {
       case STALE_INDEX -> "failed to set key " + quoted(op) + ", index is stale";
+      case KEY_MISSING -> "failed to renew key " + quoted(op) + ", key doesn't exist";
+      case NO_TTL -> "failed to renew key " + quoted(op) + ", key has no TTL";
       case LOCK_HELD -> "failed to lock key " + quoted(op) + ", lock is already held";
       case LOCK_NOT_HELD ->
           "failed to unlock key " + quoted(op) + ", lock isn't held, or is held by another session";
@@ -98,6 +111,20 @@ final class KvOperations {
             + Long.toUnsignedString(entry.modifyIndex())
             + " != "
             + Long.toUnsignedString(op.index()));
+  }
+
+  private static Step checkLock(StateView view, TxnOp.KvOp op, KvEntry entry) {
+    long fence = KvQueries.fence(view, op.key());
+    if (fence != 0 && fence == op.index()) {
+      return op.session().isEmpty()
+          ? Step.of(new KvResult(entry.withoutValue()))
+          : checkSession(op, entry);
+    }
+    String reason =
+        fence != 0
+            ? "current fence " + fence + " != " + Long.toUnsignedString(op.index())
+            : entry.holder() == null ? "lock isn't held" : "lock has no fencing number";
+    return new Step.Failed("failed lock check for key " + quoted(op) + ", " + reason);
   }
 
   private static Step checkSession(TxnOp.KvOp op, KvEntry entry) {

@@ -16,7 +16,9 @@ public enum KvVerb {
   CHECK_NOT_EXISTS(10, "check-not-exists", false),
   DELETE(11, "delete", true),
   DELETE_TREE(12, "delete-tree", true),
-  DELETE_CAS(13, "delete-cas", true);
+  DELETE_CAS(13, "delete-cas", true),
+  RENEW(14, "renew", true),
+  CHECK_LOCK(15, "check-lock", false);
 
   private final int number;
   private final String word;
@@ -40,6 +42,18 @@ public enum KvVerb {
 
   public boolean writes() {
     return writes;
+  }
+
+  /// Whether the verb may be a condition of a transaction.
+  public boolean isCheck() {
+    return this == CHECK_INDEX
+        || this == CHECK_SESSION
+        || this == CHECK_NOT_EXISTS
+        || this == CHECK_LOCK;
+  }
+
+  public boolean takesTtl() {
+    return this == SET || this == CAS || this == LOCK || this == UNLOCK || this == RENEW;
   }
 
   public static Optional<KvVerb> parse(String word) {

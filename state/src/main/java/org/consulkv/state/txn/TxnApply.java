@@ -5,6 +5,7 @@ import java.util.List;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.StateView;
 import org.consulkv.state.Transaction;
+import org.consulkv.state.kv.KvQueries;
 import org.consulkv.state.txn.TxnOutcome.Committed;
 import org.consulkv.state.txn.TxnOutcome.Failure;
 import org.consulkv.state.txn.TxnOutcome.Result;
@@ -30,7 +31,7 @@ public final class TxnApply {
 
   public static Outcome apply(Transaction txn, TxnCommand command) {
     Transaction.Savepoint before = txn.savepoint();
-    TxnOutcome outcome = run(command, operation -> step(txn, operation));
+    TxnOutcome outcome = run(txn, command, operation -> step(txn, operation));
     if (outcome instanceof RolledBack) {
       txn.rollback(before);
     }
@@ -39,23 +40,44 @@ public final class TxnApply {
 
   /// Executes a transaction that only reads.
   public static TxnOutcome read(StateView view, TxnCommand command) {
-    return run(command, operation -> readStep(view, operation));
+    return run(view, command, operation -> readStep(view, operation));
   }
 
   private interface StepFunction {
     Step apply(TxnOp operation);
   }
 
-  private static TxnOutcome run(TxnCommand command, StepFunction step) {
+  private static TxnOutcome run(StateView view, TxnCommand command, StepFunction step) {
+    int start = 0;
+    int end = command.operations().size();
+    Boolean succeeded = null;
+    TxnCommand.Branches branches = command.branches();
+    if (branches != null) {
+      succeeded =
+          command.operations().subList(0, branches.thenStart()).stream()
+              .allMatch(condition -> readStep(view, condition) instanceof Step.Done);
+      start = succeeded ? branches.thenStart() : branches.elseStart();
+      end = succeeded ? branches.elseStart() : end;
+    }
     List<Result> results = new ArrayList<>();
     List<Failure> failures = new ArrayList<>();
-    for (int i = 0; i < command.operations().size(); i++) {
+    for (int i = start; i < end; i++) {
       switch (step.apply(command.operations().get(i))) {
-        case Step.Done done -> results.addAll(done.results());
+        case Step.Done done ->
+            results.addAll(command.details() ? withDetails(view, done.results()) : done.results());
         case Step.Failed failed -> failures.add(new Failure(i, failed.reason()));
       }
     }
-    return failures.isEmpty() ? new Committed(results) : new RolledBack(failures);
+    return failures.isEmpty() ? new Committed(results, succeeded) : new RolledBack(failures);
+  }
+
+  private static List<Result> withDetails(StateView view, List<Result> results) {
+    return results.stream()
+        .map(result ->
+            result instanceof TxnOutcome.KvResult(var entry, _)
+                ? new TxnOutcome.KvResult(entry, KvQueries.details(view, entry.key()))
+                : result)
+        .toList();
   }
 
   private static Step step(Transaction txn, TxnOp operation) {

@@ -2,9 +2,21 @@ package org.consulkv.state.txn;
 
 import java.util.List;
 import org.consulkv.state.Command;
+import org.jspecify.annotations.Nullable;
 
 /// Several operations that are applied together or not at all (`PUT /v1/txn`).
-public record TxnCommand(List<TxnOp> operations) implements Command {
+///
+/// @param branches null if all operations are executed
+/// @param details whether results include TTLs and fencing numbers
+public record TxnCommand(List<TxnOp> operations, @Nullable Branches branches, boolean details)
+    implements Command {
+  /// Divides the operations into conditions, those for when all hold, and those for when one fails.
+  public record Branches(int thenStart, int elseStart) {}
+
+  public TxnCommand(List<TxnOp> operations) {
+    this(operations, null, false);
+  }
+
   public TxnCommand {
     operations = List.copyOf(operations);
   }
@@ -12,5 +24,10 @@ public record TxnCommand(List<TxnOp> operations) implements Command {
   /// Whether all operations only read, so that a snapshot can answer.
   public boolean readOnly() {
     return operations.stream().noneMatch(TxnOp::writes);
+  }
+
+  /// Whether an operation starts a TTL, so that the command needs a clock reading.
+  public boolean startsTtl() {
+    return operations.stream().anyMatch(op -> op instanceof TxnOp.KvOp kv && kv.startsTtl());
   }
 }

@@ -3,6 +3,7 @@ package org.consulkv.state.txn;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.consulkv.state.RowCodec;
@@ -13,6 +14,7 @@ import org.consulkv.state.catalog.NodeCodec;
 import org.consulkv.state.catalog.Service;
 import org.consulkv.state.catalog.ServiceCodec;
 import org.consulkv.state.codec.CommandKind;
+import org.consulkv.state.codec.DecodedFields;
 import org.consulkv.state.codec.ProtobufFields;
 import org.consulkv.state.kv.KvFields;
 
@@ -23,6 +25,7 @@ public final class TxnCommandCodec {
   private static final int NODE = 2;
   private static final int SERVICE = 3;
   private static final int CHECK = 4;
+  private static final int OPTIONS = 14;
   private static final int UNKNOWN = 15;
 
   public static final List<CommandKind<?>> KINDS =
@@ -38,10 +41,13 @@ public final class TxnCommandCodec {
   private TxnCommandCodec() {}
 
   private static int version(TxnCommand command) {
-    int version = 1;
+    int version = hasOptions(command) ? 3 : 1;
     for (TxnOp operation : command.operations()) {
       if (operation instanceof TxnOp.ServiceOp op) {
         version = Math.max(version, op.service().version());
+      } else if (operation instanceof TxnOp.KvOp kv
+          && (kv.startsTtl() || kv.verb() == KvVerb.CHECK_LOCK)) {
+        version = Math.max(version, 3);
       }
     }
     return version;
@@ -55,7 +61,25 @@ public final class TxnCommandCodec {
     return size;
   }
 
+  private static boolean hasOptions(TxnCommand command) {
+    return command.details() || command.branches() != null;
+  }
+
+  private static void writeOptions(TxnCommand command, CodedOutputStream out) throws IOException {
+    ProtobufFields.flag(out, 1, command.details());
+    TxnCommand.Branches branches = command.branches();
+    if (branches != null) {
+      out.writeBool(2, true);
+      out.writeUInt32(3, branches.thenStart());
+      out.writeUInt32(4, branches.elseStart());
+    }
+  }
+
   private static void write(TxnCommand command, CodedOutputStream out) throws IOException {
+    if (hasOptions(command)) {
+      out.writeByteArray(
+          OPTIONS, ProtobufFields.message(32, inner -> writeOptions(command, inner)));
+    }
     for (TxnOp operation : command.operations()) {
       switch (operation) {
         case TxnOp.KvOp kv -> {
@@ -83,14 +107,30 @@ public final class TxnCommandCodec {
 
   private static KvFields fields(TxnOp.KvOp kv) {
     return new KvFields(
-        kv.key(), kv.value(), kv.flags(), kv.index(), kv.session(), kv.verb().number());
+        kv.key(),
+        kv.value(),
+        kv.flags(),
+        kv.index(),
+        kv.session(),
+        kv.verb().number(),
+        kv.ttl().toNanos());
   }
 
   private static TxnCommand read(CodedInputStream in) throws IOException {
     List<TxnOp> operations = new ArrayList<>();
+    TxnCommand.Branches branches = null;
+    boolean details = false;
     for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
       int kind = ProtobufFields.field(tag);
       CodedInputStream content = CodedInputStream.newInstance(in.readByteArray());
+      if (kind == OPTIONS) {
+        DecodedFields options = DecodedFields.read(content);
+        details = options.number(1) != 0;
+        if (options.number(2) != 0) {
+          branches = new TxnCommand.Branches((int) options.number(3), (int) options.number(4));
+        }
+        continue;
+      }
       operations.add(
           switch (kind) {
             case KV -> kv(KvFields.read(content));
@@ -110,7 +150,7 @@ public final class TxnCommandCodec {
             default -> throw unsupported("operation kind " + kind);
           });
     }
-    return new TxnCommand(operations);
+    return new TxnCommand(operations, branches, details);
   }
 
   private record OnCatalog<T>(CatalogVerb verb, T row) {}
@@ -147,7 +187,13 @@ public final class TxnCommandCodec {
     for (KvVerb verb : KvVerb.values()) {
       if (verb.number() == fields.verb()) {
         return new TxnOp.KvOp(
-            verb, fields.key(), fields.value(), fields.flags(), fields.index(), fields.session());
+            verb,
+            fields.key(),
+            fields.value(),
+            fields.flags(),
+            fields.index(),
+            fields.session(),
+            Duration.ofNanos(fields.ttlNanos()));
       }
     }
     throw unsupported("verb number " + fields.verb());

@@ -1,5 +1,6 @@
 package org.consulkv.state.txn;
 
+import java.time.Duration;
 import org.consulkv.runtime.Bytes;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Node;
@@ -14,10 +15,20 @@ public sealed interface TxnOp {
 
   /// An operation on a key.
   ///
-  /// @param index the expected ModifyIndex, for verbs that compare it
+  /// @param index the expected ModifyIndex or fencing number, for verbs that compare it
   /// @param session the session as the client wrote it; may be empty
-  record KvOp(KvVerb verb, Key key, Bytes value, long flags, long index, String session)
+  /// @param ttl zero for none
+  record KvOp(
+      KvVerb verb, Key key, Bytes value, long flags, long index, String session, Duration ttl)
       implements TxnOp {
+    public KvOp(KvVerb verb, Key key, Bytes value, long flags, long index, String session) {
+      this(verb, key, value, flags, index, session, Duration.ZERO);
+    }
+
+    boolean startsTtl() {
+      return verb == KvVerb.RENEW || !ttl.isZero();
+    }
+
     @Override
     public boolean writes() {
       return verb.writes();

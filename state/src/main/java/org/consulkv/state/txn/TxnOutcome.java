@@ -6,7 +6,9 @@ import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
 import org.consulkv.state.kv.Key;
+import org.consulkv.state.kv.KvDetails;
 import org.consulkv.state.kv.KvEntry;
+import org.jspecify.annotations.Nullable;
 
 /// The result of a transaction.
 public sealed interface TxnOutcome extends Outcome {
@@ -14,7 +16,12 @@ public sealed interface TxnOutcome extends Outcome {
   /// All operations succeeded.
   ///
   /// @param results the results of all operations, in their order
-  record Committed(List<Result> results) implements TxnOutcome {
+  /// @param succeeded whether the conditions held; null for a transaction without branches
+  record Committed(List<Result> results, @Nullable Boolean succeeded) implements TxnOutcome {
+    public Committed(List<Result> results) {
+      this(results, null);
+    }
+
     public Committed {
       results = List.copyOf(results);
     }
@@ -36,7 +43,11 @@ public sealed interface TxnOutcome extends Outcome {
   sealed interface Result {}
 
   /// An entry; without its value after a write.
-  record KvResult(KvEntry entry) implements Result {}
+  record KvResult(KvEntry entry, KvDetails details) implements Result {
+    public KvResult(KvEntry entry) {
+      this(entry, KvDetails.NONE);
+    }
+  }
 
   /// The result of `get-or-empty` for a key that does not exist.
   record MissingKeyResult(Key key) implements Result {}

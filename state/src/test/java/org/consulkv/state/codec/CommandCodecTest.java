@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.CodedInputStream;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -18,7 +19,9 @@ import org.consulkv.state.catalog.CatalogCommand.Register;
 import org.consulkv.state.catalog.MeshSettings;
 import org.consulkv.state.catalog.Proxy;
 import org.consulkv.state.catalog.Service;
+import org.consulkv.state.kv.Key;
 import org.consulkv.state.txn.CatalogVerb;
+import org.consulkv.state.txn.KvVerb;
 import org.consulkv.state.txn.TxnCommand;
 import org.consulkv.state.txn.TxnOp;
 import org.consulkv.testkit.seed.Gen;
@@ -105,6 +108,22 @@ class CommandCodecTest {
     assertThat(CommandCodec.version(register(nativeToMesh))).isEqualTo(2);
     assertThat(CommandCodec.version(transaction(plain))).isOne();
     assertThat(CommandCodec.version(transaction(plain, nativeToMesh, plain))).isEqualTo(2);
+  }
+
+  @Test
+  void requiresVersionThreeForExtendedTransactions() {
+    Key key = Key.of("a");
+    assertThat(
+            List.of(
+                new TxnCommand(List.of(), null, true),
+                new TxnCommand(List.of(), new TxnCommand.Branches(0, 0), false),
+                new TxnCommand(
+                    List.of(new TxnOp.KvOp(KvVerb.CHECK_LOCK, key, Bytes.EMPTY, 0, 1, ""))),
+                new TxnCommand(
+                    List.of(
+                        new TxnOp.KvOp(
+                            KvVerb.SET, key, Bytes.EMPTY, 0, 0, "", Duration.ofSeconds(1))))))
+        .allMatch(command -> CommandCodec.version(command) == 3);
   }
 
   private static Command register(Service service) {

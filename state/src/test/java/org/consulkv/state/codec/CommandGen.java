@@ -17,6 +17,9 @@ import org.consulkv.state.catalog.Service;
 import org.consulkv.state.coordinate.Coordinate;
 import org.consulkv.state.coordinate.CoordinateCommand;
 import org.consulkv.state.coordinate.NodeCoordinate;
+import org.consulkv.state.history.HistoryCommand;
+import org.consulkv.state.history.HistoryPoint;
+import org.consulkv.state.kv.ExtendedKvCommand;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvCommand;
 import org.consulkv.state.kv.KvGen;
@@ -52,6 +55,19 @@ public final class CommandGen {
         () -> new RestoreCommand.Chunk(gen.number() >>> 1, gen.below(9), gen.bytes(2_000)),
         () -> new RestoreCommand.Commit(gen.number() >>> 1, gen.below(9)),
         () -> new TxnCommand(gen.list(8, () -> operation(gen, kv))),
+        () ->
+            new TxnCommand(
+                gen.list(8, () -> operation(gen, kv)),
+                new TxnCommand.Branches(gen.below(3), gen.below(9)),
+                gen.onceIn(2)),
+        () ->
+            new ExtendedKvCommand.Write(
+                new KvCommand.Lock(kv.key(), gen.bytes(300), gen.number(), text(gen)),
+                Duration.ofMillis(gen.below(9))),
+        () -> new ExtendedKvCommand.Renew(kv.key(), Duration.ofMillis(gen.below(9))),
+        () ->
+            new HistoryCommand.Rollback(
+                kv.key(), gen.onceIn(2), new HistoryPoint(gen.onceIn(2), gen.number())),
         () -> AclGen.command(gen));
   }
 

@@ -1,0 +1,122 @@
+package org.consulkv.cli.kv;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import org.consulkv.cli.client.Client;
+import org.consulkv.cli.client.PercentEncoding;
+import org.consulkv.cli.client.Request;
+import org.consulkv.cli.client.Response;
+import org.consulkv.cli.command.ClientCommand;
+import org.consulkv.cli.command.ExitCode;
+import org.consulkv.cli.command.RequestScope;
+import org.consulkv.cli.command.Terminal;
+import org.consulkv.cli.flag.Flag;
+import org.consulkv.cli.flag.FlagKind;
+import org.jspecify.annotations.Nullable;
+
+/// `consul kv diff`.
+public final class KvDiff extends ClientCommand {
+  private final Flag from =
+      flags.string("from", "The index or the time (RFC 3339) of the old state. Required.");
+  private final Flag to =
+      flags.declare("to", FlagKind.STRING, "now", "The index or the time of the new state.");
+  private final Flag recurse =
+      flags.toggle("recurse", "Compares all keys under the prefix; no prefix means all keys.");
+
+  public KvDiff() {
+    super(RequestScope.NAMESPACE);
+  }
+
+  @Override
+  protected String usage() {
+    return """
+    Usage: consul kv diff -from=POINT [options] KEY_OR_PREFIX
+
+      Prints the lines of values that were removed (-) and added (+) between two
+      points of the history, and changed flags.
+
+          $ consul kv diff -recurse -from=2026-01-31T12:00:00Z redis/
+    """;
+  }
+
+  @Override
+  protected String failure() {
+    return "Error querying Consul agent";
+  }
+
+  @Override
+  protected int run(List<String> arguments, Client client, Terminal terminal) {
+    KeyArgument argument = KeyArgument.required(arguments, recurse.isOn());
+    if (!argument.error().isEmpty()) {
+      return terminal.fail(argument.error());
+    }
+    String key = argument.text();
+    if (!from.isSet()) {
+      return terminal.fail("Error! Missing -from");
+    }
+    Map<String, KvPair> before = read(client, key, from.text());
+    Map<String, KvPair> after = read(client, key, to.text());
+    var names = new TreeSet<>(before.keySet());
+    names.addAll(after.keySet());
+    for (String name : names) {
+      compare(name, before.get(name), after.get(name), terminal);
+    }
+    return ExitCode.OK;
+  }
+
+  private Map<String, KvPair> read(Client client, String key, String point) {
+    Request request = client.get("/v1/kv/" + PercentEncoding.key(key)).param("at", point);
+    if (recurse.isOn()) {
+      request.param("recurse", "");
+    }
+    Response response = KvPair.orExplained(request.send());
+    Map<String, KvPair> pairs = new HashMap<>();
+    if (response.status() != KvPair.NOT_FOUND) {
+      for (KvPair pair : KvPair.read(response)) {
+        pairs.put(pair.key(), pair);
+      }
+    }
+    return pairs;
+  }
+
+  private static void compare(
+      String key, @Nullable KvPair before, @Nullable KvPair after, Terminal terminal) {
+    long oldFlags = before == null ? 0 : before.flags();
+    long newFlags = after == null ? 0 : after.flags();
+    if (before != null
+        && after != null
+        && oldFlags == newFlags
+        && before.base64().equals(after.base64())) {
+      return;
+    }
+    terminal.print("--- " + label(key, before));
+    terminal.print("+++ " + label(key, after));
+    if (oldFlags != newFlags) {
+      terminal.print(
+          "flags " + Long.toUnsignedString(oldFlags) + " -> " + Long.toUnsignedString(newFlags));
+    }
+    for (String line : LineDiff.of(lines(before), lines(after))) {
+      terminal.print(line);
+    }
+  }
+
+  private static String label(String key, @Nullable KvPair pair) {
+    return key + (pair == null ? " (missing)" : "@" + pair.modifyIndex());
+  }
+
+  /// The lines of a text; one line in Base64 for other values.
+  private static List<String> lines(@Nullable KvPair pair) {
+    if (pair == null || pair.base64().isEmpty()) {
+      return List.of();
+    }
+    byte[] value = pair.value();
+    String text = new String(value, UTF_8);
+    boolean binary = text.indexOf(0) >= 0 || !Arrays.equals(value, text.getBytes(UTF_8));
+    return binary ? List.of("base64:" + pair.base64()) : List.of(text.split("\n", -1));
+  }
+}

@@ -1,0 +1,54 @@
+package org.consulkv.cli.kv;
+
+import java.util.List;
+import org.consulkv.cli.client.Client;
+import org.consulkv.cli.client.PercentEncoding;
+import org.consulkv.cli.client.Request;
+import org.consulkv.cli.command.ClientCommand;
+import org.consulkv.cli.command.ExitCode;
+import org.consulkv.cli.command.RequestScope;
+import org.consulkv.cli.command.Terminal;
+import org.consulkv.cli.flag.Flag;
+
+/// `consul kv renew`.
+public final class KvRenew extends ClientCommand {
+  private final Flag ttl = flags.string("ttl", "A new time to live, such as 30s.");
+
+  public KvRenew() {
+    super(RequestScope.NAMESPACE);
+  }
+
+  @Override
+  protected String usage() {
+    return """
+    Usage: consul kv renew [options] KEY
+
+      Restarts the time to live of a key, without changing its value or its indexes.
+
+          $ consul kv renew workers/host1
+    """;
+  }
+
+  @Override
+  protected String failure() {
+    return "Error! Failed renewing";
+  }
+
+  @Override
+  protected int run(List<String> arguments, Client client, Terminal terminal) {
+    KeyArgument argument = KeyArgument.required(arguments, false);
+    if (!argument.error().isEmpty()) {
+      return terminal.fail(argument.error());
+    }
+    String key = argument.text();
+    Request request = client.put("/v1/kv-renew/" + PercentEncoding.key(key));
+    if (ttl.isSet()) {
+      request.param("ttl", ttl.text());
+    }
+    if (!KvWrite.send(request)) {
+      return terminal.fail("Error! Did not renew " + key + ": it does not exist or has no TTL");
+    }
+    terminal.print("Success! Renewed: " + key);
+    return ExitCode.OK;
+  }
+}

@@ -1,0 +1,43 @@
+package org.consulkv.config;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/// Settings of the key-value store that Consul does not have. Only servers use them.
+///
+/// @param txnMaxOps `limits.txn_max_ops`
+/// @param historyEnabled `kv_history.enabled`; empty to keep the cluster's settings
+public record KvConfig(
+    int txnMaxOps,
+    Optional<Boolean> historyEnabled,
+    Duration historyMaxAge,
+    long historyMaxVersions,
+    long historyMaxBytes) {
+  public static final KvConfig DEFAULT =
+      new KvConfig(64, Optional.empty(), Duration.ofDays(7), 100, 32L << 20);
+
+  public KvConfig {
+    ConfigValidation.requirePositive("limits.txn_max_ops", txnMaxOps);
+    ConfigValidation.requirePositive("kv_history.max_age", historyMaxAge);
+    ConfigValidation.requirePositive("kv_history.max_versions", historyMaxVersions);
+    ConfigValidation.requirePositive("kv_history.max_bytes", historyMaxBytes);
+  }
+
+  static KvConfig of(ConfigValues values) {
+    boolean enabled = values.flag("kv_history.enabled", false);
+    boolean configured = values.has("kv_history.enabled");
+    for (String limit :
+        List.of("kv_history.max_age", "kv_history.max_versions", "kv_history.max_bytes")) {
+      if (!configured && values.has(limit)) {
+        throw new ConfigException(limit + " requires kv_history.enabled");
+      }
+    }
+    return new KvConfig(
+        values.integer("limits.txn_max_ops", DEFAULT.txnMaxOps),
+        configured ? Optional.of(enabled) : Optional.empty(),
+        values.duration("kv_history.max_age", DEFAULT.historyMaxAge),
+        values.whole("kv_history.max_versions", DEFAULT.historyMaxVersions),
+        values.whole("kv_history.max_bytes", DEFAULT.historyMaxBytes));
+  }
+}

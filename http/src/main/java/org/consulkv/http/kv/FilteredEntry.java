@@ -1,0 +1,72 @@
+package org.consulkv.http.kv;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import org.consulkv.http.filter.Filter;
+import org.consulkv.http.filter.Selectors;
+import org.consulkv.server.ApiException;
+import org.consulkv.server.ErrorKind;
+import org.consulkv.state.kv.KvEntry;
+import org.consulkv.state.session.SessionId;
+import org.jspecify.annotations.Nullable;
+
+/// An entry while a filter tests it. Its value is decoded at most once.
+///
+/// Threading: confined to one thread.
+final class FilteredEntry {
+  private static final ObjectMapper MAPPER =
+      new ObjectMapper()
+          .enable(
+              DeserializationFeature.FAIL_ON_TRAILING_TOKENS,
+              DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS);
+
+  private static final Selectors<FilteredEntry> SELECTORS =
+      Selectors.<FilteredEntry>builder()
+          .text("Key", e -> e.entry.key().text())
+          .text("Value", FilteredEntry::text)
+          .text("Session", e -> e.entry.session().map(SessionId::text).orElse(""))
+          .ordered("Flags", e -> e.entry.flags())
+          .ordered("Size", e -> e.entry.value().length())
+          .ordered("LockIndex", e -> e.entry.lockIndex())
+          .ordered("CreateIndex", e -> e.entry.createIndex())
+          .ordered("ModifyIndex", e -> e.entry.modifyIndex())
+          .json("JSON", FilteredEntry::json)
+          .build();
+
+  private final KvEntry entry;
+  private @Nullable String text;
+  private @Nullable JsonNode json;
+
+  FilteredEntry(KvEntry entry) {
+    this.entry = entry;
+  }
+
+  static Filter<FilteredEntry> parse(String filter) {
+    try {
+      return Filter.parse(filter, SELECTORS, "");
+    } catch (ApiException e) {
+      throw new ApiException(ErrorKind.BAD_REQUEST, "Invalid filter: " + e.getMessage(), e);
+    }
+  }
+
+  private String text() {
+    if (text == null) {
+      text = entry.value().toUtf8();
+    }
+    return text;
+  }
+
+  private JsonNode json() {
+    if (json == null) {
+      try {
+        json = MAPPER.readTree(text());
+      } catch (JsonProcessingException | NumberFormatException notJson) {
+        json = MissingNode.getInstance();
+      }
+    }
+    return json;
+  }
+}

@@ -1,0 +1,159 @@
+package org.consulkv.http.kv;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import org.consulkv.http.read.ReadResult;
+import org.consulkv.http.read.SelfFilteringQuery;
+import org.consulkv.server.ApiException;
+import org.consulkv.server.ErrorKind;
+import org.consulkv.server.acl.Access;
+import org.consulkv.server.acl.Authorizer;
+import org.consulkv.server.acl.Resource;
+import org.consulkv.server.kv.HistoryErrors;
+import org.consulkv.state.Indexed;
+import org.consulkv.state.Snapshot;
+import org.consulkv.state.WatchSet;
+import org.consulkv.state.history.HistoryPoint;
+import org.consulkv.state.history.HistoryQueries;
+import org.consulkv.state.history.HistoryUnavailableException;
+import org.consulkv.state.history.VersionedScan;
+import org.consulkv.state.kv.Key;
+import org.consulkv.state.kv.KvDetails;
+import org.consulkv.state.kv.KvEntry;
+import org.consulkv.state.kv.KvQueries;
+import org.jspecify.annotations.Nullable;
+
+/// A page or a count of the keys with a prefix. It does not visit keys before the cursor, after the
+/// first result of the next page, or below the depth.
+record KvListQuery(KvListOptions options, boolean pretty, Authorizer caller)
+    implements SelfFilteringQuery<KvPage> {
+  @Override
+  public KvListQuery forCaller(Authorizer other) {
+    return new KvListQuery(options, pretty, other);
+  }
+
+  @Override
+  public Indexed<ReadResult<KvPage>> evaluate(Snapshot snapshot, WatchSet watches) {
+    try {
+      return snapshot.indexed(
+          KvQueries.watch(snapshot, watches, options.prefix()), new Evaluation(snapshot).result());
+    } catch (HistoryUnavailableException e) {
+      throw HistoryErrors.of(e.reason());
+    }
+  }
+
+  /// The index of the state to list.
+  private long indexIn(Snapshot snapshot) {
+    HistoryPoint at = options.at();
+    ListCursor cursor = options.cursor();
+    if (at == null) {
+      return snapshot.index();
+    }
+    if (cursor == null) {
+      return HistoryQueries.indexOf(snapshot, at);
+    }
+    if (at.equals(HistoryPoint.NOW) && cursor.index() < snapshot.restoreIndex()) {
+      throw new ApiException(ErrorKind.GONE, "A snapshot was restored after the first page");
+    }
+    return HistoryQueries.indexOf(snapshot, HistoryPoint.ofIndex(cursor.index()));
+  }
+
+  /// Threading: confined to one thread.
+  private final class Evaluation {
+    private final Snapshot snapshot;
+    private final long index;
+    private final VersionedScan scan;
+    private final Predicate<FilteredEntry> filter = options.filter().withTimeLimit();
+    private boolean ended;
+    private boolean hidden;
+
+    Evaluation(Snapshot snapshot) {
+      this.snapshot = snapshot;
+      index = indexIn(snapshot);
+      scan = new VersionedScan(snapshot, options.prefix(), index);
+    }
+
+    ReadResult<KvPage> result() {
+      ListCursor cursor = options.cursor();
+      if (cursor != null) {
+        scan.skipTo(cursor.last().successor());
+        skip(options.folderOf(cursor.last()));
+      }
+      if (options.count()) {
+        long count = 0;
+        while (next() != null) {
+          count++;
+        }
+        return new ReadResult<>(new KvPage.Count(count), new KvPage.Format(null), pretty, hidden);
+      }
+      List<KvEntry> entries = new ArrayList<>();
+      KvEntry next = next();
+      for (; next != null && entries.size() < options.limit(); next = next()) {
+        entries.add(next);
+      }
+      ListCursor more =
+          next == null
+              ? null
+              : new ListCursor(options.at() == null ? 0 : index, nameOf(entries.getLast().key()));
+      return new ReadResult<>(page(entries), new KvPage.Format(more), pretty, hidden);
+    }
+
+    private KvPage page(List<KvEntry> entries) {
+      if (options.keysOnly()) {
+        return new KvPage.Keys(
+            entries.stream().map(entry -> nameOf(entry.key())).toList(),
+            !options.prefix().encoded().isEmpty());
+      }
+      return new KvPage.Entries(
+          entries.stream()
+              .map(entry ->
+                  new KvPage.Item(
+                      entry,
+                      options.details()
+                          ? KvQueries.details(snapshot, entry.key())
+                          : KvDetails.NONE))
+              .toList());
+    }
+
+    /// The next result; for a folder, its first matching entry. Null at the end.
+    private @Nullable KvEntry next() {
+      while (!ended) {
+        KvEntry entry = scan.next(this::isReadable);
+        if (entry == null) {
+          return null;
+        }
+        Key folder = options.folderOf(entry.key());
+        if (folder != null && !options.keysOnly() && !folder.equals(entry.key())) {
+          skip(folder);
+        } else if (filter.test(new FilteredEntry(entry))) {
+          skip(folder);
+          return entry;
+        }
+      }
+      return null;
+    }
+
+    private void skip(@Nullable Key folder) {
+      if (folder != null) {
+        folder.endOfPrefix().ifPresentOrElse(scan::skipTo, () -> ended = true);
+      }
+    }
+
+    private Key nameOf(Key key) {
+      Key folder = options.folderOf(key);
+      return folder == null ? key : folder;
+    }
+
+    /// As in a plain list, the name of a folder decides whether it is shown. A filter would reveal
+    /// something about the keys in it, so it only sees readable ones.
+    private boolean isReadable(Key key) {
+      boolean readable =
+          caller.allows(Resource.KEY, Access.READ, nameOf(key).encoded())
+              && (options.filter().isEmpty()
+                  || caller.allows(Resource.KEY, Access.READ, key.encoded()));
+      hidden |= !readable;
+      return readable;
+    }
+  }
+}

@@ -1,0 +1,81 @@
+package org.consulkv.http.kv;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import org.consulkv.base.text.GoDuration;
+import org.consulkv.base.text.Quoting;
+import org.consulkv.http.ApiCall;
+import org.consulkv.http.GoNumberParser;
+import org.consulkv.http.request.QueryString;
+import org.consulkv.server.ApiException;
+import org.consulkv.state.history.HistoryPoint;
+
+/// Parses the parameters that Consul's key-value API does not have. Errors have status 400.
+public final class KvParameters {
+  private static final Duration MIN_TTL = Duration.ofMillis(1);
+  private static final Duration MAX_TTL = Duration.ofDays(3650);
+
+  private KvParameters() {}
+
+  /// Reads `?ttl`; zero if it is missing.
+  static Duration ttl(QueryString query) {
+    return query.has("ttl") ? ttl("ttl", single(query, "ttl")) : Duration.ZERO;
+  }
+
+  /// @param name of the parameter or field
+  public static Duration ttl(String name, String text) {
+    Duration ttl;
+    try {
+      ttl = GoDuration.parse(text);
+    } catch (IllegalArgumentException e) {
+      throw invalid(name, text, "a duration such as 30s");
+    }
+    if (ttl.compareTo(MIN_TTL) < 0 || ttl.compareTo(MAX_TTL) > 0) {
+      throw invalid(name, text, "between 1ms and 87600h");
+    }
+    return ttl;
+  }
+
+  /// Reads `?at`.
+  static HistoryPoint point(QueryString query) {
+    String text = single(query, "at");
+    if (text.equals("now")) {
+      return HistoryPoint.NOW;
+    }
+    if (GoNumberParser.isUnsigned(text)) {
+      long index = Long.parseUnsignedLong(text);
+      return HistoryPoint.ofIndex(index < 0 ? Long.MAX_VALUE : index);
+    }
+    try {
+      // The plus sign of an offset arrives as a space unless the client escapes it.
+      return HistoryPoint.ofTime(Instant.parse(text.replace(' ', '+')).toEpochMilli());
+    } catch (DateTimeParseException | ArithmeticException e) {
+      throw invalid("at", text, "an index, a time such as 2026-01-31T12:00:00Z, or now");
+    }
+  }
+
+  static int positive(QueryString query, String name, int ifMissing) {
+    if (!query.has(name)) {
+      return ifMissing;
+    }
+    String text = single(query, name);
+    long number = GoNumberParser.isUnsigned(text) ? Long.parseUnsignedLong(text) : 0;
+    if (number < 1 || number > Integer.MAX_VALUE) {
+      throw invalid(name, text, "a number from 1 to " + Integer.MAX_VALUE);
+    }
+    return (int) number;
+  }
+
+  /// The value of a parameter that must not be repeated; empty if it is missing.
+  static String single(QueryString query, String name) {
+    if (query.all(name).size() > 1) {
+      throw ApiCall.badRequest("Invalid " + name + ": given more than once");
+    }
+    return query.first(name);
+  }
+
+  static ApiException invalid(String name, String text, String expected) {
+    return ApiCall.badRequest("Invalid " + name + " " + Quoting.go(text) + ": must be " + expected);
+  }
+}

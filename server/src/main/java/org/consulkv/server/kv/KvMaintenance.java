@@ -1,0 +1,160 @@
+package org.consulkv.server.kv;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.consulkv.runtime.Clock;
+import org.consulkv.runtime.Timers;
+import org.consulkv.server.CommandProposer;
+import org.consulkv.server.LogErrors;
+import org.consulkv.state.Outcome;
+import org.consulkv.state.Snapshot;
+import org.consulkv.state.WatchSet;
+import org.consulkv.state.history.HistoryCommand;
+import org.consulkv.state.history.HistoryQueries;
+import org.consulkv.state.history.HistoryRetention;
+import org.consulkv.state.history.HistoryTables;
+import org.consulkv.state.kv.ExtendedKvCommand;
+import org.consulkv.state.kv.KvQueries;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The leader's periodic work on keys: logs the elapsed time and deletes expired keys, stores the
+/// settings of the history, and drops old changes. One timer serves all keys, and none runs while
+/// there are neither expiring keys nor a history.
+///
+/// Threading: [#start] and [#stop] are guarded by this object's lock.
+public final class KvMaintenance {
+  private static final Logger LOG = LoggerFactory.getLogger(KvMaintenance.class);
+
+  /// The most time that is lost when the leader changes.
+  private static final Duration INTERVAL = Duration.ofMillis(250);
+
+  /// Limits the rate of commands while keys expire one after the other.
+  private static final Duration MIN_INTERVAL = Duration.ofMillis(25);
+
+  /// Rows that one command removes. Other writes wait for at most one such command.
+  private static final int BATCH = 200;
+
+  private final CommandProposer writes;
+  private final Supplier<Snapshot> state;
+  private final Clock clock;
+  private final Timers timers;
+  private final Optional<HistoryRetention> configured;
+  private @Nullable Term term;
+
+  /// @param configured empty to keep the stored settings of the history
+  public KvMaintenance(
+      CommandProposer writes,
+      Supplier<Snapshot> state,
+      Clock clock,
+      Timers timers,
+      Optional<HistoryRetention> configured) {
+    this.writes = writes;
+    this.state = state;
+    this.clock = clock;
+    this.timers = timers;
+    this.configured = configured;
+  }
+
+  /// Starts when this server becomes the leader.
+  public synchronized void start() {
+    stop();
+    term = new Term();
+    term.run();
+  }
+
+  public synchronized void stop() {
+    if (term != null) {
+      term.stop();
+      term = null;
+    }
+  }
+
+  private Optional<HistoryCommand> historyCommand(Snapshot snapshot) {
+    HistoryRetention stored =
+        HistoryQueries.status(snapshot, WatchSet.NONE)
+            .map(HistoryTables.Status::retention)
+            .orElse(HistoryRetention.OFF);
+    long nowMillis = clock.now().toEpochMilli();
+    if (configured.isPresent() && !configured.get().equals(stored)) {
+      return Optional.of(new HistoryCommand.Configure(configured.get(), nowMillis));
+    }
+    long upToMillis = nowMillis - stored.maxAge().toMillis();
+    return HistoryQueries.oldest(snapshot)
+        .filter(oldest -> oldest.timeMillis() <= upToMillis)
+        .map(_ -> new HistoryCommand.Prune(upToMillis, BATCH));
+  }
+
+  /// The work during one leadership.
+  ///
+  /// Threading: one round runs at a time, on any thread.
+  private final class Term {
+    private volatile boolean stopped;
+    private volatile boolean failing;
+    private volatile Runnable cancelWait = () -> {};
+
+    void stop() {
+      stopped = true;
+      cancelWait.run();
+    }
+
+    void run() {
+      if (stopped) {
+        return;
+      }
+      Snapshot snapshot = state.get();
+      var watches = new WatchSet();
+      List<CompletableFuture<Outcome>> proposed = new ArrayList<>();
+      if (KvQueries.nextExpiry(snapshot, watches).isPresent()) {
+        proposed.add(writes.proposeAsLeader(new ExtendedKvCommand.Expire(BATCH)));
+      }
+      Optional<HistoryCommand> history = historyCommand(snapshot);
+      history.ifPresent(command -> proposed.add(writes.proposeAsLeader(command)));
+      if (proposed.isEmpty() && HistoryQueries.status(snapshot, watches).isEmpty()) {
+        cancelWait = watches.onChange(() -> runAfter(Duration.ZERO))::cancel;
+        return;
+      }
+      var _ =
+          CompletableFuture.allOf(proposed.toArray(CompletableFuture[]::new))
+              .whenComplete((_, failure) -> {
+                report(failure);
+                runAfter(failure == null ? pause(history) : INTERVAL);
+              });
+    }
+
+    private void report(@Nullable Throwable failure) {
+      if (failure != null && !failing && !stopped) {
+        LOG.atWarn()
+            .addKeyValue("error", LogErrors.translate(failure).getMessage())
+            .log("failed to expire keys or to update their history, will retry");
+      }
+      failing = failure != null;
+    }
+
+    /// The time until the next round; zero if the last one left work undone.
+    private Duration pause(Optional<HistoryCommand> last) {
+      Snapshot snapshot = state.get();
+      Duration next = KvQueries.nextExpiry(snapshot, WatchSet.NONE).orElse(INTERVAL);
+      boolean pruning =
+          last.orElse(null) instanceof HistoryCommand.Prune prune
+              && HistoryQueries.oldest(snapshot)
+                  .filter(oldest -> oldest.timeMillis() <= prune.upToMillis())
+                  .isPresent();
+      return next.isZero() || pruning
+          ? Duration.ZERO
+          : Duration.ofNanos(
+              Math.clamp(next.toNanos(), MIN_INTERVAL.toNanos(), INTERVAL.toNanos()));
+    }
+
+    private void runAfter(Duration delay) {
+      if (!stopped) {
+        cancelWait = timers.after(delay, this::run)::cancel;
+      }
+    }
+  }
+}

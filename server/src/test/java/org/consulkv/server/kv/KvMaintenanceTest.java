@@ -1,0 +1,112 @@
+package org.consulkv.server.kv;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.Optional;
+import org.consulkv.runtime.Bytes;
+import org.consulkv.runtime.LogException;
+import org.consulkv.server.Server;
+import org.consulkv.server.TestServer;
+import org.consulkv.state.history.HistoryQueries;
+import org.consulkv.state.history.HistoryRetention;
+import org.consulkv.state.kv.Key;
+import org.consulkv.state.kv.KvCommand;
+import org.consulkv.testkit.log.DirectLog;
+import org.consulkv.testkit.seed.Gen;
+import org.consulkv.testkit.seed.SeededTest;
+import org.consulkv.testkit.time.SeededRandomSource;
+import org.consulkv.testkit.time.VirtualTime;
+import org.junit.jupiter.api.Test;
+
+class KvMaintenanceTest {
+  private static final Duration STEP = Duration.ofMillis(250);
+  private static final HistoryRetention MINUTE =
+      new HistoryRetention(Duration.ofMinutes(1), 10, 1 << 20);
+
+  private final TestServer node = new TestServer();
+
+  private void put(String key, Duration ttl) {
+    node.server.kv().write(new KvCommand.Set(Key.of(key), Bytes.EMPTY, 0), ttl).join();
+  }
+
+  @SeededTest(runs = 20)
+  void expiresOnTimeWhileTheLeaderChanges(Gen gen) {
+    var first = new TestServer();
+    Duration ttl = Duration.ofMillis(1 + gen.below(20_000));
+    first.server.kv().write(new KvCommand.Set(Key.of("a"), Bytes.EMPTY, 0), ttl).join();
+    Duration served = Duration.ofMillis(gen.below((int) ttl.toMillis()));
+    first.time.advance(served);
+    first.log.lead(false);
+
+    var time = new VirtualTime();
+    time.advance(Duration.ofDays(gen.below(100)));
+    var log = new DirectLog<>(first.store);
+    try (var _ =
+        Server.start(
+            log, first.store, time, time, new SeededRandomSource(2), first.server.config())) {
+      log.lead(true);
+      time.advance(ttl.minus(served).minusNanos(1));
+      assertThat(first.get("a")).isPresent();
+      time.advance(STEP.multipliedBy(2));
+      assertThat(first.get("a")).isEmpty();
+    }
+  }
+
+  @Test
+  void deletesManyKeysInSmallCommandsAndThenWritesNothing() {
+    for (int i = 0; i < 1_000; i++) {
+      put("k" + i, Duration.ofSeconds(1));
+    }
+    node.time.advance(Duration.ofMillis(999));
+    assertThat(node.store.keys()).isEqualTo(1_000);
+    long index = node.store.snapshot().index();
+    node.time.advance(Duration.ofMillis(1));
+    assertThat(node.store.keys()).isZero();
+    node.time.advance(Duration.ofSeconds(10));
+    assertThat(node.store.snapshot().index()).isEqualTo(index + 5);
+  }
+
+  @Test
+  void retriesAfterTheLogFailed() {
+    put("a", Duration.ofSeconds(1));
+    node.log.failWith(LogException.Reason.OVERLOADED);
+    node.time.advance(Duration.ofSeconds(2));
+    assertThat(node.get("a")).isPresent();
+    node.log.failWith(null);
+    node.time.advance(STEP);
+    assertThat(node.get("a")).isEmpty();
+  }
+
+  private void leadWith(HistoryRetention retention) {
+    var maintenance =
+        new KvMaintenance(
+            node.server.writes(),
+            node.store::snapshot,
+            node.time,
+            node.time,
+            Optional.of(retention));
+    maintenance.start();
+    maintenance.stop();
+  }
+
+  @Test
+  void dropsOldChangesByTheStoredSettings() {
+    leadWith(MINUTE);
+    node.put("a", "1");
+    node.time.advance(MINUTE.maxAge().minusMillis(1));
+    assertThat(HistoryQueries.oldest(node.store.snapshot())).isPresent();
+    node.time.advance(STEP);
+    assertThat(HistoryQueries.oldest(node.store.snapshot())).isEmpty();
+    assertThat(HistoryQueries.isEnabled(node.store.snapshot())).isTrue();
+  }
+
+  @Test
+  void deletesTheHistoryWhenItIsDisabled() {
+    leadWith(MINUTE);
+    node.put("a", "1");
+    leadWith(HistoryRetention.OFF);
+    node.put("a", "2");
+    assertThat(HistoryQueries.oldest(node.store.snapshot())).isEmpty();
+  }
+}

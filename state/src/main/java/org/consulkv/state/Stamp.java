@@ -1,0 +1,18 @@
+package org.consulkv.state;
+
+import org.jspecify.annotations.Nullable;
+
+/// What the proposing server knew about a command. Only commands that need a stamp have one.
+///
+/// @param timeMillis the wall-clock time for the history, since 1970; 0 if unknown
+/// @param author the accessor of the caller's token; empty if there is none
+/// @param clock null unless the command concerns expiring keys
+public record Stamp(long timeMillis, String author, @Nullable ClockReading clock) {
+  public static final Stamp NONE = new Stamp(0, "", null);
+
+  /// A reading of one process's monotonic clock.
+  ///
+  /// @param source identifies the process; readings of different sources are not comparable
+  /// @param appliedIndex an index that the process had applied before it read its clock
+  public record ClockReading(long source, long nanos, long appliedIndex) {}
+}

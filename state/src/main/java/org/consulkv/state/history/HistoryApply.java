@@ -1,0 +1,120 @@
+package org.consulkv.state.history;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.consulkv.runtime.Bytes;
+import org.consulkv.state.Change;
+import org.consulkv.state.Outcome;
+import org.consulkv.state.Stamp;
+import org.consulkv.state.StateView;
+import org.consulkv.state.Transaction;
+import org.consulkv.state.WatchSet;
+import org.consulkv.state.history.HistoryTables.Status;
+import org.consulkv.state.kv.Key;
+import org.consulkv.state.kv.KvApply;
+import org.consulkv.state.kv.KvCommand;
+import org.consulkv.state.kv.KvEntry;
+import org.consulkv.state.kv.KvTable;
+
+/// Records the changes of keys, and applies the commands of the history.
+public final class HistoryApply {
+  private HistoryApply() {}
+
+  public static Outcome apply(Transaction txn, HistoryCommand command) {
+    return switch (command) {
+      case HistoryCommand.Configure configure -> configure(txn, configure);
+      case HistoryCommand.Prune prune -> prune(txn, prune);
+      case HistoryCommand.Rollback rollback -> rollback(txn, rollback);
+    };
+  }
+
+  /// Records what the current command did to keys. Called after every command.
+  public static void record(Transaction txn, Stamp stamp) {
+    if (txn.lastIndex(HistoryTables.STATUS) == 0 || txn.lastIndex(KvTable.TABLE) != txn.index()) {
+      return;
+    }
+    Optional<Status> status = HistoryQueries.status(txn, WatchSet.NONE);
+    if (status.isEmpty()) {
+      return;
+    }
+    var edit = new HistoryEdit(txn, status.get());
+    for (Change change : txn.changesOfCommand(KvTable.TABLE)) {
+      if (change.before() instanceof KvEntry before) {
+        if (before.modifyIndex() != txn.index()) {
+          edit.add(before.key(), before, stamp);
+        }
+      } else {
+        // A key that one transaction creates and deletes was never visible.
+        KvApply.entry(txn, new Key(change.key()))
+            .ifPresent(created -> edit.add(created.key(), null, stamp));
+      }
+      if (!edit.trim()) {
+        edit.restart(stamp);
+        break;
+      }
+    }
+    edit.finish();
+  }
+
+  private static Outcome configure(Transaction txn, HistoryCommand.Configure command) {
+    if (command.retention().isEnabled()) {
+      long millis = command.timeMillis();
+      var empty = new Status(command.retention(), 0, txn.index(), millis, millis, txn.index());
+      var edit = new HistoryEdit(txn, HistoryQueries.status(txn, WatchSet.NONE).orElse(empty));
+      edit.setRetention(command.retention());
+      edit.trim();
+      edit.finish();
+    } else {
+      txn.removePrefix(HistoryTables.CHANGES, Bytes.EMPTY);
+      txn.removePrefix(HistoryTables.STATUS, Bytes.EMPTY);
+    }
+    return new HistoryOutcome.Done();
+  }
+
+  private static Outcome prune(Transaction txn, HistoryCommand.Prune command) {
+    HistoryQueries.status(txn, WatchSet.NONE)
+        .ifPresent(status -> {
+          var edit = new HistoryEdit(txn, status);
+          edit.prune(command.upToMillis(), command.limit());
+          edit.finish();
+        });
+    return new HistoryOutcome.Done();
+  }
+
+  private static Outcome rollback(Transaction txn, HistoryCommand.Rollback command) {
+    List<KvCommand> steps = new ArrayList<>();
+    try {
+      long index = HistoryQueries.indexOf(txn, command.point());
+      List<Key> keys =
+          command.recurse() ? changedSince(txn, command.key(), index) : List.of(command.key());
+      for (Key key : keys) {
+        KvEntry past = HistoryQueries.get(txn, key, index).orElse(null);
+        KvEntry current = KvApply.entry(txn, key).orElse(null);
+        if (past == null && current != null) {
+          steps.add(new KvCommand.Delete(key));
+        } else if (past != null
+            && (current == null || !current.hasContent(past.value(), past.flags()))) {
+          steps.add(new KvCommand.Set(key, past.value(), past.flags()));
+        }
+      }
+    } catch (HistoryUnavailableException e) {
+      return new HistoryOutcome.Unavailable(e.reason());
+    }
+    steps.forEach(step -> KvApply.apply(txn, step));
+    int written = (int) steps.stream().filter(step -> step instanceof KvCommand.Set).count();
+    return new HistoryOutcome.Restored(written, steps.size() - written);
+  }
+
+  private static List<Key> changedSince(StateView view, Key prefix, long index) {
+    HistoryQueries.requireRetained(view, index);
+    return view
+        .prefix(HistoryTables.ID, HistoryTables.idsUnder(prefix), WatchSet.NONE)
+        .toList()
+        .stream()
+        .filter(change -> change.index() > index)
+        .map(UndoRecord::key)
+        .distinct()
+        .toList();
+  }
+}

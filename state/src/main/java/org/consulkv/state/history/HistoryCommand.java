@@ -1,0 +1,16 @@
+package org.consulkv.state.history;
+
+import org.consulkv.state.Command;
+import org.consulkv.state.kv.Key;
+
+/// Changes the history, or the keys by means of it.
+public sealed interface HistoryCommand extends Command {
+  /// Starts the history, changes its limits, or deletes it.
+  record Configure(HistoryRetention retention, long timeMillis) implements HistoryCommand {}
+
+  /// Drops at most `limit` changes up to and including a time.
+  record Prune(long upToMillis, int limit) implements HistoryCommand {}
+
+  /// Gives a key, or all keys with a prefix, the values and flags that they had.
+  record Rollback(Key key, boolean recurse, HistoryPoint point) implements HistoryCommand {}
+}

@@ -1,0 +1,131 @@
+package org.consulkv.state.history;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.consulkv.runtime.Bytes;
+import org.consulkv.state.Index;
+import org.consulkv.state.StateView;
+import org.consulkv.state.WatchSet;
+import org.consulkv.state.history.HistoryTables.Status;
+import org.consulkv.state.history.HistoryUnavailableException.Reason;
+import org.consulkv.state.kv.Key;
+import org.consulkv.state.kv.KvApply;
+import org.consulkv.state.kv.KvEntry;
+import org.consulkv.state.radix.TreeScan;
+import org.jspecify.annotations.Nullable;
+
+/// Queries on the history. Those about the past throw [HistoryUnavailableException] unless they
+/// know the exact answer.
+public final class HistoryQueries {
+  private HistoryQueries() {}
+
+  /// One version of a key.
+  ///
+  /// @param timeMillis 0 if the change that wrote it is not retained
+  /// @param entry null for a deletion
+  public record Version(long index, long timeMillis, String author, @Nullable KvEntry entry) {}
+
+  /// Empty while history is disabled.
+  public static Optional<Status> status(StateView view, WatchSet watches) {
+    return view.first(HistoryTables.SINGLETON, Bytes.EMPTY, watches);
+  }
+
+  public static boolean isEnabled(StateView view) {
+    return view.lastIndex(HistoryTables.STATUS) != 0 && status(view, WatchSet.NONE).isPresent();
+  }
+
+  public static Optional<UndoRecord> oldest(StateView view) {
+    return Optional.ofNullable(view.everything(HistoryTables.INDEX, WatchSet.NONE).next());
+  }
+
+  /// The versions of a key, the newest first.
+  public static List<Version> versions(StateView view, Key key, int limit) {
+    requireEnabled(view);
+    List<Version> versions = new ArrayList<>();
+    KvEntry entry = KvApply.entry(view, key).orElse(null);
+    TreeScan<UndoRecord> scan = changes(view, key);
+    for (UndoRecord change = scan.next();
+        change != null && versions.size() < limit;
+        change = scan.next()) {
+      versions.add(new Version(change.index(), change.timeMillis(), change.author(), entry));
+      entry = change.before();
+    }
+    if (entry != null && versions.size() < limit) {
+      versions.add(new Version(entry.modifyIndex(), 0, "", entry));
+    }
+    return versions;
+  }
+
+  /// The key as it was after the command with this index.
+  public static Optional<KvEntry> get(StateView view, Key key, long index) {
+    KvEntry entry = KvApply.entry(view, key).orElse(null);
+    long since = entry == null ? 0 : entry.modifyIndex();
+    TreeScan<UndoRecord> scan = changes(view, key);
+    for (UndoRecord change = scan.next();
+        change != null && change.index() > index;
+        change = scan.next()) {
+      entry = change.before();
+      since = change.previousIndex();
+    }
+    if (since > index) {
+      throw new HistoryUnavailableException(Reason.NOT_RETAINED);
+    }
+    if (entry == null) {
+      requireRetained(view, index);
+    }
+    return Optional.ofNullable(entry);
+  }
+
+  /// Returns an index at which the keys were as at this point.
+  public static long indexOf(StateView view, HistoryPoint point) {
+    Status status = requireEnabled(view);
+    if (!point.isTime()) {
+      if (point.value() > view.index()) {
+        throw new HistoryUnavailableException(Reason.FUTURE_INDEX);
+      }
+      return point.value();
+    }
+    if (point.value() < status.startMillis()) {
+      throw new HistoryUnavailableException(Reason.NOT_RETAINED);
+    }
+    return point.value() >= status.lastMillis()
+        ? view.index()
+        : lastChangeUpTo(view, status.startIndex(), point.value());
+  }
+
+  /// A binary search, which relies on times that never decrease.
+  private static long lastChangeUpTo(StateView view, long startIndex, long millis) {
+    long low = startIndex;
+    long high = view.index();
+    while (low < high) {
+      long middle = (low + high + 1) >>> 1;
+      TreeScan<UndoRecord> scan = view.everything(HistoryTables.INDEX, WatchSet.NONE);
+      scan.skipTo(Index.numberKey(middle));
+      UndoRecord next = scan.next();
+      if (next != null && next.timeMillis() <= millis) {
+        low = next.index();
+      } else {
+        high = middle - 1;
+      }
+    }
+    return low;
+  }
+
+  /// The changes of a key, the newest first.
+  static TreeScan<UndoRecord> changes(StateView view, Key key) {
+    return view.prefix(HistoryTables.ID, HistoryTables.idsOf(key), WatchSet.NONE);
+  }
+
+  /// Requires that the history knows all keys that changed after the index.
+  static void requireRetained(StateView view, long index) {
+    if (index < requireEnabled(view).startIndex()) {
+      throw new HistoryUnavailableException(Reason.NOT_RETAINED);
+    }
+  }
+
+  private static Status requireEnabled(StateView view) {
+    return status(view, WatchSet.NONE)
+        .orElseThrow(() -> new HistoryUnavailableException(Reason.DISABLED));
+  }
+}

@@ -1,0 +1,188 @@
+package org.consulkv.state.history;
+
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.CodedOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import org.consulkv.runtime.Bytes;
+import org.consulkv.state.Index;
+import org.consulkv.state.RowCodec;
+import org.consulkv.state.RowHasher;
+import org.consulkv.state.Table;
+import org.consulkv.state.codec.DecodedFields;
+import org.consulkv.state.codec.ProtobufFields;
+import org.consulkv.state.kv.Key;
+import org.consulkv.state.kv.KvCodec;
+import org.consulkv.state.kv.KvEntry;
+import org.jspecify.annotations.Nullable;
+
+/// The retained changes of keys, and one row with the settings that exists while history is
+/// enabled.
+public final class HistoryTables {
+  private HistoryTables() {}
+
+  /// @param bytes the memory of all changes
+  /// @param startIndex all later changes are retained, except for keys that have too many
+  /// @param startMillis the time of that index
+  /// @param lastMillis the time of the last change
+  public record Status(
+      HistoryRetention retention,
+      long bytes,
+      long startIndex,
+      long startMillis,
+      long lastMillis,
+      long index) {}
+
+  private static final RowCodec<UndoRecord> CHANGE_CODEC =
+      new RowCodec<>() {
+        @Override
+        public void write(UndoRecord row, CodedOutputStream out) throws IOException {
+          ProtobufFields.bytes(out, 1, row.key().encoded());
+          ProtobufFields.number(out, 2, row.sequence());
+          ProtobufFields.number(out, 3, row.index());
+          ProtobufFields.number(out, 4, row.previousIndex());
+          ProtobufFields.number(out, 5, row.timeMillis());
+          ProtobufFields.text(out, 6, row.author());
+          ProtobufFields.bytes(out, 7, encode(row.before()));
+        }
+
+        @Override
+        public long hash(UndoRecord row, RowHasher hasher) {
+          long hash =
+              row.before() == null
+                  ? hasher.hash(row.key().encoded(), Bytes.EMPTY)
+                  : KvCodec.ENTRY.hash(row.before(), hasher);
+          hash = RowHasher.mix(hash, row.sequence());
+          hash = RowHasher.mix(hash, row.index());
+          hash = RowHasher.mix(hash, row.previousIndex());
+          hash = RowHasher.mix(hash, row.timeMillis());
+          return RowHasher.mix(hash, row.author().hashCode());
+        }
+
+        @Override
+        public UndoRecord read(CodedInputStream in) throws IOException {
+          DecodedFields fields = DecodedFields.read(in);
+          KvEntry before =
+              fields.bytes(7).isEmpty()
+                  ? null
+                  : KvCodec.ENTRY.read(CodedInputStream.newInstance(fields.bytes(7).shared()));
+          return new UndoRecord(
+              before == null ? new Key(fields.bytes(1)) : before.key(),
+              fields.number(2),
+              fields.number(3),
+              fields.number(4),
+              fields.number(5),
+              fields.text(6),
+              before);
+        }
+      };
+
+  private static final RowCodec<Status> STATUS_CODEC =
+      new RowCodec<>() {
+        @Override
+        public void write(Status row, CodedOutputStream out) throws IOException {
+          ProtobufFields.number(out, 1, row.retention().maxAge().toNanos());
+          ProtobufFields.number(out, 2, row.retention().maxVersions());
+          ProtobufFields.number(out, 3, row.retention().maxBytes());
+          ProtobufFields.number(out, 4, row.bytes());
+          ProtobufFields.number(out, 5, row.startIndex());
+          ProtobufFields.number(out, 6, row.startMillis());
+          ProtobufFields.number(out, 7, row.lastMillis());
+          ProtobufFields.number(out, 8, row.index());
+        }
+
+        @Override
+        public long hash(Status row, RowHasher hasher) {
+          long hash = row.retention().maxAge().toNanos();
+          hash = RowHasher.mix(hash, row.retention().maxVersions());
+          hash = RowHasher.mix(hash, row.retention().maxBytes());
+          hash = RowHasher.mix(hash, row.bytes());
+          hash = RowHasher.mix(hash, row.startIndex());
+          hash = RowHasher.mix(hash, row.startMillis());
+          hash = RowHasher.mix(hash, row.lastMillis());
+          return RowHasher.mix(hash, row.index());
+        }
+
+        @Override
+        public Status read(CodedInputStream in) throws IOException {
+          DecodedFields fields = DecodedFields.read(in);
+          return new Status(
+              new HistoryRetention(
+                  Duration.ofNanos(fields.number(1)), fields.number(2), fields.number(3)),
+              fields.number(4),
+              fields.number(5),
+              fields.number(6),
+              fields.number(7),
+              fields.number(8));
+        }
+      };
+
+  /// Changes in the order of their keys; those of one key with the newest first.
+  static final Index<UndoRecord, Bytes> ID =
+      Index.unique("id", row -> id(row.key(), row.sequence()), bytes -> bytes);
+
+  static final Index<UndoRecord, Long> INDEX =
+      Index.shared("index", UndoRecord::index, Index::numberKey);
+
+  public static final Table<UndoRecord> CHANGES =
+      Table.of(24, "kv-history", CHANGE_CODEC, UndoRecord::index, ID, INDEX)
+          .withRowBytes(row ->
+              256
+                  + 3 * row.key().encoded().length()
+                  + (row.before() == null ? 0 : row.before().value().length()));
+
+  static final Index<Status, Bytes> SINGLETON =
+      Index.unique("only", _ -> Bytes.EMPTY, bytes -> bytes);
+
+  public static final Table<Status> STATUS =
+      Table.of(25, "kv-history-status", STATUS_CODEC, Status::index, SINGLETON);
+
+  /// Two zero bytes end the key in an id.
+  private static final int TERMINATOR_BYTES = 2;
+
+  static Bytes id(Key key, long sequence) {
+    byte[] id = escape(key, TERMINATOR_BYTES + Long.BYTES);
+    ByteBuffer.wrap(id).putLong(id.length - Long.BYTES, ~sequence);
+    return Bytes.owning(id);
+  }
+
+  /// The start of the ids of this key only.
+  static Bytes idsOf(Key key) {
+    return Bytes.owning(escape(key, TERMINATOR_BYTES));
+  }
+
+  /// The start of the ids of all keys with this prefix.
+  static Bytes idsUnder(Key prefix) {
+    return Bytes.owning(escape(prefix, 0));
+  }
+
+  /// Puts a one after each zero byte, which keeps the order of keys, and appends zero bytes.
+  private static byte[] escape(Key key, int padding) {
+    byte[] escaped = new byte[escapedLength(key) + padding];
+    int at = 0;
+    for (byte next : key.encoded().shared()) {
+      escaped[at++] = next;
+      if (next == 0) {
+        escaped[at++] = 1;
+      }
+    }
+    return escaped;
+  }
+
+  static int escapedLength(Key key) {
+    int length = 0;
+    for (byte next : key.encoded().shared()) {
+      length += next == 0 ? 2 : 1;
+    }
+    return length;
+  }
+
+  private static Bytes encode(@Nullable KvEntry entry) {
+    if (entry == null) {
+      return Bytes.EMPTY;
+    }
+    int size = 96 + entry.key().encoded().length() + entry.value().length();
+    return Bytes.owning(ProtobufFields.message(size, out -> KvCodec.ENTRY.write(entry, out)));
+  }
+}

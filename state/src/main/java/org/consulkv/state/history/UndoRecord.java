@@ -1,0 +1,37 @@
+package org.consulkv.state.history;
+
+import org.consulkv.state.kv.Key;
+import org.consulkv.state.kv.KvEntry;
+import org.jspecify.annotations.Nullable;
+
+/// What one command did to one key. The entry after the change is that before the key's next
+/// change, or the current one.
+///
+/// @param sequence counts the changes of the key, without gaps
+/// @param previousIndex the index since which the key was as `before` says; 0 if it was missing
+///   since the start of the history
+/// @param author the accessor of a token, or empty
+/// @param before null if the key did not exist
+public record UndoRecord(
+    Key key,
+    long sequence,
+    long index,
+    long previousIndex,
+    long timeMillis,
+    String author,
+    @Nullable KvEntry before) {
+  /// Upper bound for the objects of a record and its nodes in both trees.
+  private static final int OVERHEAD_BYTES = 640;
+
+  /// The key itself, and an escaped copy in a leaf and in an inner node of both trees.
+  private static final int KEY_COPIES = 5;
+
+  /// The memory that counts against [HistoryRetention#maxBytes]. It decides what is dropped, so
+  /// another formula needs a new state version.
+  int bytes() {
+    return OVERHEAD_BYTES
+        + KEY_COPIES * HistoryTables.escapedLength(key)
+        + author.length()
+        + (before == null ? 0 : before.value().length());
+  }
+}
