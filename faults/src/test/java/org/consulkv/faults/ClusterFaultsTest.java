@@ -64,15 +64,20 @@ class ClusterFaultsTest {
   private static UnaryOperator<NodeSettings> settings(TestScale.FaultSequence sequence) {
     return sequence.shortLogs()
         ? settings ->
-            settings
+            withHistory(settings)
                 .with("raft_snapshot_threshold", "200")
                 .with("raft_snapshot_interval", "\"500ms\"")
                 .with("raft_trailing_logs", "20")
-        : UnaryOperator.identity();
+        : ClusterFaultsTest::withHistory;
+  }
+
+  /// The limit is small, so that changes are dropped during the faults.
+  private static NodeSettings withHistory(NodeSettings settings) {
+    return settings.with("kv_history", "{ enabled = true, max_bytes = 1000000 }");
   }
 
   private void runWithFaults(TestScale.FaultSequence sequence, Cluster cluster, List<Node> agents) {
-    try (Load load = Load.startOn(agents, CLIENTS, scale.seed());
+    try (Load load = Load.startWithHistoryOn(agents, CLIENTS, scale.seed());
         WatchedKeys watched = WatchedKeys.start(agents, WATCHERS, scale.seed())) {
       RandomDelays delays = new RandomDelays(scale.seed());
       for (Fault fault : sequence.faults()) {

@@ -81,6 +81,8 @@ public final class BenchmarkTable {
     rows.put("get-stale", reads("/v1/kv/bench/first?stale"));
     rows.put("get-consistent", reads("/v1/kv/bench/first?consistent"));
     rows.put("put", writes(PUT_KEYS, key -> Requests.put("bench/put/" + key)));
+    rows.put("put-history", withHistory(writes(PUT_KEYS, key -> Requests.put("bench/put/" + key))));
+    rows.put("10000-keys-expire", new MassExpiry(10_000));
     rows.put("recurse-100", recursion());
     rows.put(
         "txn-10",
@@ -130,6 +132,16 @@ public final class BenchmarkTable {
   private static Throughput reads(String path) {
     ByteBuffer request = Requests.get(path);
     return new Throughput(client -> {}, _ -> request.rewind());
+  }
+
+  private static Workload withHistory(Throughput throughput) {
+    return setting -> {
+      try (ServerProcess server = ServerProcess.withHistory(setting.consul())) {
+        Client.awaitOk(server, Requests.put("bench/first").with(0));
+        Client.awaitOk(server, Requests.get("/v1/kv-history/bench/first"));
+        return throughput.measure(setting, server, List.of(server));
+      }
+    };
   }
 
   private static Workload recursion() {

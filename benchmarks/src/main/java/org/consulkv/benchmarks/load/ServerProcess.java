@@ -59,6 +59,14 @@ final class ServerProcess implements AutoCloseable {
     return of(consul, DURABLE + "\"bootstrap_expect\": 1, ", freePort());
   }
 
+  /// A durable server that keeps the history of keys, with the default limits.
+  static ServerProcess withHistory(Path consul) throws IOException {
+    return of(
+        consul,
+        DURABLE + "\"bootstrap_expect\": 1, \"kv_history\": {\"enabled\": true}, ",
+        freePort());
+  }
+
   /// A durable server that denies by default. Requests without a token, which prepare the
   /// measurement, use a management token.
   static ServerProcess secured(Path consul, boolean https) throws IOException {

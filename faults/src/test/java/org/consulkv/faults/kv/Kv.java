@@ -87,6 +87,27 @@ public final class Kv {
     return decided(client.put("/v1/kv/" + key, value));
   }
 
+  public Outcome<Boolean> put(String key, String value, Duration ttl) {
+    return decided(client.put("/v1/kv/" + key + "?ttl=" + ttl.toMillis() + "ms", value));
+  }
+
+  public Outcome<Boolean> renew(String key) {
+    return decided(client.put("/v1/kv-renew/" + key, ""));
+  }
+
+  /// Reads a key as of an index; the result is empty if that is no longer retained.
+  public Outcome<Optional<Entry>> getAt(String key, long index) {
+    Answer answer = client.get("/v1/kv/" + key + "?at=" + index);
+    return answer instanceof Reply reply && reply.status() == 410
+        ? new Outcome.Done<>(Optional.empty())
+        : outcome(answer, reply -> Optional.of(KvJson.entries(reply.body()).getFirst()));
+  }
+
+  /// The retained versions of a key that was never deleted, the newest first.
+  public Outcome<List<Entry>> versions(String key) {
+    return outcome(client.get("/v1/kv-history/" + key), reply -> KvJson.versions(reply.body()));
+  }
+
   /// @param index the expected ModifyIndex; 0 if the key must not exist
   public Outcome<Boolean> cas(String key, String value, long index) {
     return decided(client.put("/v1/kv/" + key + "?cas=" + index, value));

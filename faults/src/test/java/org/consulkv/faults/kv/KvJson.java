@@ -31,6 +31,10 @@ final class KvJson {
     return entries;
   }
 
+  static List<Entry> versions(String json) {
+    return tree(json).findValues("KV").stream().map(KvJson::entry).toList();
+  }
+
   static String sets(Map<String, String> values) {
     ArrayNode operations = MAPPER.createArrayNode();
     values.forEach((key, value) ->

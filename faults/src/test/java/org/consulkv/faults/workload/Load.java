@@ -2,6 +2,7 @@ package org.consulkv.faults.workload;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -10,7 +11,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.consulkv.faults.node.Answer;
 import org.consulkv.faults.node.Endpoint;
+import org.consulkv.testkit.machine.Await;
 
 /// Concurrent clients that read and write, and record every response.
 ///
@@ -49,18 +52,45 @@ public final class Load implements AutoCloseable {
   /// Starts clients that use keys, locks and the catalog of a cluster; each client uses one of the
   /// nodes.
   public static Load startOn(List<? extends Endpoint> nodes, int clients, long seed) {
+    return startOn(nodes, clients, seed, List.of(), _ -> List.of());
+  }
+
+  private static Load startOn(
+      List<? extends Endpoint> nodes,
+      int clients,
+      long seed,
+      List<Workload> moreShared,
+      Function<String, List<Workload>> moreOwn) {
     Load load = new Load(nodes);
     load.start(
         clients,
         seed,
-        List.of(new Counters(COUNTERS), new Registers(REGISTERS), new Locks(LOCKS)),
+        concat(moreShared, new Counters(COUNTERS), new Registers(REGISTERS), new Locks(LOCKS)),
         name ->
-            List.of(
+            concat(
+                moreOwn.apply(name),
                 new AppendedKeys(name),
                 new TransactionPairs(name),
                 new Deletions(name),
                 new Registrations(name)));
     return load;
+  }
+
+  /// Like [#startOn], and also with expiring keys and reads of the history, which must be
+  /// configured.
+  public static Load startWithHistoryOn(List<? extends Endpoint> nodes, int clients, long seed) {
+    Await.until(
+        Duration.ofSeconds(60),
+        () ->
+            nodes.getFirst().client().get("/v1/kv-history/none") instanceof Answer.Reply reply
+                && reply.status() == 404,
+        () -> "the history is enabled");
+    return startOn(
+        nodes, clients, seed, List.of(new KeyVersions()), name -> List.of(new ExpiringKeys(name)));
+  }
+
+  private static List<Workload> concat(List<Workload> some, Workload... others) {
+    return Stream.concat(some.stream(), Stream.of(others)).toList();
   }
 
   private void start(
