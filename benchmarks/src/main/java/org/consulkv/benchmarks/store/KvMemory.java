@@ -102,8 +102,10 @@ public final class KvMemory {
 
   private static long liveBytes(Store store) {
     ManagementFactory.getMemoryMXBean().gc();
-    long used = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
-    Reference.reachabilityFence(store);
-    return used;
+    try {
+      return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
+    } finally {
+      Reference.reachabilityFence(store);
+    }
   }
 }

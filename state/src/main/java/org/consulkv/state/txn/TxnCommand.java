@@ -11,7 +11,15 @@ import org.jspecify.annotations.Nullable;
 public record TxnCommand(List<TxnOp> operations, @Nullable Branches branches, boolean details)
     implements Command {
   /// Divides the operations into conditions, those for when all hold, and those for when one fails.
-  public record Branches(int thenStart, int elseStart) {}
+  public record Branches(int thenStart, int elseStart) {
+    /// Whether they are within the operations, and the conditions only read.
+    boolean fit(List<TxnOp> operations) {
+      return 0 <= thenStart
+          && thenStart <= elseStart
+          && elseStart <= operations.size()
+          && operations.subList(0, thenStart).stream().noneMatch(TxnOp::writes);
+    }
+  }
 
   public TxnCommand(List<TxnOp> operations) {
     this(operations, null, false);
@@ -19,6 +27,9 @@ public record TxnCommand(List<TxnOp> operations, @Nullable Branches branches, bo
 
   public TxnCommand {
     operations = List.copyOf(operations);
+    if (branches != null && !branches.fit(operations)) {
+      throw new IllegalArgumentException(branches + " do not fit the operations");
+    }
   }
 
   /// Whether all operations only read, so that a snapshot can answer.

@@ -150,6 +150,9 @@ public final class TxnCommandCodec {
             default -> throw unsupported("operation kind " + kind);
           });
     }
+    if (branches != null && !branches.fit(operations)) {
+      throw unsupported(branches.toString());
+    }
     return new TxnCommand(operations, branches, details);
   }
 

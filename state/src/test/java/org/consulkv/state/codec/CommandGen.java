@@ -55,11 +55,7 @@ public final class CommandGen {
         () -> new RestoreCommand.Chunk(gen.number() >>> 1, gen.below(9), gen.bytes(2_000)),
         () -> new RestoreCommand.Commit(gen.number() >>> 1, gen.below(9)),
         () -> new TxnCommand(gen.list(8, () -> operation(gen, kv))),
-        () ->
-            new TxnCommand(
-                gen.list(8, () -> operation(gen, kv)),
-                new TxnCommand.Branches(gen.below(3), gen.below(9)),
-                gen.onceIn(2)),
+        () -> conditional(gen, kv),
         () ->
             new ExtendedKvCommand.Write(
                 new KvCommand.Lock(kv.key(), gen.bytes(300), gen.number(), text(gen)),
@@ -69,6 +65,13 @@ public final class CommandGen {
             new HistoryCommand.Rollback(
                 kv.key(), gen.onceIn(2), new HistoryPoint(gen.onceIn(2), gen.number())),
         () -> AclGen.command(gen));
+  }
+
+  private static TxnCommand conditional(Gen gen, KvGen kv) {
+    List<TxnOp> operations = gen.list(8, () -> operation(gen, kv));
+    int thenStart = (int) operations.stream().takeWhile(op -> !op.writes()).count();
+    int elseStart = thenStart + gen.below(operations.size() - thenStart + 1);
+    return new TxnCommand(operations, new TxnCommand.Branches(thenStart, elseStart), gen.onceIn(2));
   }
 
   private static NodeCoordinate coordinate(Gen gen) {
