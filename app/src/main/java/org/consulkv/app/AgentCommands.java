@@ -1,5 +1,6 @@
 package org.consulkv.app;
 
+import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -8,15 +9,20 @@ import java.util.Optional;
 import org.consulkv.agent.secure.SecureMode;
 import org.consulkv.base.file.DurableFiles;
 import org.consulkv.cli.agent.AgentRuntime;
+import org.consulkv.cli.agent.AgentRuntime.Setting;
 import org.consulkv.cli.catalog.HclReader;
+import org.consulkv.cli.command.CommandGroup.Entry;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.operator.StoppedServer;
+import org.consulkv.cli.snapshot.ImportReport;
 import org.consulkv.cli.snapshot.StateReader;
 import org.consulkv.config.ConfigException;
 import org.consulkv.config.ConfigInput;
 import org.consulkv.config.ConfigInput.FlagValue;
 import org.consulkv.config.ConfigLoader;
 import org.consulkv.consensus.LogRecovery;
+import org.consulkv.server.migration.ConsulImport;
+import org.consulkv.server.migration.ConversionReport;
 import org.consulkv.state.StateImage;
 import org.consulkv.state.kv.KvEntry;
 
@@ -75,7 +81,21 @@ final class AgentCommands implements AgentRuntime {
   /// Reads the state in a snapshot for `consul snapshot inspect`.
   private static final class SnapshotStateReader implements StateReader {
     @Override
-    public void read(InputStream state, Visitor visitor) throws IOException {
+    public ImportReport preview(InputStream state) throws IOException {
+      ConversionReport report = ConsulImport.preview(state);
+      return new ImportReport(report.included(), report.omitted());
+    }
+
+    @Override
+    public void read(InputStream source, Visitor visitor) throws IOException {
+      var state = new BufferedInputStream(source);
+      state.mark(1);
+      boolean ofConsul = ConsulImport.recognizes(state.read());
+      state.reset();
+      if (ofConsul) {
+        ConsulImport.scan(state, visitor::record);
+        return;
+      }
       StateImage.scan(
           state,
           (table, row, bytes) -> {

@@ -95,6 +95,11 @@ final class CommandGroups {
                   entry("inspect", "Displays information about a Consul snapshot file"),
                   entry("restore", "Restores snapshot of Consul server state"),
                   entry("save", "Saves snapshot of Consul server state")));
+      case "migrate" ->
+          group(
+              name,
+              "Migrates from a running cluster of HashiCorp Consul.",
+              entry("follow", "Copies its state and follows its changes"));
       case "catalog" ->
           group(
               name,

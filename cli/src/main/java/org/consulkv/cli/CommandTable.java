@@ -40,6 +40,7 @@ import org.consulkv.cli.kv.KvPut;
 import org.consulkv.cli.kv.KvRenew;
 import org.consulkv.cli.kv.KvRollback;
 import org.consulkv.cli.lock.Lock;
+import org.consulkv.cli.migrate.MigrateFollow;
 import org.consulkv.cli.operator.AutopilotGetConfig;
 import org.consulkv.cli.operator.AutopilotSetConfig;
 import org.consulkv.cli.operator.AutopilotState;
@@ -95,7 +96,7 @@ final class CommandTable {
       case "operator raft transfer-leader" -> new RaftTransferLeader();
       case "reload" -> new Reload();
       case "snapshot inspect" -> new SnapshotInspect(agent.stateReader());
-      case "snapshot restore" -> new SnapshotRestore();
+      case "snapshot restore" -> new SnapshotRestore(agent.stateReader());
       case "snapshot save" -> new SnapshotSave();
       case "validate" -> new Validate(agent);
       case "version" -> version();
@@ -118,6 +119,7 @@ final class CommandTable {
       case "keyring" -> new Keyring();
       case "lock" -> new Lock();
       case "maint" -> new Maint();
+      case "migrate follow" -> MigrateFollow.create();
       case "operator autopilot get-config" -> new AutopilotGetConfig();
       case "operator autopilot set-config" -> new AutopilotSetConfig();
       case "operator autopilot state" -> new AutopilotState();

@@ -3,6 +3,7 @@ package org.consulkv.cli;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,11 +13,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.consulkv.cli.agent.AgentRuntime;
+import org.consulkv.cli.agent.AgentRuntime.Setting;
 import org.consulkv.cli.catalog.HclReader;
+import org.consulkv.cli.command.CommandGroup.Entry;
 import org.consulkv.cli.command.ProgramVersion;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.json.JsonObject;
 import org.consulkv.cli.operator.StoppedServer;
+import org.consulkv.cli.snapshot.ImportReport;
 import org.consulkv.cli.snapshot.StateReader;
 
 /// Runs commands within the test and captures their output.
@@ -80,11 +84,19 @@ public final class CliRunner {
     /// Reads lines with type, key and size of a record.
     @Override
     public StateReader stateReader() {
-      return (state, visitor) -> {
-        for (String line :
-            new String(state.readAllBytes(), StandardCharsets.UTF_8).split("\n", -1)) {
-          List<String> parts = List.of(line.split(" ", -1));
-          visitor.record(parts.get(0), parts.get(1), Long.parseLong(parts.get(2)));
+      return new StateReader() {
+        @Override
+        public ImportReport preview(InputStream state) throws IOException {
+          throw new IOException("only the tests of app read snapshots of Consul");
+        }
+
+        @Override
+        public void read(InputStream state, StateReader.Visitor visitor) throws IOException {
+          for (String line :
+              new String(state.readAllBytes(), StandardCharsets.UTF_8).split("\n", -1)) {
+            List<String> parts = List.of(line.split(" ", -1));
+            visitor.record(parts.get(0), parts.get(1), Long.parseLong(parts.get(2)));
+          }
         }
       };
     }

@@ -137,6 +137,7 @@ class RoutePermissionsTest {
           Map.entry("/v1/query", "query"),
           Map.entry("/v1/session", "session"),
           Map.entry("/v1/snapshot", "acl"),
+          Map.entry("/v1/snapshot/follow", "acl"),
           Map.entry("/v1/txn", "key"));
 
   /// Their answers do not end.

@@ -57,7 +57,7 @@ class ArchitectureTest {
             "org.consulkv.gossip.swim..",
             "org.consulkv.gossip.serf..",
             "org.consulkv.gossip.wire..",
-            "org.consulkv.gossip.msgpack..",
+            "org.consulkv.runtime.msgpack..",
             "org.consulkv.gossip.coordinate..")
         .should()
         .dependOnClassesThat()

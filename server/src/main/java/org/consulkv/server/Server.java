@@ -119,7 +119,9 @@ public final class Server implements AutoCloseable {
     aclReplicator = new AclReplicator(writes, store::snapshot, clock, timers, config.acl());
     var aclMaintenance =
         new AclMaintenance(writes, store::snapshot, clock, timers, randomSource, config.acl());
-    snapshots = new SnapshotOperations(log, store, writes, clock, randomSource, context.observer());
+    snapshots =
+        new SnapshotOperations(
+            log, store, writes, clock, randomSource, context.observer(), context.pool());
     var reaper =
         new TombstoneReaper(
             clock,

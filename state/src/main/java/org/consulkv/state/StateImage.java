@@ -86,39 +86,68 @@ public final class StateImage {
   }
 
   static void write(Snapshot snapshot, OutputStream target) throws IOException {
-    BlockOutput blocks = new BlockOutput(target);
-    byte[] header =
-        ProtobufFields.message(
-            64,
-            out -> {
-              out.writeUInt32(HEADER_VERSION, snapshot.version());
-              out.writeUInt64(HEADER_INDEX, snapshot.index());
-              out.writeUInt64(HEADER_RESTORE_INDEX, snapshot.restoreIndex());
-            });
-    blocks.field(HEADER, header);
+    var writer = new Writer(target, snapshot.version(), snapshot.index(), snapshot.restoreIndex());
     for (Table<?> table : Schema.TABLES) {
-      write(snapshot, table, blocks);
+      writer.copy(snapshot, table);
     }
-    blocks.finish();
+    writer.finish();
   }
 
-  private static <T> void write(Snapshot snapshot, Table<T> table, BlockOutput blocks)
-      throws IOException {
-    byte[] header =
-        ProtobufFields.message(
-            64,
-            out -> {
-              ProtobufFields.text(out, TABLE_NAME, table.name());
-              out.writeUInt64(TABLE_LAST_INDEX, snapshot.lastIndex(table));
-            });
-    blocks.field(TABLE, header);
-    TreeScan<T> rows = snapshot.everything(table.indexes().getFirst(), WatchSet.NONE);
-    for (T row = rows.next(); row != null; row = rows.next()) {
-      T written = row;
+  /// Writes a file row by row. A table may be started several times; its last start sets its index.
+  ///
+  /// Threading: confined to one thread.
+  public static final class Writer {
+    private final BlockOutput blocks;
+    private @Nullable Table<?> current;
+
+    public Writer(OutputStream target, int version, long index, long restoreIndex)
+        throws IOException {
+      blocks = new BlockOutput(target);
+      blocks.field(
+          HEADER,
+          ProtobufFields.message(
+              64,
+              out -> {
+                out.writeUInt32(HEADER_VERSION, version);
+                out.writeUInt64(HEADER_INDEX, index);
+                out.writeUInt64(HEADER_RESTORE_INDEX, restoreIndex);
+              }));
+    }
+
+    /// Writes a whole table of a state.
+    public <T> void copy(Snapshot snapshot, Table<T> table) throws IOException {
+      start(table, snapshot.lastIndex(table));
+      TreeScan<T> rows = snapshot.rows(table);
+      for (T row = rows.next(); row != null; row = rows.next()) {
+        row(table, row);
+      }
+    }
+
+    public void start(Table<?> table, long lastIndex) throws IOException {
+      current = table;
+      blocks.field(
+          TABLE,
+          ProtobufFields.message(
+              64,
+              out -> {
+                ProtobufFields.text(out, TABLE_NAME, table.name());
+                out.writeUInt64(TABLE_LAST_INDEX, lastIndex);
+              }));
+    }
+
+    /// Writes a row. If another table was started last, this starts the row's table with index 0.
+    public <T> void row(Table<T> table, T row) throws IOException {
+      if (table != current) {
+        start(table, 0);
+      }
       blocks.field(
           ROW,
           ProtobufFields.message(
-              table.rowBytes(row), (CodedOutputStream out) -> table.codec().write(written, out)));
+              table.rowBytes(row), (CodedOutputStream out) -> table.codec().write(row, out)));
+    }
+
+    public void finish() throws IOException {
+      blocks.finish();
     }
   }
 

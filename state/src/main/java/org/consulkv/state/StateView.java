@@ -45,6 +45,11 @@ public abstract sealed class StateView permits Snapshot, Transaction {
     tree(index).watchSurroundings(prefix, watches);
   }
 
+  /// All rows of a table, in the order of their primary keys.
+  public final <T> TreeScan<T> rows(Table<T> table) {
+    return everything(table.indexes().getFirst(), WatchSet.NONE);
+  }
+
   /// All rows, in the order of the index.
   public final <T> TreeScan<T> everything(Index<T, ?> index, WatchSet watches) {
     return tree(index).scan(Bytes.EMPTY, watches);

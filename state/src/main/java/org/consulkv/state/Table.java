@@ -60,6 +60,11 @@ public final class Table<T> {
     return this;
   }
 
+  /// All tables of the state.
+  public static List<Table<?>> all() {
+    return Schema.TABLES;
+  }
+
   public String name() {
     return name;
   }

@@ -26,9 +26,9 @@ public final class LostStateCheck {
                 + foreign
                 + "), which this version cannot read; it would start with an empty store. To"
                 + " migrate, keep the old cluster running and start this server with an empty data"
-                + " directory. Copy the keys with \"consul kv export\" and \"consul kv import\"."
-                + " Back everything up with \"consul snapshot save\" on the old cluster; this"
-                + " version cannot restore that file yet.");
+                + " directory. Then run \"consul snapshot save\" on the old cluster and"
+                + " \"consul snapshot restore\" on the new one, or copy continuously with"
+                + " \"consul migrate follow -from=ADDRESS\". See docs/migration.md.");
       }
     }
     if (Files.exists(ServerMetadataFile.file(directory)) && !LogRecovery.exists(directory.raft())) {

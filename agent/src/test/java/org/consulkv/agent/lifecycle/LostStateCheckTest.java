@@ -43,7 +43,8 @@ class LostStateCheckTest {
         .isInstanceOf(AgentException.class)
         .hasMessageContaining(folder.toString())
         .hasMessageContaining("consul snapshot save")
-        .hasMessageContaining("consul kv export");
+        .hasMessageContaining("consul snapshot restore")
+        .hasMessageContaining("consul migrate follow");
   }
 
   @Test

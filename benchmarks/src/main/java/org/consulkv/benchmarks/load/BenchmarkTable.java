@@ -90,6 +90,7 @@ public final class BenchmarkTable {
     rows.put("one-key-10000-watchers", Watchers.ofOneKey(10_000));
     rows.put("4000-keys-1000-prefixes", new WatchedWrites());
     rows.put("restart-200000", new StartTimes.Restart(200_000));
+    rows.put("restore-consul-1000000", new ConsulRestore(1_000_000));
     rows.put("first-put", new StartTimes.FirstPut());
     rows.put("kv-get", new CommandLine());
     rows.put("health-service-50", ServiceWorkloads.health(50));

@@ -36,4 +36,24 @@ public final class Client {
   public Request request(String method, String path) {
     return new Request(config, target, method, path);
   }
+
+  /// Returns a client for the same agent that sends another token.
+  public Client withToken(String token) {
+    return new Client(
+        new ClientConfig(
+            config.address(),
+            token,
+            config.basicAuth(),
+            config.tls(),
+            config.tlsVerify(),
+            config.caFile(),
+            config.caPath(),
+            config.clientCert(),
+            config.clientKey(),
+            config.tlsServerName(),
+            config.datacenter(),
+            config.namespace(),
+            config.partition(),
+            config.stale()));
+  }
 }

@@ -92,7 +92,8 @@ public final class ClientFlags {
     return file.isEmpty() ? terminal.environment("CONSUL_HTTP_TOKEN") : fileText(file);
   }
 
-  private static String fileText(String path) {
+  /// Reads a token from a file.
+  public static String fileText(String path) {
     try (InputStream file = new FileInputStream(path)) {
       return new String(file.readAllBytes(), StandardCharsets.UTF_8).strip();
     } catch (IOException e) {

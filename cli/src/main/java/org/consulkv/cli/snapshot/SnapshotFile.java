@@ -2,6 +2,7 @@ package org.consulkv.cli.snapshot;
 
 import java.io.BufferedInputStream;
 import java.io.EOFException;
+import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -26,6 +27,7 @@ import org.consulkv.cli.json.JsonReader;
 ///
 /// Threading: confined to one thread.
 final class SnapshotFile {
+  private static final Set<String> REQUIRED = Set.of("meta.json", "state.bin", "SHA256SUMS");
   private static final int SHORTEST = 10;
   private static final long LONGEST_TEXT = 1 << 20;
 
@@ -57,6 +59,24 @@ final class SnapshotFile {
     return file.meta;
   }
 
+  /// Whether the state has the format of HashiCorp Consul, which starts with a MessagePack map.
+  /// Reads only the start of the file.
+  static boolean hasConsulFormat(String file) {
+    try (InputStream in = new FileInputStream(file);
+        InputStream tar = unzip(in)) {
+      for (Optional<Tar.Header> next = header(tar); next.isPresent(); next = header(tar)) {
+        if (next.get().name().equals("state.bin")) {
+          return (tar.read() & ~0x0f) == 0x80;
+        }
+        tar.skipNBytes(next.get().size());
+        Tar.skipPadding(tar, next.get().size());
+      }
+      return false;
+    } catch (IOException e) {
+      return false; // Reading the whole file reports the damage.
+    }
+  }
+
   private static GZIPInputStream unzip(InputStream archive) throws IOException {
     InputStream buffered = archive.markSupported() ? archive : new BufferedInputStream(archive);
     buffered.mark(SHORTEST);
@@ -81,7 +101,12 @@ final class SnapshotFile {
           case "meta.json" -> meta = metaOf(content);
           case "state.bin" -> sink.accept(content);
           case "SHA256SUMS" -> expected = textOf(content);
-          default -> throw new IOException("unexpected file \"" + header.name() + "\" in snapshot");
+          default -> {
+            // Later releases of Consul may append files.
+            if (!sums.keySet().containsAll(REQUIRED)) {
+              throw new IOException("unexpected file \"" + header.name() + "\" in snapshot");
+            }
+          }
         }
       }
       content.transferTo(OutputStream.nullOutputStream());
@@ -121,6 +146,10 @@ final class SnapshotFile {
     if (expected.isEmpty()) {
       throw new IOException("failed checking integrity of snapshot: no SHA256SUMS");
     }
+    if (!sums.keySet().containsAll(REQUIRED)) {
+      throw new IOException(
+          "failed checking integrity of snapshot: meta.json or state.bin is missing");
+    }
     for (String line : expected.lines().toList()) {
       int gap = line.indexOf("  ");
       String name = gap < 0 ? "" : line.substring(gap + 2);
@@ -135,7 +164,7 @@ final class SnapshotFile {
       }
       sums.remove(name);
     }
-    if (!sums.keySet().equals(Set.of("SHA256SUMS"))) {
+    if (sums.containsKey("meta.json") || sums.containsKey("state.bin")) {
       throw new IOException(
           "failed checking integrity of snapshot: list missing hash for some files");
     }

@@ -2,18 +2,25 @@ package org.consulkv.cli.snapshot;
 
 import java.io.FileInputStream;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.ClientCommand;
+import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.InputFiles;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
+import org.consulkv.cli.flag.Flag;
 
 /// `consul snapshot restore`.
 public final class SnapshotRestore extends ClientCommand {
-  public SnapshotRestore() {
+  private final StateReader reader;
+  private final Flag dryRun = flags.toggle("dry-run", "Only verifies the file.").hide();
+
+  public SnapshotRestore(StateReader reader) {
     super(RequestScope.DATACENTER);
+    this.reader = reader;
   }
 
   @Override
@@ -25,6 +32,9 @@ public final class SnapshotRestore extends ClientCommand {
       refused and changes nothing.
 
           $ consul snapshot restore backup.snap
+
+      For a snapshot of HashiCorp Consul, it first prints what is taken over and
+      what is not. With -dry-run it only verifies the file and prints this report.
     """;
   }
 
@@ -43,11 +53,38 @@ public final class SnapshotRestore extends ClientCommand {
     }
     String file = arguments.get(0);
     try (FileInputStream in = new FileInputStream(file)) {
+      boolean ofConsul = SnapshotFile.hasConsulFormat(file);
+      if (ofConsul || dryRun.isOn()) {
+        verify(file, ofConsul, terminal);
+      }
+      if (dryRun.isOn()) {
+        terminal.print("Dry run: the snapshot is valid, nothing was changed");
+        return ExitCode.OK;
+      }
       client.put("/v1/snapshot").body(in, in.getChannel().size()).sendOk().close();
     } catch (IOException e) {
       return terminal.fail("Error opening snapshot file: " + InputFiles.openError(file, e));
     }
     terminal.print("Restored snapshot");
     return ExitCode.OK;
+  }
+
+  private void verify(String file, boolean ofConsul, Terminal terminal) {
+    List<ImportReport> reports = new ArrayList<>();
+    try (FileInputStream in = new FileInputStream(file)) {
+      var _ =
+          SnapshotFile.read(
+              in,
+              state -> {
+                if (ofConsul) {
+                  reports.add(reader.preview(state));
+                } else {
+                  reader.read(state, (_, _, _) -> {});
+                }
+              });
+    } catch (IOException e) {
+      throw new CommandError(failure() + ": " + e.getMessage());
+    }
+    reports.forEach(report -> report.print(terminal));
   }
 }

@@ -10,16 +10,22 @@ import java.util.List;
 import org.consulkv.base.file.DurableFiles;
 import org.consulkv.base.file.FileErrors;
 import org.consulkv.cli.client.Client;
+import org.consulkv.cli.client.Request;
 import org.consulkv.cli.client.Response;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
+import org.consulkv.cli.flag.Flag;
+import org.consulkv.cli.flag.FlagKind;
 import org.consulkv.cli.json.JsonObject;
 
 /// `consul snapshot save`. The file gets its final name only after it was verified.
 public final class SnapshotSave extends ClientCommand {
+  private final Flag format =
+      flags.declare("format", FlagKind.STRING, "native", "File format: native or consul.").hide();
+
   public SnapshotSave() {
     super(RequestScope.DATACENTER);
   }
@@ -34,6 +40,9 @@ public final class SnapshotSave extends ClientCommand {
           $ consul snapshot save backup.snap
 
       Use -stale if there is no leader.
+
+      With -format=consul it writes a file that HashiCorp Consul 1.10 restores, and
+      prints a warning for everything that such a file cannot hold.
     """;
   }
 
@@ -50,13 +59,26 @@ public final class SnapshotSave extends ClientCommand {
     if (arguments.size() > 1) {
       return terminal.fail("Too many arguments (expected 1, got " + arguments.size() + ")");
     }
+    boolean forConsul = format.text().equals("consul");
+    if (!forConsul && !format.text().equals("native")) {
+      return terminal.fail("Unknown format: " + format.text() + " (expected native or consul)");
+    }
+    Request request = client.get("/v1/snapshot");
     Path file = Path.of(arguments.get(0));
     Path unverified =
         Path.of(arguments.get(0) + ".unverified." + Long.toHexString(System.nanoTime()));
-    try (Response response = client.get("/v1/snapshot").sendOk()) {
+    try (Response response = (forConsul ? request.param("format", "consul") : request).sendOk()) {
       write(response.body(), unverified);
       String index = verify(unverified);
+      if (forConsul && !SnapshotFile.hasConsulFormat(unverified.toString())) {
+        return terminal.fail(
+            failure() + ": the server does not support -format=consul; upgrade it");
+      }
       move(unverified, file);
+      String omitted = response.header("X-Consul-Snapshot-Omitted");
+      if (!omitted.isEmpty()) {
+        terminal.error("Warning: the snapshot omits\n  " + omitted.replace(" | ", "\n  "));
+      }
       terminal.print("Saved and verified snapshot to index " + index);
       return ExitCode.OK;
     } finally {

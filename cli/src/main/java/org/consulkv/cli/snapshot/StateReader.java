@@ -17,4 +17,9 @@ public interface StateReader {
   ///
   /// @throws IOException if the data is invalid; the message says why
   void read(InputStream state, Visitor visitor) throws IOException;
+
+  /// Reads a state in the format of HashiCorp Consul, and reports what a restore takes over.
+  ///
+  /// @throws IOException if the data is invalid; the message says why
+  ImportReport preview(InputStream state) throws IOException;
 }

@@ -2,7 +2,6 @@ package org.consulkv.gossip.net;
 
 import java.security.SecureRandom;
 import java.util.List;
-import org.consulkv.gossip.msgpack.MalformedException;
 import org.consulkv.gossip.net.PoolConfig.EncryptionMode;
 import org.consulkv.gossip.serf.Keyring;
 import org.consulkv.gossip.swim.SwimMessage;
@@ -12,6 +11,7 @@ import org.consulkv.gossip.wire.PacketCodec;
 import org.consulkv.gossip.wire.StreamCodec;
 import org.consulkv.gossip.wire.StreamMessage;
 import org.consulkv.runtime.Bytes;
+import org.consulkv.runtime.msgpack.MalformedException;
 
 /// Encodes and decodes messages, encrypted if there are keys.
 ///

@@ -6,12 +6,12 @@ import java.util.Map;
 import java.util.Optional;
 import org.consulkv.gossip.coordinate.Coordinate;
 import org.consulkv.gossip.coordinate.Vivaldi;
-import org.consulkv.gossip.msgpack.MalformedException;
-import org.consulkv.gossip.msgpack.MsgReader;
-import org.consulkv.gossip.msgpack.MsgWriter;
 import org.consulkv.gossip.swim.SwimMetrics;
 import org.consulkv.runtime.Bytes;
 import org.consulkv.runtime.RandomSource;
+import org.consulkv.runtime.msgpack.MalformedException;
+import org.consulkv.runtime.msgpack.MsgReader;
+import org.consulkv.runtime.msgpack.MsgWriter;
 
 /// The network coordinates of this member and of others. Members send their own coordinate with
 /// each ack.

@@ -3,13 +3,13 @@ package org.consulkv.gossip.serf;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import org.consulkv.gossip.msgpack.MalformedException;
-import org.consulkv.gossip.msgpack.MsgMap;
-import org.consulkv.gossip.msgpack.MsgReader;
-import org.consulkv.gossip.msgpack.MsgWriter;
 import org.consulkv.gossip.serf.SerfMessage.Query;
 import org.consulkv.gossip.swim.ProtocolVersions;
 import org.consulkv.runtime.Bytes;
+import org.consulkv.runtime.msgpack.MalformedException;
+import org.consulkv.runtime.msgpack.MsgMap;
+import org.consulkv.runtime.msgpack.MsgReader;
+import org.consulkv.runtime.msgpack.MsgWriter;
 
 /// Answers the queries that Serf itself uses: which member has a name, and changes of the keyring.
 /// They are not reported to the agent.

@@ -1,7 +1,6 @@
 package org.consulkv.gossip.serf;
 
 import java.util.List;
-import org.consulkv.gossip.msgpack.MalformedException;
 import org.consulkv.gossip.serf.SerfMessage.JoinIntent;
 import org.consulkv.gossip.serf.SerfMessage.LeaveIntent;
 import org.consulkv.gossip.serf.SerfMessage.Query;
@@ -12,6 +11,7 @@ import org.consulkv.gossip.serf.SerfMessage.UserEvent;
 import org.consulkv.gossip.swim.SwimMessage;
 import org.consulkv.gossip.swim.SwimMetrics;
 import org.consulkv.runtime.Bytes;
+import org.consulkv.runtime.msgpack.MalformedException;
 
 /// Passes received messages of Serf to the part that they concern, and broadcasts those that are
 /// new.

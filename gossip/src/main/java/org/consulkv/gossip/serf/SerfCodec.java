@@ -7,10 +7,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.consulkv.gossip.msgpack.MalformedException;
-import org.consulkv.gossip.msgpack.MsgMap;
-import org.consulkv.gossip.msgpack.MsgReader;
-import org.consulkv.gossip.msgpack.MsgWriter;
 import org.consulkv.gossip.serf.SerfMessage.JoinIntent;
 import org.consulkv.gossip.serf.SerfMessage.LeaveIntent;
 import org.consulkv.gossip.serf.SerfMessage.Query;
@@ -20,6 +16,10 @@ import org.consulkv.gossip.serf.SerfMessage.State;
 import org.consulkv.gossip.serf.SerfMessage.UserEvent;
 import org.consulkv.gossip.swim.Address;
 import org.consulkv.runtime.Bytes;
+import org.consulkv.runtime.msgpack.MalformedException;
+import org.consulkv.runtime.msgpack.MsgMap;
+import org.consulkv.runtime.msgpack.MsgReader;
+import org.consulkv.runtime.msgpack.MsgWriter;
 
 /// Encodes a [SerfMessage] as its type, which is one byte, and a map. The numbers of the types were
 /// observed in the traffic of Serf agents, see `docs/gossip.md`.

@@ -3,11 +3,11 @@ package org.consulkv.gossip.serf;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
-import org.consulkv.gossip.msgpack.MalformedException;
-import org.consulkv.gossip.msgpack.MsgMap;
-import org.consulkv.gossip.msgpack.MsgReader;
-import org.consulkv.gossip.msgpack.MsgWriter;
 import org.consulkv.runtime.Bytes;
+import org.consulkv.runtime.msgpack.MalformedException;
+import org.consulkv.runtime.msgpack.MsgMap;
+import org.consulkv.runtime.msgpack.MsgReader;
+import org.consulkv.runtime.msgpack.MsgWriter;
 
 /// Encodes tags as the meta data of a member: a marker byte and a map.
 public final class TagCodec {

@@ -3,13 +3,13 @@ package org.consulkv.gossip.wire;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32;
-import org.consulkv.gossip.msgpack.MalformedException;
-import org.consulkv.gossip.msgpack.MsgMap;
-import org.consulkv.gossip.msgpack.MsgReader;
-import org.consulkv.gossip.msgpack.MsgWriter;
 import org.consulkv.gossip.swim.SwimMessage;
 import org.consulkv.runtime.Bytes;
 import org.consulkv.runtime.Invariant;
+import org.consulkv.runtime.msgpack.MalformedException;
+import org.consulkv.runtime.msgpack.MsgMap;
+import org.consulkv.runtime.msgpack.MsgReader;
+import org.consulkv.runtime.msgpack.MsgWriter;
 
 /// Encodes packets, which contain one or several messages and may be compressed and have a
 /// checksum. [GossipCipher] encrypts whole packets.

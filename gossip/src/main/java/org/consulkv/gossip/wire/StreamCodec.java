@@ -3,10 +3,6 @@ package org.consulkv.gossip.wire;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.consulkv.gossip.msgpack.MalformedException;
-import org.consulkv.gossip.msgpack.MsgMap;
-import org.consulkv.gossip.msgpack.MsgReader;
-import org.consulkv.gossip.msgpack.MsgWriter;
 import org.consulkv.gossip.swim.NodeRecord;
 import org.consulkv.gossip.swim.NodeState;
 import org.consulkv.gossip.swim.SwimMessage.Ack;
@@ -16,6 +12,10 @@ import org.consulkv.gossip.wire.StreamMessage.Refused;
 import org.consulkv.gossip.wire.StreamMessage.State;
 import org.consulkv.gossip.wire.StreamMessage.UserMessage;
 import org.consulkv.runtime.Bytes;
+import org.consulkv.runtime.msgpack.MalformedException;
+import org.consulkv.runtime.msgpack.MsgMap;
+import org.consulkv.runtime.msgpack.MsgReader;
+import org.consulkv.runtime.msgpack.MsgWriter;
 
 /// Encodes messages for TCP connections. Only encrypted ones start with their length.
 public final class StreamCodec {

@@ -1,9 +1,5 @@
 package org.consulkv.gossip.wire;
 
-import org.consulkv.gossip.msgpack.MalformedException;
-import org.consulkv.gossip.msgpack.MsgMap;
-import org.consulkv.gossip.msgpack.MsgReader;
-import org.consulkv.gossip.msgpack.MsgWriter;
 import org.consulkv.gossip.swim.Address;
 import org.consulkv.gossip.swim.Node;
 import org.consulkv.gossip.swim.ProtocolVersions;
@@ -17,6 +13,10 @@ import org.consulkv.gossip.swim.SwimMessage.Ping;
 import org.consulkv.gossip.swim.SwimMessage.Suspect;
 import org.consulkv.gossip.swim.SwimMessage.User;
 import org.consulkv.runtime.Bytes;
+import org.consulkv.runtime.msgpack.MalformedException;
+import org.consulkv.runtime.msgpack.MsgMap;
+import org.consulkv.runtime.msgpack.MsgReader;
+import org.consulkv.runtime.msgpack.MsgWriter;
 import org.jspecify.annotations.Nullable;
 
 /// Encodes a [SwimMessage] as its type and a map.

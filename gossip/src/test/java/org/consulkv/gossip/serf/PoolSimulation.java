@@ -12,7 +12,6 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
-import org.consulkv.gossip.msgpack.MalformedException;
 import org.consulkv.gossip.swim.Address;
 import org.consulkv.gossip.swim.Delegate;
 import org.consulkv.gossip.swim.Node;
@@ -24,6 +23,7 @@ import org.consulkv.gossip.wire.PacketCodec;
 import org.consulkv.gossip.wire.SwimCodec;
 import org.consulkv.runtime.Bytes;
 import org.consulkv.runtime.RandomSource;
+import org.consulkv.runtime.msgpack.MalformedException;
 import org.consulkv.testkit.seed.Gen;
 import org.consulkv.testkit.time.SeededRandomSource;
 

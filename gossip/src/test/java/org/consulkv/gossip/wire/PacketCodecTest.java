@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.HexFormat;
 import java.util.List;
-import org.consulkv.gossip.msgpack.MalformedException;
 import org.consulkv.gossip.serf.Keyring;
 import org.consulkv.gossip.swim.Address;
 import org.consulkv.gossip.swim.Node;
@@ -16,6 +15,7 @@ import org.consulkv.gossip.swim.SwimMessage.Alive;
 import org.consulkv.gossip.swim.SwimMessage.Dead;
 import org.consulkv.gossip.swim.SwimMessage.User;
 import org.consulkv.runtime.Bytes;
+import org.consulkv.runtime.msgpack.MalformedException;
 import org.junit.jupiter.api.Test;
 
 /// The packets were recorded between two agents of Serf 0.8.2, see `docs/gossip.md`.

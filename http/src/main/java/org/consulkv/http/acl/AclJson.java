@@ -6,6 +6,7 @@ import java.util.Base64;
 import java.util.List;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.http.configentry.ConfigJson;
+import org.consulkv.server.acl.ConsulHash;
 import org.consulkv.state.acl.AclEntry;
 import org.consulkv.state.acl.AuthMethod;
 import org.consulkv.state.acl.BindingRule;
@@ -222,7 +223,8 @@ final class AclJson {
   }
 
   private static void hash(JsonGenerator json, AclEntry entry) throws IOException {
-    json.writeStringField("Hash", Base64.getEncoder().encodeToString(entry.hash().toArray()));
+    json.writeStringField(
+        "Hash", Base64.getEncoder().encodeToString(ConsulHash.of(entry).toArray()));
   }
 
   private static void indexes(JsonGenerator json, AclEntry entry) throws IOException {

@@ -5,35 +5,50 @@ import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Locale;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.consulkv.runtime.Bytes;
 import org.consulkv.runtime.Clock;
 import org.consulkv.runtime.LogStatus;
 import org.consulkv.runtime.RandomSource;
 import org.consulkv.runtime.ReplicatedLog;
+import org.consulkv.runtime.StateMachine.SnapshotImage;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.CommandProposer;
 import org.consulkv.server.ErrorKind;
 import org.consulkv.server.ServerObserver;
 import org.consulkv.server.ServerObserver.Operation;
+import org.consulkv.server.membership.ClusterMember;
+import org.consulkv.server.membership.ClusterMembers;
+import org.consulkv.server.migration.ConsulExport;
+import org.consulkv.server.migration.ConsulImport;
+import org.consulkv.server.migration.ConversionReport;
 import org.consulkv.state.Command;
 import org.consulkv.state.Outcome;
+import org.consulkv.state.Snapshot;
 import org.consulkv.state.StateImage;
 import org.consulkv.state.Store;
 import org.consulkv.state.restore.RestoreCommand;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Saves the state to a snapshot archive, and restores it from one.
 ///
 /// Threading: thread-safe. Both operations block, so call them on a thread that may.
 public final class SnapshotOperations {
+  private static final Logger LOG = LoggerFactory.getLogger(SnapshotOperations.class);
   private static final int IN_FLIGHT = 4;
 
   private final ReplicatedLog<Outcome> log;
   private final Store store;
   private final CommandProposer writes;
   private final ServerObserver observer;
+  private final ClusterMembers pool;
   private final Clock clock;
   private final RandomSource randomSource;
   private final AtomicBoolean restoring = new AtomicBoolean();
@@ -44,7 +59,9 @@ public final class SnapshotOperations {
       CommandProposer writes,
       Clock clock,
       RandomSource randomSource,
-      ServerObserver observer) {
+      ServerObserver observer,
+      ClusterMembers pool) {
+    this.pool = pool;
     this.log = log;
     this.store = store;
     this.writes = writes;
@@ -56,10 +73,24 @@ public final class SnapshotOperations {
   /// Returns the current state as an archive. Call it after a read barrier, unless a stale snapshot
   /// is sufficient.
   public SnapshotArchive save() {
+    return archive(store.snapshot().index(), store.capture());
+  }
+
+  /// An archive in the format of HashiCorp Consul, and what that format cannot hold.
+  public record Export(SnapshotArchive archive, ConversionReport report) {}
+
+  /// Like [#save], in the format of HashiCorp Consul.
+  public Export saveForConsul() {
+    Snapshot state = store.snapshot();
+    return new Export(
+        archive(state.index(), out -> ConsulExport.write(state, out)),
+        ConsulExport.omissions(state));
+  }
+
+  private SnapshotArchive archive(long index, SnapshotImage image) {
     LogStatus status = log.status();
-    long index = store.snapshot().index();
     try {
-      return SnapshotArchive.of(store.capture(), index, status.term(), status.peers(), clock.now());
+      return SnapshotArchive.of(image, index, status.term(), status.peers(), clock.now());
     } catch (IOException e) {
       throw new ApiException(ErrorKind.INTERNAL, "failed to take the snapshot: " + e, e);
     }
@@ -72,17 +103,55 @@ public final class SnapshotOperations {
   /// @throws ApiException if the archive is invalid, another restore is in progress, or the log
   ///   refuses the commands
   public void restore(InputStream archive, Path spool) {
+    replaceState(
+            archive,
+            spool,
+            received -> received.convertFromConsul(ConsulImport.Target.replacing(store.snapshot())))
+        .ifPresent(report ->
+            report
+                .omitted()
+                .forEach((what, count) ->
+                    LOG.atWarn()
+                        .addKeyValue("count", count)
+                        .addKeyValue("omitted", what)
+                        .log("part of the snapshot of Consul was not restored")));
+  }
+
+  /// Like [#restore], for a snapshot of a Consul cluster that continues to run; see
+  /// [ConsulImport.Target].
+  public ConversionReport follow(InputStream archive, Path spool) {
+    Set<String> members =
+        pool.members().stream()
+            .filter(ClusterMember::isAlive)
+            .map(member -> member.name().toLowerCase(Locale.ROOT))
+            .collect(Collectors.toSet());
+    return replaceState(
+        archive,
+        spool,
+        received ->
+            received
+                .convertFromConsul(new ConsulImport.Target(store.snapshot(), true, members))
+                .orElseThrow(() ->
+                    new ApiException(
+                        ErrorKind.BAD_REQUEST,
+                        "the snapshot does not have the format of HashiCorp Consul")));
+  }
+
+  private <R> R replaceState(
+      InputStream archive, Path spool, Function<UploadedSnapshot, R> convert) {
     if (!restoring.compareAndSet(false, true)) {
       throw new ApiException(
           ErrorKind.TOO_MANY_REQUESTS, "another snapshot is being restored; try again later");
     }
     try (UploadedSnapshot received = UploadedSnapshot.receive(archive, spool)) {
+      R converted = convert.apply(received);
       requireVersion(received);
       long upload = randomSource.below(Long.MAX_VALUE);
       try {
         Runnable ended = observer.started(Operation.RESTORE);
         upload(received, upload);
         ended.run();
+        return converted;
       } catch (ApiException refused) {
         // Starting another upload removes the parts, whose memory may be the reason for the
         // failure.

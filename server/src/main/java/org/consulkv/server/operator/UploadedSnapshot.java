@@ -10,15 +10,19 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.security.MessageDigest;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipException;
+import org.consulkv.base.file.DurableFiles;
 import org.consulkv.base.tar.Tar;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;
+import org.consulkv.server.migration.ConsulImport;
+import org.consulkv.server.migration.ConversionReport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,6 +34,7 @@ import org.slf4j.LoggerFactory;
 final class UploadedSnapshot implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(UploadedSnapshot.class);
   private static final int SMALL_FILE_BYTES = 1 << 20;
+  private static final int MAX_FILES = 64;
   private static final int GZIP_HEADER_BYTES = 10;
   private static final int BUFFER_BYTES = 1 << 16;
 
@@ -61,6 +66,31 @@ final class UploadedSnapshot implements AutoCloseable {
       if (!good) {
         delete(file);
       }
+    }
+  }
+
+  /// Converts the state if it has the format of HashiCorp Consul.
+  ///
+  /// @return empty if it has another format
+  /// @throws ApiException if the state is invalid
+  Optional<ConversionReport> convertFromConsul(ConsulImport.Target target) {
+    Path converted = state.resolveSibling(state.getFileName() + ".converted");
+    try (InputStream in = open()) {
+      in.mark(1);
+      if (!ConsulImport.recognizes(in.read())) {
+        return Optional.empty();
+      }
+      in.reset();
+      ConversionReport report;
+      try (OutputStream out = DurableFiles.createSecret(converted)) {
+        report = ConsulImport.convert(in, target, out);
+      }
+      Files.move(converted, state, StandardCopyOption.REPLACE_EXISTING);
+      return Optional.of(report);
+    } catch (IOException e) {
+      throw refused("failed to convert the snapshot of Consul: " + e.getMessage(), e);
+    } finally {
+      delete(converted);
     }
   }
 
@@ -110,7 +140,13 @@ final class UploadedSnapshot implements AutoCloseable {
           }
         }
         case SnapshotArchive.SUMS -> expected.putAll(parse(copySmall(tar, header, digest)));
-        default -> throw new IOException("unexpected file \"" + header.name() + "\" in snapshot");
+        default -> {
+          // Later releases of Consul may append files.
+          if (sums.size() < 3 || sums.size() >= MAX_FILES) {
+            throw new IOException("unexpected file \"" + header.name() + "\" in snapshot");
+          }
+          copy(tar, header.size(), digest, OutputStream.nullOutputStream());
+        }
       }
       Tar.skipPadding(tar, header.size());
       sums.put(header.name(), SnapshotArchive.hex(digest));

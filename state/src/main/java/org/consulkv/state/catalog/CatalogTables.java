@@ -14,7 +14,7 @@ public final class CatalogTables {
   /// The index at which a service, its nodes or its checks last changed. There is a row for each
   /// service that has instances. The row with an empty name has the index at which any service last
   /// lost its last instance.
-  record ServiceChange(String service, long index) {}
+  public record ServiceChange(String service, long index) {}
 
   public static final Index<Node, String> NODE_NAME =
       Index.unique("name", Node::name, Index::nameKey);

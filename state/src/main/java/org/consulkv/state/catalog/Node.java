@@ -33,7 +33,7 @@ public record Node(
     return new Node(id, name, other, datacenter, taggedAddresses, meta, createIndex, modifyIndex);
   }
 
-  Node withIndexes(long created, long modified) {
+  public Node withIndexes(long created, long modified) {
     return new Node(id, name, address, datacenter, taggedAddresses, meta, created, modified);
   }
 }

@@ -1,4 +1,4 @@
-package org.consulkv.gossip.msgpack;
+package org.consulkv.runtime.msgpack;
 
 /// Finds the end of MessagePack values while their bytes arrive, without decoding them. It reads
 /// the head of each value once, and again after each call in which the head was incomplete.

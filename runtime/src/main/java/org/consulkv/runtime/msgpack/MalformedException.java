@@ -1,4 +1,4 @@
-package org.consulkv.gossip.msgpack;
+package org.consulkv.runtime.msgpack;
 
 /// Thrown for messages that do not follow the protocol. The receiver drops such messages.
 public final class MalformedException extends Exception {

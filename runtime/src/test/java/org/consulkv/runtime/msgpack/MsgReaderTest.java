@@ -1,4 +1,4 @@
-package org.consulkv.gossip.msgpack;
+package org.consulkv.runtime.msgpack;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,4 +1,4 @@
-package org.consulkv.gossip.msgpack;
+package org.consulkv.runtime.msgpack;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threading: confined to one thread.
 public final class MsgReader {
-  /// Maximum nesting of lists and maps.
+  /// Default maximum nesting of lists and maps.
   private static final int MAX_DEPTH = 16;
 
   /// Longer lists grow while they are read, because the message may claim more values than it has.
@@ -21,9 +21,16 @@ public final class MsgReader {
 
   private final byte[] array;
   private final int end;
+  private final int maxDepth;
   private int at;
 
   public MsgReader(Bytes bytes) {
+    this(bytes, MAX_DEPTH);
+  }
+
+  /// @param maxDepth maximum nesting of lists and maps
+  public MsgReader(Bytes bytes, int maxDepth) {
+    this.maxDepth = maxDepth;
     array = bytes.shared();
     end = array.length;
   }
@@ -31,6 +38,26 @@ public final class MsgReader {
   /// The number of bytes that were not read yet.
   public int remaining() {
     return end - at;
+  }
+
+  /// Returns to the position at which [#remaining] had this value.
+  public void rewind(int remaining) {
+    at = end - remaining;
+  }
+
+  /// Reads these bytes if they are next, and returns whether they were.
+  public boolean consume(Bytes expected) {
+    int length = expected.length();
+    if (length > remaining()) {
+      return false;
+    }
+    for (int i = 0; i < length; i++) {
+      if (array[at + i] != (byte) expected.at(i)) {
+        return false;
+      }
+    }
+    at += length;
+    return true;
   }
 
   /// Reads the byte before the MessagePack data that has the type of the message.
@@ -80,7 +107,7 @@ public final class MsgReader {
   }
 
   private @Nullable Object value(int depth) throws MalformedException {
-    if (depth > MAX_DEPTH) {
+    if (depth > maxDepth) {
       throw new MalformedException("the values are nested too deeply");
     }
     int type = type();

@@ -1,6 +1,7 @@
-package org.consulkv.gossip.msgpack;
+package org.consulkv.runtime.msgpack;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import org.consulkv.runtime.Bytes;
@@ -124,5 +125,10 @@ public final class MsgMap {
 
   private static MalformedException wrong(String name) {
     return new MalformedException("the value of " + name + " has the wrong type");
+  }
+
+  /// All values as [MsgReader] decodes them, in the order of the message.
+  public Map<String, @Nullable Object> entries() {
+    return Collections.unmodifiableMap(entries);
   }
 }

@@ -1,4 +1,4 @@
-package org.consulkv.gossip.msgpack;
+package org.consulkv.runtime.msgpack;
 
 import java.util.Arrays;
 import org.consulkv.runtime.Bytes;
@@ -18,7 +18,10 @@ public final class MsgWriter {
 
   /// Starts a map; as many pairs of a name and a value must follow.
   public MsgWriter map(int entries) {
-    return entries < 16 ? put(0x80 | entries) : put(0xde).number(entries, 2);
+    if (entries < 16) {
+      return put(0x80 | entries);
+    }
+    return entries < 1 << 16 ? put(0xde).number(entries, 2) : put(0xdf).number(entries, 4);
   }
 
   /// Starts a list; as many values must follow.
@@ -60,6 +63,11 @@ public final class MsgWriter {
       return put(0xcd).number(value, 2);
     }
     return value < 1L << 32 ? put(0xce).number(value, 4) : put(0xcf).number(value, 8);
+  }
+
+  /// Like [#integer], for an unsigned 64-bit number.
+  public MsgWriter unsigned(long value) {
+    return value < 0 ? put(0xcf).number(value, 8) : integer(value);
   }
 
   public MsgWriter bool(boolean value) {

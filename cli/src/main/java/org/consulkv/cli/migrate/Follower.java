@@ -1,0 +1,204 @@
+package org.consulkv.cli.migrate;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.consulkv.base.text.GoDuration;
+import org.consulkv.cli.client.Client;
+import org.consulkv.cli.client.ClientError;
+import org.consulkv.cli.client.Response;
+import org.consulkv.cli.command.CommandError;
+import org.consulkv.cli.command.Terminal;
+import org.consulkv.cli.json.JsonObject;
+import org.consulkv.cli.snapshot.ImportReport;
+
+/// Copies snapshots from the old cluster to the new one.
+///
+/// Threading: confined to one thread.
+final class Follower {
+  /// The answer for a missing key has the index of the whole key-value store.
+  private static final String KEYS = "/v1/kv/consul-migrate/no-such-key";
+
+  /// Queries that together report the indexes of the copied tables.
+  private static final List<String> PROBES =
+      List.of(
+          KEYS,
+          "/v1/catalog/nodes",
+          "/v1/catalog/services",
+          "/v1/health/state/warning",
+          "/v1/query",
+          "/v1/config/proxy-defaults",
+          "/v1/connect/intentions",
+          "/v1/acl/tokens",
+          "/v1/acl/policies",
+          "/v1/acl/roles",
+          "/v1/acl/auth-methods",
+          "/v1/acl/binding-rules");
+
+  private final Client source;
+  private final String sourceToken;
+  private final Terminal terminal;
+  private final Set<String> reported = new HashSet<>();
+  private Client target;
+  private List<String> copiedIndexes = List.of();
+  private String snapshotIndex = "";
+
+  /// The index of the new cluster's keys after the last copy; empty if its outcome is unknown.
+  private String targetKeysIndex = "";
+
+  /// The new cluster has all changes that the old one had at this time.
+  private long currentAsOfNanos = System.nanoTime();
+
+  Follower(Client source, String sourceToken, Client target, Terminal terminal) {
+    this.source = source;
+    this.sourceToken = sourceToken;
+    this.target = target;
+    this.terminal = terminal;
+  }
+
+  /// Protects against mixed-up addresses, and against a second run after the switch.
+  void requireUsableTarget(boolean overwrite) {
+    String leader = source.get("/v1/status/leader").sendOk().text().strip();
+    selectToken();
+    if (leader.equals(target.get("/v1/status/leader").sendOk().text().strip())) {
+      throw new CommandError(
+          "-from and -http-addr must belong to different clusters, but both have the leader "
+              + leader);
+    }
+    if (overwrite) {
+      return;
+    }
+    try (Response keys = target.get("/v1/kv/").param("keys", "").param("separator", "/").send()) {
+      if (keys.status() != 200 && keys.status() != 404) {
+        throw keys.unexpected();
+      }
+      if (!JsonObject.listOf(keys.status() == 200 ? keys.json() : null).isEmpty()
+          || !ClusterComparison.serviceNames(target).isEmpty()) {
+        throw new CommandError(
+            "The new cluster has keys or services; use -overwrite to replace its state");
+      }
+    }
+  }
+
+  /// A copy replaces the tokens of the new cluster by those of the old one.
+  private void selectToken() {
+    try (Response response = target.get("/v1/acl/policies").send()) {
+      if (response.status() == 403 && !sourceToken.isEmpty()) {
+        target = target.withToken(sourceToken);
+      }
+    }
+  }
+
+  /// Copies the state if it has changed, and prints the lag.
+  void catchUp() {
+    long startNanos = System.nanoTime();
+    if (sourceIndexes().equals(copiedIndexes)) {
+      currentAsOfNanos = startNanos;
+      terminal.print("Up to date: index=" + snapshotIndex + " lag=0s");
+    } else {
+      copy();
+    }
+  }
+
+  void copy() {
+    long startNanos = System.nanoTime();
+    List<String> indexes = sourceIndexes();
+    // The file has the secrets of all tokens. Where the system allows it, it is unlinked at once.
+    try (FileChannel file =
+            FileChannel.open(
+                Files.createTempFile("consul-migrate", ".snap"),
+                StandardOpenOption.READ,
+                StandardOpenOption.WRITE,
+                StandardOpenOption.DELETE_ON_CLOSE);
+        Response snapshot = source.get("/v1/snapshot").param("format", "consul").sendOk()) {
+      long bytes = snapshot.body().transferTo(Channels.newOutputStream(file));
+      upload(Channels.newInputStream(file.position(0)), bytes);
+      snapshotIndex = snapshot.header("X-Consul-Index");
+      String omitted = snapshot.header("X-Consul-Snapshot-Omitted");
+      if (!omitted.isEmpty() && reported.add(omitted.replaceAll("\\d", ""))) {
+        terminal.error("Warning: the snapshot omits " + omitted);
+      }
+    } catch (IOException e) {
+      throw new ClientError(
+          "failed to download the snapshot of the old cluster: " + e.getMessage());
+    }
+    terminal.print("Copied: index=" + snapshotIndex + " lag=" + lag());
+    copiedIndexes = indexes;
+    currentAsOfNanos = startNanos;
+  }
+
+  private void upload(InputStream snapshot, long bytes) {
+    selectToken();
+    if (!targetKeysIndex.isEmpty() && !targetKeysIndex.equals(index(target, KEYS))) {
+      throw new CommandError(
+          "Stopped: keys were written to the new cluster, and the next copy would undo that. Start"
+              + " again with -overwrite to discard these writes.");
+    }
+    targetKeysIndex = "";
+    try (Response response = target.put("/v1/snapshot/follow").body(snapshot, bytes).send()) {
+      if (response.status() == 404 || response.status() == 405) {
+        throw new CommandError(
+            "The agent at -http-addr cannot follow: it must be an agent of consul-kv");
+      }
+      if (response.status() != 200) {
+        throw response.unexpected();
+      }
+      if (!(response.json() instanceof JsonObject report)) {
+        throw new ClientError("the new cluster did not answer with a report");
+      }
+      new ImportReport(unreported(report.object("Included")), unreported(report.object("Omitted")))
+          .print(terminal);
+    }
+    selectToken();
+    targetKeysIndex = index(target, KEYS);
+  }
+
+  private Map<String, Long> unreported(JsonObject counts) {
+    Map<String, Long> lines = new LinkedHashMap<>();
+    for (String what : counts.names()) {
+      if (reported.add(what)) {
+        lines.put(what, counts.number(what));
+      }
+    }
+    return lines;
+  }
+
+  /// The upper bound of the time for which a change has been waiting to be copied.
+  String lag() {
+    return GoDuration.format(
+        Duration.ofNanos(System.nanoTime() - currentAsOfNanos).truncatedTo(ChronoUnit.MILLIS));
+  }
+
+  /// Compares both clusters, prints the result, and returns whether they are equal.
+  boolean verify() {
+    return new ClusterComparison(source, target, terminal).run();
+  }
+
+  /// Whether keys of the old cluster changed since the last copy started.
+  boolean hasNewKeyWrites() {
+    return !index(source, KEYS).equals(copiedIndexes.getFirst());
+  }
+
+  private List<String> sourceIndexes() {
+    return PROBES.stream().map(path -> index(source, path)).toList();
+  }
+
+  /// Empty for a table of a disabled feature.
+  private static String index(Client client, String path) {
+    try (Response response = client.get(path).send()) {
+      return ClusterComparison.hasContent(response) || response.status() == 404
+          ? response.header("X-Consul-Index")
+          : "";
+    }
+  }
+}

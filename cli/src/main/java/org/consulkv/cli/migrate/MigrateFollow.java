@@ -1,0 +1,193 @@
+package org.consulkv.cli.migrate;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.InterruptedIOException;
+import java.util.List;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.consulkv.cli.client.Client;
+import org.consulkv.cli.client.ClientConfig;
+import org.consulkv.cli.client.ClientError;
+import org.consulkv.cli.command.ClientCommand;
+import org.consulkv.cli.command.ClientFlags;
+import org.consulkv.cli.command.Command;
+import org.consulkv.cli.command.ExitCode;
+import org.consulkv.cli.command.RequestScope;
+import org.consulkv.cli.command.Terminal;
+import org.consulkv.cli.flag.Flag;
+import org.consulkv.cli.flag.FlagKind;
+
+/// `consul migrate follow`.
+///
+/// Threading: one thread reads standard input and passes its lines to the command's thread.
+public final class MigrateFollow extends ClientCommand {
+  private static final int SWITCH_ATTEMPTS = 3;
+
+  private final Flag from =
+      flags.string("from", "Address of an agent of the old cluster. Required.");
+  private final Flag tokenFile =
+      flags.string(
+          "from-token-file",
+          "File with a management token of the old cluster. The default is the token in"
+              + " CONSUL_FROM_TOKEN.");
+  private final Flag caFile = flags.string("from-ca-file", "Like -ca-file, for the old cluster.");
+  private final Flag clientCert =
+      flags.string("from-client-cert", "Like -client-cert, for the old cluster.");
+  private final Flag clientKey =
+      flags.string("from-client-key", "Like -client-key, for the old cluster.");
+  private final Flag serverName =
+      flags.string("from-tls-server-name", "Like -tls-server-name, for the old cluster.");
+  private final Flag interval =
+      flags.declare(
+          "interval",
+          FlagKind.DURATION,
+          "10s",
+          "Pause before the old cluster is checked for changes again.");
+  private final Flag overwrite =
+      flags.toggle(
+          "overwrite", "Starts even if the new cluster has keys or services. They are deleted.");
+  private final Flag switchNow =
+      flags.toggle("switch", "Makes the switch at once, without reading standard input.");
+
+  private MigrateFollow() {
+    super(RequestScope.AGENT);
+  }
+
+  /// Returns the supertype, so that verifying the command table does not load this class.
+  public static Command create() {
+    return new MigrateFollow();
+  }
+
+  @Override
+  protected String usage() {
+    return """
+    Usage: consul migrate follow [options] -from=ADDRESS
+
+      Replaces the state of this cluster by that of a running cluster of HashiCorp
+      Consul, and does so again whenever that changes. The old cluster is only read.
+      Sessions and locks are not copied.
+
+          $ consul migrate follow -from=http://old:8500
+
+      Enter "verify" to compare both clusters. To finish, stop the applications that
+      write to the old cluster, and enter "switch": the command copies the last
+      changes, compares both clusters, and ends if they are equal.
+    """;
+  }
+
+  @Override
+  protected String failure() {
+    return "Error migrating";
+  }
+
+  @Override
+  protected int run(List<String> arguments, Client client, Terminal terminal) {
+    if (!arguments.isEmpty()) {
+      return terminal.fail("Too many arguments (expected 0, got " + arguments.size() + ")");
+    }
+    if (from.text().isEmpty()) {
+      return terminal.fail("Missing -from flag");
+    }
+    if (!interval.duration().isPositive()) {
+      return terminal.fail("The -interval must be positive");
+    }
+    String token =
+        tokenFile.isSet()
+            ? ClientFlags.fileText(tokenFile.text())
+            : terminal.environment("CONSUL_FROM_TOKEN");
+    var source =
+        new Client(
+            new ClientConfig(
+                from.text(),
+                token,
+                "",
+                false,
+                true,
+                caFile.text(),
+                "",
+                clientCert.text(),
+                clientKey.text(),
+                serverName.text(),
+                "",
+                "",
+                "",
+                false));
+    var follower = new Follower(source, token, client, terminal);
+    follower.requireUsableTarget(overwrite.isOn());
+    if (switchNow.isOn()) {
+      return trySwitch(follower, terminal) ? ExitCode.OK : ExitCode.FAILED;
+    }
+    follower.catchUp();
+    terminal.print(
+        "Following. Enter \"verify\" to compare both clusters, or \"switch\" to finish.");
+    BlockingQueue<String> input = new ArrayBlockingQueue<>(16);
+    Thread reader =
+        Thread.ofPlatform().daemon().name("migrate-input").start(() -> readLines(terminal, input));
+    try {
+      while (true) {
+        String line = input.poll(interval.duration().toNanos(), TimeUnit.NANOSECONDS);
+        if (step(line == null ? "" : line.strip(), follower, terminal)) {
+          return ExitCode.OK;
+        }
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return terminal.fail("Interrupted before the switch");
+    } finally {
+      reader.interrupt();
+    }
+  }
+
+  /// @return whether the switch was made
+  private static boolean step(String line, Follower follower, Terminal terminal) {
+    try {
+      switch (line) {
+        case "" -> follower.catchUp();
+        case "verify" -> {
+          follower.catchUp();
+          var _ = follower.verify();
+        }
+        case "switch" -> {
+          return trySwitch(follower, terminal);
+        }
+        default -> terminal.error("Unknown input: enter \"verify\" or \"switch\"");
+      }
+    } catch (ClientError e) {
+      terminal.error(
+          "Request failed, still following: lag=" + follower.lag() + " error=" + e.text());
+    }
+    return false;
+  }
+
+  private static boolean trySwitch(Follower follower, Terminal terminal) {
+    for (int attempt = 0; attempt < SWITCH_ATTEMPTS; attempt++) {
+      follower.copy();
+      if (follower.verify() && !follower.hasNewKeyWrites()) {
+        terminal.print(
+            "Switched: point the applications at the new cluster. They must acquire their locks"
+                + " again.");
+        return true;
+      }
+    }
+    terminal.error("Not switched: the clusters differ, or the old one is still written to.");
+    return false;
+  }
+
+  private static void readLines(Terminal terminal, BlockingQueue<String> input) {
+    var lines = new BufferedReader(new InputStreamReader(terminal.in(), UTF_8));
+    try {
+      for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+        input.put(line);
+      }
+    } catch (InterruptedException | InterruptedIOException e) {
+      Thread.currentThread().interrupt();
+    } catch (IOException e) {
+      terminal.error("Error reading standard input: " + e.getMessage());
+    }
+  }
+}

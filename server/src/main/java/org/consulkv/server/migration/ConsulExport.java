@@ -1,0 +1,234 @@
+package org.consulkv.server.migration;
+
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.consulkv.runtime.Bytes;
+import org.consulkv.state.Index;
+import org.consulkv.state.Snapshot;
+import org.consulkv.state.Table;
+import org.consulkv.state.WatchSet;
+import org.consulkv.state.acl.AclQueries;
+import org.consulkv.state.acl.AclTables;
+import org.consulkv.state.acl.BindingRule;
+import org.consulkv.state.acl.Token;
+import org.consulkv.state.autopilot.AutopilotTable;
+import org.consulkv.state.catalog.CatalogTables;
+import org.consulkv.state.catalog.Node;
+import org.consulkv.state.configentry.ConfigEntry;
+import org.consulkv.state.configentry.ConfigTable;
+import org.consulkv.state.coordinate.CoordinateTable;
+import org.consulkv.state.history.HistoryTables;
+import org.consulkv.state.kv.ExpiryTables;
+import org.consulkv.state.kv.FenceTable;
+import org.consulkv.state.kv.KvEntry;
+import org.consulkv.state.kv.KvTable;
+import org.consulkv.state.query.QueryTable;
+import org.consulkv.state.radix.TreeScan;
+import org.consulkv.state.restore.UploadTable;
+import org.consulkv.state.session.SessionTable;
+
+/// Writes a state as the `state.bin` of Consul 1.10, with the records in Consul's order.
+///
+/// Threading: confined to one thread.
+public final class ConsulExport {
+  private static final String UNSUPPORTED = "Consul 1.10 does not support them";
+  private static final Set<String> BIND_TYPES = Set.of("service", "node", "role");
+
+  /// Tables beside [IndexNames#TABLES] that are written, or that hold no data of users.
+  private static final Set<Table<?>> OTHER_TABLES =
+      Set.of(
+          AutopilotTable.TABLE,
+          AclTables.BOOTSTRAP,
+          CatalogTables.SERVICE_CHANGES,
+          KvTable.REAPED,
+          UploadTable.TABLE,
+          ExpiryTables.CLOCK,
+          HistoryTables.STATUS);
+
+  private final Snapshot state;
+  private final OutputStream out;
+
+  private ConsulExport(Snapshot state, OutputStream out) {
+    this.state = state;
+    this.out = out;
+  }
+
+  /// Writes the same bytes for the same state, and leaves the stream open.
+  public static void write(Snapshot state, OutputStream target) throws IOException {
+    var out = new BufferedOutputStream(target, 1 << 16);
+    new ConsulExport(state, out).writeAll();
+    out.flush();
+  }
+
+  /// Reports what [#write] omits. That includes any table that this class does not know.
+  public static ConversionReport omissions(Snapshot state) {
+    var report = new ConversionReport();
+    for (Table<?> table : Table.all()) {
+      long rows =
+          IndexNames.TABLES.contains(table) || OTHER_TABLES.contains(table)
+              ? 0
+              : state.rows(table).count();
+      if (rows > 0 && ConsulImport.isCertificateAuthority(table)) {
+        report.omit(
+            "records of the certificate authority",
+            "Consul creates its own; certificates are issued again",
+            rows);
+      } else if (rows > 0 && table == ExpiryTables.DEADLINES) {
+        report.omit("TTLs of keys", "the keys are saved, but never expire in Consul", rows);
+      } else if (rows > 0 && table == HistoryTables.CHANGES) {
+        report.omit("earlier versions of keys", UNSUPPORTED, rows);
+      } else if (rows > 0 && table == FenceTable.TABLE) {
+        report.omit("fencing numbers", "the locks are saved without them", rows);
+      } else if (rows > 0) {
+        report.omit("rows of " + table.name(), UNSUPPORTED, rows);
+      }
+    }
+    count(
+        report,
+        "templated policies of tokens",
+        state.rows(AclTables.TOKENS),
+        token -> !token.grants().templates().isEmpty());
+    count(
+        report,
+        "templated policies of roles",
+        state.rows(AclTables.ROLES),
+        role -> !role.grants().templates().isEmpty());
+    count(
+        report,
+        "binding rules for policies",
+        state.rows(AclTables.BINDING_RULES),
+        rule -> !BIND_TYPES.contains(rule.bindType()));
+    count(
+        report,
+        "logins with auth methods of type oidc",
+        state.rows(AclTables.AUTH_METHODS),
+        method -> method.type().equals("oidc"));
+    count(
+        report,
+        "failover targets of prepared queries",
+        state.rows(QueryTable.TABLE),
+        query ->
+            !Objects.requireNonNullElse(query.service().failover().targets(), List.of()).isEmpty());
+    return report;
+  }
+
+  private static <T> void count(
+      ConversionReport report, String what, TreeScan<T> rows, Predicate<T> unsupported) {
+    long count = 0;
+    for (T row = rows.next(); row != null; row = rows.next()) {
+      count += unsupported.test(row) ? 1 : 0;
+    }
+    if (count > 0) {
+      report.omit(what, UNSUPPORTED, count);
+    }
+  }
+
+  private void writeAll() throws IOException {
+    Map<String, Long> indexes = indexes();
+    long lastIndex = indexes.values().stream().reduce(1L, Math::max);
+    RecordBuilder.encode(RecordBuilder.of("LastIndex", lastIndex)).writeTo(out);
+    for (Node node : state.rows(CatalogTables.NODES).toList()) {
+      Bytes name = Index.nameKey(node.name());
+      record(RecordType.REGISTER, CatalogRecords.write(node));
+      each(
+          RecordType.REGISTER,
+          state.prefix(CatalogTables.SERVICE_ID, name, WatchSet.NONE),
+          service -> CatalogRecords.write(node).with("Service", CatalogRecords.write(service)));
+      each(
+          RecordType.REGISTER,
+          state.prefix(CatalogTables.CHECK_ID, name, WatchSet.NONE),
+          check ->
+              CatalogRecords.write(node)
+                  .with("Check", CatalogRecords.write(check).with("Node", node.name())));
+    }
+    each(
+        RecordType.COORDINATES,
+        state.rows(CoordinateTable.TABLE),
+        row -> List.of(CatalogRecords.write(row)));
+    each(RecordType.SESSION, state.rows(SessionTable.TABLE), StoreRecords::write);
+    writeAccessControl();
+    each(RecordType.KEY, state.rows(KvTable.TABLE), StoreRecords::write);
+    for (KvTable.Tombstone deleted : state.rows(KvTable.TOMBSTONES).toList()) {
+      // The index of the table covers the deletion of all keys.
+      if (!deleted.start().encoded().isEmpty()) {
+        record(
+            RecordType.TOMBSTONE,
+            StoreRecords.write(
+                new KvEntry(deleted.start(), Bytes.EMPTY, 0, 0, null, 0, deleted.index())));
+      }
+    }
+    each(RecordType.QUERY, state.rows(QueryTable.TABLE), StoreRecords::write);
+    each(RecordType.AUTOPILOT, state.rows(AutopilotTable.TABLE), StoreRecords::write);
+    each(RecordType.CONFIG_ENTRY, state.rows(ConfigTable.TABLE), ConfigRecords::write);
+    // Marks intentions as configuration entries. Releases before 1.9 have neither, and refuse the
+    // record.
+    if (state.rows(ConfigTable.TABLE).toList().stream()
+        .anyMatch(entry -> entry.kind().equals(ConfigEntry.SERVICE_INTENTIONS))) {
+      record(
+          RecordType.METADATA,
+          RecordBuilder.indexed(lastIndex, lastIndex)
+              .with("Key", "intention-format")
+              .with("Value", "config-entry"));
+    }
+    for (Map.Entry<String, Long> index : indexes.entrySet()) {
+      record(
+          RecordType.INDEX,
+          RecordBuilder.of("Key", index.getKey()).with("Value", index.getValue()));
+    }
+  }
+
+  private void writeAccessControl() throws IOException {
+    for (Token token :
+        state.rows(AclTables.TOKENS).toList().stream()
+            .sorted(Comparator.comparing(Token::secret))
+            .toList()) {
+      record(RecordType.TOKEN, AclRecords.write(token, state));
+    }
+    each(RecordType.POLICY, state.rows(AclTables.POLICIES), AclRecords::write);
+    each(RecordType.ROLE, state.rows(AclTables.ROLES), role -> AclRecords.write(role, state));
+    for (BindingRule rule : state.rows(AclTables.BINDING_RULES).toList()) {
+      if (BIND_TYPES.contains(rule.bindType())) {
+        record(RecordType.BINDING_RULE, AclRecords.write(rule));
+      }
+    }
+    each(RecordType.AUTH_METHOD, state.rows(AclTables.AUTH_METHODS), AclRecords::write);
+  }
+
+  private Map<String, Long> indexes() {
+    Map<String, Long> indexes = new TreeMap<>();
+    IndexNames.TABLES.forEach(table -> indexes.put(table.name(), state.lastIndex(table)));
+    state
+        .rows(CatalogTables.SERVICE_CHANGES)
+        .forEach(change -> indexes.put(IndexNames.service(change.service()), change.index()));
+    state
+        .rows(CatalogTables.SERVICES)
+        .forEach(service ->
+            indexes.put(
+                "service_kind." + (service.kind().isEmpty() ? "typical" : service.kind()),
+                state.lastIndex(CatalogTables.SERVICES)));
+    AclQueries.resetIndex(state).ifPresent(index -> indexes.put(IndexNames.BOOTSTRAP, index));
+    indexes.values().removeIf(index -> index == 0);
+    return indexes;
+  }
+
+  private <T> void each(RecordType type, TreeScan<T> rows, Function<T, Object> convert)
+      throws IOException {
+    for (T row = rows.next(); row != null; row = rows.next()) {
+      record(type, convert.apply(row));
+    }
+  }
+
+  private void record(RecordType type, Object value) throws IOException {
+    out.write(type.number);
+    RecordBuilder.encode(value).writeTo(out);
+  }
+}

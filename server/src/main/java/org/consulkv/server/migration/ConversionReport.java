@@ -1,0 +1,44 @@
+package org.consulkv.server.migration;
+
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/// What a conversion from or to Consul's format includes, and what it omits and why. It contains no
+/// secrets.
+///
+/// Threading: confined to one thread.
+public final class ConversionReport {
+  private static final int MAX_REASONS = 200;
+
+  private final Map<String, Long> included = new LinkedHashMap<>();
+  private final Map<String, Long> omitted = new LinkedHashMap<>();
+
+  void include(String what, long count) {
+    included.merge(what, count, Long::sum);
+  }
+
+  void omit(String what, String why) {
+    omit(what, why, 1);
+  }
+
+  void omit(String what, String why, long count) {
+    String line = (what + ": " + why).replaceAll("[\\s\\p{Cntrl}]+", " ").strip();
+    omitted.merge(
+        omitted.size() < MAX_REASONS || omitted.containsKey(line)
+            ? line
+            : "others: too many to list",
+        count,
+        Long::sum);
+  }
+
+  /// Numbers by kind, such as `keys`.
+  public Map<String, Long> included() {
+    return Collections.unmodifiableMap(included);
+  }
+
+  /// Numbers by a line of the form `what: why`.
+  public Map<String, Long> omitted() {
+    return Collections.unmodifiableMap(omitted);
+  }
+}
