@@ -16,7 +16,9 @@ import java.security.interfaces.RSAPublicKey;
 import java.security.spec.ECGenParameterSpec;
 import java.security.spec.MGF1ParameterSpec;
 import java.security.spec.PSSParameterSpec;
+import java.util.ArrayDeque;
 import java.util.Base64;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -24,6 +26,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 /// An OpenID provider and a Kubernetes API on loopback: prepared answers, and keys that sign.
 final class IdentityProvider implements AutoCloseable {
+  private static final Deque<KeyPair> RSA_KEYS = new ArrayDeque<>();
+
   private final com.sun.net.httpserver.HttpServer server;
   private final Map<String, String> answers = new ConcurrentHashMap<>();
   final List<String> requests = new CopyOnWriteArrayList<>();
@@ -34,6 +38,22 @@ final class IdentityProvider implements AutoCloseable {
   /// @param algorithm of signatures, as in JWTs
   IdentityProvider(String algorithm) throws IOException, GeneralSecurityException {
     this.algorithm = algorithm;
+    keys = algorithm.startsWith("E") ? generate(algorithm) : nextRsaKeys();
+    server =
+        com.sun.net.httpserver.HttpServer.create(
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    server.createContext("/", this::answer);
+    server.start();
+    url = "http://127.0.0.1:" + server.getAddress().getPort();
+  }
+
+  /// Creating RSA keys takes seconds, so providers use three pairs in turn.
+  private static synchronized KeyPair nextRsaKeys() throws GeneralSecurityException {
+    RSA_KEYS.addLast(RSA_KEYS.size() < 3 ? generate("RS256") : RSA_KEYS.removeFirst());
+    return RSA_KEYS.getLast();
+  }
+
+  private static KeyPair generate(String algorithm) throws GeneralSecurityException {
     KeyPairGenerator generator =
         KeyPairGenerator.getInstance(
             switch (algorithm) {
@@ -43,14 +63,10 @@ final class IdentityProvider implements AutoCloseable {
             });
     if (algorithm.equals("ES256")) {
       generator.initialize(new ECGenParameterSpec("secp256r1"));
+    } else if (generator.getAlgorithm().equals("RSA")) {
+      generator.initialize(2048);
     }
-    keys = generator.generateKeyPair();
-    server =
-        com.sun.net.httpserver.HttpServer.create(
-            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    server.createContext("/", this::answer);
-    server.start();
-    url = "http://127.0.0.1:" + server.getAddress().getPort();
+    return generator.generateKeyPair();
   }
 
   private void answer(HttpExchange exchange) throws IOException {

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import org.consulkv.base.time.Durations;
 import org.consulkv.pki.Issuer;
 import org.consulkv.pki.KeyPairs;
 import org.consulkv.runtime.AsyncErrors;
@@ -198,7 +199,8 @@ public final class LeafCache implements AutoCloseable {
     if (entry.removed || !is(failure, ErrorKind.TOO_MANY_REQUESTS)) {
       return false;
     }
-    timers.after(jitter(FIRST_BACKOFF.multipliedBy(1L << Math.min(attempt, MAX_DOUBLINGS))), retry);
+    timers.after(
+        jitter(Durations.multiply(FIRST_BACKOFF, 1L << Math.min(attempt, MAX_DOUBLINGS))), retry);
     return true;
   }
 
@@ -316,7 +318,7 @@ public final class LeafCache implements AutoCloseable {
 
   /// 50 to 150 % of the duration.
   private Duration jitter(Duration mean) {
-    return mean.dividedBy(2).plusNanos(random.below(mean.toNanos()));
+    return Durations.divide(mean, 2).plusNanos(random.below(mean.toNanos()));
   }
 
   private void fail(Entry entry, Throwable failure) {

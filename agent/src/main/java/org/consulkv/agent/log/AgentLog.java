@@ -7,9 +7,10 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.UnsynchronizedAppenderBase;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
+import java.util.TimeZone;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.consulkv.config.LogConfig;
@@ -48,7 +49,10 @@ public final class AgentLog implements LogStream, AutoCloseable {
   private final PrintStream out;
   private final boolean json;
   private final @Nullable LogFile file;
-  private final ZoneId zone = ZoneId.systemDefault();
+
+  /// Not a `ZoneId`, which searches all jars for providers of zone rules (ADR 0261).
+  private final TimeZone timeZone = TimeZone.getDefault();
+
   private final List<Stream> streams = new CopyOnWriteArrayList<>();
   private final Appender appender = new Appender();
   private volatile LogLevel level;
@@ -138,6 +142,8 @@ public final class AgentLog implements LogStream, AutoCloseable {
     }
 
     String in(boolean asJson) {
+      ZoneOffset zone =
+          ZoneOffset.ofTotalSeconds(timeZone.getOffset(line.time().toEpochMilli()) / 1000);
       if (asJson) {
         object = object.isEmpty() ? line.json(zone) : object;
         return object;

@@ -208,7 +208,8 @@ public final class SecureMode {
     SecureFiles files = SecureFiles.in(agent.config().process().dataDir().orElseThrow());
     Server server = agent.server().get();
     if (!files.has(SecureFiles.MANAGEMENT_TOKEN)) {
-      server.acl().reserveBootstrap(UUID.randomUUID().toString()); // for nobody
+      // A secret that nobody knows, so that this server lets nobody bootstrap access control.
+      server.acl().reserveBootstrap(UUID.randomUUID().toString());
       return;
     }
     try {

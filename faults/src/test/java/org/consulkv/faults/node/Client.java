@@ -27,6 +27,7 @@ public final class Client implements AutoCloseable {
       HttpClient.newBuilder()
           .version(HttpClient.Version.HTTP_1_1)
           .connectTimeout(Duration.ofSeconds(5))
+          .executor(Runnable::run) // saves several thread switches per request
           .build();
 
   /// @param base as `http://127.0.0.1:8500`

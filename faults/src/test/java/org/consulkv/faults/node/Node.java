@@ -136,9 +136,9 @@ public final class Node implements Endpoint, AutoCloseable {
   /// In the short form, processes end before the optimizing compiler pays off.
   private String javaOptions() {
     boolean shortForm = !"long".equals(System.getProperty("faults"));
-    return shortForm && settings.javaOptions().isEmpty()
-        ? "-XX:TieredStopAtLevel=1"
-        : settings.javaOptions();
+    return (shortForm ? "-XX:TieredStopAtLevel=1 " : "")
+        + "-Dio.netty.leakDetection.level=simple "
+        + settings.javaOptions();
   }
 
   private boolean serves() {

@@ -157,6 +157,9 @@ public final class Load implements AutoCloseable {
     try {
       while (!stopped.get()) {
         all.get(caller.random().nextInt(all.size())).step(caller);
+        if (targets.size() > 1) {
+          ThinkTime.pause();
+        }
         if (caller.takeFailed()) {
           if (!target.awaitUp()) {
             return;

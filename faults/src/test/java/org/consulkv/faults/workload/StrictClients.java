@@ -85,6 +85,7 @@ public final class StrictClients implements AutoCloseable {
               failed(name, begunNanos, e);
             }
             done.incrementAndGet();
+            ThinkTime.pause();
           }
         };
     threads.add(Thread.ofVirtual().name(name).start(all));

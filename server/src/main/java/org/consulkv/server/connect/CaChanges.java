@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import org.consulkv.base.time.Durations;
 import org.consulkv.pki.CertificateRequest;
 import org.consulkv.pki.Issuer;
 import org.consulkv.pki.KeyEncryption;
@@ -136,7 +137,10 @@ record CaChanges(KeyEncryption encryption, Clock clock, RandomSource random) {
   /// Trusts these roots. The former ones stay trusted for twice the life of leaf certificates.
   ServiceCa trust(ServiceCa ca, String domain, List<Root> current) {
     long until =
-        clock.now().plus(new CaSettings(ca.config()).leafTtl().multipliedBy(2)).toEpochMilli();
+        clock
+            .now()
+            .plus(Durations.multiply(new CaSettings(ca.config()).leafTtl(), 2))
+            .toEpochMilli();
     List<Root> roots = new ArrayList<>(current);
     for (Root former : ca.roots()) {
       if (current.stream().noneMatch(root -> root.certificate().equals(former.certificate()))) {

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.base.text.Quoting;
+import org.consulkv.base.time.Durations;
 import org.consulkv.pki.Issuer;
 import org.consulkv.pki.KeyPairs;
 import org.consulkv.server.ApiException;
@@ -94,7 +95,7 @@ public record CaSettings(Fields fields) {
     for (String name : List.of(INTERMEDIATE_TTL, ROOT_TTL)) {
       Duration ttl = name.equals(ROOT_TTL) ? rootTtl() : intermediateTtl();
       require(
-          ttl.compareTo(leafTtl().multipliedBy(3)) >= 0,
+          ttl.compareTo(Durations.multiply(leafTtl(), 3)) >= 0,
           name + " must be at least 3 times " + LEAF_TTL);
     }
     requireKeySize(KEY_TYPE + " and " + KEY_BITS, keyType(), keyBits());
