@@ -40,7 +40,7 @@ public final class LeafRoutes {
   public void addTo(Routes routes) {
     routes
         .at("/v1/agent/connect/ca/leaf/")
-        .on("GET", Permission.on(Resource.SERVICE, Access.WRITE), this::get)
+        .onBlockingGet(Permission.on(Resource.SERVICE, Access.WRITE), this::get)
         .with(Route.Trait.REFUSES_NAMESPACES);
   }
 

@@ -85,10 +85,10 @@ public final class ServiceAuthority {
 
   /// Returns the authority, and creates it if there is none.
   public ServiceCa getOrCreate() {
-    return stored().orElseGet(() -> create(initial));
+    return stored().orElseGet(this::create);
   }
 
-  private ServiceCa create(CaSettings settings) {
+  private ServiceCa create() {
     requireLeader();
     // Outside the lock, so that requests do not queue while the primary datacenter is down.
     Optional<ServiceCa> remote = primary.map(it -> await(it.client().roots(0)));
@@ -98,12 +98,12 @@ public final class ServiceAuthority {
         return existing.get();
       }
       return remote.isEmpty()
-          ? changes.create(settings)
+          ? changes.create(initial)
           : new ServiceCa(
               remote.get().trustDomain(),
-              settings.storedInSecondary(),
+              initial.storedInSecondary(),
               remote.get().roots(),
-              newIntermediate(settings),
+              newIntermediate(initial),
               0,
               0);
     });
@@ -111,7 +111,8 @@ public final class ServiceAuthority {
 
   /// Replaces the settings, and rotates the root if they describe another one.
   ///
-  /// @param force whether to rotate even if the old root cannot cross-sign the new one
+  /// @param force whether to rotate even if the old root cannot cross-sign the new one; in a
+  ///   secondary datacenter, whether to replace the intermediate
   public void configure(CaSettings settings, boolean force) {
     CaSettings.require(
         primary.isEmpty() || settings.fields().equals(settings.storedInSecondary()),
@@ -119,7 +120,7 @@ public final class ServiceAuthority {
     change(() ->
         primary.isEmpty()
             ? changes.configure(getOrCreate(), settings, force)
-            : renewIntermediate(getOrCreate().withConfig(settings.stored())));
+            : renewIntermediate(getOrCreate().withConfig(settings.stored()), force));
   }
 
   /// In the primary datacenter: removes replaced roots and renews the active one when it is due.
@@ -131,17 +132,17 @@ public final class ServiceAuthority {
   public void follow(ServiceCa remote) {
     // Two steps: services must trust a new root even if there is no new intermediate yet.
     change(() -> changes.tidy(changes.trust(getOrCreate(), remote.trustDomain(), remote.roots())));
-    change(() -> renewIntermediate(getOrCreate()));
+    change(() -> renewIntermediate(getOrCreate(), false));
   }
 
-  private ServiceCa renewIntermediate(ServiceCa ca) throws GeneralSecurityException {
+  private ServiceCa renewIntermediate(ServiceCa ca, boolean force) throws GeneralSecurityException {
     CaSettings settings = new CaSettings(ca.config());
     X509Certificate current = Issuer.parse(ca.signer().certificate());
     boolean usable =
         Issuer.hasIssued(Issuer.parse(ca.activeRoot()), current)
             && KeyPairs.bits(current.getPublicKey()) == settings.keyBits()
             && !changes.isPastHalfLife(ca.signer());
-    return usable ? ca : ca.withSigner(newIntermediate(settings));
+    return usable && !force ? ca : ca.withSigner(newIntermediate(settings));
   }
 
   private Signer newIntermediate(CaSettings settings) throws GeneralSecurityException {

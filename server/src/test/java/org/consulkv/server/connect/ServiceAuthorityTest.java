@@ -11,6 +11,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.consulkv.pki.CertificateRequest;
 import org.consulkv.pki.Issuer;
 import org.consulkv.pki.KeyEncryption;
@@ -18,6 +19,7 @@ import org.consulkv.pki.KeyPairs;
 import org.consulkv.runtime.Bytes;
 import org.consulkv.runtime.RandomSource;
 import org.consulkv.server.ApiException;
+import org.consulkv.server.Server;
 import org.consulkv.server.TestServer;
 import org.consulkv.server.connect.CaClient.Signed;
 import org.consulkv.state.configentry.ConfigValue.Fields;
@@ -262,6 +264,19 @@ class ServiceAuthorityTest {
                 authority.getOrCreate().activeRoot(),
                 secondary.getOrCreate().signer().certificate()))
         .isTrue();
+  }
+
+  @Test
+  void replacesAnIntermediateWhoseKeyIsLostByForce() {
+    Server server = new TestServer().server;
+    var primary = Optional.of(new ServiceAuthority.Primary(new DirectClient(), () -> ""));
+    Function<String, ServiceAuthority> with =
+        key ->
+            new ServiceAuthority(
+                server, CaSettings.DEFAULT, new KeyEncryption(List.of(key)), primary, time, random);
+    ServiceCa _ = with.apply(KEY_A).getOrCreate();
+    with.apply(KEY_B).configure(CaSettings.DEFAULT, true);
+    assertThat(with.apply(KEY_B).signLeaf("web", publicKey).chain()).hasSize(2);
   }
 
   private final class DirectClient implements CaClient {
