@@ -35,7 +35,11 @@ final class SnapshotFile {
   private JsonObject meta = new JsonObject();
   private String expected = "";
 
-  private SnapshotFile() {}
+  private final boolean hashesState;
+
+  private SnapshotFile(boolean hashesState) {
+    this.hashesState = hashesState;
+  }
 
   /// Receives the content of `state.bin`. The part that it does not read is skipped.
   interface StateSink {
@@ -46,7 +50,14 @@ final class SnapshotFile {
   ///
   /// @return the content of `meta.json`
   static JsonObject read(InputStream archive, StateSink sink) throws IOException {
-    SnapshotFile file = new SnapshotFile();
+    return read(archive, sink, true);
+  }
+
+  /// @param hashesState false if a server verifies the SHA-256 of the state afterwards. The
+  ///   checksum of gzip is always verified.
+  static JsonObject read(InputStream archive, StateSink sink, boolean hashesState)
+      throws IOException {
+    SnapshotFile file = new SnapshotFile(hashesState);
     try (GZIPInputStream tar = unzip(archive)) {
       file.readAll(tar, sink);
       tar.skip(Long.MAX_VALUE);
@@ -95,7 +106,8 @@ final class SnapshotFile {
     for (Optional<Tar.Header> next = header(tar); next.isPresent(); next = header(tar)) {
       Tar.Header header = next.get();
       MessageDigest digest = sha256();
-      InputStream content = new DigestInputStream(Tar.content(tar, header.size()), digest);
+      var content = new DigestInputStream(Tar.content(tar, header.size()), digest);
+      content.on(isHashed(header.name()));
       if (header.isFile()) {
         switch (header.name()) {
           case "meta.json" -> meta = metaOf(content);
@@ -142,6 +154,10 @@ final class SnapshotFile {
     return new String(content.readNBytes((int) LONGEST_TEXT), StandardCharsets.UTF_8);
   }
 
+  private boolean isHashed(String name) {
+    return hashesState || !name.equals("state.bin");
+  }
+
   private void check() throws IOException {
     if (expected.isEmpty()) {
       throw new IOException("failed checking integrity of snapshot: no SHA256SUMS");
@@ -158,7 +174,7 @@ final class SnapshotFile {
         throw new IOException(
             "failed checking integrity of snapshot: file \"" + name + "\" is missing");
       }
-      if (!sum.equals(line.substring(0, gap))) {
+      if (isHashed(name) && !sum.equals(line.substring(0, gap))) {
         throw new IOException(
             "failed checking integrity of snapshot: hash check failed for \"" + name + "\"");
       }

@@ -35,6 +35,7 @@ public final class SnapshotRestore extends ClientCommand {
 
       For a snapshot of HashiCorp Consul, it first prints what is taken over and
       what is not. With -dry-run it only verifies the file and prints this report.
+      To copy a running cluster of Consul, see "consul migrate follow".
     """;
   }
 
@@ -81,7 +82,8 @@ public final class SnapshotRestore extends ClientCommand {
                 } else {
                   reader.read(state, (_, _, _) -> {});
                 }
-              });
+              },
+              dryRun.isOn());
     } catch (IOException e) {
       throw new CommandError(failure() + ": " + e.getMessage());
     }

@@ -75,6 +75,14 @@ class SnapshotFileTest {
   }
 
   @Test
+  void verifiesTheChecksumsInADryRun() throws IOException {
+    assertThat(shell.run("snapshot", "restore", "-dry-run", file(STATE, sum(STATE)))).isZero();
+    assertThat(shell.run("snapshot", "restore", "-dry-run", file(STATE, sum("other"))))
+        .isEqualTo(1);
+    assertThat(shell.err()).contains("hash check failed");
+  }
+
+  @Test
   void refusesASnapshotWithAWrongChecksum() throws IOException {
     assertThat(shell.run("snapshot", "inspect", file(STATE, sum("another state")))).isEqualTo(1);
     assertThat(shell.err())
