@@ -77,6 +77,7 @@ class ArchitectureTest {
         "io.netty..",
         "org.consulkv.http..",
         "org.consulkv.checks..",
+        "org.consulkv.benchmarks.load..",
         "org.consulkv.consensus.rpc..",
         "org.consulkv.dns..",
         "org.consulkv.gossip.net..");
