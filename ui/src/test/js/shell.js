@@ -96,6 +96,16 @@ export function shellTests() {
     await Promise.all(tabs.slice(1).map((tab) => tab.close()));
   });
 
+  browserTest("follows a key with a stream", async (page) => {
+    const isStream = ({ url, headers }) => url.includes("kv/streamed") && headers.accept === "application/x-ndjson";
+    await visit(page, "kv/streamed/edit");
+    await until("the stream", () => [...proxy.blocking].some(isStream));
+    for (const value of ["first event", "second event"]) {
+      await agent.put("kv/streamed", value);
+      await see(page, value);
+    }
+  });
+
   browserTest("pauses while its tab is hidden", async (page) => {
     const setHidden = (value) => {
       Object.defineProperty(document, "hidden", { value, configurable: true }); // headless tabs are always visible

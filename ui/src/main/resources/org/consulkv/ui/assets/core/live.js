@@ -1,6 +1,6 @@
-// Keeps the result of a read up to date: with blocking queries or, for endpoints without an index, by polling.
+// Keeps the result of a read up to date: with a stream, blocking queries or, for endpoints without an index, by polling.
 import { ApiError, exchange, headersOf, urlOf } from "./api.js";
-import { serve, toReply } from "./query-pool.js";
+import { NDJSON, serve, toReply } from "./query-pool.js";
 import { notify } from "./state.js";
 
 /** @import { Request } from "./api.js" */
@@ -14,6 +14,7 @@ import { notify } from "./state.js";
  */
 /** @typedef {Request & QueryOptions} Query */
 
+const RESULT_FIELD = '"Result":';
 const WAIT = "20s";
 const PAUSE_MILLIS = 250;
 const RETRY_MILLIS = 1000;
@@ -37,24 +38,40 @@ function connectPool() {
 }
 
 /**
+ * Expensive queries need pauses between results, and stale ones the header that says whether there is a leader.
+ * @param {Query} query
+ */
+const usesStream = (query) => !query.pauseMillis && query.params?.stale === undefined;
+
+/**
+ * Runs a blocking query, or follows a stream until it ends.
  * @param {Query} query
  * @param {string} index
  * @param {AbortSignal} signal
+ * @param {(line: string) => void} onEvent
  * @returns {Promise<Reply | null>} null if it failed
  */
-function block(query, index, signal) {
+function block(query, index, signal, onEvent) {
   const { port1, port2 } = new MessageChannel();
   const url = urlOf({ ...query, params: { ...query.params, index, wait: WAIT } });
   pool ??= connectPool();
-  pool.postMessage({ url, headers: headersOf(query) }, [port2]);
+  pool.postMessage({ url, headers: { ...headersOf(query), ...(usesStream(query) && { Accept: NDJSON }) } }, [port2]);
   return new Promise((resolve) => {
-    const timer = setTimeout(() => {
+    const giveUp = () => {
       pool = undefined; // the worker has died
+      port1.close();
       resolve(null);
-    }, TIMEOUT_MILLIS);
+    };
+    let timer = setTimeout(giveUp, TIMEOUT_MILLIS);
     signal.onabort = () => port1.postMessage("cancel");
     port1.onmessage = ({ data }) => {
       clearTimeout(timer);
+      if (typeof data === "string") {
+        timer = setTimeout(giveUp, TIMEOUT_MILLIS);
+        port1.postMessage("alive");
+        if (!signal.aborted) onEvent(data);
+        return;
+      }
       port1.close();
       resolve(data);
     };
@@ -109,7 +126,8 @@ export class Live {
     /** @type {string | null} */
     let next = null;
     try {
-      const reply = (index && (await block(query, index, signal))) || (await this.#readNow(signal));
+      const blocked = index && (await block(query, index, signal, (line) => this.#acceptEvent(line)));
+      const reply = blocked || (await this.#readNow(signal));
       if (signal.aborted) return;
       this.#accept(reply);
       // The return of a leader does not end a blocking query, so it is polled for.
@@ -130,6 +148,17 @@ export class Live {
   async #readNow(cancelled) {
     const signal = AbortSignal.any([cancelled, AbortSignal.timeout(TIMEOUT_MILLIS)]);
     return toReply(await exchange({ ...this.#query, signal }));
+  }
+
+  /** @param {string} line */
+  #acceptEvent(line) {
+    const { Type, ID, Status } = JSON.parse(line);
+    if (Type === "heartbeat") this.confirmedAt = Date.now();
+    if (Type !== "result") return;
+    // The result is the last field. Its text is needed, because flags do not fit into JavaScript's numbers.
+    const text = line.slice(line.indexOf(RESULT_FIELD) + RESULT_FIELD.length, -1);
+    this.#accept({ status: Status, index: ID, hasLeader: true, text });
+    notify();
   }
 
   /** @param {Reply} reply */

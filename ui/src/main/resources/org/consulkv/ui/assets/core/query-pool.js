@@ -1,7 +1,10 @@
-// Runs the blocking queries of all tabs on three connections. Browsers open only six for each host, and the others
-// must stay free for saving. This file is also the script of the shared worker, where the import map does not apply.
+// Runs the streams and blocking queries of all tabs on three connections. Browsers open only six for each host, and
+// the others must stay free for saving. This file is also the script of the shared worker, where the import map does
+// not apply.
 
 const CONNECTIONS = 3;
+
+export const NDJSON = "application/x-ndjson";
 
 /** If there are more queries than connections, they take turns of this length. */
 const TURN_MILLIS = 500;
@@ -43,17 +46,32 @@ function release() {
 
 /**
  * @param {PooledQuery} query
- * @returns {Promise<Reply | null>} null after a failure: the tab finds the reason with a plain read
+ * @param {(line: string) => void} onEvent receives the events of a stream
+ * @returns {Promise<Reply | null>} null after a failure or the end of a stream: a plain read finds the reason
  */
-async function run({ url, headers, signal }) {
+async function run({ url, headers, signal }, onEvent) {
   while (!signal.aborted) {
     await acquire();
     const turn = new AbortController();
-    const timer = setInterval(() => waiting.length > 0 && turn.abort(), TURN_MILLIS);
+    let partialEvent = "";
+    const timer = setInterval(() => waiting.length > 0 && !partialEvent && turn.abort(), TURN_MILLIS);
     try {
       const response = await fetch(url, { headers, cache: "no-store", signal: AbortSignal.any([signal, turn.signal]) });
-      clearInterval(timer);
-      return await toReply(response);
+      if (!response.body || response.headers.get("Content-Type") !== NDJSON) {
+        clearInterval(timer);
+        return await toReply(response);
+      }
+      const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
+      for (let chunk = await reader.read(); !chunk.done; chunk = await reader.read()) {
+        const lines = (partialEvent + chunk.value).split("\n");
+        partialEvent = lines.pop() ?? "";
+        for (const line of lines) {
+          const { ID } = JSON.parse(line);
+          if (ID) headers["Last-Event-ID"] = ID; // the next turn continues here
+          onEvent(line);
+        }
+      }
+      return null;
     } catch {
       if (!turn.signal.aborted) return null;
     } finally {
@@ -65,15 +83,20 @@ async function run({ url, headers, signal }) {
 }
 
 /**
- * Serves one tab. Each query comes with its own port, which receives the reply. A message on it cancels the query.
+ * Serves one tab. Each query comes with its own port, which receives the events of a stream as strings, and then the
+ * reply. The tab confirms each event with "alive", and ends the query with "cancel".
  * @param {MessagePort} tab
  */
 export function serve(tab) {
   tab.onmessage = async ({ data, ports: [port] }) => {
     const cancel = new AbortController();
-    const timer = setTimeout(() => cancel.abort(), TIMEOUT_MILLIS);
-    port.onmessage = () => cancel.abort();
-    port.postMessage(await run({ ...data, signal: cancel.signal }));
+    let timer = setTimeout(() => cancel.abort(), TIMEOUT_MILLIS);
+    port.onmessage = (message) => {
+      clearTimeout(timer);
+      if (message.data === "cancel") cancel.abort();
+      else timer = setTimeout(() => cancel.abort(), TIMEOUT_MILLIS);
+    };
+    port.postMessage(await run({ ...data, signal: cancel.signal }, (line) => port.postMessage(line)));
     clearTimeout(timer);
     port.close();
   };
