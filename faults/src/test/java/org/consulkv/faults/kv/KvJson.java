@@ -14,7 +14,7 @@ import java.util.Map;
 import org.consulkv.faults.kv.Kv.FencedWrite;
 
 /// Reads and writes the JSON of the key-value and transaction endpoints.
-final class KvJson {
+public final class KvJson {
   private static final ObjectMapper MAPPER = new ObjectMapper();
 
   private KvJson() {}
@@ -79,7 +79,7 @@ final class KvJson {
     return operations.addObject().putObject("KV").put("Verb", verb).put("Key", key);
   }
 
-  private static Entry entry(JsonNode node) {
+  public static Entry entry(JsonNode node) {
     String value = new String(Base64.getDecoder().decode(node.path("Value").asText("")), UTF_8);
     return new Entry(
         node.path("Key").asText(),
@@ -88,7 +88,7 @@ final class KvJson {
         node.path("ModifyIndex").asLong());
   }
 
-  private static JsonNode tree(String json) {
+  public static JsonNode tree(String json) {
     try {
       return MAPPER.readTree(json);
     } catch (JsonProcessingException e) {

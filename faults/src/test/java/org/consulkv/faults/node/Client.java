@@ -3,6 +3,7 @@ package org.consulkv.faults.node;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.ConnectException;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -65,6 +66,19 @@ public final class Client implements AutoCloseable {
 
   public Answer delete(String path) {
     return send(request(path, TIMEOUT).DELETE().build());
+  }
+
+  /// Opens a stream with one event on each line.
+  ///
+  /// @throws IOException also if the status is not 200
+  public InputStream stream(String path) throws IOException, InterruptedException {
+    HttpRequest request = request(path, TIMEOUT).header("Accept", "application/x-ndjson").build();
+    HttpResponse<InputStream> response = http.send(request, BodyHandlers.ofInputStream());
+    if (response.statusCode() != 200) {
+      response.body().close();
+      throw new IOException("status " + response.statusCode());
+    }
+    return response.body();
   }
 
   /// Escapes a segment of a path.

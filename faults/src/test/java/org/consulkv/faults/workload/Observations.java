@@ -33,7 +33,7 @@ public final class Observations {
     found.entries().forEach(this::add);
   }
 
-  private void add(Entry entryWithPadding) {
+  void add(Entry entryWithPadding) {
     int length = entryWithPadding.value().indexOf(PADDING_CHARACTER);
     Entry entry =
         length < 0

@@ -8,6 +8,7 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import org.consulkv.faults.kv.Kv;
 import org.consulkv.faults.kv.Kv.ReadConsistency;
 import org.consulkv.faults.kv.Outcome;
@@ -21,6 +22,8 @@ public final class WatchedKeys implements AutoCloseable {
   private static final int FOLDERS = 10;
   private static final int KEYS_PER_FOLDER = 5;
   private static final int WRITERS = 4;
+  private static final List<String> STREAMED =
+      List.of("watched/", "watched/", "watched/0/", "watched/1/");
   private static final Duration NOTIFICATION_TIMEOUT = Duration.ofSeconds(15);
   private static final long RETRY_DELAY_NANOS = 20_000_000;
 
@@ -30,6 +33,7 @@ public final class WatchedKeys implements AutoCloseable {
   private final AtomicBoolean watching = new AtomicBoolean(true);
   private final AtomicLong writes = new AtomicLong();
   private final List<Watcher> watchers = new ArrayList<>();
+  private final List<StreamWatcher> streams = new ArrayList<>();
   private final List<Thread> writerThreads = new ArrayList<>();
   private final List<Thread> watcherThreads = new ArrayList<>();
 
@@ -48,6 +52,13 @@ public final class WatchedKeys implements AutoCloseable {
       Watcher watcher = new Watcher(target, what, watched.observations, watched.watching);
       watched.watchers.add(watcher);
       watched.watcherThreads.add(watcher.start());
+    }
+    for (String prefix : STREAMED) {
+      var stream =
+          new StreamWatcher(
+              watched.targets, prefix, watched.observations, watched.watching, random.nextLong());
+      watched.streams.add(stream);
+      watched.watcherThreads.add(Thread.ofVirtual().name("stream " + prefix).start(stream));
     }
     for (int i = 0; i < WRITERS; i++) {
       String name = "w" + i;
@@ -72,14 +83,16 @@ public final class WatchedKeys implements AutoCloseable {
     writing.set(false);
     join(writerThreads);
     Kv kv = new Kv(targets.getFirst().client());
-    for (Watcher watcher : watchers) {
-      Await.until(
-          NOTIFICATION_TIMEOUT,
-          () -> watcher.seen().equals(held(kv, watcher.what())),
-          () ->
-              "the watcher of %s sees %s, not %s"
-                  .formatted(watcher.what(), held(kv, watcher.what()), watcher.seen()));
-    }
+    watchers.forEach(watcher -> awaitLast(kv, "watcher", watcher.what(), watcher::seen));
+    streams.forEach(stream -> awaitLast(kv, "stream", stream.prefix(), stream::seen));
+  }
+
+  private static void awaitLast(
+      Kv kv, String kind, String what, Supplier<Map<String, String>> seen) {
+    Await.until(
+        NOTIFICATION_TIMEOUT,
+        () -> seen.get().equals(held(kv, what)),
+        () -> "the %s of %s sees %s, not %s".formatted(kind, what, seen.get(), held(kv, what)));
   }
 
   // Read repeatedly, because a write of unknown outcome may take effect late.
