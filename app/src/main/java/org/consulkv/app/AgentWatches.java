@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientConfig;
+import org.consulkv.cli.watch.ChangeWatcher;
 import org.consulkv.cli.watch.HttpHandler;
 import org.consulkv.cli.watch.RetryDelay;
 import org.consulkv.cli.watch.ScriptHandler;
@@ -70,8 +71,12 @@ final class AgentWatches implements AutoCloseable {
                 "",
                 watch.stale()));
     try {
-      new Watcher(client, WatchQuery.of(spec(watch)), handler(watch), RetryDelay.REAL, LOG::warn)
-          .run();
+      WatchQuery query = WatchQuery.of(spec(watch));
+      if (watch.changes()) {
+        new ChangeWatcher(client, query, handler(watch), RetryDelay.REAL, LOG::warn).run();
+      } else {
+        new Watcher(client, query, handler(watch), RetryDelay.REAL, LOG::warn).run();
+      }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt(); // the agent is stopping or reloaded its watches
     }

@@ -103,6 +103,28 @@ class AgentWatchesTest {
     }
   }
 
+  @Test
+  void passesSingleChangesToAProgram() throws Exception {
+    String settings =
+        """
+        watches = [{
+          type = "keyprefix", prefix = "w/", changes = true
+          handler = "cd %s; cat > new; if [ -e state ]; then mv new change; else mv new state; fi"
+        }]
+        """
+            .formatted(folder);
+    try (TestAgent one = new TestAgent(settings)) {
+      Await.until(() -> Files.exists(folder.resolve("state")));
+      put(one, "w/a", "v1");
+      Await.until(() -> Files.exists(folder.resolve("change")));
+
+      assertThat(firstLine(folder.resolve("state"))).startsWith("[{\"Type\":\"reset\"");
+      assertThat(firstLine(folder.resolve("change")))
+          .startsWith("[{\"Type\":\"put\"")
+          .contains("\"Key\":\"w/a\"");
+    }
+  }
+
   private Path pipe() throws IOException, InterruptedException {
     Path pipe = folder.resolve("pipe");
     assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor()).isZero();

@@ -46,6 +46,10 @@ final class WatchConfigBuilder {
       throw new ConfigException(block.path() + ": Unsupported watch type: " + type);
     }
     requireSubject(block, type);
+    if (block.flag("changes") && (!type.equals("keyprefix") || !block.text("filter").isEmpty())) {
+      throw new ConfigException(
+          block.path() + ": changes requires the type keyprefix and no filter");
+    }
     return new WatchConfig(
         type,
         block.text("key"),
@@ -60,6 +64,7 @@ final class WatchConfigBuilder {
         block.text("token"),
         block.text("datacenter"),
         block.flag("stale"),
+        block.flag("changes"),
         handler(block));
   }
 

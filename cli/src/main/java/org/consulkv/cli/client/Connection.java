@@ -12,6 +12,7 @@ import java.net.UnixDomainSocketAddress;
 import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
 import java.security.GeneralSecurityException;
+import java.time.Duration;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 
@@ -55,6 +56,13 @@ final class Connection {
       }
     }
     throw failure == null ? new IOException("no address") : failure;
+  }
+
+  /// Has no effect on a Unix socket, whose peer cannot vanish unnoticed.
+  void setReadTimeout(Duration timeout) throws IOException {
+    if (socket instanceof Socket tcp) {
+      tcp.setSoTimeout((int) timeout.toMillis());
+    }
   }
 
   InputStream in() {

@@ -4,6 +4,7 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.consulkv.cli.json.JsonError;
@@ -100,6 +101,11 @@ public final class Response implements AutoCloseable {
       }
     }
     return "";
+  }
+
+  /// Makes reading the body fail if nothing arrives for this long.
+  public void setReadTimeout(Duration timeout) throws IOException {
+    connection.setReadTimeout(timeout);
   }
 
   public InputStream body() {

@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientConfig;
 import org.consulkv.cli.client.ClientError;
@@ -25,6 +26,7 @@ public final class HttpHandler implements WatchHandler {
   private final Map<String, List<String>> headers;
   private final Duration timeout;
   private final Watcher.ErrorOutput errors;
+  private boolean failed;
 
   /// @param url with the scheme `http` or `https`
   /// @param method such as `POST`
@@ -72,7 +74,8 @@ public final class HttpHandler implements WatchHandler {
             .header("X-Consul-Index", cursor)
             .body((JsonWriter.compact(value) + "\n").getBytes(StandardCharsets.UTF_8));
     headers.forEach((name, values) -> values.forEach(text -> request.header(name, text)));
-    Thread sender = Thread.startVirtualThread(() -> send(request));
+    AtomicBoolean accepted = new AtomicBoolean();
+    Thread sender = Thread.startVirtualThread(() -> accepted.set(send(request)));
     try {
       if (!sender.join(timeout)) {
         sender.interrupt();
@@ -83,16 +86,25 @@ public final class HttpHandler implements WatchHandler {
       Thread.currentThread().interrupt();
       return false;
     }
+    failed = !accepted.get();
     return true;
   }
 
-  private void send(Request request) {
+  @Override
+  public boolean hasFailed() {
+    return failed;
+  }
+
+  private boolean send(Request request) {
     try (Response response = request.send()) {
       if (response.status() < 200 || response.status() >= 300) {
         errors.print("[ERR] consul.watch: handler returned status " + response.status());
+        return false;
       }
+      return true;
     } catch (ClientError e) {
       errors.print("[ERR] consul.watch: handler failed: " + e.text());
+      return false;
     }
   }
 }

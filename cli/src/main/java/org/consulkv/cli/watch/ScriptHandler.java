@@ -73,7 +73,7 @@ public final class ScriptHandler implements WatchHandler {
     return List.of(shell.isEmpty() ? "/bin/sh" : shell, "-c", String.join(" ", words));
   }
 
-  /// Whether the watch ended because the program failed.
+  @Override
   public boolean hasFailed() {
     return failed;
   }
@@ -81,11 +81,11 @@ public final class ScriptHandler implements WatchHandler {
   @Override
   public boolean handle(String cursor, @Nullable Object value) {
     String problem = run(cursor, JsonWriter.compact(value) + "\n");
-    if (problem.isEmpty()) {
+    failed = !problem.isEmpty();
+    if (!failed) {
       return true;
     }
     errors.print("Error executing handler: " + problem);
-    failed = endsOnFailure;
     return !endsOnFailure;
   }
 

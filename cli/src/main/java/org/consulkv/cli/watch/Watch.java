@@ -1,6 +1,8 @@
 package org.consulkv.cli.watch;
 
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.ClientCommand;
@@ -12,11 +14,21 @@ import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagKind;
 import org.consulkv.cli.flag.GoValues;
+import org.consulkv.cli.json.JsonObject;
 import org.consulkv.cli.json.JsonWriter;
 import org.consulkv.cli.watch.Watcher.WatchHandler;
 
 /// `consul watch`.
 public final class Watch extends ClientCommand {
+  private static final Duration URL_TIMEOUT = Duration.ofSeconds(10);
+
+  private final Flag changes =
+      flags
+          .declare(
+              "changes", FlagKind.SWITCH, "false", "Passes on single changes, for -type=keyprefix.")
+          .hide();
+  private final Flag url =
+      flags.string("url", "The URL to post the data to, instead of a program.").hide();
   private final Flag filter =
       flags.string("filter", "Only what matches this filter expression.").hide();
   private final Flag key = flags.string("key", "The key to watch, for -type=key.");
@@ -62,6 +74,12 @@ public final class Watch extends ClientCommand {
 
           $ consul watch -type=key -key=config/app ./reload-app
           $ consul watch -type=service -service=web -passingonly=true
+
+      With -type=keyprefix and -changes, the data is a list of events: first all keys,
+      then the keys that each write has changed. Without a program, prints the events
+      until it is interrupted. With -url=URL, any watch posts its data to that URL.
+
+          $ consul watch -type=keyprefix -prefix=config/ -changes ./apply-changes
     """;
   }
 
@@ -76,11 +94,16 @@ public final class Watch extends ClientCommand {
       return failWithHelp("Watch type must be specified", terminal);
     }
     WatchQuery query = WatchQuery.of(spec());
+    checkExtensions(arguments);
     client.get("/v1/agent/self").sendOk().close();
     try (InterruptExitCode _ = InterruptExitCode.exitsWith(ExitCode.OK)) {
-      return arguments.isEmpty()
-          ? printOnce(client, query, terminal)
-          : runProgram(arguments, client, query, terminal);
+      WatchHandler handler = handler(arguments, terminal);
+      if (changes.isOn()) {
+        new ChangeWatcher(client, query, handler, RetryDelay.REAL, terminal::error).run();
+      } else {
+        new Watcher(client, query, handler, RetryDelay.REAL, terminal::error).run();
+      }
+      return handler.hasFailed() ? ExitCode.FAILED : ExitCode.OK;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return ExitCode.FAILED;
@@ -112,25 +135,34 @@ public final class Watch extends ClientCommand {
     return GoValues.isTrue(text);
   }
 
-  private static int printOnce(Client client, WatchQuery query, Terminal terminal)
-      throws InterruptedException {
-    WatchHandler once =
-        (index, value) -> {
-          terminal.print(JsonWriter.indented(value, "    "));
-          return false;
-        };
-    new Watcher(client, query, once, RetryDelay.REAL, terminal::error).run();
-    return ExitCode.OK;
+  private void checkExtensions(List<String> program) {
+    if (changes.isOn() && (!type.text().equals("keyprefix") || !filter.text().isEmpty())) {
+      throw new CommandError("-changes requires -type=keyprefix and no -filter");
+    }
+    if (!url.text().isEmpty() && (!url.text().matches("https?://.+") || !program.isEmpty())) {
+      throw new CommandError("-url requires an http:// or https:// URL and no program");
+    }
   }
 
-  private int runProgram(List<String> words, Client client, WatchQuery query, Terminal terminal)
-      throws InterruptedException {
-    ScriptHandler handler =
-        ScriptHandler.attached(
-            shell.isOn() ? ScriptHandler.shellCommand(words, terminal.environment()) : words,
-            terminal.environment(),
-            terminal::error);
-    new Watcher(client, query, handler, RetryDelay.REAL, terminal::error).run();
-    return handler.hasFailed() ? ExitCode.FAILED : ExitCode.OK;
+  private WatchHandler handler(List<String> words, Terminal terminal) {
+    if (!url.text().isEmpty()) {
+      return new HttpHandler(url.text(), "POST", Map.of(), true, URL_TIMEOUT, terminal::error);
+    }
+    if (!words.isEmpty()) {
+      return ScriptHandler.attached(
+          shell.isOn() ? ScriptHandler.shellCommand(words, terminal.environment()) : words,
+          terminal.environment(),
+          terminal::error);
+    }
+    if (changes.isOn()) {
+      return (_, events) -> {
+        JsonObject.objectsOf(events).forEach(event -> terminal.print(JsonWriter.compact(event)));
+        return true;
+      };
+    }
+    return (_, value) -> {
+      terminal.print(JsonWriter.indented(value, "    "));
+      return false;
+    };
   }
 }

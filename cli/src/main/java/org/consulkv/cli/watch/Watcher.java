@@ -110,6 +110,11 @@ public final class Watcher {
     /// @param value the value, as returned by [org.consulkv.cli.json.JsonReader]
     /// @return whether to continue the watch
     boolean handle(String cursor, @Nullable Object value);
+
+    /// Whether the last call failed to pass its value on.
+    default boolean hasFailed() {
+      return false;
+    }
   }
 
   /// Selects the new events of a list that also contains earlier ones.
