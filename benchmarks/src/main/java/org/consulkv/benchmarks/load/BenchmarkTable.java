@@ -89,6 +89,13 @@ public final class BenchmarkTable {
         writes(PUT_KEYS / TXN_SETS, txn -> Requests.txn("bench/txn/", txn * TXN_SETS, TXN_SETS)));
     rows.put("one-key-10000-watchers", Watchers.ofOneKey(10_000));
     rows.put("4000-keys-1000-prefixes", new WatchedWrites());
+    rows.put("prefix-10000-streams", ChangeDelivery.STREAMS::onePrefix);
+    rows.put("prefix-10000-long-polls", ChangeDelivery.LONG_POLLS::onePrefix);
+    rows.put("4000-keys-streams", ChangeDelivery.STREAMS::manyKeys);
+    if (ChangeDelivery.hasEtcd()) {
+      rows.put("prefix-10000-etcd", ChangeDelivery.ETCD::onePrefix);
+      rows.put("4000-keys-etcd", ChangeDelivery.ETCD::manyKeys);
+    }
     rows.put("restart-200000", new StartTimes.Restart(200_000));
     rows.put("restore-consul-1000000", new ConsulRestore(1_000_000));
     rows.put("first-put", new StartTimes.FirstPut());

@@ -99,6 +99,19 @@ final class ServerProcess implements AutoCloseable {
         lanPorts.getFirst());
   }
 
+  /// A server of etcd from the `PATH`, which syncs writes like [#durable].
+  static ServerProcess etcd() throws IOException {
+    int port = freePort();
+    int peerPort = freePort();
+    List<String> arguments =
+        List.of(
+            "--listen-client-urls=http://127.0.0.1:" + port,
+            "--advertise-client-urls=http://127.0.0.1:" + port,
+            "--listen-peer-urls=http://127.0.0.1:" + peerPort);
+    Path folder = Files.createTempDirectory("consul-benchmark");
+    return new ServerProcess(Path.of("etcd"), arguments, folder, port, -1, 0, peerPort);
+  }
+
   static ServerProcess dev(Path consul) throws IOException {
     return of(consul, "", freePort());
   }
