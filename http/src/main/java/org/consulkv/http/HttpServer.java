@@ -49,6 +49,7 @@ import org.consulkv.http.keyring.KeyringRoutes;
 import org.consulkv.http.kv.KvRoutes;
 import org.consulkv.http.listener.HttpListener;
 import org.consulkv.http.listener.ListenerConfig;
+import org.consulkv.http.openapi.OpenApiRoute;
 import org.consulkv.http.operator.AutopilotRoutes;
 import org.consulkv.http.operator.ChecksumRoutes;
 import org.consulkv.http.operator.OperatorRoutes;
@@ -233,6 +234,7 @@ public final class HttpServer implements AutoCloseable {
     new SnapshotRoutes(reading, server.snapshots(), routing, spool(agent), mayBlock).addTo(routes);
     new AgentRoutes(agent, mayBlock).addTo(routes);
     addLocal(agent, config, mayBlock, routes);
+    new OpenApiRoute(mayBlock).addTo(routes);
     new MonitorRoute(agent.logs()).addTo(routes);
     new MetricsHistoryRoute(agent.metrics()).addTo(routes);
     new MetricsStreamRoute(agent.metrics()).addTo(routes);

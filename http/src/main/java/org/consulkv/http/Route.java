@@ -55,12 +55,12 @@ public final class Route {
   }
 
   /// Records an answered request in the metrics.
-  interface Recorder {
+  public interface Recorder {
     void record(long nanos, int status);
   }
 
   /// @param bodyLimit largest request body in bytes
-  record Method(
+  public record Method(
       String name,
       Permission permission,
       Endpoint endpoint,
@@ -245,7 +245,7 @@ public final class Route {
     return List.copyOf(methods);
   }
 
-  @Nullable Method method(String name) {
+  public @Nullable Method method(String name) {
     for (int i = 0; i < methods.size(); i++) {
       if (methods.get(i).name().equals(name)) {
         return methods.get(i);

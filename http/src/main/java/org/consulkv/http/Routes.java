@@ -69,7 +69,7 @@ public final class Routes {
         .flatMap(routes -> routes);
   }
 
-  @Nullable Route find(String path) {
+  public @Nullable Route find(String path) {
     if (preferred != null && path.startsWith(preferred.path())) {
       return preferred;
     }

@@ -1,0 +1,44 @@
+package org.consulkv.http.openapi;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.consulkv.http.ApiCall;
+import org.consulkv.http.Headers;
+import org.consulkv.http.Routes;
+import org.consulkv.http.access.Permission;
+import org.consulkv.http.listener.SharedBody;
+import org.jspecify.annotations.Nullable;
+
+/// `/v1/agent/openapi.json`. The document is built for the first request.
+///
+/// Threading: thread-safe; its lock guards the field `document`.
+public final class OpenApiRoute {
+  private final Executor mayBlock;
+  private @Nullable CompletableFuture<SharedBody> document;
+
+  public OpenApiRoute(Executor mayBlock) {
+    this.mayBlock = mayBlock;
+  }
+
+  public void addTo(Routes routes) {
+    routes.at("/v1/agent/openapi.json").on("GET", Permission.NONE, call -> get(call, routes));
+  }
+
+  private void get(ApiCall call, Routes routes) {
+    call.follow(
+        document(routes), body -> call.send(call.reply(200).headerLines(Headers.JSON).body(body)));
+  }
+
+  private synchronized CompletableFuture<SharedBody> document(Routes routes) {
+    if (document == null) {
+      document = CompletableFuture.supplyAsync(() -> encode(routes), mayBlock);
+    }
+    return document;
+  }
+
+  private static SharedBody encode(Routes routes) {
+    return new SharedBody(new OpenApiDocument().build(routes).toPrettyString().getBytes(UTF_8));
+  }
+}
