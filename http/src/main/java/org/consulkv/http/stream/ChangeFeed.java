@@ -4,7 +4,6 @@ import io.netty.channel.EventLoop;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
@@ -13,21 +12,15 @@ import org.consulkv.runtime.Bytes;
 import org.consulkv.runtime.HeapShare;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.Store;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.kv.KvChange;
-import org.consulkv.state.kv.KvTable;
-import org.consulkv.state.radix.Watch;
-import org.jspecify.annotations.Nullable;
+import org.consulkv.state.kv.PrefixWatch;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Watches one prefix for all waiting polls of an event loop that have the same view, and encodes
 /// each change once for all of them.
 ///
-/// While its watch has not fired, the feed knows that the prefix has not changed. So the streams of
-/// a quiet prefix need no reset when other writes push their position out of the change log.
-///
-/// Threading: confined to its event loop, except [#onChange] and the volatile fields.
+/// Threading: confined to its event loop, except [#onChange].
 final class ChangeFeed {
   private static final Logger LOG = LoggerFactory.getLogger(ChangeFeed.class);
 
@@ -41,13 +34,9 @@ final class ChangeFeed {
   private final ChangeView view;
   private final Runnable closed;
   private final Set<ChangePoll> polls = new LinkedHashSet<>();
-  private @Nullable Watch watch;
 
-  /// Whether the watch was registered before the prefix changed.
-  private volatile boolean armedInTime;
-
-  /// All polls have all changes up to this index.
-  private volatile long completeIndex;
+  /// Watches from the last snapshot whose changes all polls have.
+  private PrefixWatch watch;
 
   /// Encoded changes.
   ///
@@ -57,11 +46,12 @@ final class ChangeFeed {
   record Batch(long firstIndex, Bytes events, ChangeId end, String endText) {}
 
   /// @param closed runs when the last poll has left
-  ChangeFeed(Store store, EventLoop loop, ChangeView view, Runnable closed) {
+  ChangeFeed(Store store, EventLoop loop, ChangeView view, Snapshot snapshot, Runnable closed) {
     this.store = store;
     this.loop = loop;
     this.view = view;
     this.closed = closed;
+    watch = new PrefixWatch(store, snapshot, view.prefix(), this::onChange);
   }
 
   void add(ChangePoll poll) {
@@ -70,31 +60,20 @@ final class ChangeFeed {
 
   /// Removes a poll, and returns an index up to which it has missed nothing.
   long remove(ChangePoll poll) {
-    long notified = store.notifiedIndex(); // must be read before the state of the watch
-    boolean isQuiet = watch != null && !watch.isDone();
+    long completeIndex = watch.quietIndex();
     polls.remove(poll);
     if (polls.isEmpty()) {
-      Objects.requireNonNull(watch).cancel();
+      watch.cancel();
       closed.run();
     }
-    return isQuiet ? Math.max(completeIndex, notified) : completeIndex;
+    return completeIndex;
   }
 
-  void awaitChangeAfter(Snapshot snapshot) {
-    completeIndex = snapshot.index();
-    armedInTime = false;
-    WatchSet watches = new WatchSet();
-    var _ = snapshot.prefix(KvTable.ID, view.prefix().encoded(), watches);
-    watch = watches.onChange(this::onChange);
-    armedInTime = !watch.isDone();
+  private void awaitChangeAfter(Snapshot snapshot) {
+    watch = new PrefixWatch(store, snapshot, view.prefix(), this::onChange);
   }
 
-  /// Runs on the apply thread, or on the event loop if the watch was not armed in time.
   private void onChange() {
-    if (armedInTime) {
-      long known = completeIndex;
-      completeIndex = Math.max(known, store.notifiedIndex());
-    }
     try {
       loop.execute(this::publish);
     } catch (RejectedExecutionException e) {
@@ -108,7 +87,7 @@ final class ChangeFeed {
     }
     Snapshot snapshot = store.snapshot();
     List<KvChange> changes =
-        view.changesAfter(view.idAt(completeIndex), snapshot, store.changes()).orElse(null);
+        view.changesAfter(view.idAt(watch.quietIndex()), snapshot, store.changes()).orElse(null);
     if (changes == null || ChangeView.bytesOf(changes) > MAX_SHARED_BYTES) {
       serve(List.copyOf(polls).iterator(), ChangePoll::answerNow, snapshot);
     } else if (changes.isEmpty()) {

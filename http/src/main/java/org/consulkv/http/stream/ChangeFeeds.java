@@ -50,9 +50,8 @@ public final class ChangeFeeds {
     FeedKey key = new FeedKey(loop, view);
     ChangeFeed feed = feeds.get(key);
     if (feed == null) {
-      feed = new ChangeFeed(server.store(), loop, view, () -> feeds.remove(key));
+      feed = new ChangeFeed(server.store(), loop, view, snapshot, () -> feeds.remove(key));
       feeds.put(key, feed);
-      feed.awaitChangeAfter(snapshot);
     }
     feed.add(poll);
     return feed;

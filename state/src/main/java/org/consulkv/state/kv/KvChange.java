@@ -42,17 +42,11 @@ public record KvChange(
     for (Change change : all) {
       if (change.index() <= upToIndex
           && change.key().startsWith(prefix)
-          && !isRenewal(change)
           && selected.test(change.key())) {
         found.add(change);
       }
     }
     return found;
-  }
-
-  /// A write that keeps the ModifyIndex is invisible to watchers.
-  private static boolean isRenewal(Change change) {
-    return change.after() instanceof KvEntry after && after.modifyIndex() != change.index();
   }
 
   private static List<KvChange> numbered(List<Change> changes) {
