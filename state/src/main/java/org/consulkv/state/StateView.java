@@ -39,6 +39,11 @@ public abstract sealed class StateView permits Snapshot, Transaction {
     return tree(index).scan(prefix, watches);
   }
 
+  /// The first row whose encoded key starts with these bytes. It is not watched.
+  public final <T> Optional<T> least(Index<T, ?> index, Bytes prefix) {
+    return Optional.ofNullable(tree(index).least(prefix));
+  }
+
   /// Watches more than a prefix: fires at every change below the deepest tree node whose path is a
   /// prefix of these bytes. That includes changes to keys that do not start with them.
   public final <T> void watchSurroundings(Index<T, ?> index, Bytes prefix, WatchSet watches) {

@@ -31,7 +31,7 @@ final class HistoryEdit {
 
   /// Records the first change of a key by the current command, and ignores further ones.
   void add(Key key, @Nullable KvEntry before, Stamp stamp) {
-    UndoRecord newest = HistoryQueries.changes(txn, key).next();
+    UndoRecord newest = txn.least(HistoryTables.ID, HistoryTables.idsOf(key)).orElse(null);
     if (newest != null && newest.index() == txn.index()) {
       return;
     }

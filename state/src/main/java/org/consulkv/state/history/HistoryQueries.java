@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.consulkv.runtime.Bytes;
-import org.consulkv.state.Index;
 import org.consulkv.state.StateView;
 import org.consulkv.state.WatchSet;
 import org.consulkv.state.history.HistoryTables.Status;
@@ -36,7 +35,7 @@ public final class HistoryQueries {
   }
 
   public static Optional<UndoRecord> oldest(StateView view) {
-    return Optional.ofNullable(view.everything(HistoryTables.INDEX, WatchSet.NONE).next());
+    return view.least(HistoryTables.INDEX, Bytes.EMPTY);
   }
 
   /// The versions of a key, the newest first.
@@ -101,7 +100,7 @@ public final class HistoryQueries {
     while (low < high) {
       long middle = (low + high + 1) >>> 1;
       TreeScan<UndoRecord> scan = view.everything(HistoryTables.INDEX, WatchSet.NONE);
-      scan.skipTo(Index.numberKey(middle));
+      scan.skipTo(HistoryTables.indexKey(middle));
       UndoRecord next = scan.next();
       if (next != null && next.timeMillis() <= millis) {
         low = next.index();
@@ -113,7 +112,7 @@ public final class HistoryQueries {
   }
 
   /// The changes of a key, the newest first.
-  static TreeScan<UndoRecord> changes(StateView view, Key key) {
+  private static TreeScan<UndoRecord> changes(StateView view, Key key) {
     return view.prefix(HistoryTables.ID, HistoryTables.idsOf(key), WatchSet.NONE);
   }
 

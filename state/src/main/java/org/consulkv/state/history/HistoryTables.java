@@ -5,6 +5,7 @@ import com.google.protobuf.CodedOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Arrays;
 import org.consulkv.runtime.Bytes;
 import org.consulkv.state.Index;
 import org.consulkv.state.RowCodec;
@@ -123,7 +124,7 @@ public final class HistoryTables {
       Index.unique("id", row -> id(row.key(), row.sequence()), bytes -> bytes);
 
   static final Index<UndoRecord, Long> INDEX =
-      Index.shared("index", UndoRecord::index, Index::numberKey);
+      Index.shared("index", UndoRecord::index, HistoryTables::indexKey);
 
   public static final Table<UndoRecord> CHANGES =
       Table.of(24, "kv-history", CHANGE_CODEC, UndoRecord::index, ID, INDEX)
@@ -140,6 +141,16 @@ public final class HistoryTables {
 
   /// Two zero bytes end the key in an id.
   private static final int TERMINATOR_BYTES = 2;
+
+  /// Encodes an index in order, with five bits in each byte. Every write adds a child to one node
+  /// of this tree and removes one from another, which is cheaper with 32 children than with 256.
+  static Bytes indexKey(long index) {
+    byte[] digits = new byte[Math.ceilDiv(Long.SIZE, 5)];
+    for (int i = 0; i < digits.length; i++) {
+      digits[digits.length - 1 - i] = (byte) ((index >>> (5 * i)) & 31);
+    }
+    return Bytes.owning(digits);
+  }
 
   static Bytes id(Key key, long sequence) {
     byte[] id = escape(key, TERMINATOR_BYTES + Long.BYTES);
@@ -159,7 +170,11 @@ public final class HistoryTables {
 
   /// Puts a one after each zero byte, which keeps the order of keys, and appends zero bytes.
   private static byte[] escape(Key key, int padding) {
-    byte[] escaped = new byte[escapedLength(key) + padding];
+    int length = escapedLength(key);
+    if (length == key.encoded().length()) {
+      return Arrays.copyOf(key.encoded().shared(), length + padding);
+    }
+    byte[] escaped = new byte[length + padding];
     int at = 0;
     for (byte next : key.encoded().shared()) {
       escaped[at++] = next;

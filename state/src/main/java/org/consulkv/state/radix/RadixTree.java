@@ -60,6 +60,15 @@ public final class RadixTree<V> {
     return new TreeScan<>(top);
   }
 
+  /// The value with the least key that starts with the prefix. Cheaper than a scan.
+  public @Nullable V least(Bytes prefix) {
+    WatchableNode node = seek(prefix.shared());
+    while (node instanceof InnerNode<?> inner) {
+      node = inner.leaf != null || inner.children.length == 0 ? inner.leaf : inner.children[0];
+    }
+    return node == null ? null : TreeScan.<V>cast((LeafNode<?>) node).value;
+  }
+
   /// Watches the deepest node whose path is a prefix of the given one. It fires at every change
   /// below that node, also for keys that do not start with the given prefix.
   public void watchSurroundings(Bytes prefix, WatchSet watches) {
