@@ -15,7 +15,8 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Templated policies from the command line to the permission check.
+/// Templated policies from the command line to the permission check, and the other flags for tokens
+/// that are newer than Consul 1.10.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class TemplatedPoliciesTest {
   private final TestAgent agent =
@@ -56,6 +57,50 @@ class TemplatedPoliciesTest {
     }
   }
 
+  /// Creates a token, and returns the flag that selects it.
+  private String token(String links) {
+    UUID id = UUID.randomUUID();
+    assertThat(acl("token create -accessor=" + id + " " + links)).contains("SecretID");
+    return "-accessor-id=" + id;
+  }
+
+  @Test
+  void anUpdateKeepsTheLinksThatItDoesNotName() {
+    String update =
+        "token update " + token("-service-identity=first -templated-policy=builtin/dns");
+    assertThat(acl(update + " -append-service-identity=second -append-node-identity=host:dc1"))
+        .contains("first", "second", "host");
+    assertThat(acl(update + " -append-policy-name=global-management -service-identity=third"))
+        .contains("global-management", "third", "host")
+        .doesNotContain("first");
+    assertThat(acl(update + " -append-templated-policy=builtin/node -var=name:a"))
+        .contains("builtin/dns", "builtin/node a");
+    assertThat(acl(update + " -replace-templated-policy=builtin/dns"))
+        .contains("builtin/dns", "third")
+        .doesNotContain("builtin/node");
+    assertThat(acl(update + " -service-identity=a -append-service-identity=b"))
+        .contains("Cannot both set and append");
+    assertThat(acl(update + " -append-templated-policy=a -replace-templated-policy=b"))
+        .contains("Cannot combine");
+  }
+
+  @Test
+  void anExpandedTokenShowsTheRulesOfItsRoles() {
+    assertThat(acl("role create -name=admin -policy-name=global-management")).contains("ID:");
+    String token = token("-service-identity=web");
+    assertThat(acl("token update -append-role-name=admin " + token)).contains(" - admin");
+    assertThat(acl("token read " + token)).contains("admin").doesNotContain("key_prefix");
+    assertThat(acl("token read -expanded " + token))
+        .contains("key_prefix", "Default Policy:   deny");
+  }
+
+  @Test
+  void clonesAndDeletesByAccessorId() {
+    String token = token("-service-identity=original");
+    assertThat(acl("token clone " + token)).contains("original");
+    assertThat(acl("token delete " + token)).contains("deleted successfully");
+  }
+
   @ParameterizedTest
   @CsvSource({
     "templated-policy read -name=other, Invalid templated policy Name",
@@ -63,6 +108,8 @@ class TemplatedPoliciesTest {
     "templated-policy preview -name=builtin/dns -var=name:a, invalid Name",
     "templated-policy preview -name=builtin/node -var=name:a\"b, invalid Name",
     "token create -templated-policy=builtin/node -var=other:a, must be name:VALUE",
+    "token delete -id=a -accessor-id=b, Cannot combine",
+    "token read -self -expanded, Cannot combine",
     "role create -name=r -service-identity=a -var=name:a, requires exactly one"
   })
   void refusesInvalidNamesAndVariables(String line, String message) {

@@ -21,7 +21,12 @@ public final class AclDelete extends ClientCommand {
 
   @Override
   protected String usage() {
-    return "Usage: " + kind.command() + " delete [options]\n\n  Deletes a " + kind.label() + ".\n";
+    return "Usage: "
+        + kind.command()
+        + " delete [options]\n\n  Deletes a "
+        + kind.label()
+        + ".\n"
+        + entry.help();
   }
 
   @Override

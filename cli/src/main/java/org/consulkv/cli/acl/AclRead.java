@@ -16,6 +16,7 @@ public final class AclRead extends AclCommand {
   private final EntryFlags entry;
   private final Flag meta = flags.toggle("meta", "Also prints the hash and the indexes.");
   private final @Nullable Flag self;
+  private final @Nullable Flag expanded;
 
   public AclRead(AclKind kind) {
     super(kind, RequestScope.NAMESPACE);
@@ -24,11 +25,23 @@ public final class AclRead extends AclCommand {
         kind == AclKind.TOKEN
             ? flags.toggle("self", "Prints the token that this command uses.")
             : null;
+    expanded =
+        kind == AclKind.TOKEN
+            ? flags.toggle("expanded", "Also prints roles and rules.").hide()
+            : null;
   }
 
   @Override
   protected String usage() {
-    return "Usage: " + kind.command() + " read [options]\n\n  Prints a " + kind.label() + ".\n";
+    return "Usage: "
+        + kind.command()
+        + " read [options]\n\n  Prints a "
+        + kind.label()
+        + ".\n"
+        + entry.help()
+        + (expanded == null
+            ? ""
+            : "  With -expanded, it also prints the roles and the rules of all policies.\n");
   }
 
   @Override
@@ -39,13 +52,23 @@ public final class AclRead extends AclCommand {
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
     boolean _ = isJson();
+    boolean expands = expanded != null && expanded.isOn();
     if (self != null && self.isOn()) {
+      if (expands) {
+        return terminal.fail("Cannot combine -self with -expanded");
+      }
       Object own = client.get("/v1/acl/token/self").sendOk().json();
       return show(
           own instanceof JsonObject token ? token : new JsonObject(), meta.isOn(), terminal);
     }
     if (!entry.missingFlag().isEmpty()) {
       return terminal.fail(entry.missingFlag());
+    }
+    if (expands) {
+      Object read =
+          client.get(kind.path(entry.find(client))).param("expanded", "true").sendOk().json();
+      return show(
+          read instanceof JsonObject token ? token : new JsonObject(), meta.isOn(), terminal);
     }
     JsonObject found =
         kind == AclKind.ROLE && !entry.isById()

@@ -80,6 +80,23 @@ final class AclText {
     if (!token.text("Rules").isEmpty()) {
       line("Rules", "").text.append(token.text("Rules"));
     }
+    if (token.has("ResolvedByAgent")) {
+      expansion(token);
+    }
+  }
+
+  /// Appends the fields that `?expanded` adds to a token.
+  private void expansion(JsonObject token) {
+    for (JsonObject role : token.objects("ExpandedRoles")) {
+      text.append("\nRole:\n").append(one(AclKind.ROLE, role, meta).indent(STEP.length()));
+    }
+    for (JsonObject policy : token.objects("ExpandedPolicies")) {
+      text.append("\nPolicy:\n").append(one(AclKind.POLICY, policy, meta).indent(STEP.length()));
+    }
+    text.append('\n');
+    line("Resolved By", token.text("ResolvedByAgent"));
+    line("Default Policy", token.text("AgentACLDefaultPolicy"));
+    line("Down Policy", token.text("AgentACLDownPolicy"));
   }
 
   /// Formats a time in UTC like Go.

@@ -1,6 +1,7 @@
 package org.consulkv.cli.acl;
 
 import org.consulkv.cli.client.Client;
+import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagSet;
 import org.jspecify.annotations.Nullable;
@@ -9,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 final class EntryFlags {
   private final AclKind kind;
   private final @Nullable Flag id;
+  private final @Nullable Flag accessorId;
   private final @Nullable Flag name;
 
   EntryFlags(FlagSet flags, AclKind kind) {
@@ -17,6 +19,8 @@ final class EntryFlags {
         kind == AclKind.AUTH_METHOD
             ? null
             : flags.string("id", "The ID of the " + kind.label() + ", or a unique prefix of it.");
+    accessorId =
+        kind == AclKind.TOKEN ? flags.string("accessor-id", "The same as -id.").hide() : null;
     name =
         kind == AclKind.AUTH_METHOD || kind.hasName()
             ? flags.string("name", "The name of the " + kind.label() + ".")
@@ -24,7 +28,23 @@ final class EntryFlags {
   }
 
   boolean isById() {
-    return id != null && !id.text().isEmpty();
+    return !id().isEmpty();
+  }
+
+  private String id() {
+    String given = id == null ? "" : id.text();
+    if (accessorId == null || !accessorId.isSet()) {
+      return given;
+    }
+    if (!given.isEmpty()) {
+      throw new CommandError("Cannot combine -id with -accessor-id");
+    }
+    return accessorId.text();
+  }
+
+  /// Describes the flag that the reference release does not list.
+  String help() {
+    return accessorId == null ? "" : "\n  You can write -accessor-id instead of -id.\n";
   }
 
   String name() {
@@ -43,8 +63,8 @@ final class EntryFlags {
 
   /// The id of the entry.
   String find(Client client) {
-    if (id != null && isById()) {
-      return kind.idOf(client, id.text());
+    if (isById()) {
+      return kind.idOf(client, id());
     }
     return kind == AclKind.AUTH_METHOD ? name() : kind.idOfName(client, name());
   }

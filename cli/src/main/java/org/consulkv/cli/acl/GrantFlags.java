@@ -22,7 +22,14 @@ final class GrantFlags {
         add -var=name:VALUE. See "consul acl templated-policy".
       """;
 
-  private final Flag template;
+  static final String TEMPLATE_UPDATE_HELP =
+      TEMPLATE_HELP
+          + "  The flag -append-templated-policy does the same, and -replace-templated-policy\n"
+          + "  also removes the other templated policies.\n";
+
+  private static final String REPLACE_TEMPLATES = "replace-templated-policy";
+
+  private final List<Flag> templates = new ArrayList<>();
   private final Flag variables;
   private final Flag policyIds;
   private final Flag policyNames;
@@ -39,11 +46,17 @@ final class GrantFlags {
         flags.list(
             "service-identity", "Service identity as SERVICE or SERVICE:DC1,DC2; may be repeated.");
     nodes = flags.list("node-identity", "Node identity as NODE:DATACENTER; may be repeated.");
-    template = flags.list("templated-policy", "Name of a templated policy to link.").hide();
+    templates.add(flags.list("templated-policy", "Name of a templated policy to link.").hide());
     variables = flags.list("var", "Its variable as name:VALUE.").hide();
     roleIds = withRoles ? flags.list("role-id", "ID of a role to link; may be repeated.") : null;
     roleNames =
         withRoles ? flags.list("role-name", "Name of a role to link; may be repeated.") : null;
+  }
+
+  /// Declares the flags for templated policies that only updates have.
+  void declareUpdateFlags(FlagSet flags) {
+    templates.add(flags.list("append-templated-policy", "A templated policy to add.").hide());
+    templates.add(flags.list(REPLACE_TEMPLATES, "Replaces the templated policies.").hide());
   }
 
   boolean isEmpty() {
@@ -51,7 +64,7 @@ final class GrantFlags {
         && !policyNames.isSet()
         && !services.isSet()
         && !nodes.isSet()
-        && !template.isSet()
+        && templates.stream().noneMatch(Flag::isSet)
         && (roleIds == null || !roleIds.isSet())
         && (roleNames == null || !roleNames.isSet());
   }
@@ -66,7 +79,7 @@ final class GrantFlags {
         : links(client, AclKind.ROLE, roleIds, roleNames);
   }
 
-  private static List<JsonObject> links(Client client, AclKind kind, Flag ids, Flag names) {
+  static List<JsonObject> links(Client client, AclKind kind, Flag ids, Flag names) {
     List<JsonObject> links = new ArrayList<>();
     names.all().forEach(name -> links.add(new JsonObject().put("Name", name)));
     ids.all().forEach(id -> links.add(new JsonObject().put("ID", kind.idOf(client, id))));
@@ -74,8 +87,12 @@ final class GrantFlags {
   }
 
   List<JsonObject> services() {
+    return services(services);
+  }
+
+  static List<JsonObject> services(Flag flag) {
     return each(
-        services,
+        flag,
         value -> {
           int colon = value.indexOf(':');
           JsonObject service =
@@ -87,13 +104,17 @@ final class GrantFlags {
   }
 
   List<JsonObject> nodes() {
+    return nodes(nodes);
+  }
+
+  static List<JsonObject> nodes(Flag flag) {
     return each(
-        nodes,
+        flag,
         value -> {
           int colon = value.indexOf(':');
           if (colon < 0) {
             throw new CommandError(
-                "Malformed -node-identity \"" + value + "\": must be NODE:DATACENTER");
+                "Malformed -" + flag.name() + " \"" + value + "\": must be NODE:DATACENTER");
           }
           return new JsonObject()
               .put("NodeName", value.substring(0, colon))
@@ -101,10 +122,16 @@ final class GrantFlags {
         });
   }
 
-  /// Adds the given templated policies to those of the entry.
+  /// Adds the given templated policies to those of the entry, or replaces them.
   void addTemplates(JsonObject entry) {
+    List<Flag> given = templates.stream().filter(Flag::isSet).toList();
+    if (given.size() > 1) {
+      throw new CommandError(
+          "Cannot combine -" + given.get(0).name() + " with -" + given.get(1).name());
+    }
+    Flag template = (given.isEmpty() ? templates : given).getFirst();
     if (variables.isSet() && template.all().size() != 1) {
-      throw new CommandError("-var requires exactly one -templated-policy");
+      throw new CommandError("-var requires exactly one -" + template.name());
     }
     if (template.isSet()) {
       JsonObject values = variables(variables, ':');
@@ -114,7 +141,7 @@ final class GrantFlags {
           each(
               template,
               name -> new JsonObject().put("TemplateName", name).put("TemplateVariables", values)),
-          true);
+          !template.name().equals(REPLACE_TEMPLATES));
     }
   }
 

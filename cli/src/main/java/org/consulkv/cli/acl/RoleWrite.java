@@ -16,11 +16,14 @@ public final class RoleWrite extends AclWriteCommand {
   public RoleWrite(boolean creates) {
     super(AclKind.ROLE, creates);
     update = creates ? null : new UpdateFlags(flags, kind);
+    if (!creates) {
+      grants.declareUpdateFlags(flags);
+    }
   }
 
   @Override
   String details() {
-    return GrantFlags.TEMPLATE_HELP;
+    return creates ? GrantFlags.TEMPLATE_HELP : GrantFlags.TEMPLATE_UPDATE_HELP;
   }
 
   @Override

@@ -9,7 +9,7 @@ import org.consulkv.cli.json.JsonObject;
 
 /// `consul acl token clone`.
 public final class TokenClone extends AclCommand {
-  private final Flag accessor = flags.string("id", "The accessor ID, or a unique prefix of it.");
+  private final EntryFlags accessor = new EntryFlags(flags, AclKind.TOKEN);
   private final Flag description =
       flags.string(
           "description", "What the new token is for. By default, copied from the other token.");
@@ -26,7 +26,8 @@ public final class TokenClone extends AclCommand {
       Creates a token with the same policies, roles and identities as another one.
 
           $ consul acl token clone -id 4c3b -description "for the second agent"
-    """;
+    """
+        + accessor.help();
   }
 
   @Override
@@ -37,10 +38,10 @@ public final class TokenClone extends AclCommand {
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
     boolean _ = isJson();
-    if (accessor.text().isEmpty()) {
-      return terminal.fail("Must specify the -id parameter");
+    if (!accessor.isById()) {
+      return terminal.fail(accessor.missingFlag());
     }
-    String path = kind.path(kind.idOf(client, accessor.text())) + "/clone";
+    String path = kind.path(accessor.find(client)) + "/clone";
     JsonObject body = new JsonObject().put("Description", description.text());
     return show(send(client.put(path), body), false, terminal);
   }

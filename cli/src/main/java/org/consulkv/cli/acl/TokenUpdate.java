@@ -1,15 +1,18 @@
 package org.consulkv.cli.acl;
 
+import java.util.List;
 import org.consulkv.cli.client.Client;
+import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.json.JsonObject;
 
 /// `consul acl token update`. As in Consul, the flags replace all policies, roles and identities of
-/// the token, even if none is given; with `-merge-…` they are added.
+/// the token, even if none is given; with `-merge-…` they are added. A command with a flag that
+/// Consul 1.10 lacks keeps the kinds of links that it does not name.
 public final class TokenUpdate extends AclWriteCommand {
   private final GrantFlags grants = new GrantFlags(flags, true);
-  private final Flag accessor = flags.string("id", "The accessor ID, or a unique prefix of it.");
+  private final EntryFlags accessor = new EntryFlags(flags, AclKind.TOKEN);
   private final Flag description = flags.string("description", "What the token is for.");
   private final Flag mergePolicies =
       flags.toggle("merge-policies", "Keeps its policies and adds the given ones.");
@@ -22,9 +25,18 @@ public final class TokenUpdate extends AclWriteCommand {
       flags.toggle("merge-node-identities", "Keeps its node identities and adds the given ones.");
   private final Flag upgrade =
       flags.toggle("upgrade-legacy", "Removes the rules of a token from before Consul 1.4.");
+  private final Flag appendPolicyIds = flags.list("append-policy-id", "A policy to add.").hide();
+  private final Flag appendPolicyNames =
+      flags.list("append-policy-name", "A policy to add.").hide();
+  private final Flag appendRoleIds = flags.list("append-role-id", "A role to add.").hide();
+  private final Flag appendRoleNames = flags.list("append-role-name", "A role to add.").hide();
+  private final Flag appendServices =
+      flags.list("append-service-identity", "An identity to add.").hide();
+  private final Flag appendNodes = flags.list("append-node-identity", "An identity to add.").hide();
 
   public TokenUpdate() {
     super(AclKind.TOKEN, false);
+    grants.declareUpdateFlags(flags);
   }
 
   @Override
@@ -33,30 +45,68 @@ public final class TokenUpdate extends AclWriteCommand {
 
       The given policies, roles and identities replace those of the token. To add them
       instead, use -merge-policies, -merge-roles, …
+
+      The flags -append-policy-id, -append-policy-name, -append-role-id, -append-role-name,
+      and -append-service-identity and -append-node-identity add one link each. With these,
+      or with -accessor-id, the kinds of links that you do not name stay as they are.
     """
-        + GrantFlags.TEMPLATE_HELP;
+        + accessor.help()
+        + GrantFlags.TEMPLATE_UPDATE_HELP;
   }
 
   @Override
   String missingFlag() {
-    return accessor.text().isEmpty() ? "Must specify the -id parameter" : "";
+    return accessor.missingFlag();
   }
 
   @Override
   JsonObject entry(Client client, Terminal terminal) {
-    JsonObject token = kind.read(client, kind.idOf(client, accessor.text()));
+    JsonObject token = kind.read(client, accessor.find(client));
     if (description.isSet()) {
       token.put("Description", description.text());
     }
     if (upgrade.isOn()) {
       token.put("Rules", "");
     }
-    GrantFlags.set(token, "Policies", grants.policies(client), mergePolicies.isOn());
-    GrantFlags.set(token, "Roles", grants.roles(client), mergeRoles.isOn());
-    GrantFlags.set(token, "ServiceIdentities", grants.services(), mergeServices.isOn());
-    GrantFlags.set(token, "NodeIdentities", grants.nodes(), mergeNodes.isOn());
+    update(
+        token,
+        "Policies",
+        grants.policies(client),
+        mergePolicies,
+        GrantFlags.links(client, AclKind.POLICY, appendPolicyIds, appendPolicyNames));
+    update(
+        token,
+        "Roles",
+        grants.roles(client),
+        mergeRoles,
+        GrantFlags.links(client, AclKind.ROLE, appendRoleIds, appendRoleNames));
+    update(
+        token,
+        "ServiceIdentities",
+        grants.services(),
+        mergeServices,
+        GrantFlags.services(appendServices));
+    update(token, "NodeIdentities", grants.nodes(), mergeNodes, GrantFlags.nodes(appendNodes));
     grants.addTemplates(token);
     return token;
+  }
+
+  private void update(
+      JsonObject token,
+      String field,
+      List<JsonObject> given,
+      Flag merge,
+      List<JsonObject> appended) {
+    if (!given.isEmpty() && !appended.isEmpty()) {
+      throw new CommandError("Cannot both set and append to the token's " + field);
+    }
+    GrantFlags.set(token, field, given, merge.isOn() || (given.isEmpty() && keepsUnnamedLinks()));
+    GrantFlags.set(token, field, appended, true);
+  }
+
+  private boolean keepsUnnamedLinks() {
+    return flags.given().stream()
+        .anyMatch(given -> given.flag().name().matches("accessor-id|append-.*|.*templated-policy"));
   }
 
   @Override
