@@ -19,6 +19,8 @@ export function accessControlTests() {
     assert.ok(!(await stored()).includes(token.SecretID));
     await visit(page, "servers");
     await see(page, 'operator = "read"');
+    await visit(page, "metrics");
+    await see(page, /agent.* policy = "read"/);
 
     await press(page, "reader");
     await page.getByLabel("Stay logged in").check();
@@ -64,6 +66,12 @@ export function accessControlTests() {
     await submit(page, "Delete");
     await see(page, "Anonymous Token");
     assert.ok((await agent.json("acl/tokens")).every((token) => token.Description !== "Ada"));
+  });
+
+  browserTest("does not report a malformed ID as a lost connection", async (page) => {
+    await visit(page, "tokens/cut-off");
+    await see(page, "UUID must be");
+    await gone(page, "This page may be out of date");
   });
 
   browserTest("edits an auth method and its binding rules", async (page) => {

@@ -44,6 +44,17 @@ export function healthTests() {
     await gone(page, "mailer-new");
   });
 
+  browserTest("keeps columns readable next to a long name with markup", async (page) => {
+    const name = `<b>a/b?#%${"x".repeat(200)}`;
+    await register(agent, "ams-app-1", name, "odd", "critical", "odd output");
+    await visit(page, "overview");
+    const node = row(page, "odd output").getByRole("link", { name: "ams-app-1" });
+    assert.equal(await node.evaluate((link) => link.getClientRects().length), 1);
+    await follow(page, name);
+    await see(page, "10.0.1.11:");
+    await agent.put("catalog/deregister", { Node: "ams-app-1", ServiceID: "odd" });
+  });
+
   browserTest("reads from the selected datacenter", async (page) => {
     await page.goto("#/elsewhere/nodes");
     await see(page, "No path to datacenter");

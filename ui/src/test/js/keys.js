@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { until } from "./support/agent.js";
 import { button, downloaded, field, follow, gone, press, row, see, submit } from "./support/browser.js";
-import { LARGE_VALUE, addLargeFolder } from "./support/data.js";
+import { LARGE_VALUE, addLargeFolder, range } from "./support/data.js";
 import { agent, browserTest, proxy, visit } from "./support/fixture.js";
 
 const MAX_FLAGS = "18446744073709551615";
@@ -125,6 +125,54 @@ export function keyTests() {
     await gone(page, "Import keys");
     await row(page, "moved/").waitFor();
     assert.ok((await contents("moved/")) === original && (await contents("source/")) === original);
+  });
+
+  browserTest("renames nothing if the last key of a folder exists at the target", async (page) => {
+    await addLargeFolder(agent, "whole/", 70);
+    await agent.put("kv/occupied/key-9", "kept");
+    await visit(page, "kv/whole/");
+    await press(page, "Rename");
+    await submit(page, "Rename", { "New path": "occupied" });
+    await see(page, "occupied/key-9 exists already");
+    assert.deepEqual(await agent.json("kv/occupied/?keys"), ["occupied/key-9"]);
+    await page.keyboard.press("Escape");
+  });
+
+  browserTest("imports nothing from a file with a conflict, and ignores the case of fields", async (page) => {
+    const entries = range(70).map((at) => ({ key: `imported/${at}`, Value: "eA==" }));
+    const upload = async (text) => {
+      await field(page, "Exported file").setInputFiles({
+        name: "a",
+        mimeType: "text/plain",
+        buffer: Buffer.from(text),
+      });
+      await submit(page, "Import");
+    };
+    await visit(page, "kv/imported/");
+    await press(page, "Import");
+    await upload("a: 1");
+    await see(page, "must contain a JSON list");
+    await upload(JSON.stringify([...entries, entries[0]]));
+    await see(page, "Entry 71 of the file repeats the key imported/0");
+    await upload(JSON.stringify([...entries, { key: "shop/checkout/version" }]));
+    await see(page, "shop/checkout/version exists already");
+    assert.equal(await agent.value("imported/0"), null);
+    await upload(JSON.stringify(entries));
+    await see(page, /^Imported 70 keys$/);
+    assert.equal(await agent.value("imported/0"), "x");
+  });
+
+  browserTest("reveals hidden spaces and mixed line ends, and moves a key into a folder", async (page) => {
+    await agent.put("kv/odd/name%20", "a\r\nb\n");
+    await visit(page, "kv/odd/");
+    await follow(page, '"name "');
+    await field(page, "Value").fill("edited");
+    await see(page, "all line ends of this value to CRLF");
+    await press(page, "Discard");
+    await press(page, "Rename");
+    await submit(page, "Rename", { "New path": "odd/below/" });
+    await see(field(page, "Breadcrumbs"), "below");
+    assert.equal(await agent.value("odd/below/name%20"), "a\r\nb\n");
   });
 
   browserTest("offers no changes in read-only mode", async (page) => {

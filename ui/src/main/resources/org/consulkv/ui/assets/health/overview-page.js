@@ -3,6 +3,7 @@ import { filterField, pagedTable } from "../components/lists.js";
 import { badge, empty, figure, heading, loaded } from "../components/widgets.js";
 import { matches, number } from "../core/format.js";
 import { link, param, route } from "../core/router.js";
+import { agent } from "../core/state.js";
 import { View } from "../core/view.js";
 import { READ_CATALOG, failingFor, output, statusOf, tally, watchSummary } from "./health.js";
 
@@ -36,7 +37,8 @@ customElements.define("overview-page", OverviewPage);
 function overview({ Services, Nodes, Failures }) {
   if (Nodes.length === 0) return empty("No nodes or services", READ_CATALOG);
   const shown = Failures.filter((row) => matches(param("search"), [row.ServiceName, row.Node, row.Name, row.Output]));
-  const none = empty(Failures.length > 0 ? "No failing check matches" : "All checks are passing");
+  const allPassing = agent.aclEnabled ? "All checks that your token may read are passing" : "All checks are passing";
+  const none = empty(Failures.length > 0 ? "No failing check matches" : allPassing);
   return html`
     <div class="grid">
       ${figure("Services", number(Services.length), tally(Services))}

@@ -40,8 +40,8 @@ export async function transact(operations) {
     if (!(error instanceof ApiError && error.status === 409)) throw error;
     const { OpIndex, What } = JSON.parse(error.message).Errors[0];
     const { Verb, Key } = operations[OpIndex];
-    const reason = Verb === "cas" ? "exists already" : "was changed meanwhile";
-    const message = What.includes("index is stale") ? `The key ${Key} ${reason}.` : What;
+    const reason = Verb === "delete-cas" ? "was changed meanwhile" : "exists already";
+    const message = /index is stale| exists$/.test(What) ? `The key ${Key} ${reason}.` : What;
     throw new ApiError(error.status, message, rule(Verb === "delete-tree" ? "key_prefix" : "key", Key, "write"));
   }
 }
@@ -75,14 +75,46 @@ async function apply(steps, progress) {
 }
 
 /**
+ * Throws if one of the keys exists.
+ * @param {string[]} keys
+ * @param {Progress} progress
+ */
+async function requireAbsent(keys, progress) {
+  for (let start = 0; start < keys.length; start += MAX_OPERATIONS) {
+    progress.signal.throwIfAborted();
+    const batch = keys.slice(start, start + MAX_OPERATIONS);
+    await transact(batch.map((Key) => ({ Verb: "check-not-exists", Key })));
+    progress.advance(batch.length);
+  }
+}
+
+/** @param {Entry[]} entries */
+function requireUnlocked(entries) {
+  const locked = entries.find((entry) => entry.Locked);
+  if (locked) throw new Error(`The key ${locked.Key} is locked by a session. Renaming it would break the lock.`);
+}
+
+/**
+ * Throws if a lock or an existing key would stop the transfer of a folder halfway. Changes nothing.
+ * @param {{ from: string, to: string, move: boolean }} how
+ * @param {Progress} progress
+ */
+export async function checkTransfer({ from, to, move }, progress) {
+  for await (const entries of entriesBelow(from, progress.signal)) {
+    if (move) requireUnlocked(entries);
+    const targets = entries.map(({ Key }) => to + Key.slice(from.length));
+    await requireAbsent(targets, progress);
+  }
+}
+
+/**
  * Copies or moves entries. Never replaces a key, and never deletes one that was changed after it was read.
  * @param {Entry[]} entries
  * @param {{ from: string, to: string, move: boolean }} how
  * @param {Progress} progress
  */
 export async function transfer(entries, { from, to, move }, progress) {
-  const locked = move && entries.find((entry) => entry.Locked);
-  if (locked) throw new Error(`The key ${locked.Key} is locked by a session. Renaming it would break the lock.`);
+  if (move) requireUnlocked(entries);
   const steps = entries.map(({ Key, Value, Flags, ModifyIndex }) => {
     const create = { Verb: "cas", Key: to + Key.slice(from.length), Value, Flags, Index: 0 };
     return move ? [create, { Verb: "delete-cas", Key, Index: ModifyIndex }] : [create];
@@ -110,22 +142,44 @@ export async function exportFolder(prefix, progress) {
  * Checks a whole file in the format of `consul kv export`, and then writes its keys.
  * @param {string} text
  * @param {{ prefix: string, replace: boolean }} how
- * @param {Progress} progress
+ * @param {Progress} checking
+ * @param {Progress} writing
  */
-export async function importFile(text, { prefix, replace }, progress) {
-  const items = parseWithFlags(text);
-  if (!Array.isArray(items)) throw new Error("The file must contain a JSON list, as consul kv export writes it.");
+export async function importFile(text, { prefix, replace }, checking, writing) {
+  const keys = new Set();
   const verb = replace ? { Verb: "set" } : { Verb: "cas", Index: 0 };
-  const steps = items.map((item, at) => {
-    const [key, Value, Flags] = [item?.key, item?.value ?? "", String(item?.flags ?? 0)];
+  const steps = parseExport(text).map((item, at) => {
+    const [key, Value, Flags] = [item.key, item.value ?? "", String(item.flags ?? 0)];
     const where = `Entry ${at + 1} of the file`;
     if (typeof key !== "string" || key === "") throw new Error(`${where}: "key" must be a string and not empty.`);
     if (!isBase64(Value)) throw new Error(`${where}: "value" must be Base64.`);
     if (!/^\d+$/.test(Flags) || BigInt(Flags) >= 2n ** 64n)
       throw new Error(`${where}: "flags" must be an unsigned 64-bit number.`);
-    return [{ ...verb, Key: prefix + key, Value, Flags }];
+    const Key = prefix + key;
+    if (!replace && keys.has(Key)) throw new Error(`${where} repeats the key ${key}.`);
+    keys.add(Key);
+    return [{ ...verb, Key, Value, Flags }];
   });
-  await apply(steps, progress);
+  if (!replace) await requireAbsent([...keys], checking);
+  await apply(steps, writing);
+}
+
+/**
+ * Returns the entries with field names in lower case, because `consul kv import` ignores their case.
+ * @param {string} text
+ */
+function parseExport(text) {
+  const expected = "The file must contain a JSON list, as consul kv export writes it.";
+  let items;
+  try {
+    items = parseWithFlags(text);
+  } catch (cause) {
+    throw new Error(`${expected} ${cause}`, { cause });
+  }
+  if (!Array.isArray(items)) throw new Error(expected);
+  return items.map((item) =>
+    Object.fromEntries(Object.entries(item ?? {}).map(([name, value]) => [name.toLowerCase(), value])),
+  );
 }
 
 /** @param {unknown} value */

@@ -1,10 +1,10 @@
 // The dialogs of keys and folders.
-import { html, nothing } from "lit";
+import { html } from "lit";
 import { download, openDialog } from "../components/dialog.js";
 import { urlOf } from "../core/api.js";
 import { count } from "../core/format.js";
 import { encodePath, leaveTo, link, route } from "../core/router.js";
-import { entriesBelow, exportFolder, importFile, transact, transfer } from "./bulk.js";
+import { checkTransfer, entriesBelow, exportFolder, importFile, transact, transfer } from "./bulk.js";
 import { asFolder, baseName, keyLink, parentOf } from "./keys.js";
 
 /** @import { Entry } from "./bulk.js" */
@@ -65,14 +65,15 @@ export function openTransfer(source, action) {
       <label>New path <input name="to" value=${from} autocomplete="off" required /></label>
       <p class="muted">
         Existing keys are never replaced.
-        ${isFolder ? "Keys are written in batches, so other clients can see a part of the result." : nothing}
+        ${isFolder ? "The keys that you may read are written in batches, so other clients can see a part of the result." : "End the path with a slash to keep the name of the key."}
       </p>
     `,
     async submit(form, dialog) {
       const name = checked(String(form.get("to")));
-      const to = isFolder ? asFolder(name) : name;
+      const to = isFolder ? asFolder(name) : name + (name.endsWith("/") ? baseName(from) : "");
       if (isFolder && (to.startsWith(from) || from.startsWith(to)))
         throw new Error("Neither folder may contain the other.");
+      if (isFolder) await checkTransfer({ from, to, move }, progressIn(dialog, "Checked"));
       const progress = progressIn(dialog, move ? "Renamed" : "Copied");
       for await (const batch of isFolder ? entriesBelow(from, dialog.signal) : [[source]]) {
         await transfer(batch, { from, to, move }, progress);
@@ -131,7 +132,7 @@ export function openImport() {
       const text = await /** @type {File} */ (form.get("file")).text();
       const prefix = checked(asFolder(String(form.get("prefix"))));
       const progress = progressIn(dialog, "Imported");
-      await importFile(text, { prefix, replace: form.has("replace") }, progress);
+      await importFile(text, { prefix, replace: form.has("replace") }, progressIn(dialog, "Checked"), progress);
       return progress.summary();
     },
   });

@@ -9,7 +9,7 @@ import { link, param } from "../core/router.js";
 import { prefers } from "../core/state.js";
 import { View } from "../core/view.js";
 import { openCreate, openDelete, openExport, openImport, openTransfer } from "./dialogs.js";
-import { asFolder, baseName, breadcrumbs, keyLink } from "./keys.js";
+import { asFolder, baseName, breadcrumbs, displayName, keyLink } from "./keys.js";
 
 /** @typedef {{ Key: string, Folder?: boolean, Size?: number, Locked?: boolean, Match?: string }} Row */
 
@@ -36,7 +36,7 @@ export default class FolderPage extends View {
     }
     const none = search ? empty("No key matches") : empty("No keys here", rule("key_prefix", prefix, "read"));
     return html`
-      ${heading(baseName(prefix) || "Keys", { above: prefix && breadcrumbs(prefix), actions: this.#actions() })}
+      ${heading(displayName(baseName(prefix)) || "Keys", { above: prefix && breadcrumbs(prefix), actions: this.#actions() })}
       <div class="row">${filterField("Search this folder and below")} ${filterToggle("Also in values", "values")}</div>
       ${loaded(page, ({ Rows, Total }) => (Total > 0 ? [this.#table(Rows), pager(Total)] : none))}
     `;
@@ -65,7 +65,7 @@ export default class FolderPage extends View {
     /** @param {Row} row */
     const name = ({ Key, Folder, Locked, Match }) => html`
       <a class="entry" href=${Folder ? link("kv", Key) : keyLink(Key)}>
-        ${icon(Folder ? "folder" : "file")} ${Key.slice(this.#folder.length) || "(value of the folder)"}
+        ${icon(Folder ? "folder" : "file")} ${displayName(Key.slice(this.#folder.length)) || "(value of the folder)"}
       </a>
       ${Locked ? tags(["locked"]) : nothing}
       ${Match ? html`<pre class="output">${Match.replace(/\s+/g, " ")}</pre>` : nothing}

@@ -11,7 +11,7 @@ import { encodePath, link } from "../core/router.js";
 import { View } from "../core/view.js";
 import { openDelete, openTransfer } from "./dialogs.js";
 import { diff } from "./diff.js";
-import { baseName, breadcrumbs, decodeBase64, parseWithFlags } from "./keys.js";
+import { baseName, breadcrumbs, decodeBase64, displayName, parseWithFlags } from "./keys.js";
 
 /** @import { Language } from "../components/syntax.js" */
 /** @typedef {ReturnType<typeof parseEntry>} Stored */
@@ -66,7 +66,7 @@ export default class KeyPage extends View {
   render() {
     const stored = this.#live?.data;
     const writable = this.mayWrite("key", this.#key);
-    const title = heading(baseName(this.#key), {
+    const title = heading(displayName(baseName(this.#key)), {
       above: breadcrumbs(this.#key),
       below: stored === null && "This key does not exist. Saving creates it.",
       actions: stored && this.#actions(stored, writable),
@@ -77,6 +77,7 @@ export default class KeyPage extends View {
       ${title} ${stored?.Session ? this.#lock(stored.Session) : nothing}
       ${this.#hasConflict && !this.busy ? this.#conflict() : nothing} ${problem(this.failure)}
       ${isBinary ? empty("This value is binary and cannot be edited here") : this.#editor(writable)}
+      ${stored?.hasMixedLineEnds && this.#draft ? lineEndWarning(stored) : nothing}
       ${stored ? details(stored) : nothing}
     `;
   }
@@ -212,6 +213,11 @@ export default class KeyPage extends View {
 customElements.define("key-page", KeyPage);
 
 /** @param {Stored} stored */
+function lineEndWarning({ hasCrLf }) {
+  return html`<p class="notice warning">Saving changes all line ends of this value to ${hasCrLf ? "CRLF" : "LF"}.</p>`;
+}
+
+/** @param {Stored} stored */
 function details({ content, Flags, CreateIndex, ModifyIndex }) {
   return facts({
     Size: bytes(content.length),
@@ -233,6 +239,7 @@ function parseEntry(response) {
     content,
     text: text.replace(/\r\n?/g, "\n"), // as text areas do
     hasCrLf: /^[^\n]*\r\n/.test(text),
+    hasMixedLineEnds: text.includes("\r") && /\r(?!\n)|(?<!\r)\n/.test(text),
     isBinary: /[\0\ufffd]/.test(text),
   };
 }

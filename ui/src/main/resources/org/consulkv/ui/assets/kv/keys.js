@@ -15,6 +15,13 @@ export const baseName = (name) => name.slice(parentOf(name).length);
 export const asFolder = (name) => (name === "" || name.endsWith("/") ? name : `${name}/`);
 
 /**
+ * Quotes a name with white space that would be invisible, so that "a " does not look like "a".
+ * @param {string} name
+ */
+export const displayName = (name) =>
+  /^ | $|  |[\0-\x1f]/.test(name) ? JSON.stringify(name).replaceAll(" ", "\u00a0") : name;
+
+/**
  * Links to all folders above a key or folder.
  * @param {string} name
  * @returns {unknown[]}
