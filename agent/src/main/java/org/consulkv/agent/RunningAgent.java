@@ -198,6 +198,13 @@ public final class RunningAgent implements Agent {
   }
 
   private void registerGauges() {
+    identities
+        .replicator()
+        .ifPresent(replicator -> {
+          metrics.gauge(
+              "leader.replication.config-entries.status", () -> replicator.isHealthy() ? 1 : 0);
+          metrics.gauge("leader.replication.config-entries.index", replicator::index);
+        });
     ProcessGauges.register(metrics);
     metrics.gauge("version", () -> 1, "version", Version.NUMBER, "pre_release", "");
     metrics.gauge("cache.entries_count", node.router()::cachedAnswers);

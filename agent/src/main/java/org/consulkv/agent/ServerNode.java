@@ -141,7 +141,7 @@ final class ServerNode implements AutoCloseable {
           metrics.counter(leads ? "raft.state.leader" : "raft.state.follower").add(1);
           if (leads) {
             cluster.announceLeader();
-            config.configEntries().forEach(entry -> create(server, entry));
+            createBootstrapEntries(config, server);
           }
         });
     ClusterRpc.addMethods(
@@ -192,6 +192,14 @@ final class ServerNode implements AutoCloseable {
                     data, dependencies.clock(), dependencies.timers(), Thread::startVirtualThread)),
         LeaderContactMetrics.start(server, metrics, dependencies.timers()),
         new GracefulShutdown(server, gate, dependencies.timers()));
+  }
+
+  private static void createBootstrapEntries(AgentConfig config, Server server) {
+    if (config.node().isInPrimaryDatacenter()) {
+      config.configEntries().forEach(entry -> create(server, entry));
+    } else if (!config.configEntries().isEmpty()) {
+      LOG.warn("config_entries.bootstrap is ignored outside the primary datacenter");
+    }
   }
 
   /// Creates an entry of `config_entries.bootstrap`, unless it exists.

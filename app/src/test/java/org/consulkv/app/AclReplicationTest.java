@@ -114,6 +114,34 @@ class AclReplicationTest {
   }
 
   @Test
+  void intentionsAreWrittenInThePrimaryAndHoldEverywhere() {
+    String pair = "&source=web&destination=db";
+    String exact = "/v1/connect/intentions/exact";
+    String check = "/v1/connect/intentions/check" + AS_ROOT + pair;
+    String allow = "{\"Action\":\"allow\"}";
+    assertThat(replica.put(exact + "?token=anonymous" + pair, allow)).startsWith("403");
+    assertThat(client.put(exact + AS_ROOT + pair, allow)).startsWith("200");
+    assertThat(primary.get(check)).contains("true");
+    Await.until(() -> replica.get(check).contains("true") && client.get(check).contains("true"));
+    Await.until(() -> replica.metric("leader_replication_config_entries_status") == 1);
+
+    assertThat(replica.answer("DELETE", "/v1/config/service-intentions/db" + AS_ROOT, ""))
+        .startsWith("200");
+    assertThat(primary.get(check)).contains("false");
+    Await.until(() -> replica.get(check).contains("false") && client.get(check).contains("false"));
+  }
+
+  @Test
+  void secondaryDatacentersSignLeavesForPermittedTokens() {
+    String leaf = "/v1/agent/connect/ca/leaf/web";
+    assertThat(client.get(leaf)).startsWith("403");
+    String unreplicated = client.get(leaf + "?token=" + newSecret());
+    String domain = field(primary.get("/v1/connect/ca/roots"), "TrustDomain");
+    assertThat(unreplicated).contains(domain + "/ns/default/dc/dc3/svc/web");
+    assertThat(replica.get(leaf + AS_ROOT)).contains(domain + "/ns/default/dc/dc2/svc/web");
+  }
+
+  @Test
   void reportsReplicationInMetrics() {
     for (String name :
         List.of("policies_status", "policies_index", "roles_status", "tokens_index")) {

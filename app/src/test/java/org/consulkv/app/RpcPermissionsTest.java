@@ -146,6 +146,11 @@ class RpcPermissionsTest {
               "node \"n\" { policy = \"write\" }",
               secret -> message(1, "n", 2, secret, 3, publicKey),
               answer -> !answer.startsWith(REFUSED));
+      case "config.changes" ->
+          new Call(
+              "service_prefix \"\" { policy = \"read\" }",
+              secret -> message(1, secret),
+              answer -> !answer.startsWith(REFUSED));
       case "connect.sign" ->
           new Call(
               "service \"web\" { policy = \"write\" }",

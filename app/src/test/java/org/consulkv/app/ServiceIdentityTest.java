@@ -27,6 +27,7 @@ import org.consulkv.cli.json.JsonWriter;
 import org.consulkv.pki.CertificateRequest;
 import org.consulkv.pki.Issuer;
 import org.consulkv.pki.KeyPairs;
+import org.consulkv.testkit.machine.Await;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -112,6 +113,10 @@ class ServiceIdentityTest {
         var threads = Executors.newSingleThreadExecutor()) {
       Peer db = new Peer(cluster.west, "db");
       Peer web = new Peer(cluster.inside, "web");
+      String names = "?source=guest&destination=db";
+      assertThat(cluster.east.put("/v1/connect/intentions/exact" + names, "{\"Action\":\"deny\"}"))
+          .startsWith("200");
+      Await.until(() -> cluster.west.get("/v1/connect/intentions/check" + names).contains("false"));
       SSLContext oldDb = db.context;
       SSLContext oldWeb = web.context;
       var rotation = new JsonObject().put("PrivateKey", KeyPairs.sec1Pem(Issuer.newKeys()));

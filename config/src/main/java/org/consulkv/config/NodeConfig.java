@@ -39,4 +39,8 @@ public record NodeConfig(
         disableHostNodeId,
         disableCoordinates);
   }
+
+  public boolean isInPrimaryDatacenter() {
+    return primaryDatacenter.equals(datacenter);
+  }
 }

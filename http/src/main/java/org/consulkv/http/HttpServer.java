@@ -164,7 +164,8 @@ public final class HttpServer implements AutoCloseable {
     RequestForwarder forwarder =
         new RequestForwarder(
             agent.router(), agent.server(), timeouts, agentConfig.cache(), mayBlock);
-    RequestRouting routing = new RequestRouting(config.datacenter(), forwarder);
+    RequestRouting routing =
+        new RequestRouting(config.datacenter(), agentConfig.node().primaryDatacenter(), forwarder);
     Server server = agent.server().orElseGet(DetachedServer::of);
     AccessControl access =
         new AccessControl(

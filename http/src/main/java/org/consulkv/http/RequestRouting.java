@@ -10,10 +10,12 @@ import org.consulkv.server.ErrorKind;
 /// Threading: immutable, so thread-safe.
 public final class RequestRouting {
   private final String datacenter;
+  private final String primaryDatacenter;
   private final RequestForwarder forwarder;
 
-  public RequestRouting(String datacenter, RequestForwarder forwarder) {
+  public RequestRouting(String datacenter, String primaryDatacenter, RequestForwarder forwarder) {
     this.datacenter = datacenter;
+    this.primaryDatacenter = primaryDatacenter;
     this.forwarder = forwarder;
   }
 
@@ -74,6 +76,13 @@ public final class RequestRouting {
   /// Forwards a request whose body names another datacenter.
   void forwardTo(ApiCall call, RemoteDatacenterException remote) {
     forwarder.toDatacenter(call, remote.datacenter);
+  }
+
+  /// Makes the primary datacenter answer all requests to an endpoint.
+  public Route.Endpoint inPrimary(Route.Endpoint endpoint) {
+    return primaryDatacenter.equals(datacenter)
+        ? endpoint
+        : call -> forwardToPrimary(call, primaryDatacenter);
   }
 
   /// Forwards a request for this datacenter to the primary one, which owns the data.

@@ -16,9 +16,9 @@ package org.consulkv.state;
 /// - the hyphens in ids of sessions and queries may be at any position;
 /// - transactions can read a node by its id.
 ///
-/// Version 3 adds the certificate authority for services. It also adds expiring keys, the history
-/// of keys and transactions with conditions. Since version 3, acquiring a lock stores its fencing
-/// number.
+/// Version 3 adds the certificate authority for services and the replication of configuration
+/// entries. It also adds expiring keys, the history of keys and transactions with conditions. Since
+/// version 3, acquiring a lock stores its fencing number.
 public final class StateVersion {
   /// The version of a new store, and of releases that do not report one.
   public static final int FIRST = 1;

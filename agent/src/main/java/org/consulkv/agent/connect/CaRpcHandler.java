@@ -20,8 +20,7 @@ import org.consulkv.server.Server;
 import org.consulkv.server.acl.Access;
 import org.consulkv.server.acl.Resource;
 import org.consulkv.server.blocking.BlockingQuery;
-import org.consulkv.server.blocking.ParkedQuery;
-import org.consulkv.server.blocking.Waiter;
+import org.consulkv.server.blocking.ChangeWait;
 import org.consulkv.server.connect.ServiceAuthority;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
@@ -127,30 +126,14 @@ final class CaRpcHandler {
     if (authority.stored().filter(ca -> ca.modifyIndex() == index).isEmpty()) {
       return CompletableFuture.completedFuture(null);
     }
-    CompletableFuture<Void> changed = new CompletableFuture<>();
-    ParkedQuery parked =
-        server.blockingQueries().ask(new CaQuery(), index, new ChangeWaiter(changed, MAY_BLOCK));
-    Timers.Scheduled timeout = timers.after(MAX_WAIT, parked::expire);
-    return changed.whenComplete((_, _) -> timeout.cancel());
+    return new ChangeWait(server.blockingQueries(), timers, MAX_WAIT, MAY_BLOCK)
+        .after(new CaQuery(), index);
   }
 
   private record CaQuery() implements BlockingQuery<Optional<ServiceCa>> {
     @Override
     public Indexed<Optional<ServiceCa>> evaluate(Snapshot snapshot, WatchSet watches) {
       return ServiceCaTable.get(snapshot, watches);
-    }
-  }
-
-  private record ChangeWaiter(CompletableFuture<Void> changed, Executor executor)
-      implements Waiter<Optional<ServiceCa>> {
-    @Override
-    public void answer(Indexed<Optional<ServiceCa>> result) {
-      changed.complete(null);
-    }
-
-    @Override
-    public void fail(RuntimeException failure) {
-      changed.completeExceptionally(failure);
     }
   }
 }

@@ -12,13 +12,15 @@ import org.consulkv.runtime.RandomSource;
 import org.consulkv.runtime.Timers;
 import org.consulkv.runtime.rpc.RpcMethods;
 import org.consulkv.server.Server;
+import org.consulkv.server.configentry.ConfigReplicationSource;
+import org.consulkv.server.configentry.ConfigReplicator;
 import org.consulkv.server.connect.CaClient;
 import org.consulkv.server.connect.CaMaintenance;
 import org.consulkv.server.connect.ServiceAuthority;
 import org.jspecify.annotations.Nullable;
 
-/// Assembles the parts of an agent that issue certificates to services. None of them generates a
-/// key or calls a server before the first request.
+/// Assembles the parts of an agent that issue certificates to services and replicate intentions.
+/// None of them generates a key before the first request.
 ///
 /// Threading: thread-safe.
 public final class ServiceIdentities implements AutoCloseable {
@@ -27,6 +29,7 @@ public final class ServiceIdentities implements AutoCloseable {
   private final LeafCache leaves;
   private final @Nullable ServiceAuthority authority;
   private final @Nullable CaMaintenance maintenance;
+  private final Optional<ConfigReplicator> replicator;
 
   /// @param server empty on a client agent
   /// @param methods receives the methods of a server
@@ -67,11 +70,41 @@ public final class ServiceIdentities implements AutoCloseable {
       client = new CaRpcClient(call -> handler.answer(call.method(), call.request()), router);
     }
     leaves = new LeafCache(client, clock, timers, random, mayBlock, LeafCache.MAX_ENTRIES);
+    replicator =
+        server.flatMap(it -> startReplication(config.node(), it, router, methods, tokens, timers));
+  }
+
+  private static Optional<ConfigReplicator> startReplication(
+      NodeConfig node,
+      Server server,
+      Router router,
+      RpcMethods methods,
+      AgentTokens tokens,
+      Timers timers) {
+    Executor worker = Thread::startVirtualThread;
+    if (node.isInPrimaryDatacenter()) {
+      ConfigReplicationRpc.serve(new ConfigReplicationSource(server, timers, worker), methods);
+      return Optional.empty();
+    }
+    var replicator =
+        new ConfigReplicator(
+            server,
+            new ConfigReplicationRpc(router, node.primaryDatacenter()),
+            () -> tokens.secret(AgentTokens.Kind.REPLICATION),
+            timers,
+            worker);
+    replicator.start();
+    return Optional.of(replicator);
+  }
+
+  /// Empty except on servers of secondary datacenters.
+  public Optional<ConfigReplicator> replicator() {
+    return replicator;
   }
 
   private static Optional<CaClient> primary(NodeConfig node, Router router) {
     String name = node.primaryDatacenter();
-    return name.equals(node.datacenter())
+    return node.isInPrimaryDatacenter()
         ? Optional.empty()
         : Optional.of(new CaRpcClient(call -> router.toDatacenter(name, call), router));
   }
@@ -91,6 +124,7 @@ public final class ServiceIdentities implements AutoCloseable {
   @Override
   public void close() {
     leaves.close();
+    replicator.ifPresent(ConfigReplicator::close);
     if (maintenance != null) {
       maintenance.close();
     }

@@ -44,11 +44,11 @@ public final class ConfigRoutes {
   }
 
   public void addTo(Routes routes) {
-    routes.at("/v1/config").on("PUT", Permission.DECIDED_BY_ENDPOINT, this::put);
+    routes.at("/v1/config").on("PUT", Permission.DECIDED_BY_ENDPOINT, routing.inPrimary(this::put));
     routes
         .at("/v1/config/")
         .onBlockingGet(Permission.rule("service:read", ConfigRoutes::requireRead), this::get)
-        .on("DELETE", Permission.DECIDED_BY_ENDPOINT, this::delete);
+        .on("DELETE", Permission.DECIDED_BY_ENDPOINT, routing.inPrimary(this::delete));
   }
 
   private void put(ApiCall call) {

@@ -47,18 +47,24 @@ public final class IntentionRoutes {
     routes
         .at("/v1/connect/intentions")
         .onBlockingGet(Permission.FILTERED, guarded(routing, this::list))
-        .on("POST", Permission.DECIDED_BY_ENDPOINT, guarded(routing, this::create))
+        .on(
+            "POST",
+            Permission.DECIDED_BY_ENDPOINT,
+            routing.inPrimary(guarded(routing, this::create)))
         .with(Route.Trait.ERRORS_CARRY_META);
     routes
         .at("/v1/connect/intentions/")
         .on("GET", Permission.DECIDED_BY_ENDPOINT, byId(IntentionRoutes::send))
-        .on("PUT", Permission.DECIDED_BY_ENDPOINT, byId(this::update))
-        .on("DELETE", Permission.DECIDED_BY_ENDPOINT, byId(this::deleteById));
+        .on("PUT", Permission.DECIDED_BY_ENDPOINT, routing.inPrimary(byId(this::update)))
+        .on("DELETE", Permission.DECIDED_BY_ENDPOINT, routing.inPrimary(byId(this::deleteById)));
     routes
         .at("/v1/connect/intentions/exact")
         .on("GET", Permission.DECIDED_BY_ENDPOINT, guarded(routing, this::get))
-        .on("PUT", Permission.DECIDED_BY_ENDPOINT, guarded(routing, this::put))
-        .on("DELETE", Permission.DECIDED_BY_ENDPOINT, guarded(routing, this::delete));
+        .on("PUT", Permission.DECIDED_BY_ENDPOINT, routing.inPrimary(guarded(routing, this::put)))
+        .on(
+            "DELETE",
+            Permission.DECIDED_BY_ENDPOINT,
+            routing.inPrimary(guarded(routing, this::delete)));
     routes
         .at("/v1/connect/intentions/match")
         .onBlockingGet(

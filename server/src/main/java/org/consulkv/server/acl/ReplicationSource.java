@@ -8,7 +8,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.consulkv.runtime.Clock;
 import org.consulkv.runtime.Timers;
-import org.consulkv.runtime.Timers.Scheduled;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.Consistency;
 import org.consulkv.server.ErrorKind;
@@ -18,8 +17,7 @@ import org.consulkv.server.acl.PrimaryDatacenter.ChangesRequest;
 import org.consulkv.server.acl.PrimaryDatacenter.GlobalToken;
 import org.consulkv.server.acl.PrimaryDatacenter.TokenRequest;
 import org.consulkv.server.blocking.BlockingQuery;
-import org.consulkv.server.blocking.ParkedQuery;
-import org.consulkv.server.blocking.Waiter;
+import org.consulkv.server.blocking.ChangeWait;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.WatchSet;
@@ -84,27 +82,8 @@ public final class ReplicationSource implements PrimaryDatacenter {
   }
 
   private CompletableFuture<Void> changeOrTimeout(long index) {
-    CompletableFuture<Void> done = new CompletableFuture<>();
-    Waiter<Boolean> waiter =
-        new Waiter<>() {
-          @Override
-          public Executor executor() {
-            return worker;
-          }
-
-          @Override
-          public void answer(Indexed<Boolean> result) {
-            done.complete(null);
-          }
-
-          @Override
-          public void fail(RuntimeException failure) {
-            done.completeExceptionally(failure);
-          }
-        };
-    ParkedQuery parked = server.blockingQueries().ask(new LastChange(), index, waiter);
-    Scheduled timeout = timers.after(MAX_WAIT, parked::expire);
-    return done.whenComplete((_, _) -> timeout.cancel());
+    return new ChangeWait(server.blockingQueries(), timers, MAX_WAIT, worker)
+        .after(new LastChange(), index);
   }
 
   /// Watches all policies, roles and tokens. Only the index of its result has a meaning.

@@ -62,6 +62,7 @@ public final class CommandCodec {
               QueryCommandCodec.KINDS,
               AutopilotCodec.KINDS,
               ConfigCommandCodec.KINDS,
+              ConfigCommandCodec.REPLICATION_KINDS,
               AclCommandCodec.KINDS,
               CaCodec.KINDS,
               ServiceCaCodec.KINDS)

@@ -33,6 +33,7 @@ public final class ConfigApply {
             ? delete(txn, key)
             : new ConfigOutcome.StaleIndex();
       }
+      case ConfigCommand.Replicate changes -> replicate(txn, changes);
       case Delete delete -> delete(txn, new ConfigEntry.Key(delete.kind(), delete.name()));
     };
   }
@@ -51,8 +52,22 @@ public final class ConfigApply {
     if (!error.isEmpty()) {
       return new Outcome.Failed(error);
     }
-    long created = before.map(ConfigEntry::createIndex).orElse(txn.index());
+    store(txn, entry);
+    return new ConfigOutcome.Stored();
+  }
+
+  private static void store(Transaction txn, ConfigEntry entry) {
+    long created =
+        txn.first(ConfigTable.ID, entry.key()).map(ConfigEntry::createIndex).orElse(txn.index());
     txn.put(ConfigTable.TABLE, entry.withIndexes(created, txn.index()));
+  }
+
+  private static Outcome replicate(Transaction txn, ConfigCommand.Replicate changes) {
+    changes.written().forEach(entry -> store(txn, entry));
+    for (Delete delete : changes.deleted()) {
+      txn.first(ConfigTable.ID, new ConfigEntry.Key(delete.kind(), delete.name()))
+          .ifPresent(entry -> txn.remove(ConfigTable.TABLE, entry));
+    }
     return new ConfigOutcome.Stored();
   }
 

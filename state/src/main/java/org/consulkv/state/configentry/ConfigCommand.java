@@ -1,5 +1,6 @@
 package org.consulkv.state.configentry;
 
+import java.util.List;
 import org.consulkv.state.Command;
 
 /// A change to the configuration entries.
@@ -16,4 +17,16 @@ public sealed interface ConfigCommand extends Command {
 
   /// The same, if the entry's ModifyIndex is the expected one.
   record CompareAndDelete(String kind, String name, long expectedIndex) implements ConfigCommand {}
+
+  /// Copies changes of the primary datacenter, which has checked the rules between entries.
+  record Replicate(List<ConfigEntry> written, List<Delete> deleted) implements ConfigCommand {
+    public Replicate {
+      written = List.copyOf(written);
+      deleted = List.copyOf(deleted);
+    }
+
+    public boolean isEmpty() {
+      return written.isEmpty() && deleted.isEmpty();
+    }
+  }
 }

@@ -3,12 +3,14 @@ package org.consulkv.state.configentry;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import org.consulkv.state.codec.CommandKind;
 import org.consulkv.state.codec.ProtobufFields;
 import org.consulkv.state.configentry.ConfigCommand.CompareAndDelete;
 import org.consulkv.state.configentry.ConfigCommand.CompareAndSet;
 import org.consulkv.state.configentry.ConfigCommand.Delete;
+import org.consulkv.state.configentry.ConfigCommand.Replicate;
 import org.consulkv.state.configentry.ConfigCommand.Set;
 
 /// Encodes commands on configuration entries.
@@ -18,6 +20,7 @@ public final class ConfigCommandCodec {
   private static final int ENTRY = 1;
   private static final int EXPECTED_INDEX = 2;
   private static final int DELETED_INDEX = 3;
+  private static final int DELETION = 2;
 
   public static final List<CommandKind<?>> KINDS =
       CommandKind.since(
@@ -38,10 +41,7 @@ public final class ConfigCommandCodec {
               92,
               Delete.class,
               delete -> 64,
-              (delete, out) -> {
-                ProtobufFields.text(out, KIND, delete.kind());
-                ProtobufFields.text(out, NAME, delete.name());
-              },
+              ConfigCommandCodec::writeDelete,
               ConfigCommandCodec::readDelete),
           new CommandKind<>(
               93,
@@ -53,6 +53,18 @@ public final class ConfigCommandCodec {
                 ProtobufFields.number(out, DELETED_INDEX, cas.expectedIndex());
               },
               ConfigCommandCodec::readCompareAndDelete));
+
+  public static final List<CommandKind<?>> REPLICATION_KINDS =
+      CommandKind.since(
+          3,
+          new CommandKind<>(
+              94,
+              Replicate.class,
+              changes ->
+                  changes.written().stream().mapToInt(ConfigCommandCodec::size).sum()
+                      + 64 * changes.deleted().size(),
+              ConfigCommandCodec::writeReplicate,
+              ConfigCommandCodec::readReplicate));
 
   private ConfigCommandCodec() {}
 
@@ -100,5 +112,35 @@ public final class ConfigCommandCodec {
       }
     }
     return new CompareAndDelete(kind, name, expected);
+  }
+
+  private static void writeDelete(Delete delete, CodedOutputStream out) throws IOException {
+    ProtobufFields.text(out, KIND, delete.kind());
+    ProtobufFields.text(out, NAME, delete.name());
+  }
+
+  private static void writeReplicate(Replicate changes, CodedOutputStream out) throws IOException {
+    for (ConfigEntry entry : changes.written()) {
+      out.writeByteArray(
+          ENTRY,
+          ProtobufFields.message(size(entry), inner -> ConfigCodec.ENTRY.write(entry, inner)));
+    }
+    for (Delete delete : changes.deleted()) {
+      out.writeByteArray(DELETION, ProtobufFields.message(64, inner -> writeDelete(delete, inner)));
+    }
+  }
+
+  private static Replicate readReplicate(CodedInputStream in) throws IOException {
+    List<ConfigEntry> written = new ArrayList<>();
+    List<Delete> deleted = new ArrayList<>();
+    for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
+      switch (ProtobufFields.field(tag)) {
+        case ENTRY ->
+            written.add(ConfigCodec.ENTRY.read(CodedInputStream.newInstance(in.readByteArray())));
+        case DELETION -> deleted.add(readDelete(CodedInputStream.newInstance(in.readByteArray())));
+        default -> in.skipField(tag);
+      }
+    }
+    return new Replicate(written, deleted);
   }
 }

@@ -29,10 +29,10 @@ public record ConfigEntry(
     return new ConfigEntry(kind, name, data, created, modified);
   }
 
-  Key key() {
+  public Key key() {
     return new Key(kind, name);
   }
 
-  /// Identifies an entry. Names are compared without case.
-  record Key(String kind, String name) {}
+  /// Identifies an entry. The table compares names without case.
+  public record Key(String kind, String name) {}
 }

@@ -30,4 +30,10 @@ public final class ConfigQueries {
         view.lastIndex(ConfigTable.TABLE),
         view.prefix(ConfigTable.ID, Index.nameKey(kind), watches).toList());
   }
+
+  /// The entries of all kinds.
+  public static Indexed<List<ConfigEntry>> all(StateView view, WatchSet watches) {
+    return view.indexed(
+        view.lastIndex(ConfigTable.TABLE), view.everything(ConfigTable.ID, watches).toList());
+  }
 }

@@ -1,0 +1,136 @@
+package org.consulkv.server.configentry;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.consulkv.base.time.Durations;
+import org.consulkv.runtime.AsyncErrors;
+import org.consulkv.runtime.Bytes;
+import org.consulkv.runtime.Timers;
+import org.consulkv.server.Server;
+import org.consulkv.state.Indexed;
+import org.consulkv.state.configentry.ConfigCommand.Replicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Copies configuration entries, and thus intentions, from the primary datacenter while this server
+/// leads a secondary one. Each round sends the digest of the replica and applies the difference.
+///
+/// Threading: one round at a time; guarded by its own lock, which is not held during calls.
+public final class ConfigReplicator implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(ConfigReplicator.class);
+
+  /// Limits the load while the primary datacenter changes continuously.
+  private static final Duration PAUSE = Duration.ofMillis(100);
+
+  private static final Duration LEADER_POLL = Duration.ofSeconds(1);
+  private static final Duration FIRST_RETRY = Duration.ofSeconds(1);
+  private static final int MAX_DOUBLINGS = 3;
+
+  private final Server server;
+  private final Primary primary;
+  private final Supplier<String> token;
+  private final Timers timers;
+  private final Executor worker;
+  private Timers.@Nullable Scheduled next;
+  private int failures;
+  private volatile boolean closed;
+  private volatile boolean healthy;
+  private volatile long index;
+
+  /// The servers of the primary datacenter.
+  public interface Primary {
+    /// Returns the next changes for a replica, with the index of the primary datacenter's entries.
+    ///
+    /// @param blocks whether to wait for a change if there is no difference
+    CompletableFuture<Indexed<Replicate>> changes(String token, Bytes digest, boolean blocks);
+  }
+
+  /// @param token returns the secret of the replication token; empty if there is none
+  /// @param worker hashes the entries
+  public ConfigReplicator(
+      Server server, Primary primary, Supplier<String> token, Timers timers, Executor worker) {
+    this.server = server;
+    this.primary = primary;
+    this.token = token;
+    this.timers = timers;
+    this.worker = worker;
+  }
+
+  public void start() {
+    schedule(PAUSE, false);
+  }
+
+  /// Whether this server leads and its last round succeeded.
+  public boolean isHealthy() {
+    return healthy && server.leads();
+  }
+
+  /// The index of the primary datacenter up to which this server has replicated everything.
+  public long index() {
+    return index;
+  }
+
+  private synchronized void schedule(Duration delay, boolean blocks) {
+    if (!closed) {
+      next = timers.after(delay, () -> round(blocks));
+    }
+  }
+
+  private void round(boolean blocks) {
+    if (!server.leads()) {
+      healthy = false;
+      schedule(LEADER_POLL, false);
+      return;
+    }
+    var _ =
+        CompletableFuture.supplyAsync(
+                () -> ConfigDigest.of(server.reads().snapshot()).encode(), worker)
+            .thenCompose(digest -> primary.changes(token.get(), digest, blocks))
+            .thenComposeAsync(this::apply, worker)
+            .whenComplete((changes, failure) -> {
+              if (failure == null) {
+                succeeded(changes);
+              } else {
+                failed(failure);
+              }
+            });
+  }
+
+  private CompletableFuture<Indexed<Replicate>> apply(Indexed<Replicate> changes) {
+    return changes.value().isEmpty() || closed
+        ? CompletableFuture.completedFuture(changes)
+        : server.writes().proposeAsLeader(changes.value()).thenApply(_ -> changes);
+  }
+
+  private synchronized void succeeded(Indexed<Replicate> changes) {
+    healthy = true;
+    failures = 0;
+    boolean upToDate = changes.value().isEmpty();
+    if (upToDate) {
+      index = changes.index();
+    }
+    schedule(PAUSE, upToDate);
+  }
+
+  private synchronized void failed(Throwable failure) {
+    healthy = false;
+    if (!closed && server.leads()) {
+      LOG.atWarn()
+          .addKeyValue("error", AsyncErrors.cause(failure).getMessage())
+          .log("replication of configuration entries and intentions failed, will retry");
+    }
+    schedule(Durations.multiply(FIRST_RETRY, 1L << failures), false);
+    failures = Math.min(failures + 1, MAX_DOUBLINGS);
+  }
+
+  @Override
+  public synchronized void close() {
+    closed = true;
+    if (next != null) {
+      next.cancel();
+    }
+  }
+}
