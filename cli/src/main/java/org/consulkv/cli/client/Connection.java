@@ -15,6 +15,7 @@ import java.security.GeneralSecurityException;
 import java.time.Duration;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
+import org.jspecify.annotations.Nullable;
 
 /// A connection to the agent.
 ///
@@ -32,15 +33,31 @@ final class Connection {
     this.out = out;
   }
 
-  static Connection open(ClientConfig config, AgentAddress target) throws IOException {
-    if (target.unix()) {
-      return UnixSocket.open(target.host());
+  /// @param timeout how long the connection may stay open; null for no limit
+  static Connection open(ClientConfig config, AgentAddress target, @Nullable Duration timeout)
+      throws IOException {
+    Connection plain = target.unix() ? UnixSocket.open(target.host()) : of(connect(target));
+    if (timeout == null) {
+      return plain.withTlsIfNeeded(config, target);
     }
-    Socket socket = connect(target);
-    if (target.scheme().equals("https")) {
-      return TlsSocket.open(socket, config, target);
+    var deadline = new RequestDeadline(timeout);
+    deadline.start(plain);
+    try {
+      return deadline.wrap(plain.withTlsIfNeeded(config, target));
+    } catch (IOException e) {
+      deadline.cancel();
+      throw deadline.explain(e);
     }
+  }
+
+  private static Connection of(Socket socket) throws IOException {
     return new Connection(socket, socket.getInputStream(), socket.getOutputStream());
+  }
+
+  private Connection withTlsIfNeeded(ClientConfig config, AgentAddress target) throws IOException {
+    return socket instanceof Socket tcp && target.scheme().equals("https")
+        ? TlsSocket.open(tcp, config, target)
+        : this;
   }
 
   private static Socket connect(AgentAddress target) throws IOException {
@@ -100,7 +117,7 @@ final class Connection {
           socket.setSSLParameters(parameters);
         }
         socket.startHandshake();
-        return new Connection(socket, socket.getInputStream(), socket.getOutputStream());
+        return of(socket);
       } catch (GeneralSecurityException e) {
         plain.close();
         throw new IOException("tls: " + e.getMessage(), e);

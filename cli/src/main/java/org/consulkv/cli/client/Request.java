@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +17,7 @@ public final class Request {
 
   private final ClientConfig config;
   private final AgentAddress target;
+  private final @Nullable Duration timeout;
   private final String method;
   private final String path;
   private final List<String> params = new ArrayList<>(4);
@@ -24,9 +26,15 @@ public final class Request {
   private @Nullable InputStream stream;
   private long streamBytes;
 
-  Request(ClientConfig config, AgentAddress target, String method, String path) {
+  Request(
+      ClientConfig config,
+      AgentAddress target,
+      @Nullable Duration timeout,
+      String method,
+      String path) {
     this.config = config;
     this.target = target;
+    this.timeout = timeout;
     this.method = method;
     this.path = path;
     paramIfGiven("dc", config.datacenter());
@@ -72,7 +80,7 @@ public final class Request {
   public Response send() {
     Connection connection = null;
     try {
-      connection = Connection.open(config, target);
+      connection = Connection.open(config, target, timeout);
       write(connection.out());
       return Response.read(connection);
     } catch (IOException e) {

@@ -1,8 +1,6 @@
 package org.consulkv.cli.migrate;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-// conversion of snapshots. It skips what following omits on purpose: sessions with everything that
-// ends with them, and cluster membership.
 
 import java.io.InputStream;
 import java.util.Arrays;
@@ -162,7 +160,11 @@ final class ClusterComparison {
       if (!hasContent(response)) {
         return Optional.empty();
       }
-      Map<String, JsonObject> entries = new TreeMap<>();
+      // Before Consul 1.9, intentions can spell the same destination in different cases.
+      Map<String, JsonObject> entries =
+          kind.name().equals("intention")
+              ? new TreeMap<>(String.CASE_INSENSITIVE_ORDER)
+              : new TreeMap<>();
       var elements = new JsonElements(response.body());
       for (JsonObject entry = elements.next(); entry != null; entry = elements.next()) {
         if (!isSkipped(entry)) {

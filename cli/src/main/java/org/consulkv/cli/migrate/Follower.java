@@ -75,6 +75,12 @@ final class Follower {
           "-from and -http-addr must belong to different clusters, but both have the leader "
               + leader);
     }
+    if (hasAccessControl(source, "old cluster in CONSUL_FROM_TOKEN")
+        && !hasAccessControl(target, "new cluster in CONSUL_HTTP_TOKEN")) {
+      throw new CommandError(
+          "The old cluster uses access control; enable it in the new one, or anybody could read the"
+              + " copy");
+    }
     if (overwrite) {
       return;
     }
@@ -87,6 +93,15 @@ final class Follower {
         throw new CommandError(
             "The new cluster has keys or services; use -overwrite to replace its state");
       }
+    }
+  }
+
+  private static boolean hasAccessControl(Client client, String tokenHint) {
+    try (Response response = client.get("/v1/acl/policies").send()) {
+      if (response.status() == 403) {
+        throw new CommandError("Permission denied: provide a management token of the " + tokenHint);
+      }
+      return ClusterComparison.hasContent(response);
     }
   }
 
@@ -144,6 +159,7 @@ final class Follower {
           "Stopped: keys were written to the new cluster, and the next copy would undo that. Start"
               + " again with -overwrite to discard these writes.");
     }
+    String before = targetKeysIndex;
     targetKeysIndex = "";
     try (Response response = target.put("/v1/snapshot/follow").body(snapshot, bytes).send()) {
       if (response.status() == 404 || response.status() == 405) {
@@ -151,12 +167,18 @@ final class Follower {
             "The agent at -http-addr cannot follow: it must be an agent of consul-kv");
       }
       if (response.status() != 200) {
+        if (response.status() < 500) {
+          targetKeysIndex = before; // The copy was refused.
+        }
         throw response.unexpected();
       }
       if (!(response.json() instanceof JsonObject report)) {
         throw new ClientError("the new cluster did not answer with a report");
       }
-      new ImportReport(unreported(report.object("Included")), unreported(report.object("Omitted")))
+      new ImportReport(
+              unreported(report.object("Included")),
+              unreported(report.object("Omitted")),
+              List.of())
           .print(terminal);
     }
     selectToken();

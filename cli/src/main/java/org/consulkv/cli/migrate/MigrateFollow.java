@@ -48,6 +48,12 @@ public final class MigrateFollow extends ClientCommand {
           FlagKind.DURATION,
           "10s",
           "Pause before the old cluster is checked for changes again.");
+  private final Flag timeout =
+      flags.declare(
+          "timeout",
+          FlagKind.DURATION,
+          "5m",
+          "Time limit of each request, such as the transfer of a snapshot.");
   private final Flag overwrite =
       flags.toggle(
           "overwrite", "Starts even if the new cluster has keys or services. They are deleted.");
@@ -96,6 +102,9 @@ public final class MigrateFollow extends ClientCommand {
     if (!interval.duration().isPositive()) {
       return terminal.fail("The -interval must be positive");
     }
+    if (!timeout.duration().isPositive()) {
+      return terminal.fail("The -timeout must be positive");
+    }
     String token =
         tokenFile.isSet()
             ? ClientFlags.fileText(tokenFile.text())
@@ -117,7 +126,12 @@ public final class MigrateFollow extends ClientCommand {
                 "",
                 "",
                 false));
-    var follower = new Follower(source, token, client, terminal);
+    var follower =
+        new Follower(
+            source.withTimeout(timeout.duration()),
+            token,
+            client.withTimeout(timeout.duration()),
+            terminal);
     follower.requireUsableTarget(overwrite.isOn());
     if (switchNow.isOn()) {
       return trySwitch(follower, terminal) ? ExitCode.OK : ExitCode.FAILED;

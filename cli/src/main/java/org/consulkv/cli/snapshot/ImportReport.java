@@ -2,6 +2,7 @@ package org.consulkv.cli.snapshot;
 
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.consulkv.cli.command.Terminal;
 
@@ -9,12 +10,15 @@ import org.consulkv.cli.command.Terminal;
 ///
 /// @param included numbers by kind
 /// @param omitted numbers by a description with the reason
-public record ImportReport(Map<String, Long> included, Map<String, Long> omitted) {
+/// @param lostProtections the omissions that may restrict access
+public record ImportReport(
+    Map<String, Long> included, Map<String, Long> omitted, List<String> lostProtections) {
   private static final int COUNT_COLUMN = 9;
 
   public ImportReport {
     included = Collections.unmodifiableMap(new LinkedHashMap<>(included));
     omitted = Collections.unmodifiableMap(new LinkedHashMap<>(omitted));
+    lostProtections = List.copyOf(lostProtections);
   }
 
   public void print(Terminal terminal) {

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.consulkv.cli.client.Client;
+import org.consulkv.cli.client.Request;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.ExitCode;
@@ -17,6 +18,8 @@ import org.consulkv.cli.flag.Flag;
 public final class SnapshotRestore extends ClientCommand {
   private final StateReader reader;
   private final Flag dryRun = flags.toggle("dry-run", "Only verifies the file.").hide();
+  private final Flag force =
+      flags.toggle("force", "Omits settings that may restrict access.").hide();
 
   public SnapshotRestore(StateReader reader) {
     super(RequestScope.DATACENTER);
@@ -35,6 +38,7 @@ public final class SnapshotRestore extends ClientCommand {
 
       For a snapshot of HashiCorp Consul, it first prints what is taken over and
       what is not. With -dry-run it only verifies the file and prints this report.
+      If an unsupported setting may restrict access, the restore needs -force.
       To copy a running cluster of Consul, see "consul migrate follow".
     """;
   }
@@ -62,7 +66,11 @@ public final class SnapshotRestore extends ClientCommand {
         terminal.print("Dry run: the snapshot is valid, nothing was changed");
         return ExitCode.OK;
       }
-      client.put("/v1/snapshot").body(in, in.getChannel().size()).sendOk().close();
+      Request request = client.put("/v1/snapshot");
+      if (force.isOn()) {
+        request = request.param("force", "true");
+      }
+      request.body(in, in.getChannel().size()).sendOk().close();
     } catch (IOException e) {
       return terminal.fail("Error opening snapshot file: " + InputFiles.openError(file, e));
     }
@@ -87,6 +95,16 @@ public final class SnapshotRestore extends ClientCommand {
     } catch (IOException e) {
       throw new CommandError(failure() + ": " + e.getMessage());
     }
-    reports.forEach(report -> report.print(terminal));
+    for (ImportReport report : reports) {
+      report.print(terminal);
+      if (!force.isOn() && !report.lostProtections().isEmpty()) {
+        throw new CommandError(
+            failure()
+                + ": these unsupported settings may restrict access. Change them in Consul, or use"
+                + " -force to restore without them:\n"
+                + "  "
+                + String.join("\n  ", report.lostProtections()));
+      }
+    }
   }
 }

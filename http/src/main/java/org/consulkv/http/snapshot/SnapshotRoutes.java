@@ -98,11 +98,17 @@ public final class SnapshotRoutes {
   }
 
   private void restore(ApiCall call) {
+    boolean force =
+        switch (call.query().value("force").orElse("false")) {
+          case "", "true" -> true;
+          case "false" -> false;
+          default -> throw ApiCall.badRequest("force must be true or false");
+        };
     call.follow(
         receive(
             call,
             body -> {
-              snapshots.restore(body, spool);
+              snapshots.restore(body, spool, force);
               return true;
             }),
         _ -> call.ok());

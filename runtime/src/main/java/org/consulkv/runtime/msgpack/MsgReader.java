@@ -48,13 +48,9 @@ public final class MsgReader {
   /// Reads these bytes if they are next, and returns whether they were.
   public boolean consume(Bytes expected) {
     int length = expected.length();
-    if (length > remaining()) {
+    if (length > remaining()
+        || !Arrays.equals(array, at, at + length, expected.shared(), 0, length)) {
       return false;
-    }
-    for (int i = 0; i < length; i++) {
-      if (array[at + i] != (byte) expected.at(i)) {
-        return false;
-      }
     }
     at += length;
     return true;

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-// of a kind, with a zero value if it is not set.
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.server.ErrorKind;
 import org.consulkv.server.configentry.FieldType.ListOf;

@@ -2,7 +2,11 @@ package org.consulkv.server.migration;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import org.consulkv.server.ApiException;
 import org.consulkv.server.acl.ConsulHash;
+import org.consulkv.server.acl.RuleParser;
 import org.consulkv.state.StateView;
 import org.consulkv.state.WatchSet;
 import org.consulkv.state.acl.AclEntry;
@@ -17,6 +21,10 @@ import org.consulkv.state.acl.Token;
 
 /// Converts tokens, policies, roles, auth methods and binding rules.
 final class AclRecords {
+  /// Blocks of Consul Enterprise that contain further rules.
+  private static final Set<String> SCOPES =
+      Set.of("namespace", "namespace_prefix", "partition", "partition_prefix");
+
   private AclRecords() {}
 
   static Token token(RecordFields in) {
@@ -117,6 +125,23 @@ final class AclRecords {
         in.texts("Datacenters"),
         in.createIndex(),
         in.modifyIndex());
+  }
+
+  static void reportIneffectiveRules(Policy policy, ConversionReport report) {
+    String what = "rules of policy " + policy.name();
+    try {
+      for (String name : RuleParser.ignoredNames(policy.rules())) {
+        if (SCOPES.contains(name.toLowerCase(Locale.ROOT))
+            && !policy.id().equals(Policy.GLOBAL_MANAGEMENT)) {
+          report.omitProtection(what, name + " has no effect");
+        } else {
+          report.omit(what, name + " has no effect");
+        }
+      }
+    } catch (ApiException e) {
+      // No protection is lost: all requests with its tokens are refused.
+      report.omit(what, "correct them before its tokens are used: " + e.getMessage());
+    }
   }
 
   static RecordBuilder write(Policy policy) {

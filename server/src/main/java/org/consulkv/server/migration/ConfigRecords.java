@@ -17,8 +17,6 @@ import org.consulkv.state.configentry.ConfigValue;
 import org.consulkv.state.configentry.ConfigValue.Fields;
 import org.consulkv.state.configentry.ConfigValue.Items;
 import org.consulkv.state.configentry.ConfigValue.Text;
-// MessagePack values: the kind, and a request with the entry. An entry of kind `proxy-defaults` is
-// in another byte string.
 import org.jspecify.annotations.Nullable;
 
 /// Converts configuration entries and intentions. The record of an entry is a byte string with two
@@ -93,7 +91,7 @@ final class ConfigRecords {
 
   /// The wildcard includes the only namespace that exists here.
   private static Text namespace(String name) {
-    return new Text(name.equals(Intention.WILDCARD) ? "" : name);
+    return new Text(name.equals(Intention.WILDCARD) || name.equals("default") ? "" : name);
   }
 
   /// Joins the sources of two entries for the same destination.

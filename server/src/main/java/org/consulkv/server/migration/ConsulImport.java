@@ -11,13 +11,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-// memory.
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.consulkv.runtime.Bytes;
 import org.consulkv.runtime.msgpack.MalformedException;
 import org.consulkv.runtime.msgpack.MsgMap;
 import org.consulkv.server.ApiException;
-import org.consulkv.server.acl.RuleParser;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.StateImage;
 import org.consulkv.state.Store;
@@ -189,7 +188,7 @@ public final class ConsulImport {
           read(in -> {
             ConfigEntry entry = ConfigRecords.intention(in);
             intentions.merge(
-                entry.data().text("Namespace").replace("default", "") + "/" + entry.name(),
+                lowerCase(entry.data().text("Namespace") + "/" + entry.name()),
                 entry,
                 ConfigRecords::merge);
           });
@@ -232,8 +231,10 @@ public final class ConsulImport {
       throw in.invalid("ModifyIndex", "is greater than the index of the snapshot");
     }
     converter.convert(in);
+    BiConsumer<String, String> omit =
+        RecordType.of(records.type()).controlsAccess() ? report::omitProtection : report::omit;
     in.forEachUnread(
-        field -> report.omit("values of " + type + "." + field, "the field is not supported"));
+        field -> omit.accept("values of " + type + "." + field, "the field is not supported"));
   }
 
   private <T> void include(String what, Table<T> table, T row) throws IOException {
@@ -378,13 +379,7 @@ public final class ConsulImport {
   /// before.
   private void policy(Policy policy) throws IOException {
     include("policies", AclTables.POLICIES, policy);
-    String what = "rules of policy " + policy.name();
-    try {
-      RuleParser.ignoredNames(policy.rules())
-          .forEach(name -> report.omit(what, name + " has no effect"));
-    } catch (ApiException e) {
-      report.omit(what, "correct them before its tokens are used: " + e.getMessage());
-    }
+    AclRecords.reportIneffectiveRules(policy, report);
   }
 
   private void authMethod(AuthMethod method) throws IOException {
@@ -400,7 +395,8 @@ public final class ConsulImport {
     try {
       include("configuration entries", ConfigTable.TABLE, ConfigRecords.normalize(entry));
     } catch (ApiException e) {
-      report.omit(
+      // An unknown kind or setting may restrict access, too.
+      report.omitProtection(
           "configuration entry " + entry.kind() + "/" + entry.name(),
           String.valueOf(e.getMessage()));
     }

@@ -2,7 +2,10 @@ package org.consulkv.server.migration;
 
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /// What a conversion from or to Consul's format includes, and what it omits and why. It contains no
 /// secrets.
@@ -13,6 +16,7 @@ public final class ConversionReport {
 
   private final Map<String, Long> included = new LinkedHashMap<>();
   private final Map<String, Long> omitted = new LinkedHashMap<>();
+  private final Set<String> lostProtections = new LinkedHashSet<>();
 
   void include(String what, long count) {
     included.merge(what, count, Long::sum);
@@ -23,13 +27,30 @@ public final class ConversionReport {
   }
 
   void omit(String what, String why, long count) {
-    String line = (what + ": " + why).replaceAll("[\\s\\p{Cntrl}]+", " ").strip();
+    String line = line(what, why);
     omitted.merge(
         omitted.size() < MAX_REASONS || omitted.containsKey(line)
             ? line
             : "others: too many to list",
         count,
         Long::sum);
+  }
+
+  /// Omits something that may restrict access.
+  void omitProtection(String what, String why) {
+    omit(what, why);
+    if (lostProtections.size() < MAX_REASONS) {
+      lostProtections.add(line(what, why));
+    }
+  }
+
+  private static String line(String what, String why) {
+    return (what + ": " + why).replaceAll("[\\s\\p{Cntrl}]+", " ").strip();
+  }
+
+  /// The omissions without which the new cluster may allow what the old one denied.
+  public List<String> lostProtections() {
+    return List.copyOf(lostProtections);
   }
 
   /// Numbers by kind, such as `keys`.

@@ -7,7 +7,6 @@ import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
-// settings of proxies.
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

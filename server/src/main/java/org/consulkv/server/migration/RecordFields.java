@@ -10,8 +10,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
-// type causes an [IllegalArgumentException]. It tracks which fields were read, so that those of
-// later releases can be reported.
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;

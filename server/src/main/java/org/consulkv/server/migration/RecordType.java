@@ -35,6 +35,13 @@ enum RecordType {
     this.label = label;
   }
 
+  boolean controlsAccess() {
+    return switch (this) {
+      case INTENTION, TOKEN, POLICY, ROLE, BINDING_RULE, AUTH_METHOD -> true;
+      default -> false;
+    };
+  }
+
   static RecordType of(int number) {
     for (RecordType type : ALL) {
       if (type.number == number) {

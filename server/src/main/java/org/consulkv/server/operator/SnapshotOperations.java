@@ -103,10 +103,16 @@ public final class SnapshotOperations {
   /// @throws ApiException if the archive is invalid, another restore is in progress, or the log
   ///   refuses the commands
   public void restore(InputStream archive, Path spool) {
+    restore(archive, spool, false);
+  }
+
+  /// @param force whether to accept [ConversionReport#lostProtections]
+  public void restore(InputStream archive, Path spool, boolean force) {
     replaceState(
             archive,
             spool,
-            received -> received.convertFromConsul(ConsulImport.Target.replacing(store.snapshot())))
+            received ->
+                received.convertFromConsul(ConsulImport.Target.replacing(store.snapshot()), force))
         .ifPresent(report ->
             report
                 .omitted()
@@ -130,7 +136,7 @@ public final class SnapshotOperations {
         spool,
         received ->
             received
-                .convertFromConsul(new ConsulImport.Target(store.snapshot(), true, members))
+                .convertFromConsul(new ConsulImport.Target(store.snapshot(), true, members), false)
                 .orElseThrow(() ->
                     new ApiException(
                         ErrorKind.BAD_REQUEST,

@@ -71,9 +71,10 @@ final class UploadedSnapshot implements AutoCloseable {
 
   /// Converts the state if it has the format of HashiCorp Consul.
   ///
+  /// @param force whether to accept [ConversionReport#lostProtections]
   /// @return empty if it has another format
-  /// @throws ApiException if the state is invalid
-  Optional<ConversionReport> convertFromConsul(ConsulImport.Target target) {
+  /// @throws ApiException if the state is invalid, or protections would be lost
+  Optional<ConversionReport> convertFromConsul(ConsulImport.Target target, boolean force) {
     Path converted = state.resolveSibling(state.getFileName() + ".converted");
     try (InputStream in = open()) {
       in.mark(1);
@@ -84,6 +85,13 @@ final class UploadedSnapshot implements AutoCloseable {
       ConversionReport report;
       try (OutputStream out = DurableFiles.createSecret(converted)) {
         report = ConsulImport.convert(in, target, out);
+      }
+      if (!force && !report.lostProtections().isEmpty()) {
+        throw new ApiException(
+            ErrorKind.BAD_REQUEST,
+            "the snapshot has unsupported settings that may restrict access; change them in Consul,"
+                + " or restore it with force: "
+                + String.join(" | ", report.lostProtections()));
       }
       Files.move(converted, state, StandardCopyOption.REPLACE_EXISTING);
       return Optional.of(report);

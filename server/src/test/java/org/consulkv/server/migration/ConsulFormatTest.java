@@ -55,11 +55,13 @@ class ConsulFormatTest {
     }
   }
 
-  private static byte[] file(int type, Object record) {
-    return RecordBuilder.encode(RecordBuilder.of("LastIndex", 9))
-        .concat(Bytes.owning(new byte[] {(byte) type}))
-        .concat(RecordBuilder.encode(record))
-        .toArray();
+  private static byte[] file(int type, Object... records) {
+    Bytes file = RecordBuilder.encode(RecordBuilder.of("LastIndex", 9));
+    for (Object record : records) {
+      file =
+          file.concat(Bytes.owning(new byte[] {(byte) type})).concat(RecordBuilder.encode(record));
+    }
+    return file.toArray();
   }
 
   private ConversionReport restore(byte[] state) throws IOException {
@@ -188,11 +190,11 @@ class ConsulFormatTest {
                   RecordBuilder.encode(
                       RecordBuilder.of(
                           "Entry", RecordBuilder.of("Name", "web").with("MutualTLSMode", mode))));
-      String omitted = restore(file(22, entry)).omitted().toString();
+      String omitted = restore(file(22, entry)).lostProtections().toString();
       assertThat(store.snapshot().rows(ConfigTable.TABLE).count())
           .isEqualTo(mode.isEmpty() ? 1 : 0);
       assertThat(omitted)
-          .matches(mode.isEmpty() ? "\\{}" : ".*service-defaults/web.*MutualTLSMode.*");
+          .matches(mode.isEmpty() ? "\\[]" : ".*service-defaults/web.*MutualTLSMode.*");
     }
   }
 
@@ -219,6 +221,71 @@ class ConsulFormatTest {
             .getFirst();
     assertThat(Stream.of("Name", "Action", "LegacyID", "LegacyCreateTime").map(source::text))
         .containsExactly("web", "deny", ID, "1970-01-01T00:00:05Z");
+  }
+
+  @Test
+  void keepsIntentionsWhoseDestinationsDifferInCase() throws IOException {
+    restore(file(12, denial("a", "db"), denial("b", "DB").with("DestinationNS", "default")));
+    assertThat(store.snapshot().rows(ConfigTable.TABLE).toList())
+        .flatMap(entry -> entry.data().objects("Sources"))
+        .map(source -> source.text("Name"))
+        .containsExactly("a", "b");
+  }
+
+  private static RecordBuilder denial(String source, String destination) {
+    return RecordBuilder.of("SourceName", source)
+        .with("DestinationName", destination)
+        .with("Action", "deny");
+  }
+
+  @Test
+  void tellsLostProtectionsFromOtherOmissions() throws IOException {
+    RecordBuilder policy =
+        RecordBuilder.of("ID", ID)
+            .with("Name", "p")
+            .with("Syntax", 1)
+            .with("Rules", "typo = 1\nnamespace \"default\" { acl = \"deny\" }");
+    assertThat(restore(file(19, policy)).lostProtections())
+        .containsExactly(
+            "rules of policy p: namespace has no effect",
+            "values of ACLPolicy.Syntax: the field is not supported");
+    assertThat(restore(file(2, RecordBuilder.of("Key", "a").with("New", 1))).lostProtections())
+        .isEmpty();
+  }
+
+  private Set<String> omittedOnExport(int type, RecordBuilder record) throws IOException {
+    restore(file(type, record));
+    return ConsulExport.omissions(store.snapshot()).omitted().keySet();
+  }
+
+  @Test
+  void reportsAndOmitsBindingRulesForPolicies() throws IOException {
+    restore(
+        file(25, RecordBuilder.of("ID", ID).with("AuthMethod", "m").with("BindType", "policy")));
+    assertThat(ConsulExport.omissions(store.snapshot()).omitted())
+        .containsOnlyKeys("binding rules for policies: Consul 1.10 does not support them");
+    assertThat(records(export())).noneMatch(record -> record.startsWith("ACLBindingRule"));
+  }
+
+  @Test
+  void reportsThatConsulHasNoOidcLogin() throws IOException {
+    assertThat(omittedOnExport(27, RecordBuilder.of("Name", "m").with("Type", "oidc")))
+        .singleElement()
+        .asString()
+        .startsWith("logins with auth methods of type oidc");
+  }
+
+  @Test
+  void reportsThatConsulHasNoFailoverTargets() throws IOException {
+    RecordBuilder failover =
+        RecordBuilder.of("Targets", List.of(RecordBuilder.of("Datacenter", "dc2")));
+    assertThat(
+            omittedOnExport(
+                7,
+                RecordBuilder.of("ID", ID).with("Service", RecordBuilder.of("Failover", failover))))
+        .singleElement()
+        .asString()
+        .startsWith("failover targets");
   }
 
   @Test
