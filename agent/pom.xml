@@ -7,6 +7,7 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>consul-kv-agent</artifactId>
+  <name>consul-kv-agent</name>
   <description>One node: wiring of its parts, local services, cluster membership, logging, lifecycle</description>
 
   <dependencies>

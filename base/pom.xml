@@ -7,6 +7,7 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>consul-kv-base</artifactId>
+  <name>consul-kv-base</name>
   <description>What every module may use, the command line included: Go durations, addresses, durable files, PEM keys, tar archives; JDK only</description>
 
   <dependencies>

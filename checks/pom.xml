@@ -7,6 +7,7 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>consul-kv-checks</artifactId>
+  <name>consul-kv-checks</name>
   <description>Health checks: definitions, schedules, probes</description>
 
   <dependencies>

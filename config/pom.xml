@@ -7,6 +7,7 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>consul-kv-config</artifactId>
+  <name>consul-kv-config</name>
   <description>Configuration of an agent: flags, files, definitions of services and checks</description>
 
   <dependencies>

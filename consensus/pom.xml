@@ -7,6 +7,7 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>consul-kv-consensus</artifactId>
+  <name>consul-kv-consensus</name>
   <description>Replicated log on Apache Ratis, and RPC between agents</description>
 
   <dependencies>

@@ -7,6 +7,7 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>consul-kv-dns</artifactId>
+  <name>consul-kv-dns</name>
   <description>The DNS interface: questions to answers, the listener, recursion</description>
 
   <dependencies>

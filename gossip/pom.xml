@@ -7,6 +7,7 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>consul-kv-gossip</artifactId>
+  <name>consul-kv-gossip</name>
   <description>Membership and failure detection in the Serf protocol: a pure core and a Netty driver</description>
 
   <dependencies>

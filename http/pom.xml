@@ -7,6 +7,7 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>consul-kv-http</artifactId>
+  <name>consul-kv-http</name>
   <description>The HTTP API: listener, routes, JSON, blocking-query parameters and headers</description>
 
   <dependencies>

@@ -7,6 +7,7 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>consul-kv-pki</artifactId>
+  <name>consul-kv-pki</name>
   <description>Creates and signs X.509 certificates</description>
 
   <dependencies>

@@ -7,6 +7,7 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>consul-kv-runtime</artifactId>
+  <name>consul-kv-runtime</name>
   <description>Ports to the outside world: clock, timers, randomness, the replicated log; bytes, limits, invariants</description>
 
   <dependencies>

@@ -7,6 +7,7 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>consul-kv-server</artifactId>
+  <name>consul-kv-server</name>
   <description>What a server adds: decisions before a write, the blocking-query engine, leader duties</description>
 
   <dependencies>

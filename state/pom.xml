@@ -7,6 +7,7 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>consul-kv-state</artifactId>
+  <name>consul-kv-state</name>
   <description>The versioned store: values, tables, indexes, watches, commands, apply, queries, codecs. Pure.</description>
 
   <dependencies>

@@ -7,6 +7,7 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>consul-kv-testkit</artifactId>
+  <name>consul-kv-testkit</name>
   <description>Virtual time, seeded tests, an in-memory replicated log</description>
 
   <dependencies>

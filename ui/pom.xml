@@ -7,6 +7,7 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>consul-kv-ui</artifactId>
+  <name>consul-kv-ui</name>
   <description>The files of the web interface</description>
 
   <!-- Transitive dependencies are excluded because WebJars declare them as version ranges. -->
@@ -120,4 +121,33 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- Maven Central requires a Javadoc jar, even without Java code. -->
+    <profile>
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-jar-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>empty-javadoc</id>
+                <goals>
+                  <goal>jar</goal>
+                </goals>
+                <configuration>
+                  <classifier>javadoc</classifier>
+                  <excludes>
+                    <exclude>**</exclude>
+                  </excludes>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -1,8 +1,10 @@
 package org.consulkv.agent;
 
+import java.net.InetSocketAddress;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.consulkv.agent.lifecycle.AgentIdentity;
-import org.consulkv.agent.log.AgentLog;
+import org.consulkv.agent.log.LogControl;
 import org.consulkv.config.ConfigLoader.LoadedConfig;
 import org.consulkv.runtime.Clock;
 import org.consulkv.runtime.RandomSource;
@@ -11,10 +13,23 @@ import org.consulkv.runtime.Timers;
 /// What an agent needs from its environment.
 ///
 /// @param reloaded reads the configuration again, from the same sources
+/// @param reachable whether a server may call this server port; tests use it to cut links
 public record AgentDependencies(
     AgentIdentity identity,
-    AgentLog log,
+    LogControl log,
     Supplier<LoadedConfig> reloaded,
     Clock clock,
     Timers timers,
-    RandomSource randomSource) {}
+    RandomSource randomSource,
+    Predicate<InetSocketAddress> reachable) {
+  /// For an agent whose links are never cut.
+  public AgentDependencies(
+      AgentIdentity identity,
+      LogControl log,
+      Supplier<LoadedConfig> reloaded,
+      Clock clock,
+      Timers timers,
+      RandomSource randomSource) {
+    this(identity, log, reloaded, clock, timers, randomSource, _ -> true);
+  }
+}

@@ -177,6 +177,10 @@ final class LocalServices implements AutoCloseable {
     antiEntropy.syncAll();
   }
 
+  boolean isSyncing() {
+    return antiEntropy.isSyncing();
+  }
+
   /// Stops writing to the catalog.
   void stopSyncing() {
     entryWatch.close();

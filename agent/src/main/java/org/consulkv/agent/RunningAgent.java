@@ -93,14 +93,25 @@ public final class RunningAgent implements Agent {
     configReload.add(_ -> this::registerCertificateGauge);
   }
 
-  /// Starts the agent.
+  /// Starts the agent of this process, which also handles the uncaught exceptions of all threads.
   ///
   /// @throws AgentException if it cannot start; everything that was started is stopped then
   public static RunningAgent start(AgentConfig config, AgentDependencies dependencies) {
-    FileDescriptorLimit.requireEnoughFor(config.limits().httpMaxConnsPerClient());
+
     CompletableFuture<Integer> ended = new CompletableFuture<>();
     // An error on any thread, such as a broken invariant, stops the agent.
     Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> failed(thread, failure, ended));
+    return assemble(config, dependencies, ended);
+  }
+
+  /// Like [#start], in the process of another application: changes no global state.
+  public static RunningAgent startEmbedded(AgentConfig config, AgentDependencies dependencies) {
+    return assemble(config, dependencies, new CompletableFuture<>());
+  }
+
+  private static RunningAgent assemble(
+      AgentConfig config, AgentDependencies dependencies, CompletableFuture<Integer> ended) {
+    FileDescriptorLimit.requireEnoughFor(config.limits().httpMaxConnsPerClient());
     AgentMetrics metrics =
         new AgentMetrics(
             config.telemetry(), config.node().name(), dependencies.clock(), dependencies.timers());
@@ -341,6 +352,11 @@ public final class RunningAgent implements Agent {
   /// Compares the local services with the catalog now, and not at the next interval.
   public void syncCatalog() {
     local.syncAll();
+  }
+
+  /// Whether local services are being compared with the catalog or written to it.
+  public boolean isSyncingCatalog() {
+    return local.isSyncing();
   }
 
   /// Adds a component that applies reloaded configurations.

@@ -117,7 +117,9 @@ final class ServerNode implements AutoCloseable {
     Store store = new Store(HeapShare.CHANGE_LOG.bytes());
     RpcMetrics meters = new RpcMetrics(metrics);
     RpcMethods rpcMethods = new RpcMethods(meters);
-    RpcClient rpc = RpcConnections.start("rpc-client", reloadable::tls, RpcLimits.DEFAULT);
+    RpcClient rpc =
+        RpcConnections.start(
+            "rpc-client", reloadable::tls, RpcLimits.DEFAULT, cluster::isReachable);
     BootstrapVote vote = new BootstrapVote(dependencies.clock());
     RpcServer port = config.role().dev() ? listen(config, reloadable, rpcMethods) : null;
     var instrumentedStore = new InstrumentedStateMachine<>(store, metrics);

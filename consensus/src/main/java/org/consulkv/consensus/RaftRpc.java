@@ -68,7 +68,8 @@ final class RaftRpc implements AutoCloseable {
         addresses,
         methods,
         server,
-        RpcConnections.start("raft-rpc", config.tls(), limits.withTimeout(maxWait)),
+        RpcConnections.start(
+            "raft-rpc", config.tls(), limits.withTimeout(maxWait), addresses::isReachable),
         peerFilter,
         config.observer());
   }

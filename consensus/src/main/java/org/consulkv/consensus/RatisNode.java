@@ -96,7 +96,7 @@ final class RatisNode<R> implements RaftState {
   static <R> RatisNode<R> start(
       RatisLogConfig config, boolean soleVoter, RatisStateMachine<R> machine, RaftRpc rpc)
       throws IOException {
-    ExitUtils.disableSystemExit(); // Ratis would exit the process on unexpected errors
+    disableSystemExit();
     RaftGroup group =
         RaftGroup.valueOf(
             GROUP, config.initialMembers().stream().map(RatisPeers::toRatis).toList());
@@ -329,5 +329,13 @@ final class RatisNode<R> implements RaftState {
     } else {
       batch.fail(new LogException(Reason.NO_LEADER, config.id() + " is not the leader", failure));
     }
+  }
+
+  /// Ratis would exit the process on unexpected errors. The first use of this class also replaces
+  /// the process's handler for uncaught exceptions.
+  private static synchronized void disableSystemExit() {
+    Thread.UncaughtExceptionHandler handler = Thread.getDefaultUncaughtExceptionHandler();
+    ExitUtils.disableSystemExit();
+    Thread.setDefaultUncaughtExceptionHandler(handler);
   }
 }

@@ -8,4 +8,9 @@ import java.util.Optional;
 public interface AddressBook {
   /// The address of the server port; empty if the server is unknown.
   Optional<InetSocketAddress> addressOf(String nodeId);
+
+  /// Whether this server port may be called. It is false only in tests that cut links.
+  default boolean isReachable(InetSocketAddress address) {
+    return true;
+  }
 }

@@ -60,6 +60,7 @@ public final class Server implements AutoCloseable {
   private final KvWrites kv;
   private final CatalogWrites catalog;
   private final FailureTimes failureTimes;
+  private final LockDelays lockDelays;
   private final CoordinateBatcher coordinates;
   private final Transactions transactions;
   private final Sessions sessions;
@@ -89,7 +90,7 @@ public final class Server implements AutoCloseable {
     this.config = config;
     var leaderWait =
         new LeaderRetry(clock, timers, randomSource, config.holdTimeout(), config.limits().held());
-    var lockDelays = new LockDelays(clock, config.limits().lockDelays());
+    lockDelays = new LockDelays(clock, config.limits().lockDelays());
     reads = new ReadBarrier(log, store, leaderWait);
     memory = new MemoryGuard(config.nodeName(), new StoreCapacity(heap, store::bytes, clock));
     var upgrade =
@@ -246,6 +247,10 @@ public final class Server implements AutoCloseable {
 
   public CatalogWrites catalog() {
     return catalog;
+  }
+
+  public LockDelays lockDelays() {
+    return lockDelays;
   }
 
   public FailureTimes failureTimes() {

@@ -8,6 +8,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.consulkv.agent.AgentDependencies;
 import org.consulkv.agent.AgentException;
 import org.consulkv.agent.Member;
@@ -42,10 +43,12 @@ public final class ClusterMembership implements AddressBook, AutoCloseable {
   private final List<RetryJoin> retryJoins = new CopyOnWriteArrayList<>();
   private final Optional<WanAutoJoin> wanAutoJoin;
   private final String name;
+  private final Predicate<InetSocketAddress> reachable;
 
   private ClusterMembership(AgentConfig config, AgentDependencies parts, Metrics metrics) {
     datacenter = config.node().datacenter();
     name = config.node().name();
+    reachable = parts.reachable();
     servers = new GossipServerDirectory(datacenter);
     events = new MemberEventPublisher(new MemberEventLog(config.role().server()));
     lan = Pool.start(config, parts, metrics, this::onPoolEvent, false);
@@ -290,6 +293,11 @@ public final class ClusterMembership implements AddressBook, AutoCloseable {
   }
 
   /// Stops without leaving the pools.
+  @Override
+  public boolean isReachable(InetSocketAddress address) {
+    return reachable.test(address);
+  }
+
   @Override
   public void close() {
     retryJoins.forEach(RetryJoin::close);

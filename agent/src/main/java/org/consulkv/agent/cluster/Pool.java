@@ -32,6 +32,7 @@ import org.consulkv.gossip.swim.SwimMetrics;
 import org.consulkv.runtime.Bytes;
 import org.consulkv.runtime.Clock;
 import org.consulkv.runtime.RandomSource;
+import org.consulkv.runtime.SystemClock;
 
 /// One of this agent's gossip pools, which starts in the background.
 ///
@@ -80,7 +81,7 @@ final class Pool implements AutoCloseable {
                 new PoolAdmission(config, inWan),
                 inWan),
             keys.load(config.gossip().encrypt().key()),
-            parts.clock(),
+            new SystemClock(), // must agree with the timers of the pool's event loop
             parts.randomSource(),
             new PoolListener() {
               @Override

@@ -335,6 +335,12 @@ public final class LeafCache implements AutoCloseable {
     }
   }
 
+  /// Removes all certificates. Waiting clients get an error, and a new certificate when they retry.
+  public synchronized void clear() {
+    var cleared = new ApiException(ErrorKind.OVERLOADED, "the leaf certificates were reset");
+    List.copyOf(entries.values()).forEach(entry -> fail(entry, cleared));
+  }
+
   private static ApiException stopping() {
     return new ApiException(ErrorKind.OVERLOADED, "this agent is stopping");
   }

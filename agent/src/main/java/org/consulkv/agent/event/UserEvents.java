@@ -137,6 +137,11 @@ public final class UserEvents {
     listeners.remove(listener);
   }
 
+  /// Removes all received events.
+  public synchronized void clear() {
+    received.clear();
+  }
+
   /// An agent's own services by name, with their tags, for the filters of events.
   public static Map<String, Set<String>> tagsByService(Collection<LocalService> own) {
     Map<String, Set<String>> services = new TreeMap<>();

@@ -357,4 +357,41 @@ public final class Registrations {
     run(check);
     return true;
   }
+
+  /// Returns an action that restores the services and checks that are registered now. Unchanged
+  /// checks continue to run; TTL checks that are passing now get a heartbeat.
+  public synchronized Runnable checkpoint() {
+    List<LocalService> services = state.services();
+    List<LocalCheck> checks = state.checks();
+    return () -> resetTo(services, checks);
+  }
+
+  private synchronized void resetTo(List<LocalService> services, List<LocalCheck> checks) {
+    for (LocalService service : state.services()) {
+      if (!services.contains(service) && state.service(service.id()).isPresent()) {
+        deregisterService(service.id());
+      }
+    }
+    for (LocalCheck check : state.checks()) {
+      if (checks.stream().noneMatch(saved -> saved.id().equals(check.id()) && !isNew(saved))) {
+        deregisterCheck(check.id());
+      }
+    }
+    for (LocalService service : services) {
+      if (state.service(service.id()).isEmpty()) {
+        state.put(service, List.of(), false);
+        if (files != null && service.origin() == Origin.REMOTE) {
+          files.save(service);
+        }
+      }
+    }
+    for (LocalCheck check : checks) {
+      if (restore(check) && files != null && check.origin() == Origin.REMOTE) {
+        files.save(check);
+      }
+      if (check.check().status().equals(CheckStatus.PASSING.text())) {
+        heartbeat(check.id(), CheckStatus.PASSING, check.check().output());
+      }
+    }
+  }
 }

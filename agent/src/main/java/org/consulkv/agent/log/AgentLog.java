@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 /// which are shown as the module that they belong to.
 ///
 /// Threading: thread-safe. Lines are written one at a time, under the log's lock.
-public final class AgentLog implements LogStream, AutoCloseable {
+public final class AgentLog implements LogControl, AutoCloseable {
   /// The module of a class, by the start of its name; the first match counts.
   private static final Map<String, String> MODULES =
       new TreeMap<>(
@@ -77,7 +77,7 @@ public final class AgentLog implements LogStream, AutoCloseable {
     return log;
   }
 
-  /// Changes the level of the agent's own log; streams keep their levels.
+  @Override
   public void setLevel(LogLevel newLevel) {
     level = newLevel;
     applyLevels();

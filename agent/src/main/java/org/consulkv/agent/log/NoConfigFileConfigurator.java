@@ -8,6 +8,9 @@ import ch.qos.logback.core.spi.ContextAwareBase;
 
 /// Prevents Logback from searching for configuration files, which is slow and would let a file on
 /// the class path change an agent. [AgentLog] configures Logback; nothing is logged before that.
+///
+/// The module `app` registers this service, so that it does not affect applications that embed an
+/// agent.
 public final class NoConfigFileConfigurator extends ContextAwareBase implements Configurator {
   @Override
   public ExecutionStatus configure(LoggerContext context) {

@@ -95,6 +95,11 @@ public final class AntiEntropy implements AutoCloseable {
     start(next);
   }
 
+  /// Whether a round is in progress.
+  public synchronized boolean isSyncing() {
+    return schedule.isRunning();
+  }
+
   /// Starts a full sync, now or after the current round.
   public void syncAll() {
     SyncSchedule.Next next;

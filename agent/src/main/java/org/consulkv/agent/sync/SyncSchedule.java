@@ -37,6 +37,10 @@ final class SyncSchedule {
     return next();
   }
 
+  boolean isRunning() {
+    return running;
+  }
+
   /// Whether the last round failed and its retry is not due yet.
   boolean awaitsRetry() {
     return failed && !running;

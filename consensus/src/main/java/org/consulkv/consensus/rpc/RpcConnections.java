@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.consulkv.runtime.Bytes;
 import org.consulkv.runtime.rpc.RpcClient;
@@ -29,11 +30,17 @@ public final class RpcConnections implements RpcClient {
   private final EventLoopGroup loops;
   private final Supplier<Optional<RpcTls>> tls;
   private final RpcLimits limits;
+  private final Predicate<InetSocketAddress> reachable;
   private final Map<Peer, RpcConnection> connections = new ConcurrentHashMap<>();
   private volatile boolean closed;
 
-  private RpcConnections(EventLoopGroup loops, Supplier<Optional<RpcTls>> tls, RpcLimits limits) {
+  private RpcConnections(
+      EventLoopGroup loops,
+      Supplier<Optional<RpcTls>> tls,
+      RpcLimits limits,
+      Predicate<InetSocketAddress> reachable) {
     this.loops = loops;
+    this.reachable = reachable;
     this.tls = tls;
     this.limits = limits;
   }
@@ -47,10 +54,20 @@ public final class RpcConnections implements RpcClient {
   /// @param tls read again for every connection
   public static RpcConnections start(
       String name, Supplier<Optional<RpcTls>> tls, RpcLimits limits) {
+    return start(name, tls, limits, _ -> true);
+  }
+
+  /// @param reachable calls to other addresses fail without being sent
+  public static RpcConnections start(
+      String name,
+      Supplier<Optional<RpcTls>> tls,
+      RpcLimits limits,
+      Predicate<InetSocketAddress> reachable) {
     return new RpcConnections(
         SocketTransport.loops(name, Math.clamp(Runtime.getRuntime().availableProcessors(), 1, 4)),
         tls,
-        limits);
+        limits,
+        reachable);
   }
 
   @Override
@@ -100,6 +117,8 @@ public final class RpcConnections implements RpcClient {
       call.fail(Reason.REFUSED, "the request exceeds the maximum message length");
     } else if (closed) {
       call.fail(Reason.UNREACHABLE, "this agent is stopping");
+    } else if (!reachable.test(to)) {
+      call.fail(Reason.UNREACHABLE, "the link is cut");
     } else {
       connectionTo(peer).send(call, timeout);
     }
@@ -145,6 +164,9 @@ public final class RpcConnections implements RpcClient {
   private InputStream exchange(Peer to, String method, InputStream request) throws IOException {
     if (closed) {
       throw new RpcException(Reason.UNREACHABLE, "this agent is stopping");
+    }
+    if (!reachable.test(to.address())) {
+      throw new RpcException(Reason.UNREACHABLE, "the link is cut");
     }
     return StreamCall.exchange(to.address(), method, request, tlsFor(to), limits);
   }

@@ -53,6 +53,12 @@ public final class LockDelays {
     return untilNanos.containsKey(key);
   }
 
+  /// Ends all delays.
+  public synchronized void clear() {
+    untilNanos.clear();
+    order.clear();
+  }
+
   private void removeDue(long nowNanos) {
     Delay first = order.peek();
     while (first != null && (first.untilNanos() - nowNanos <= 0 || order.size() > limit)) {

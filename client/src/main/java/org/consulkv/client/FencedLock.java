@@ -1,0 +1,90 @@
+package org.consulkv.client;
+
+import java.time.Duration;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+
+/// An acquired lock, which is renewed until you close it. A process can lose a lock before it
+///
+/// Threading: thread-safe.
+public final class FencedLock implements AutoCloseable {
+  private static final Duration RETRY_DELAY = Duration.ofMillis(250);
+
+  private final LockSession session;
+  private final String key;
+  private final long fence;
+  private final CompletableFuture<FencedLock> ended = new CompletableFuture<>();
+  private final Subscription monitor;
+
+  FencedLock(Background background, LockSession session, String key, long fence) {
+    this.session = session;
+    this.key = key;
+    this.fence = fence;
+    monitor =
+        background.repeat(
+            "lock",
+            this::monitor,
+            () -> {
+              ended.complete(this);
+              session.end();
+            });
+  }
+
+  /// The key that is locked.
+  public String key() {
+    return key;
+  }
+
+  /// The fencing number: every later holder of this lock has a greater one.
+  public long fence() {
+    return fence;
+  }
+
+  /// False once the lock was released or is known to be lost, or if it was not renewed within its
+  /// TTL. This sends no request.
+  public boolean isHeld() {
+    return !ended.isDone() && !session.remaining().isNegative();
+  }
+
+  /// Completes when the lock is lost, or just before it is released.
+  public CompletableFuture<FencedLock> ended() {
+    return ended.copy();
+  }
+
+  /// Releases the lock; also call it after a loss. If the agent cannot be reached, the error goes
+  /// to the client's error handler and the lock expires.
+  @Override
+  public void close() {
+    monitor.close();
+  }
+
+  String session() {
+    return session.id();
+  }
+
+  void awaitEnd() throws InterruptedException {
+    try {
+      ended.get();
+    } catch (ExecutionException e) {
+      throw new IllegalStateException("the monitor of a lock failed", e);
+    }
+  }
+
+  private void monitor(Background.Task task) {
+    try {
+      OptionalLong index = OptionalLong.of(fence);
+      while (index.isPresent() && task.isRunning()) {
+        try {
+          index = session.monitor(index.getAsLong());
+        } catch (ConsulException e) {
+          task.failed(e);
+          task.pause(session.limit(RETRY_DELAY));
+        }
+      }
+    } finally {
+      task.finish();
+      ended.complete(this);
+    }
+  }
+}

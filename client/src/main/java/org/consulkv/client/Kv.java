@@ -1,0 +1,178 @@
+package org.consulkv.client;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/// The key-value store. Text is encoded as UTF-8. Keys do not start with a slash.
+///
+/// Threading: thread-safe.
+public final class Kv {
+  private final Transport transport;
+  private final Background background;
+
+  Kv(Transport transport, Background background) {
+    this.transport = transport;
+    this.background = background;
+  }
+
+  /// Returns the entry of a key, if it exists.
+  public Optional<KvEntry> get(String key) {
+    return entry(transport.get(path(key)));
+  }
+
+  /// Returns the value of a key as text, if it exists.
+  public Optional<String> getText(String key) {
+    return get(key).map(KvEntry::text);
+  }
+
+  /// Returns the entries whose keys start with the prefix, ordered by key.
+  public List<KvEntry> list(String prefix) {
+    return transport.get(prefixPath(prefix) + "?recurse").list(KvEntry::new);
+  }
+
+  /// Returns the keys that start with the prefix, in order.
+  public List<String> keys(String prefix) {
+    return transport.get(prefixPath(prefix) + "?keys").list(Json::text);
+  }
+
+  /// Writes text.
+  public void put(String key, String value) {
+    put(key, value.getBytes(UTF_8));
+  }
+
+  /// Writes bytes.
+  public void put(String key, byte[] value) {
+    transport.put(path(key), value).requireOk();
+  }
+
+  /// Writes a key that is deleted after the TTL. Consul does not support this.
+  public void put(String key, String value, Duration ttl) {
+    String target = path(key) + "?ttl=" + Transport.format(Transport.requirePositive("ttl", ttl));
+    transport.requireKvExtension("expiring keys");
+    transport.put(target, value.getBytes(UTF_8)).requireOk();
+  }
+
+  /// Restarts the TTL of a key. Consul does not support this.
+  ///
+  /// @return false if the key does not exist or has no TTL
+  public boolean renew(String key) {
+    String target = path(key).replaceFirst("/kv/", "/kv-renew/");
+    transport.requireKvExtension("expiring keys");
+    return transport.put(target, Transport.NO_BODY).json().isTrue();
+  }
+
+  /// Writes a key unless it has changed.
+  ///
+  /// @param modifyIndex [KvEntry#modifyIndex] as you read it, or 0 if the key must not exist
+  /// @return whether the value was written
+  public boolean compareAndSet(String key, long modifyIndex, String value) {
+    return transport.put(path(key) + "?cas=" + modifyIndex, value.getBytes(UTF_8)).json().isTrue();
+  }
+
+  /// Deletes a key if it exists.
+  public void delete(String key) {
+    transport.send("DELETE", path(key), Transport.NO_BODY).requireOk();
+  }
+
+  /// Deletes all keys that start with the prefix.
+  public void deletePrefix(String prefix) {
+    transport.send("DELETE", prefixPath(prefix) + "?recurse", Transport.NO_BODY).requireOk();
+  }
+
+  /// Executes all operations atomically, or none if one of them fails.
+  public TxnResult transaction(KvOperation... operations) {
+    return transaction(List.of(operations));
+  }
+
+  /// Executes all operations atomically, or none if one of them fails.
+  public TxnResult transaction(List<KvOperation> operations) {
+    return execute(encode(operations), false);
+  }
+
+  /// Executes one of two lists atomically, depending on whether all conditions hold. Consul does
+  /// not support this.
+  ///
+  /// @param conditions operations whose names start with `check`
+  public TxnResult transaction(
+      List<KvOperation> conditions, List<KvOperation> then, List<KvOperation> otherwise) {
+    transport.requireKvExtension("transactions with conditions");
+    return execute(
+        Map.of("If", encode(conditions), "Then", encode(then), "Else", encode(otherwise)), true);
+  }
+
+  /// Reports the current entry before it returns, and then each new one from another thread.
+  /// Changes in quick succession may be merged.
+  public Subscription watch(String key, Consumer<? super Optional<KvEntry>> listener) {
+    return background.watch(transport, path(key), Kv::entry, listener);
+  }
+
+  /// Like [#watch], for all entries whose keys start with the prefix.
+  public Subscription watchPrefix(String prefix, Consumer<? super List<KvEntry>> listener) {
+    return background.watch(
+        transport,
+        prefixPath(prefix) + "?recurse",
+        response -> response.list(KvEntry::new),
+        listener);
+  }
+
+  /// Reports the current entries below a prefix before it returns, and then every write once and in
+  /// order from another thread, also across reconnections. Consul does not support this.
+  public Subscription stream(String prefix, Consumer<? super KvChanges> listener) {
+    KvStream stream = new KvStream(transport, prefixPath(prefix) + "?recurse");
+    try {
+      listener.accept(stream.next());
+    } catch (RuntimeException e) {
+      stream.disconnect();
+      throw e;
+    }
+    return background.repeat(
+        "stream",
+        task -> {
+          KvChanges changes = stream.next();
+          task.deliver(() -> listener.accept(changes));
+        },
+        stream::disconnect);
+  }
+
+  private List<Object> encode(List<KvOperation> operations) {
+    operations.forEach(operation -> operation.extension().ifPresent(transport::requireKvExtension));
+    return operations.stream().map(KvOperation::json).toList();
+  }
+
+  private TxnResult execute(Object request, boolean conditional) {
+    Transport.Response response = transport.put("/v1/txn", Json.write(request));
+    boolean rolledBack = response.status() == 409;
+    Json json = rolledBack ? Json.parse(response.raw().body()) : response.json();
+    return new TxnResult(
+        !rolledBack && (!conditional || json.get("Succeeded").isTrue()),
+        json.get("Results").list(result -> new KvEntry(result.get("KV"))),
+        json.get("Errors")
+            .list(error ->
+                new TxnResult.Failure(
+                    (int) error.get("OpIndex").number(), error.get("What").text())));
+  }
+
+  static Optional<KvEntry> entry(Transport.Response response) {
+    return response.list(KvEntry::new).stream().findFirst();
+  }
+
+  static String path(String key) {
+    return prefixPath(Transport.requireText("the key", key));
+  }
+
+  private static String prefixPath(String prefix) {
+    // Agents and proxies normalize such paths, which would select other keys.
+    String path = "/v1/kv/" + Transport.encode(prefix);
+    if (path.contains("//") || (path + "/").contains("/./") || (path + "/").contains("/../")) {
+      throw new IllegalArgumentException(
+          "a key must not start with a slash or have a part that is empty, \".\" or \"..\": "
+              + prefix);
+    }
+    return path;
+  }
+}

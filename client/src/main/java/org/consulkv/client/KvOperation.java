@@ -1,0 +1,111 @@
+package org.consulkv.client;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/// One operation of a transaction. It is immutable.
+public final class KvOperation {
+  private final String verb;
+  private final Map<String, Object> fields;
+
+  private KvOperation(String verb, Map<String, Object> fields) {
+    this.verb = verb;
+    this.fields = fields;
+  }
+
+  private static KvOperation of(String verb, String key) {
+    return new KvOperation(verb, Map.of("Verb", verb, "Key", key));
+  }
+
+  /// Reads a key; fails if it does not exist.
+  public static KvOperation get(String key) {
+    return of("get", key);
+  }
+
+  /// Reads all keys that start with the prefix.
+  public static KvOperation list(String prefix) {
+    return of("get-tree", prefix);
+  }
+
+  /// Writes text.
+  public static KvOperation put(String key, String value) {
+    return put(key, value.getBytes(UTF_8));
+  }
+
+  /// Writes bytes.
+  public static KvOperation put(String key, byte[] value) {
+    return of("set", key).with("Value", value.clone());
+  }
+
+  /// Deletes a key if it exists.
+  public static KvOperation delete(String key) {
+    return of("delete", key);
+  }
+
+  /// Deletes all keys that start with the prefix.
+  public static KvOperation deletePrefix(String prefix) {
+    return of("delete-tree", prefix);
+  }
+
+  /// Fails unless the key has this [KvEntry#modifyIndex].
+  public static KvOperation checkIndex(String key, long modifyIndex) {
+    return of("check-index", key).with("Index", modifyIndex);
+  }
+
+  /// Fails if the key exists.
+  public static KvOperation checkAbsent(String key) {
+    return of("check-not-exists", key);
+  }
+
+  /// Fails unless the lock is still held.
+  public static KvOperation checkHeld(FencedLock lock) {
+    // Each acquisition has its own session, so this equals a check of the fence and also works with
+    // Consul.
+    return of("check-session", lock.key()).with("Session", lock.session());
+  }
+
+  /// Fails unless the key is locked with this [FencedLock#fence]. Consul does not support this.
+  public static KvOperation checkFence(String key, long fence) {
+    return of("check-lock", key).with("Index", fence);
+  }
+
+  /// Returns this `put` with flags, an unsigned number of your choice.
+  public KvOperation withFlags(long flags) {
+    requirePut();
+    return with("Flags", flags);
+  }
+
+  /// Returns this `put` with a time after which the key is deleted. Consul does not support this.
+  public KvOperation withTtl(Duration ttl) {
+    requirePut();
+    return with("TTL", Transport.format(Transport.requirePositive("ttl", ttl)));
+  }
+
+  Object json() {
+    return Map.of("KV", fields);
+  }
+
+  /// The extension of consul-kv that this operation needs.
+  Optional<String> extension() {
+    if (fields.containsKey("TTL")) {
+      return Optional.of("expiring keys");
+    }
+    return verb.equals("check-lock") ? Optional.of("checks of fencing numbers") : Optional.empty();
+  }
+
+  private void requirePut() {
+    if (!verb.equals("set")) {
+      throw new IllegalStateException("only a put has flags and a TTL");
+    }
+  }
+
+  private KvOperation with(String name, Object value) {
+    Map<String, Object> changed = new HashMap<>(fields);
+    changed.put(name, value);
+    return new KvOperation(verb, changed);
+  }
+}

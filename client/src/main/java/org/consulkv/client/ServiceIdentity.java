@@ -1,0 +1,126 @@
+package org.consulkv.client;
+
+import java.security.GeneralSecurityException;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.Objects;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
+import org.jspecify.annotations.Nullable;
+
+/// The certificate of a service and the roots of its cluster, for mutual TLS. Both are watched, so
+///
+/// Threading: thread-safe.
+public final class ServiceIdentity implements AutoCloseable {
+  private final Transport transport;
+  private final String service;
+  private final LeafKeyManager keys;
+  private final Subscription rootsWatch;
+  private final Subscription leafWatch;
+  private volatile PeerTrustManager.@Nullable Roots roots;
+
+  ServiceIdentity(Transport transport, Background background, String service) {
+    String leaf =
+        "/v1/agent/connect/ca/leaf/"
+            + Transport.encode(Transport.requireText("the service", service));
+    this.transport = transport;
+    this.service = service;
+    keys = new LeafKeyManager();
+    rootsWatch =
+        background.watch(
+            transport,
+            "/v1/agent/connect/ca/roots",
+            response -> PeerTrustManager.Roots.of(response.json()),
+            newer -> roots = newer);
+    try {
+      leafWatch =
+          background.watch(
+              transport, leaf, response -> LeafKeyManager.Leaf.of(response.json()), keys::update);
+    } catch (RuntimeException e) {
+      rootsWatch.close();
+      throw e;
+    }
+  }
+
+  /// Returns a context that accepts only callers which the intentions allow. Each handshake blocks
+  /// for one request to the agent, and fails if that fails.
+  ///
+  /// The server must call `setNeedClientAuth(true)`, and callers must use TLS 1.3; otherwise the
+  /// handshake fails.
+  public SSLContext serverContext() {
+    return context(true, this::authorize);
+  }
+
+  /// Returns a context that connects only to instances of a service. The name in the certificate
+  /// replaces the check of the host name.
+  public SSLContext clientContext(String destination) {
+    return context(
+        false,
+        (peer, certificate) -> {
+          if (!peer.service().equals(destination)) {
+            throw new CertificateException(
+                "expected the service " + destination + ", but the server is " + peer.uri());
+          }
+        });
+  }
+
+  /// The current certificate of this service.
+  public X509Certificate certificate() {
+    return keys.certificate();
+  }
+
+  /// Stops the renewal.
+  @Override
+  public void close() {
+    leafWatch.close();
+    rootsWatch.close();
+  }
+
+  private void authorize(PeerTrustManager.SpiffeId peer, X509Certificate certificate)
+      throws CertificateException {
+    String serial =
+        HexFormat.ofDelimiter(":")
+            .formatHex(certificate.getSerialNumber().toByteArray())
+            .replaceFirst("^00:", "");
+    try {
+      Json decision =
+          transport
+              .send(
+                  "POST",
+                  "/v1/agent/connect/authorize",
+                  Json.write(
+                      Map.of(
+                          "Target",
+                          service,
+                          "ClientCertURI",
+                          peer.uri(),
+                          "ClientCertSerial",
+                          serial)))
+              .json();
+      if (!decision.get("Authorized").isTrue()) {
+        throw new CertificateException(
+            peer.service() + " may not call " + service + ": " + decision.get("Reason").text());
+      }
+    } catch (ConsulException | IllegalStateException e) {
+      throw new CertificateException("cannot check the intentions: " + e.getMessage(), e);
+    }
+  }
+
+  private SSLContext context(boolean server, PeerTrustManager.PeerCheck check) {
+    try {
+      SSLContext context = SSLContext.getInstance("TLSv1.3");
+      context.init(
+          new KeyManager[] {keys},
+          new TrustManager[] {
+            new PeerTrustManager(() -> Objects.requireNonNull(roots), server, check)
+          },
+          null);
+      return context;
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("this JVM does not support TLS 1.3", e);
+    }
+  }
+}

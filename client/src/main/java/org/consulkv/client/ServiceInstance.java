@@ -1,0 +1,44 @@
+package org.consulkv.client;
+
+import java.net.URI;
+import java.util.List;
+import java.util.Map;
+
+/// One instance of a service.
+///
+/// @param name the name of the service
+/// @param id unique among the services of an agent
+/// @param host its address; empty in a registration to use that of the agent's node
+/// @param port its port
+/// @param tags labels by which callers can select instances
+/// @param meta further information for callers
+public record ServiceInstance(
+    String name, String id, String host, int port, List<String> tags, Map<String, String> meta) {
+  /// Copies the tags and the metadata.
+  public ServiceInstance {
+    tags = List.copyOf(tags);
+    meta = Map.copyOf(meta);
+  }
+
+  /// Returns an instance whose id consists of its name, host and port.
+  public static ServiceInstance of(String name, String host, int port) {
+    return new ServiceInstance(
+        name, name + "-" + host + "-" + port, host, port, List.of(), Map.of());
+  }
+
+  /// Returns a copy with these tags.
+  public ServiceInstance withTags(String... tags) {
+    return new ServiceInstance(name, id, host, port, List.of(tags), meta);
+  }
+
+  /// Returns a copy with this metadata.
+  public ServiceInstance withMeta(Map<String, String> meta) {
+    return new ServiceInstance(name, id, host, port, tags, meta);
+  }
+
+  /// Returns an address such as `http://10.0.0.1:8080/`.
+  public URI uri(String scheme) {
+    return URI.create(
+        scheme + "://" + (host.contains(":") ? "[" + host + "]" : host) + ":" + port + "/");
+  }
+}

@@ -1,0 +1,137 @@
+package org.consulkv.client;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Registers and discovers services.
+///
+/// Threading: thread-safe.
+public final class Services {
+  private static final Duration DEFAULT_TTL = Duration.ofSeconds(15);
+
+  private final Transport transport;
+  private final Background background;
+
+  Services(Transport transport, Background background) {
+    this.transport = transport;
+    this.background = background;
+  }
+
+  /// Registers an instance that is healthy while this process runs, with a TTL of 15 seconds.
+  /// Closing the result deregisters it.
+  public Subscription register(ServiceInstance instance) {
+    return register(instance, DEFAULT_TTL, () -> true);
+  }
+
+  /// Registers an instance and sends three heartbeats per TTL. If the agent loses the instance, it
+  /// is registered again. The agent removes an instance that was critical for ten minutes. Closing
+  /// the result deregisters it.
+  ///
+  /// @param healthy called for each heartbeat; if it throws, none is sent
+  public Subscription register(ServiceInstance instance, Duration ttl, BooleanSupplier healthy) {
+    Duration interval = Transport.requirePositive("ttl", ttl).dividedBy(3);
+    String id = Transport.encode(Transport.requireText("the id", instance.id()));
+    define(instance, ttl, status(healthy));
+    return background.repeat(
+        "heartbeat",
+        task -> {
+          task.pause(interval);
+          task.deliver(() -> {
+            String status = status(healthy);
+            Transport.Response response =
+                transport.put(
+                    "/v1/agent/check/update/service:" + id, Json.write(Map.of("Status", status)));
+            // The status for an unknown check depends on the version of Consul.
+            if (response.status() == 404 || response.status() == 500) {
+              define(instance, ttl, status);
+            } else {
+              response.requireOk();
+            }
+          });
+        },
+        () -> {
+          Transport.Response response =
+              transport.put("/v1/agent/service/deregister/" + id, Transport.NO_BODY);
+          if (response.status() != 404) {
+            response.requireOk();
+          }
+        });
+  }
+
+  /// Returns the instances that pass all their checks and have all these tags.
+  public List<ServiceInstance> healthy(String service, String... tags) {
+    return instances(transport.get(target(service, tags)));
+  }
+
+  /// Reports the healthy instances with all these tags before it returns, and then each change from
+  /// another thread.
+  public Subscription watch(
+      String service, Consumer<? super List<ServiceInstance>> listener, String... tags) {
+    return background.watch(transport, target(service, tags), Services::instances, listener);
+  }
+
+  /// Returns a load balancer for the healthy instances with all these tags.
+  public LoadBalancer balancer(String service, String... tags) {
+    return new LoadBalancer(this, service, tags);
+  }
+
+  private void define(ServiceInstance instance, Duration ttl, String status) {
+    Map<String, String> check =
+        Map.of(
+            "TTL",
+            Transport.format(ttl),
+            "Status",
+            status,
+            "DeregisterCriticalServiceAfter",
+            "10m");
+    Map<String, Object> service =
+        Map.of(
+            "ID",
+            instance.id(),
+            "Name",
+            instance.name(),
+            "Address",
+            instance.host(),
+            "Port",
+            instance.port(),
+            "Tags",
+            instance.tags(),
+            "Meta",
+            instance.meta(),
+            "Check",
+            check);
+    transport.put("/v1/agent/service/register", Json.write(service)).requireOk();
+  }
+
+  private static String status(BooleanSupplier healthy) {
+    return healthy.getAsBoolean() ? "passing" : "critical";
+  }
+
+  private static String target(String service, String... tags) {
+    return "/v1/health/service/"
+        + Transport.encode(Transport.requireText("the service", service))
+        + "?passing"
+        + Stream.of(tags).map(tag -> "&tag=" + Transport.encode(tag)).collect(Collectors.joining());
+  }
+
+  private static List<ServiceInstance> instances(Transport.Response response) {
+    return response.list(Services::instance);
+  }
+
+  private static ServiceInstance instance(Json health) {
+    Json service = health.get("Service");
+    String host = service.get("Address").text();
+    return new ServiceInstance(
+        service.get("Service").text(),
+        service.get("ID").text(),
+        host.isEmpty() ? health.get("Node").get("Address").text() : host,
+        (int) service.get("Port").number(),
+        service.get("Tags").list(Json::text),
+        service.get("Meta").strings());
+  }
+}

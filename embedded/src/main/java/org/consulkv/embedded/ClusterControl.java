@@ -1,0 +1,84 @@
+package org.consulkv.embedded;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// Controls an [EmbeddedCluster] with lines of text. `consul-kv-junit` uses it from another class
+///
+/// Threading: calls must not overlap.
+public final class ClusterControl implements UnaryOperator<String> {
+  private @Nullable EmbeddedCluster cluster;
+
+  /// Creates an instance without a cluster; the command `start` starts one.
+  public ClusterControl() {}
+
+  /// Executes the commands of standard input. It stops the cluster when the input ends, so that the
+  /// process never outlives its parent.
+  public static void main(String[] args) throws IOException {
+    ClusterControl control = new ClusterControl();
+    try (BufferedReader in = new BufferedReader(new InputStreamReader(System.in, UTF_8))) {
+      for (String line = in.readLine(); line != null; line = in.readLine()) {
+        try {
+          reply("ok", control.apply(line));
+        } catch (RuntimeException e) {
+          reply("error", e.toString());
+        }
+      }
+    } finally {
+      control.stop();
+    }
+  }
+
+  /// The prefix separates replies from messages of the JVM.
+  private static void reply(String status, String text) {
+    System.out.println("consul-kv-" + status + " " + URLEncoder.encode(text, UTF_8));
+  }
+
+  /// Executes a command, whose words are separated by spaces, and returns its result.
+  @Override
+  public String apply(String command) {
+    List<String> words = List.of(command.split(" ", -1));
+    switch (words.getFirst()) {
+      case "start" -> {
+        cluster =
+            EmbeddedCluster.start(
+                Integer.parseInt(words.get(1)), URLDecoder.decode(words.get(2), UTF_8));
+        return cluster.servers().stream()
+            .map(server -> server.address() + " " + server.dnsPort())
+            .collect(Collectors.joining(" "));
+      }
+      case "leader" -> {
+        return Integer.toString(started().leader());
+      }
+      case "advance" -> started().advance(Duration.parse(words.get(1)));
+      case "cut" -> started().cut(Integer.parseInt(words.get(1)), Integer.parseInt(words.get(2)));
+      case "heal" -> started().heal();
+      case "checkpoint" -> started().checkpoint();
+      case "reset" -> started().reset();
+      case "stop" -> stop();
+      default -> throw new IllegalArgumentException("unknown command: " + command);
+    }
+    return "";
+  }
+
+  private EmbeddedCluster started() {
+    return Objects.requireNonNull(cluster, "the cluster was not started");
+  }
+
+  private void stop() {
+    if (cluster != null) {
+      cluster.close();
+    }
+  }
+}

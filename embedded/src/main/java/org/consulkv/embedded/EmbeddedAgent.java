@@ -1,0 +1,306 @@
+package org.consulkv.embedded;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.consulkv.agent.AgentDependencies;
+import org.consulkv.agent.AgentException;
+import org.consulkv.agent.RunningAgent;
+import org.consulkv.agent.lifecycle.AgentIdentity;
+import org.consulkv.agent.log.LogControl;
+import org.consulkv.agent.log.LogStream;
+import org.consulkv.base.text.AddressFormat;
+import org.consulkv.base.text.Quoting;
+import org.consulkv.config.AddressConfig;
+import org.consulkv.config.AgentConfig;
+import org.consulkv.config.ConfigException;
+import org.consulkv.config.ConfigInput;
+import org.consulkv.config.ConfigLoader;
+import org.consulkv.config.ConfigLoader.LoadedConfig;
+import org.consulkv.config.ListenAddress;
+import org.consulkv.config.LogLevel;
+import org.consulkv.dns.DnsServer;
+import org.consulkv.http.HttpServer;
+import org.consulkv.runtime.Clock;
+import org.consulkv.runtime.RandomSource;
+import org.consulkv.runtime.SystemClock;
+import org.consulkv.runtime.SystemRandomSource;
+import org.consulkv.runtime.SystemTimers;
+import org.consulkv.runtime.Timers;
+import org.consulkv.server.Server;
+import org.consulkv.state.WatchSet;
+import org.consulkv.state.catalog.CatalogQueries;
+import org.consulkv.state.catalog.Check;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// An agent in this JVM, on free ports of the loopback address. It logs through the application's
+/// SLF4J provider. Several agents can run at the same time.
+///
+/// Threading: thread-safe.
+public final class EmbeddedAgent implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger("agent");
+
+  /// Another process can take a free port before the agent binds it.
+  private static final int BIND_ATTEMPTS = 3;
+
+  private final RunningAgent agent;
+
+  /// Stops the components, last one first. Guarded by this object's lock.
+  private final Deque<Runnable> stopActions = new ArrayDeque<>();
+
+  private EmbeddedAgent(ConfigInput input, Builder builder) throws IOException {
+    LoadedConfig loaded = load(input);
+    loaded.warnings().forEach(LOG::warn);
+    RandomSource random = new SystemRandomSource();
+    try {
+      AgentIdentity identity = AgentIdentity.acquire(loaded.config(), random);
+      stopActions.push(identity::close);
+      Clock clock = builder.time == null ? new SystemClock() : builder.time;
+      Timers timers = builder.time == null ? startTimers() : builder.time;
+      agent =
+          RunningAgent.startEmbedded(
+              loaded.config(),
+              new AgentDependencies(
+                  identity,
+                  new ApplicationLog(),
+                  () -> load(input),
+                  clock,
+                  timers,
+                  random,
+                  builder.reachable));
+      stopActions.push(agent::close);
+      HttpServer http = HttpServer.start(agent);
+      stopActions.push(http::close);
+      agent.onReload(http::prepare);
+      stopActions.push(DnsServer.start(agent, clock, random)::close);
+    } catch (IOException | RuntimeException | LinkageError e) {
+      close();
+      throw e;
+    }
+    var _ = agent.ended().thenRunAsync(this::close, Thread::startVirtualThread);
+  }
+
+  /// Starts a server that keeps its data in memory, like `consul agent -dev`, and waits until it is
+  /// ready.
+  public static EmbeddedAgent start() {
+    return builder().start();
+  }
+
+  /// Returns a builder for an agent with a data directory or other settings.
+  public static Builder builder() {
+    return new Builder();
+  }
+
+  /// The address of the HTTP API, such as `http://127.0.0.1:23456`; that of HTTPS if HTTP is
+  /// disabled.
+  ///
+  /// @throws IllegalStateException if the API has no TCP port
+  public URI address() {
+    AddressConfig addresses = agent.config().addresses();
+    return uri("http", addresses.http())
+        .or(() -> uri("https", addresses.https()))
+        .orElseThrow(() -> new IllegalStateException("the HTTP API has no TCP port"));
+  }
+
+  /// The port of the DNS server, for UDP and TCP.
+  public int dnsPort() {
+    return agent.config().ports().dns();
+  }
+
+  /// The address that other agents can join, as `host:port`.
+  public String joinAddress() {
+    return AddressFormat.hostPort(
+        agent.config().addresses().advertise(), agent.config().ports().serfLan());
+  }
+
+  /// Stops the agent without leaving its cluster, and releases its ports and its data directory.
+  /// Repeated calls have no effect.
+  @Override
+  public synchronized void close() {
+    Runnable stop = stopActions.poll();
+    if (stop != null) {
+      try {
+        stop.run();
+      } finally {
+        close();
+      }
+    }
+  }
+
+  RunningAgent running() {
+    return agent;
+  }
+
+  Server server() {
+    return agent.server().orElseThrow();
+  }
+
+  /// Waits until this server is in the catalog with its health check, which sessions need, and with
+  /// its configured services.
+  void awaitReady() {
+    String name = agent.config().node().name();
+    Polling.until(
+        "the registration of node " + name,
+        () -> {
+          if (agent.ended().isDone()) {
+            throw new IllegalStateException("the agent stopped during its start; see its log");
+          }
+          return server().leader().isPresent()
+              && CatalogQueries.nodeChecks(server().store().snapshot(), WatchSet.NONE, name)
+                  .value()
+                  .stream()
+                  .anyMatch(check -> check.id().equals(Check.SERF_HEALTH));
+        });
+    agent.syncCatalog();
+    awaitCatalogSync();
+  }
+
+  void awaitCatalogSync() {
+    Polling.until("local services to reach the catalog", () -> !agent.isSyncingCatalog());
+  }
+
+  private Timers startTimers() {
+    SystemTimers timers = new SystemTimers();
+    stopActions.push(timers::close);
+    return timers;
+  }
+
+  private static Optional<URI> uri(String scheme, List<ListenAddress> addresses) {
+    return addresses.stream()
+        .filter(ListenAddress.Tcp.class::isInstance)
+        .findFirst()
+        .map(address -> URI.create(scheme + "://" + address));
+  }
+
+  private static LoadedConfig load(ConfigInput input) {
+    LoadedConfig loaded = ConfigLoader.load(input);
+    AgentConfig config = loaded.config();
+    refuse("watches", !config.watches().isEmpty());
+    refuse("pid_file", config.process().pidFile().isPresent());
+    refuse("log_file", !config.log().file().isEmpty());
+    refuse("log_json", config.log().json());
+    refuse("log_level", config.log().level() != LogLevel.INFO);
+    refuse("enable_syslog", config.log().syslog());
+    return loaded;
+  }
+
+  private static void refuse(String key, boolean isSet) {
+    if (isSet) {
+      throw new ConfigException(key + " is not available in an embedded agent");
+    }
+  }
+
+  /// The settings of an agent.
+  ///
+  /// Threading: confined to one thread.
+  public static final class Builder {
+    private final List<String> fragments = new ArrayList<>();
+    private @Nullable Path directory;
+    private @Nullable MovableTime time;
+    private Predicate<InetSocketAddress> reachable = _ -> true;
+
+    private Builder() {}
+
+    /// Stores the data in this directory, which is created if necessary. A later agent with the
+    /// same directory continues with the data.
+    public Builder dataDirectory(Path directory) {
+      this.directory = directory.toAbsolutePath();
+      return this;
+    }
+
+    /// Adds configuration in HCL, like the flag `-hcl`. Later settings override earlier ones and
+    /// the free ports.
+    public Builder config(String hcl) {
+      fragments.add(hcl);
+      return this;
+    }
+
+    Builder controlledBy(MovableTime time, Predicate<InetSocketAddress> reachable) {
+      this.time = time;
+      this.reachable = reachable;
+      return this;
+    }
+
+    /// Starts the agent. If it is a server that needs no others, this waits until it is ready.
+    ///
+    /// @throws IllegalArgumentException if the configuration is invalid
+    /// @throws IllegalStateException if the agent cannot start, for example because its data
+    ///   directory is in use
+    public EmbeddedAgent start() {
+      EmbeddedAgent started = bind();
+      try {
+        if (started.agent.config().role().canBootstrapAlone()) {
+          started.awaitReady();
+        }
+        return started;
+      } catch (RuntimeException e) {
+        started.close();
+        throw e;
+      }
+    }
+
+    private EmbeddedAgent bind() {
+      HttpServer.prepare();
+      for (int attempt = 1; ; attempt++) {
+        try {
+          return new EmbeddedAgent(input(), this);
+        } catch (ConfigException e) {
+          throw new IllegalArgumentException(e.getMessage(), e);
+        } catch (IOException | AgentException e) {
+          if (attempt == BIND_ATTEMPTS
+              || !String.valueOf(e.getMessage()).contains("already in use")) {
+            throw new IllegalStateException("cannot start the agent: " + e.getMessage(), e);
+          }
+        }
+      }
+    }
+
+    private ConfigInput input() throws IOException {
+      List<String> all = new ArrayList<>();
+      StringBuilder defaults =
+          new StringBuilder(
+"""
+node_name = "embedded"
+bind_addr = "127.0.0.1"
+log_level = "info"
+connect { enabled = true }
+""");
+      if (directory != null) {
+        defaults
+            .append("server = true bootstrap = true data_dir = ")
+            .append(Quoting.json(directory.toString()));
+      }
+      defaults.append("\nports {");
+      for (String port : List.of("http", "dns", "serf_lan", "serf_wan", "server")) {
+        defaults.append(' ').append(port).append(" = ").append(LoopbackPorts.next());
+      }
+      all.add(defaults.append(" }").toString());
+      all.addAll(fragments);
+      return new ConfigInput(directory == null, List.of(), Optional.empty(), all, List.of());
+    }
+  }
+
+  /// The log belongs to the application, so the agent can neither read it nor set its level.
+  private static final class ApplicationLog implements LogControl {
+    private static final String NOTICE = "An embedded agent writes to the log of its application";
+
+    /// Does nothing: the level never changes, because `log_level` is refused.
+    @Override
+    public void setLevel(LogLevel newLevel) {}
+
+    @Override
+    public LogStream.Subscription subscribe(LogLevel level, boolean json, LogStream.Sink sink) {
+      sink.offer((json ? "{\"@message\":" + Quoting.json(NOTICE) + "}" : NOTICE) + "\n");
+      return () -> {};
+    }
+  }
+}

@@ -1,0 +1,276 @@
+package org.consulkv.embedded;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.consulkv.server.ApiException;
+import org.consulkv.server.Server;
+import org.consulkv.state.Command;
+import org.consulkv.state.WatchSet;
+import org.consulkv.state.kv.ExtendedKvCommand;
+import org.consulkv.state.kv.KvQueries;
+
+/// Servers in this JVM for tests: you can move their clock, cut the links between them, and reset
+///
+/// Threading: thread-safe; guarded by its own lock.
+public final class EmbeddedCluster implements AutoCloseable {
+  private static final int MAX_SERVERS = 7;
+  private static final int EXPIRY_BATCH = 1000;
+  private static final Duration MAX_ADVANCE = Duration.ofDays(3650);
+
+  /// Time moves in steps, so that a timer which another timer starts can expire too.
+  private static final int MAX_STEPS = 16;
+
+  /// Limit for waiting until writes stop: clients of the test may write all the time.
+  private static final int MAX_SETTLE_ROUNDS = 8;
+
+  private final MovableTime time = new MovableTime();
+  private final List<EmbeddedAgent> servers = new ArrayList<>();
+  private final Set<Link> cutLinks = ConcurrentHashMap.newKeySet();
+  private final Path directory;
+  private byte[] savedState = {};
+  private List<Runnable> savedRegistrations = List.of();
+  private boolean closed;
+
+  private record Link(int fromServer, int toPort) {}
+
+  private EmbeddedCluster(Path directory) {
+    this.directory = directory;
+  }
+
+  /// Starts servers and waits until all are ready. A single server keeps its data in memory;
+  /// several use a temporary directory.
+  ///
+  /// @param count from 1 to 7
+  /// @param config configuration of each server in HCL; may be empty
+  public static EmbeddedCluster start(int count, String config) {
+    if (count < 1 || count > MAX_SERVERS) {
+      throw new IllegalArgumentException(
+          "the number of servers must be from 1 to " + MAX_SERVERS + ", not " + count);
+    }
+    EmbeddedCluster cluster;
+    try {
+      cluster = new EmbeddedCluster(Files.createTempDirectory("consul-kv-"));
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot create a temporary directory", e);
+    }
+    try {
+      for (int number = 0; number < count; number++) {
+        cluster.startServer(number, count, config);
+      }
+      cluster.servers.forEach(EmbeddedAgent::awaitReady);
+      cluster.checkpoint();
+      return cluster;
+    } catch (RuntimeException e) {
+      cluster.close();
+      throw e;
+    }
+  }
+
+  private void startServer(int number, int count, String config) {
+    EmbeddedAgent.Builder builder =
+        EmbeddedAgent.builder()
+            .controlledBy(time, to -> !cutLinks.contains(new Link(number, to.getPort())));
+    if (count > 1) {
+      String name = "server-" + number;
+      builder
+          .dataDirectory(directory.resolve(name))
+          .config("node_name = \"" + name + "\" bootstrap = false bootstrap_expect = " + count);
+    }
+    EmbeddedAgent server = builder.config(config).start();
+    servers.add(server);
+    servers.subList(0, number).forEach(other -> server.running().join(other.joinAddress(), false));
+  }
+
+  /// All servers, in the order of their numbers.
+  public synchronized List<EmbeddedAgent> servers() {
+    return List.copyOf(servers);
+  }
+
+  /// Waits until a leader has committed a write, and returns its number.
+  ///
+  /// @throws IllegalStateException if there is no leader for a minute
+  public synchronized int leader() {
+    if (closed) {
+      throw new IllegalStateException("the cluster is closed");
+    }
+    AtomicInteger found = new AtomicInteger();
+    Polling.until(
+        "a leader",
+        () -> {
+          found.set(
+              IntStream.range(0, servers.size()).filter(this::commits).findFirst().orElse(-1));
+          return found.get() >= 0;
+        });
+    return found.get();
+  }
+
+  /// Proposes a command without effect. When it is applied, all earlier ones are applied too.
+  private boolean commits(int number) {
+    Server server = servers.get(number).server();
+    return server.leads()
+        && connectedTo(number).size() > servers.size() / 2
+        && commits(server, new Command.RaiseVersion(server.store().snapshot().version()));
+  }
+
+  private static boolean commits(Server server, Command command) {
+    return server.writes().proposeAsLeader(command).handle((_, failure) -> failure == null).join();
+  }
+
+  /// Moves the clock of all servers forward, and waits until what has expired is removed. This
+  /// needs a leader. Raft, gossip and the timeouts of HTTP requests keep using real time.
+  public synchronized void advance(Duration amount) {
+    if (amount.isNegative() || amount.compareTo(MAX_ADVANCE) > 0) {
+      throw new IllegalArgumentException(
+          "the clock moves forward by up to ten years, not by " + amount);
+    }
+    settle();
+    Duration remaining = amount;
+    for (int steps = Math.clamp(amount.toSeconds(), 1, MAX_STEPS); steps > 0; steps--) {
+      Duration step = remaining.dividedBy(steps);
+      remaining = remaining.minus(step);
+      time.advance(step);
+      settle();
+    }
+    Polling.until("keys to expire", this::expireKeys);
+    settle();
+  }
+
+  /// Does not wait for the leader's next round, which removes only a few keys at a time.
+  ///
+  /// @return whether no key is due any more
+  private boolean expireKeys() {
+    Server leader = servers.get(leader()).server();
+    Supplier<Optional<Duration>> next =
+        () -> KvQueries.nextExpiry(leader.store().snapshot(), WatchSet.NONE);
+    return next.get().isEmpty()
+        || (commits(leader, new ExtendedKvCommand.Expire(EXPIRY_BATCH))
+            && next.get().filter(Duration::isZero).isEmpty());
+  }
+
+  /// Cuts the link between two servers in both directions, for Raft and for forwarded requests.
+  /// Gossip continues.
+  public synchronized void cut(int one, int other) {
+    if (one == other) {
+      throw new IllegalArgumentException("server " + one + " has no link to itself");
+    }
+    cutLinks.addAll(List.of(link(one, other), link(other, one)));
+  }
+
+  /// Restores all links, and waits until all servers have the same data.
+  public synchronized void heal() {
+    cutLinks.clear();
+    settle();
+  }
+
+  /// Saves the current data, services and checks for [#reset].
+  public synchronized void checkpoint() {
+    ByteArrayOutputStream archive = new ByteArrayOutputStream();
+    try {
+      settle().snapshots().save().writeTo(archive);
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot save the state", e);
+    }
+    savedState = archive.toByteArray();
+    savedRegistrations =
+        servers.stream().map(server -> server.running().registrations().checkpoint()).toList();
+  }
+
+  /// Returns to the last checkpoint, or to the state after the start. It also restores all links
+  /// and the real date, and removes user events and lock delays. Indexes continue to grow.
+  public synchronized void reset() {
+    time.resetDate();
+    heal();
+    savedRegistrations.forEach(Runnable::run);
+    Polling.until("a leader that restores the state", this::restore);
+    servers.forEach(server -> server.running().syncCatalog());
+    settle();
+    for (EmbeddedAgent server : servers) {
+      server.server().lockDelays().clear();
+      server.running().events().clear();
+      server.running().identities().leaves().clear();
+    }
+  }
+
+  /// Returns false if the leader changed meanwhile.
+  private boolean restore() {
+    Server leader = settle();
+    long term = leader.status().term();
+    try {
+      leader.snapshots().restore(new ByteArrayInputStream(savedState), directory);
+      return true;
+    } catch (ApiException e) {
+      if (leader.leads() && leader.status().term() == term) {
+        throw new IllegalStateException("cannot reset the data: " + e.getMessage(), e);
+      }
+      return false;
+    }
+  }
+
+  /// Waits until writes in progress, and those that they cause, are applied on all servers that
+  /// reach the leader.
+  ///
+  /// @return the leader
+  private Server settle() {
+    long previous = -1;
+    for (int round = 1; ; round++) {
+      int number = leader();
+      Server leader = servers.get(number).server();
+      List<EmbeddedAgent> connected = connectedTo(number);
+      connected.forEach(EmbeddedAgent::awaitCatalogSync);
+      long index = leader.store().snapshot().index();
+      if (index == previous || round == MAX_SETTLE_ROUNDS) {
+        Polling.until(
+            "followers to reach index " + index,
+            () ->
+                connected.stream().allMatch(it -> it.server().store().snapshot().index() >= index));
+        return leader;
+      }
+      previous = index;
+    }
+  }
+
+  private List<EmbeddedAgent> connectedTo(int number) {
+    return IntStream.range(0, servers.size())
+        .filter(other -> !cutLinks.contains(link(number, other)))
+        .mapToObj(servers::get)
+        .toList();
+  }
+
+  private Link link(int from, int to) {
+    return new Link(from, servers.get(to).running().config().ports().server());
+  }
+
+  /// Stops all servers and deletes their data.
+  @Override
+  public synchronized void close() {
+    if (closed) {
+      return;
+    }
+    closed = true;
+    try (time) {
+      servers.forEach(EmbeddedAgent::close);
+    }
+    try (Stream<Path> files = Files.walk(directory)) {
+      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+        Files.deleteIfExists(file);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot delete " + directory, e);
+    }
+  }
+}

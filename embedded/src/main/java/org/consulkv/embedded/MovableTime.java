@@ -1,0 +1,108 @@
+package org.consulkv.embedded;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.consulkv.runtime.Clock;
+import org.consulkv.runtime.SystemTimers;
+import org.consulkv.runtime.Timers;
+
+/// Time that passes like real time and can also be moved forward.
+///
+/// Threading: thread-safe; guarded by its own lock, which is not held while a task runs.
+final class MovableTime implements Clock, Timers, AutoCloseable {
+  private static final long MAX_DELAY_NANOS = Long.MAX_VALUE / 4;
+
+  private final SystemTimers real = new SystemTimers();
+  private final long originNanos = System.nanoTime();
+  private final Map<Task, Scheduled> pending = new HashMap<>();
+  private volatile long movedNanos;
+  private volatile long dateMovedNanos;
+
+  @Override
+  public Instant now() {
+    return Instant.now().plusNanos(dateMovedNanos);
+  }
+
+  @Override
+  public long nanos() {
+    return System.nanoTime() - originNanos + movedNanos;
+  }
+
+  @Override
+  public synchronized Scheduled after(Duration delay, Runnable action) {
+    Task task =
+        new Task(
+            nanos() + Math.clamp(TimeUnit.NANOSECONDS.convert(delay), 0, MAX_DELAY_NANOS), action);
+    pending.put(task, real.after(delay, task::run));
+    return task;
+  }
+
+  /// Moves the time, and returns when the tasks that became due have run, in the order of their
+  /// deadlines.
+  void advance(Duration amount) {
+    // On the timer thread, so that tasks never run concurrently.
+    CompletableFuture.runAsync(
+            () -> move(amount.toNanos()).forEach(Task::run),
+            action -> real.after(Duration.ZERO, action))
+        .join();
+  }
+
+  /// Sets the date back to the real one. Monotonic time and timers are not affected.
+  synchronized void resetDate() {
+    dateMovedNanos = 0;
+  }
+
+  private synchronized List<Task> move(long amountNanos) {
+    movedNanos = Math.addExact(movedNanos, amountNanos);
+    dateMovedNanos = Math.addExact(dateMovedNanos, amountNanos);
+    long now = nanos();
+    pending.replaceAll((task, old) -> {
+      old.cancel();
+      return real.after(Duration.ofNanos(task.dueNanos - now), task::run);
+    });
+    return pending.keySet().stream()
+        .filter(task -> task.dueNanos <= now)
+        .sorted(Comparator.comparingLong(task -> task.dueNanos))
+        .toList();
+  }
+
+  private synchronized boolean remove(Task task) {
+    Scheduled scheduled = pending.remove(task);
+    if (scheduled != null) {
+      scheduled.cancel();
+    }
+    return scheduled != null;
+  }
+
+  @Override
+  public void close() {
+    real.close();
+  }
+
+  private final class Task implements Scheduled {
+    private final long dueNanos;
+    private final Runnable action;
+
+    Task(long dueNanos, Runnable action) {
+      this.dueNanos = dueNanos;
+      this.action = action;
+    }
+
+    void run() {
+      if (remove(this)) {
+        action.run();
+      }
+    }
+
+    @Override
+    public void cancel() {
+      remove(this);
+    }
+  }
+}
