@@ -21,6 +21,7 @@ export function scaleTests() {
   });
 
   browserTest("pages, searches and exports a folder of 100,000 keys", async (page) => {
+    await visit(page, "snapshots"); // a page that does not react to the writes
     await addLargeFolder(agent, "huge/", 100_000);
     await visit(page, "kv/huge/");
     await see(page, "1–100 of 100,000");

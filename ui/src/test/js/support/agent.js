@@ -2,6 +2,7 @@
 import { spawn } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { once } from "node:events";
+import { request } from "node:http";
 import { createServer } from "node:net";
 import { setTimeout } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
@@ -61,10 +62,13 @@ export class Agent {
   /** Returns the body of the response; null for status 404. */
   async call(method, path, content) {
     const body = typeof content === "string" || content instanceof Uint8Array ? content : JSON.stringify(content);
-    const response = await fetch(`${this.url}/v1/${path}`, { method, body, headers: { "X-Consul-Token": MANAGEMENT } });
-    const text = await response.text();
-    if (!response.ok && (response.status !== 404 || method !== "GET")) throw new Error(`${method} ${path}: ${text}`);
-    return response.ok ? text : null;
+    // fetch needs more CPU time for each request, and loading the large data takes thousands.
+    const sent = request(`${this.url}/v1/${path}`, { method, headers: { "X-Consul-Token": MANAGEMENT } }).end(body);
+    const [response] = await once(sent, "response");
+    const text = Buffer.concat(await response.toArray()).toString();
+    if (response.statusCode === 404 && method === "GET") return null;
+    if (response.statusCode >= 300) throw new Error(`${method} ${path}: ${text}`);
+    return text;
   }
 
   json = async (path) => JSON.parse(await this.call("GET", path));

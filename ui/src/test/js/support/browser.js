@@ -1,9 +1,11 @@
-import { execFileSync } from "node:child_process";
+import { execSync } from "node:child_process";
 import { chromium } from "playwright-core";
 import { MANAGEMENT, TIMEOUT_MILLIS } from "./agent.js";
 
+/** Prefers the headless shell: the same engine, without the cost of rendering a browser window for each profile. */
 export function launchBrowser() {
-  const executablePath = process.env.CHROMIUM ?? execFileSync("which", ["chromium"], { encoding: "utf8" }).trim();
+  const find = "command -v chromium-headless-shell || command -v chromium";
+  const executablePath = process.env.CHROMIUM ?? execSync(find, { encoding: "utf8" }).trim();
   return chromium.launch({ executablePath, args: ["--disable-gpu", "--disable-quic"] });
 }
 
