@@ -49,6 +49,12 @@ public final class Index<T, K> {
     return new Index<>(name, false, keyOf, encode);
   }
 
+  /// Like [#unique], but without the rows that have no key.
+  public static <T, K> Index<T, K> sparseUnique(
+      String name, Function<T, Optional<K>> keyOf, Function<K, Bytes> encode) {
+    return new Index<>(name, true, keyOf, encode);
+  }
+
   /// Encodes names as a key. Case is ignored. Each name ends with a zero byte, so that no key is a
   /// prefix of another.
   public static Bytes nameKey(String... parts) {

@@ -88,7 +88,10 @@ final class TableEdit<T> {
   }
 
   Snapshot.TableState commit() {
-    committed = edits.stream().map(RadixTxn::commit).toList();
+    committed = new ArrayList<>(edits.size());
+    for (RadixTxn<T> edit : edits) {
+      committed.add(edit.commit());
+    }
     return new Snapshot.TableState(lastIndex, committed.toArray(new RadixTree<?>[0]));
   }
 

@@ -16,6 +16,7 @@ import org.consulkv.state.kv.KvApply;
 import org.consulkv.state.kv.KvCommand;
 import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.kv.KvTable;
+import org.consulkv.state.radix.TreeScan;
 
 /// Records the changes of keys, and applies the commands of the history.
 public final class HistoryApply {
@@ -42,12 +43,14 @@ public final class HistoryApply {
     for (Change change : txn.changesOfCommand(KvTable.TABLE)) {
       if (change.before() instanceof KvEntry before) {
         if (before.modifyIndex() != txn.index()) {
-          edit.add(before.key(), before, stamp);
+          edit.add(before.key(), before, KvApply.entry(txn, before.key()).isEmpty(), stamp);
         }
       } else {
-        // A key that one transaction creates and deletes was never visible.
+        // A key that one transaction creates and deletes was never visible. One that it deletes and
+        // creates is already recorded.
         KvApply.entry(txn, new Key(change.key()))
-            .ifPresent(created -> edit.add(created.key(), null, stamp));
+            .filter(created -> HistoryQueries.changeAt(txn, created.key(), txn.index()) == null)
+            .ifPresent(created -> edit.add(created.key(), null, false, stamp));
       }
       if (!edit.trim()) {
         edit.restart(stamp);
@@ -108,13 +111,13 @@ public final class HistoryApply {
 
   private static List<Key> changedSince(StateView view, Key prefix, long index) {
     HistoryQueries.requireRetained(view, index);
-    return view
-        .prefix(HistoryTables.ID, HistoryTables.idsUnder(prefix), WatchSet.NONE)
-        .toList()
-        .stream()
-        .filter(change -> change.index() > index)
+    TreeScan<UndoRecord> changes = view.everything(HistoryTables.LOG, WatchSet.NONE);
+    changes.skipTo(HistoryTables.indexKey(index + 1));
+    return changes.toList().stream()
         .map(UndoRecord::key)
+        .filter(key -> key.encoded().startsWith(prefix.encoded()))
         .distinct()
+        .sorted()
         .toList();
   }
 }

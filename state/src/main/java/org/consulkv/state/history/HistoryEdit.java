@@ -1,5 +1,7 @@
 package org.consulkv.state.history;
 
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import org.consulkv.runtime.Bytes;
 import org.consulkv.state.Stamp;
@@ -29,24 +31,35 @@ final class HistoryEdit {
     lastMillis = status.lastMillis();
   }
 
-  /// Records the first change of a key by the current command, and ignores further ones.
-  void add(Key key, @Nullable KvEntry before, Stamp stamp) {
-    UndoRecord newest = txn.least(HistoryTables.ID, HistoryTables.idsOf(key)).orElse(null);
-    if (newest != null && newest.index() == txn.index()) {
-      return;
-    }
+  /// Records what the current command did to a key. Call it once for each key.
+  void add(Key key, @Nullable KvEntry before, boolean deleted, Stamp stamp) {
+    UndoRecord newest = HistoryQueries.newest(txn, key, before);
     long sequence = newest == null ? 1 : newest.sequence() + 1;
     long previousIndex =
         before != null ? before.modifyIndex() : newest != null ? newest.index() : 0;
     lastMillis = Math.max(lastMillis, stamp.timeMillis());
     var change =
         new UndoRecord(
-            key, sequence, txn.index(), previousIndex, lastMillis, stamp.author(), before);
+            key, sequence, txn.index(), previousIndex, lastMillis, stamp.author(), before, deleted);
     txn.put(HistoryTables.CHANGES, change);
     bytes += change.bytes();
     if (sequence > retention.maxVersions()) {
-      txn.first(HistoryTables.ID, HistoryTables.id(key, sequence - retention.maxVersions()))
-          .ifPresent(this::drop);
+      dropVersion(change, sequence - retention.maxVersions());
+    }
+  }
+
+  /// Drops an earlier change of the same key, if it is still retained.
+  private void dropVersion(UndoRecord newest, long sequence) {
+    long sample = sequence + Math.floorMod(-sequence, HistoryTables.SAMPLE_INTERVAL);
+    UndoRecord change =
+        sample >= newest.sequence()
+            ? newest
+            : txn.first(HistoryTables.BY_KEY, HistoryTables.id(newest.key(), sample)).orElse(null);
+    while (change != null && change.sequence() > sequence) {
+      change = HistoryQueries.previous(txn, change);
+    }
+    if (change != null) {
+      drop(change);
     }
   }
 
@@ -61,11 +74,9 @@ final class HistoryEdit {
 
   void setRetention(HistoryRetention next) {
     retention = next;
-    UndoRecord newest = null;
-    for (UndoRecord change : txn.everything(HistoryTables.ID, WatchSet.NONE).toList()) {
-      if (newest == null || !newest.key().equals(change.key())) {
-        newest = change;
-      } else if (newest.sequence() - change.sequence() >= next.maxVersions()) {
+    Map<Key, Integer> versions = new HashMap<>();
+    for (UndoRecord change : txn.everything(HistoryTables.LOG, WatchSet.NONE).toList().reversed()) {
+      if (versions.merge(change.key(), 1, Integer::sum) > next.maxVersions()) {
         drop(change);
       }
     }

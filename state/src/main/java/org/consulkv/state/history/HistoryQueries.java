@@ -35,7 +35,7 @@ public final class HistoryQueries {
   }
 
   public static Optional<UndoRecord> oldest(StateView view) {
-    return view.least(HistoryTables.INDEX, Bytes.EMPTY);
+    return view.least(HistoryTables.LOG, Bytes.EMPTY);
   }
 
   /// The versions of a key, the newest first.
@@ -43,10 +43,9 @@ public final class HistoryQueries {
     requireEnabled(view);
     List<Version> versions = new ArrayList<>();
     KvEntry entry = KvApply.entry(view, key).orElse(null);
-    TreeScan<UndoRecord> scan = changes(view, key);
-    for (UndoRecord change = scan.next();
+    for (UndoRecord change = newest(view, key, entry);
         change != null && versions.size() < limit;
-        change = scan.next()) {
+        change = previous(view, change)) {
       versions.add(new Version(change.index(), change.timeMillis(), change.author(), entry));
       entry = change.before();
     }
@@ -60,10 +59,9 @@ public final class HistoryQueries {
   public static Optional<KvEntry> get(StateView view, Key key, long index) {
     KvEntry entry = KvApply.entry(view, key).orElse(null);
     long since = entry == null ? 0 : entry.modifyIndex();
-    TreeScan<UndoRecord> scan = changes(view, key);
-    for (UndoRecord change = scan.next();
+    for (UndoRecord change = newest(view, key, entry);
         change != null && change.index() > index;
-        change = scan.next()) {
+        change = previous(view, change)) {
       entry = change.before();
       since = change.previousIndex();
     }
@@ -99,7 +97,7 @@ public final class HistoryQueries {
     long high = view.index();
     while (low < high) {
       long middle = (low + high + 1) >>> 1;
-      TreeScan<UndoRecord> scan = view.everything(HistoryTables.INDEX, WatchSet.NONE);
+      TreeScan<UndoRecord> scan = view.everything(HistoryTables.LOG, WatchSet.NONE);
       scan.skipTo(HistoryTables.indexKey(middle));
       UndoRecord next = scan.next();
       if (next != null && next.timeMillis() <= millis) {
@@ -111,9 +109,23 @@ public final class HistoryQueries {
     return low;
   }
 
-  /// The changes of a key, the newest first.
-  private static TreeScan<UndoRecord> changes(StateView view, Key key) {
-    return view.prefix(HistoryTables.ID, HistoryTables.idsOf(key), WatchSet.NONE);
+  /// The last change of a key; null if it is not retained.
+  ///
+  /// @param entry the result of that change; null if the key does not exist
+  static @Nullable UndoRecord newest(StateView view, Key key, @Nullable KvEntry entry) {
+    return entry == null
+        ? view.least(HistoryTables.BY_KEY, HistoryTables.idsOf(key)).orElse(null)
+        : changeAt(view, key, entry.modifyIndex());
+  }
+
+  /// The preceding change of the same key; null if it is not retained.
+  static @Nullable UndoRecord previous(StateView view, UndoRecord change) {
+    return changeAt(view, change.key(), change.previousIndex());
+  }
+
+  static @Nullable UndoRecord changeAt(StateView view, Key key, long index) {
+    return view.first(HistoryTables.LOG, HistoryTables.position(index, key), WatchSet.NONE)
+        .orElse(null);
   }
 
   /// Requires that the history knows all keys that changed after the index.

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Optional;
 import org.consulkv.runtime.Bytes;
 import org.consulkv.state.Index;
 import org.consulkv.state.RowCodec;
@@ -46,6 +47,7 @@ public final class HistoryTables {
           ProtobufFields.number(out, 5, row.timeMillis());
           ProtobufFields.text(out, 6, row.author());
           ProtobufFields.bytes(out, 7, encode(row.before()));
+          ProtobufFields.flag(out, 8, row.deleted());
         }
 
         @Override
@@ -58,6 +60,7 @@ public final class HistoryTables {
           hash = RowHasher.mix(hash, row.index());
           hash = RowHasher.mix(hash, row.previousIndex());
           hash = RowHasher.mix(hash, row.timeMillis());
+          hash = RowHasher.mix(hash, row.deleted() ? 1 : 0);
           return RowHasher.mix(hash, row.author().hashCode());
         }
 
@@ -75,7 +78,8 @@ public final class HistoryTables {
               fields.number(4),
               fields.number(5),
               fields.text(6),
-              before);
+              before,
+              fields.number(8) != 0);
         }
       };
 
@@ -119,15 +123,26 @@ public final class HistoryTables {
         }
       };
 
-  /// Changes in the order of their keys; those of one key with the newest first.
-  static final Index<UndoRecord, Bytes> ID =
-      Index.unique("id", row -> id(row.key(), row.sequence()), bytes -> bytes);
+  /// All changes, the oldest first. Those of one key form a chain: the `ModifyIndex` of its entry
+  /// leads to the newest, and [UndoRecord#previousIndex] to the one before.
+  static final Index<UndoRecord, Bytes> LOG =
+      Index.unique("log", row -> position(row.index(), row.key()), bytes -> bytes);
 
-  static final Index<UndoRecord, Long> INDEX =
-      Index.shared("index", UndoRecord::index, HistoryTables::indexKey);
+  static final int SAMPLE_INTERVAL = 8;
+
+  /// Further entry points into the chains, by key and with the newest first: deletions, and changes
+  /// whose sequence is a multiple of [#SAMPLE_INTERVAL]. Most writes do not change this tree.
+  static final Index<UndoRecord, Bytes> BY_KEY =
+      Index.sparseUnique(
+          "key",
+          row ->
+              row.deleted() || row.sequence() % SAMPLE_INTERVAL == 0
+                  ? Optional.of(id(row.key(), row.sequence()))
+                  : Optional.empty(),
+          bytes -> bytes);
 
   public static final Table<UndoRecord> CHANGES =
-      Table.of(24, "kv-history", CHANGE_CODEC, UndoRecord::index, ID, INDEX)
+      Table.of(24, "kv-history", CHANGE_CODEC, UndoRecord::index, LOG, BY_KEY)
           .withRowBytes(row ->
               256
                   + 3 * row.key().encoded().length()
@@ -150,6 +165,10 @@ public final class HistoryTables {
       digits[digits.length - 1 - i] = (byte) ((index >>> (5 * i)) & 31);
     }
     return Bytes.owning(digits);
+  }
+
+  static Bytes position(long index, Key key) {
+    return indexKey(index).concat(key.encoded());
   }
 
   static Bytes id(Key key, long sequence) {

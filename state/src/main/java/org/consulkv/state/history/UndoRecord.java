@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 ///   since the start of the history
 /// @param author the accessor of a token, or empty
 /// @param before null if the key did not exist
+/// @param deleted whether the key did not exist afterwards
 public record UndoRecord(
     Key key,
     long sequence,
@@ -19,7 +20,8 @@ public record UndoRecord(
     long previousIndex,
     long timeMillis,
     String author,
-    @Nullable KvEntry before) {
+    @Nullable KvEntry before,
+    boolean deleted) {
   /// Upper bound for the objects of a record and its nodes in both trees.
   private static final int OVERHEAD_BYTES = 640;
 

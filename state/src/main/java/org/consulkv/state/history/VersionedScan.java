@@ -27,7 +27,7 @@ public final class VersionedScan {
     this.view = view;
     this.index = index;
     entries = view.prefix(KvTable.ID, prefix.encoded(), WatchSet.NONE);
-    changes = view.prefix(HistoryTables.ID, HistoryTables.idsUnder(prefix), WatchSet.NONE);
+    changes = view.prefix(HistoryTables.BY_KEY, HistoryTables.idsUnder(prefix), WatchSet.NONE);
     nextEntry = entries.next();
     if (index < view.index()) {
       HistoryQueries.requireRetained(view, index);
@@ -54,19 +54,23 @@ public final class VersionedScan {
     while (true) {
       KvEntry entry = nextEntry;
       UndoRecord change = nextChange;
+      Key key;
       if (change != null && (entry == null || change.key().compareTo(entry.key()) <= 0)) {
-        skipTo(change.key().successor());
-        Optional<KvEntry> past =
-            wanted.test(change.key())
-                ? HistoryQueries.get(view, change.key(), index)
-                : Optional.empty();
+        key = change.key();
+        skipTo(key.successor());
+      } else if (entry != null) {
+        key = entry.key();
+        nextEntry = entries.next();
+      } else {
+        return null;
+      }
+      if (wanted.test(key)) {
+        if (entry != null && entry.modifyIndex() <= index && entry.key().equals(key)) {
+          return entry;
+        }
+        Optional<KvEntry> past = HistoryQueries.get(view, key, index);
         if (past.isPresent()) {
           return past.get();
-        }
-      } else {
-        nextEntry = entries.next();
-        if (entry == null || wanted.test(entry.key())) {
-          return entry;
         }
       }
     }

@@ -21,6 +21,7 @@ import org.consulkv.state.Stamp;
 import org.consulkv.state.TestStore;
 import org.consulkv.state.WatchSet;
 import org.consulkv.state.kv.Key;
+import org.consulkv.state.kv.KvCommand;
 import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.kv.KvGen;
 import org.consulkv.state.kv.KvQueries;
@@ -150,7 +151,7 @@ class HistoryApplyTest {
     long upToMillis = gen.below(400);
     run.apply(new HistoryCommand.Prune(upToMillis, 1_000));
 
-    List<UndoRecord> kept = run.view().everything(HistoryTables.ID, WatchSet.NONE).toList();
+    List<UndoRecord> kept = run.view().everything(HistoryTables.LOG, WatchSet.NONE).toList();
     assertThat(kept.stream().mapToLong(UndoRecord::bytes).sum())
         .isEqualTo(HistoryQueries.status(run.view(), WatchSet.NONE).orElseThrow().bytes())
         .isLessThanOrEqualTo(limits.maxBytes());
@@ -171,6 +172,32 @@ class HistoryApplyTest {
         assertThat(HistoryQueries.get(run.view(), change.key(), change.index() - 1))
             .contains(change.before());
       }
+    }
+  }
+
+  @SeededTest(runs = 30)
+  void keepsExactlyTheNewestChangesOfABusyKey(Gen gen) {
+    int limit = 1 + gen.below(3 * HistoryTables.SAMPLE_INTERVAL);
+    var store = new TestStore();
+    store.apply(new HistoryCommand.Configure(new HistoryRetention(AGE, limit, 1 << 20), 1));
+    List<Long> expected = new ArrayList<>();
+    for (int i = 0; i < 60; i++) {
+      if (!store.values().isEmpty() && gen.onceIn(5)) {
+        store.apply(new KvCommand.Delete(Key.of("a")));
+      } else {
+        store.put("a", "v" + i);
+      }
+      expected.add(store.index());
+      if (expected.size() > limit) {
+        expected.removeFirst();
+      }
+      Snapshot view = store.store.snapshot();
+      assertThat(view.rows(HistoryTables.CHANGES).toList())
+          .map(UndoRecord::index)
+          .containsExactlyElementsOf(expected);
+      assertThat(HistoryQueries.versions(view, Key.of("a"), limit))
+          .map(HistoryQueries.Version::index)
+          .containsExactlyElementsOf(expected.reversed());
     }
   }
 
