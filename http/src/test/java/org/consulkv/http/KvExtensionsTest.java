@@ -194,6 +194,18 @@ class KvExtensionsTest {
   }
 
   @Test
+  void hidesDeletedKeysThatTheCallerMayNotRead() {
+    List.of("p/a/b", "p/b", "p/c").forEach(key -> set(key, "v"));
+    String past = "/v1/kv/p/?at=" + api.index();
+    api.server.kv().deleteTree(Key.of("")).join();
+    assertThat(keys(get(past + "&keys"))).hasSize(3);
+    for (String list : List.of("&keys", "&recurse", "&recurse&depth=1", "&keys&filter=Value==v")) {
+      assertThat(pages(past + list, 1, () -> {})).as(list).containsExactly("p/c");
+    }
+    assertThat(json(getLimited(past + "&keys&count")).path("Count").asInt()).isOne();
+  }
+
+  @Test
   void wakesABlockedCount() {
     set("p/a", "");
     set("p/c", "");
@@ -220,6 +232,10 @@ class KvExtensionsTest {
           PUT    | kv-renew/a?cas=1           | cas    | v
           PUT    | kv-rollback/a              | at     | v
           DELETE | kv/?recurse&filter=Size==1 | filter | v
+          DELETE | kv/?recurse&cursor=abc     | cursor | v
+          DELETE | kv/?recurse&count          | count  | v
+          DELETE | kv/a?at=1                  | at     | v
+          PUT    | kv-rollback/a?at=now&count | count  | v
           GET    | kv/a?at=yesterday          | at     | v
           GET    | kv/a?at=999999999          | future | v
           GET    | kv/a?details&raw           | raw    | v

@@ -221,7 +221,7 @@ public final class KvRoutes {
   private void rollback(ApiCall call) {
     boolean recurse = call.query().has("recurse");
     Key key = recurse ? new Key(call.rest()) : required(new Key(call.rest()));
-    refuseUnsupported(call.query(), "cas", "filter", "depth", "limit");
+    refuseUnsupported(call.query(), "cas", "filter", "depth", "limit", "cursor", "count");
     HistoryPoint point = KvParameters.point(call.query());
     routing.require(call);
     call.follow(
@@ -249,7 +249,7 @@ public final class KvRoutes {
     checkReadParameters(call);
     Key key = new Key(call.rest());
     refuseConflict(query, "recurse", "cas");
-    refuseUnsupported(query, "filter", "depth", "limit");
+    refuseUnsupported(query, "filter", "depth", "limit", "cursor", "count", "at");
     boolean recurse = query.has("recurse");
     Optional<Long> cas = query.value("cas").map(GoNumberParser::unsigned);
     if (!recurse) {
