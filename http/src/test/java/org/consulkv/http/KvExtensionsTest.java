@@ -247,6 +247,7 @@ class KvExtensionsTest {
           PUT    | txn | TTL     | [{'KV':{'Verb':'delete','Key':'a','TTL':'1s'}}]
           PUT    | txn | If      | {'If':[{'KV':{'Verb':'set','Key':'a'}}]}
           PUT    | txn | If      | {'If':[{}],'Then':[{'KV':{'Verb':'set','Key':'a'}}]}
+          PUT    | txn | If      | {'If':[null],'Then':[{'KV':{'Verb':'set','Key':'a'}}]}
           PUT    | txn | Iff     | {'Iff':[],'Then':[{'KV':{'Verb':'set','Key':'a'}}]}
           PUT    | txn | Else    | {'Else':[{'KV':{'Verb':'sett','Key':'a'}}]}
           PUT    | txn | node ID | [{'Node':{'Verb':'set','Node':{'Node':'n','ID':'x'}}}]

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.http.ApiCall;
@@ -46,10 +47,23 @@ final class TxnBody {
     if (root.isObject()) {
       JsonObject fields = JsonObject.of(root, "Txn", "Txn");
       if (BRANCHES.stream().anyMatch(fields::mentions)) {
-        return conditional(fields.onlyKnows(BRANCHES), details);
+        TxnCommand command = conditional(fields.onlyKnows(BRANCHES), details);
+        refuseNullOperations(root);
+        return command;
       }
     }
     return new TxnCommand(operations(root), null, details);
+  }
+
+  /// Other lists skip null elements. Here a skipped condition would count as true.
+  private static void refuseNullOperations(JsonNode branches) {
+    for (Map.Entry<String, JsonNode> branch : branches.properties()) {
+      for (JsonNode operation : branch.getValue()) {
+        if (operation.isNull()) {
+          throw ApiCall.badRequest("Invalid " + branch.getKey() + ": an operation is null");
+        }
+      }
+    }
   }
 
   private TxnCommand conditional(JsonObject fields, boolean details) throws JsonDecodeException {
