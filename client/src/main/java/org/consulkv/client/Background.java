@@ -102,15 +102,18 @@ final class Background {
     }
   }
 
-  /// Closes the oldest task first, so that an election notifies its listener before its lock is
-  /// released.
+  /// Closes the oldest task first, so that an election ends before its lock is considered.
   void close() {
     List<Task> open;
     synchronized (this) {
       closed = true;
       open = List.copyOf(tasks);
     }
-    open.forEach(Task::close);
+    for (Task task : open) {
+      if (!task.closedByOwner) {
+        task.close();
+      }
+    }
   }
 
   private synchronized boolean remove(Task task) {
@@ -121,6 +124,7 @@ final class Background {
     private final Thread thread;
     private final Runnable cleanup;
     private volatile boolean stopped;
+    private volatile boolean closedByOwner;
 
     private Task(String name, Consumer<Task> step, Runnable cleanup) {
       this.cleanup = cleanup;
@@ -145,7 +149,7 @@ final class Background {
     }
 
     /// Called by the task. Clears the interrupt status, which a callback may have left set.
-    boolean isRunning() {
+    synchronized boolean isRunning() {
       Thread.interrupted();
       return !stopped;
     }
@@ -181,14 +185,26 @@ final class Background {
       stopped = true;
     }
 
+    /// Exempts this task from [Background#close], because another task closes it.
+    void leaveToOwner() {
+      closedByOwner = true;
+    }
+
+    /// Atomic with [#isRunning]: a task that has seen the stop is not interrupted in its cleanup.
+    private synchronized void stopAndInterrupt() {
+      stopped = true;
+      thread.interrupt();
+    }
+
     @Override
     public void close() {
       if (!remove(this)) {
         return;
       }
-      stopped = true;
-      if (!Thread.currentThread().equals(thread)) {
-        thread.interrupt();
+      if (Thread.currentThread().equals(thread)) {
+        finish();
+      } else {
+        stopAndInterrupt();
         cleanUp(this::join);
       }
       cleanUp(cleanup);

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// A client of one agent. Create one for your application and share it.
 ///
 /// Calls block, and throw a [ConsulException] if they fail. They are not retried, because a write
+/// may have been applied. Interrupt the thread to cancel a call.
 ///
 /// Threading: thread-safe.
 public final class ConsulClient implements AutoCloseable {

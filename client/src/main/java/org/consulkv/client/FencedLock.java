@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
 /// An acquired lock, which is renewed until you close it. A process can lose a lock before it
+/// notices, so protect writes with [#fence] or [KvOperation#checkHeld].
 ///
 /// Threading: thread-safe.
 public final class FencedLock implements AutoCloseable {
@@ -15,7 +16,7 @@ public final class FencedLock implements AutoCloseable {
   private final String key;
   private final long fence;
   private final CompletableFuture<FencedLock> ended = new CompletableFuture<>();
-  private final Subscription monitor;
+  private final Background.Task monitor;
 
   FencedLock(Background background, LockSession session, String key, long fence) {
     this.session = session;
@@ -57,6 +58,11 @@ public final class FencedLock implements AutoCloseable {
   @Override
   public void close() {
     monitor.close();
+  }
+
+  /// Closing the client then stops the renewal, but does not release the lock.
+  void leaveToOwner() {
+    monitor.leaveToOwner();
   }
 
   String session() {

@@ -91,6 +91,10 @@ public final class Kv {
 
   /// Executes all operations atomically, or none if one of them fails.
   public TxnResult transaction(List<KvOperation> operations) {
+    operations.stream()
+        .flatMap(operation -> operation.extension().stream())
+        .findFirst()
+        .ifPresent(transport::requireKvExtension);
     return execute(encode(operations), false);
   }
 
@@ -139,8 +143,7 @@ public final class Kv {
         stream::disconnect);
   }
 
-  private List<Object> encode(List<KvOperation> operations) {
-    operations.forEach(operation -> operation.extension().ifPresent(transport::requireKvExtension));
+  private static List<Object> encode(List<KvOperation> operations) {
     return operations.stream().map(KvOperation::json).toList();
   }
 

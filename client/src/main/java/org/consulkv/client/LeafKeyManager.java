@@ -16,6 +16,7 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
 /// Presents the latest certificate of a service. A handshake asks for the key and the chain
+/// separately, so each certificate has its own alias, and the last few are kept.
 ///
 /// Threading: guarded by its own lock.
 final class LeafKeyManager extends X509ExtendedKeyManager {

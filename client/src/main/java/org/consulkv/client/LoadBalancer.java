@@ -8,6 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /// Selects the healthy instances of a service in turn, without a request. A watch updates them;
+/// while the agent is unreachable, the last known instances remain.
 ///
 /// Threading: thread-safe.
 public final class LoadBalancer implements AutoCloseable {

@@ -12,6 +12,7 @@ import java.util.OptionalLong;
 /// The session of one acquisition of a lock.
 ///
 /// Threading: used by the thread that acquires the lock, and then by its monitor; any thread may
+/// read or end it.
 final class LockSession {
   /// The flags by which `consul lock` and Consul's Go client recognize a lock.
   private static final String FLAGS = "?flags=3304740253564472344";

@@ -29,7 +29,8 @@ public final class Locks {
     void elected(FencedLock leadership);
 
     /// This candidate is no longer the leader. Stop the work before you return: if the election was
-    /// closed, the lock is released only then.
+    /// closed, the lock is released only then. If the client is closed and does not wait that long,
+    /// the lock expires instead.
     void revoked();
   }
 
@@ -109,6 +110,11 @@ public final class Locks {
         "election",
         task -> {
           try (FencedLock lock = acquire(key)) {
+            lock.leaveToOwner();
+            // A slow acquisition can outlast the TTL or the election.
+            if (!task.isRunning() || !lock.isHeld()) {
+              return;
+            }
             try {
               listener.elected(lock);
               if (task.isRunning()) {

@@ -12,6 +12,7 @@ import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /// The certificate of a service and the roots of its cluster, for mutual TLS. Both are watched, so
+/// existing contexts use renewed certificates and new roots.
 ///
 /// Threading: thread-safe.
 public final class ServiceIdentity implements AutoCloseable {

@@ -38,7 +38,6 @@ final class Transport implements AutoCloseable {
   private final HttpClient http;
   private final boolean ownsHttp;
   private final Set<Runnable> cancellations = ConcurrentHashMap.newKeySet();
-  private volatile boolean extended;
   private volatile boolean closed;
 
   Transport(
@@ -165,17 +164,15 @@ final class Transport implements AutoCloseable {
   }
 
   /// Consul ignores parameters that it does not know, so this asks first: consul-kv refuses the
-  /// method of this request, Consul its path.
+  /// method of this request, Consul its path. The answer is not cached, because a migration can put
+  /// Consul at the same address.
   void requireKvExtension(String feature) {
-    if (!extended) {
-      Response probe = get("/v1/kv-renew/probe");
-      if (probe.status() == 404 || probe.status() < 400) {
-        throw ConsulException.unsupported(feature);
-      }
-      if (probe.status() != 405) {
-        probe.requireOk();
-      }
-      extended = true;
+    Response probe = get("/v1/kv-renew/probe");
+    if (probe.status() == 404 || probe.status() < 400) {
+      throw ConsulException.unsupported(feature);
+    }
+    if (probe.status() != 405) {
+      probe.requireOk();
     }
   }
 

@@ -68,6 +68,44 @@ class ConsulClientTest {
   }
 
   @Test
+  void noticesThatConsulHasReplacedTheAgent() {
+    Runnable put = () -> client.kv().put("a", "1", Duration.ofSeconds(1));
+    respond(405, "");
+    respond(200, "true");
+    put.run();
+    respond(404, "");
+    assertFails(Kind.UNSUPPORTED, put);
+    assertThat(requests).filteredOn(request -> request.startsWith("PUT")).hasSize(1);
+  }
+
+  @Test
+  void aLockThatExpiredDuringItsAcquisitionElectsNobody() throws InterruptedException {
+    respondWithKey(11);
+    respond(200, "{'ID':'s'}");
+    respond(200, "true");
+    respondWithKey(12);
+    BlockingQueue<String> events = new LinkedBlockingQueue<>();
+    responses.add(exchange -> events.add(exchange.getRequestURI().getQuery()));
+    client
+        .locks()
+        .withTtl(Duration.ofNanos(1))
+        .elect(
+            "a",
+            new Locks.LeaderListener() {
+              @Override
+              public void elected(FencedLock leadership) {
+                events.add("elected");
+              }
+
+              @Override
+              public void revoked() {
+                events.add("revoked");
+              }
+            });
+    assertThat(events.take()).endsWith("release=s");
+  }
+
+  @Test
   void errorsHaveAKind() {
     Map.of(
             403,

@@ -15,6 +15,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Controls an [EmbeddedCluster] with lines of text. `consul-kv-junit` uses it from another class
+/// loader or process. It is not meant for applications.
 ///
 /// Threading: calls must not overlap.
 public final class ClusterControl implements UnaryOperator<String> {

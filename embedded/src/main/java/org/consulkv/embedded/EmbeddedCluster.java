@@ -25,6 +25,7 @@ import org.consulkv.state.kv.ExtendedKvCommand;
 import org.consulkv.state.kv.KvQueries;
 
 /// Servers in this JVM for tests: you can move their clock, cut the links between them, and reset
+/// their data. Servers are numbered from 0.
 ///
 /// Threading: thread-safe; guarded by its own lock.
 public final class EmbeddedCluster implements AutoCloseable {

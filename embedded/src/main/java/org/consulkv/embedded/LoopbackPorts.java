@@ -8,6 +8,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /// Finds ports of the loopback address that are free for TCP and UDP. An agent cannot bind port 0,
+/// because it advertises the ports of its configuration.
 ///
 /// Threading: thread-safe; a port is not returned again before thousands of others.
 final class LoopbackPorts {

@@ -17,8 +17,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the code of the agent and runs it: in this JVM if it is recent enough, otherwise as a
+/// process.
 ///
 /// The agent's jars are inside the jar of this module, so that they cannot conflict with the
+/// libraries of the application.
 ///
 /// Threading: thread-safe; guarded by the lock of the class.
 final class AgentLauncher {

@@ -17,6 +17,7 @@ import java.util.stream.IntStream;
 import org.consulkv.client.ConsulClient;
 
 /// The agent or the cluster of a test class. Servers are numbered from 0; methods without a number
+/// use server 0.
 ///
 /// Threading: thread-safe; guarded by its own lock.
 public final class TestConsul {

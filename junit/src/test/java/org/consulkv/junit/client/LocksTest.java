@@ -93,6 +93,30 @@ class LocksTest {
     assertThat(client.locks().holder("leader")).contains("b");
   }
 
+  @Test
+  void closingTheClientKeepsTheLockOfALeaderThatStillWorks(TestConsul consul, ConsulClient client)
+      throws Exception {
+    BlockingQueue<String> holders = new LinkedBlockingQueue<>();
+    ConsulClient closing = ConsulClient.of(consul.address());
+    closing
+        .locks()
+        .withValue("a")
+        .elect(
+            "leader",
+            new Locks.LeaderListener() {
+              @Override
+              public void elected(FencedLock leadership) {
+                closing.close(); // returns before the revocation, as it does after its timeout
+              }
+
+              @Override
+              public void revoked() {
+                holders.add(client.locks().holder("leader").orElse("nobody"));
+              }
+            });
+    assertThat(holders.take()).isEqualTo("a");
+  }
+
   private record Candidate(String name, BlockingQueue<String> events)
       implements Locks.LeaderListener {
     @Override
