@@ -69,6 +69,7 @@ final class RaftTransport implements RaftServerRpc {
 
   private final RpcType type;
   private final RaftServer server;
+  private final EntryReceiver entries;
   private final RaftRpc rpc;
   private final Duration timeout;
 
@@ -85,6 +86,7 @@ final class RaftTransport implements RaftServerRpc {
   RaftTransport(RpcType type, RaftServer server, RaftRpc rpc) {
     this.type = type;
     this.server = server;
+    this.entries = new EntryReceiver(server);
     this.rpc = rpc;
     this.timeout = RatisSettings.requestTimeout(server.getProperties());
     this.votes =
@@ -185,7 +187,7 @@ final class RaftTransport implements RaftServerRpc {
   private CompletableFuture<AppendEntriesReplyProto> processAppend(
       AppendEntriesRequestProto request) throws IOException {
     if (request.getEntriesCount() > 0) {
-      return server.appendEntriesAsync(request).thenApply(this::recordContact);
+      return entries.append(request).thenApply(this::recordContact);
     }
     long startNanos = System.nanoTime();
     return server

@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 /// Threading: thread-safe.
 final class RatisNode<R> implements RaftState {
   /// All clusters use the same group id; it names a directory below the data directory.
-  private static final RaftGroupId GROUP =
+  static final RaftGroupId GROUP =
       RaftGroupId.valueOf(UUID.nameUUIDFromBytes("consul-kv".getBytes(StandardCharsets.UTF_8)));
 
   private final RatisLogConfig config;

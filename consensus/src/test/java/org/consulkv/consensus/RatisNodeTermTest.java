@@ -67,7 +67,7 @@ class RatisNodeTermTest {
     }
   }
 
-  private static Replica<Long> replica() {
+  static Replica<Long> replica() {
     return new Replica<>(
         new RecordingStateMachine(),
         failure -> {
@@ -75,11 +75,11 @@ class RatisNodeTermTest {
         });
   }
 
-  private static SnapshotFiles snapshots(Path files) {
+  static SnapshotFiles snapshots(Path files) {
     return new SnapshotFiles(RatisStateMachine.snapshotDirectory(RatisNode.groupDirectory(files)));
   }
 
-  private record IgnoredEvents() implements RatisStateMachine.Events {
+  record IgnoredEvents() implements RatisStateMachine.Events {
     @Override
     public void leaderReady() {}
 

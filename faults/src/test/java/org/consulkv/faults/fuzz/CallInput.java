@@ -16,7 +16,8 @@ import org.consulkv.testkit.seed.Gen;
 ///
 /// @param calls number of calls that must be answered; negative if the server cannot determine
 ///   where they end
-record CallInput(Bytes bytes, int calls) {
+/// @param intactFirstCall whether the input is damaged, but begins with a complete call
+record CallInput(Bytes bytes, int calls, boolean intactFirstCall) {
   private static final int REQUEST = 1;
   private static final int ANSWER = 2;
   private static final int FAILURE = 3;
@@ -59,7 +60,8 @@ record CallInput(Bytes bytes, int calls) {
   /// @param node the id of the server
   static CallInput make(Gen gen, Corpus corpus, List<String> ids, String node) {
     if (gen.onceIn(8)) {
-      return new CallInput(gen.onceIn(2) ? gen.bytes(gen.size()) : stream(gen, corpus, ids), -1);
+      return new CallInput(
+          gen.onceIn(2) ? gen.bytes(gen.size()) : stream(gen, corpus, ids), -1, false);
     }
     MessageBuilder out = new MessageBuilder().add("CKR1C");
     int calls = 1 + gen.below(4);
@@ -77,7 +79,13 @@ record CallInput(Bytes bytes, int calls) {
       calls = -1;
     }
     Bytes ping = new MessageBuilder().number(HEAD_BYTES, 4).number(PING, 1).number(0, 8).toBytes();
-    return new CallInput(bytes.concat(ping), calls);
+    return new CallInput(bytes.concat(ping), calls, calls < 0 && startsWithFrame(bytes));
+  }
+
+  private static boolean startsWithFrame(Bytes bytes) {
+    int body = bytes.length() - "CKR1C".length() - Integer.BYTES;
+    int length = body < 0 ? 0 : ByteBuffer.wrap(bytes.shared()).getInt("CKR1C".length());
+    return length > HEAD_BYTES && length <= body;
   }
 
   private static void request(MessageBuilder out, long call, String method, Bytes content) {

@@ -172,6 +172,7 @@ class HostileInputTest {
     if (input.calls() >= 0) {
       assertThat(input.answered(exchange.answer())).as(() -> "answers " + input).isTrue();
     }
-    return CallInput.succeeded(exchange.answer());
+    // A damaged frame closes the connection, so the answer to a valid call before it can be lost.
+    return CallInput.succeeded(exchange.answer()) || (exchange.closed() && input.intactFirstCall());
   }
 }
