@@ -29,10 +29,10 @@ final class EntryReceiver {
   /// asynchronously, so the entries up to that configuration may not be in the log yet.
   private long configuredInTerm = -1;
 
-  /// The latest request that had to wait for the disk, and the term of its leader.
+  /// The latest request that had to wait for the disk.
   private CompletableFuture<?> writing = CompletableFuture.completedFuture(null);
 
-  private long writingTerm = -1;
+  private long lastLeaderTerm = -1;
 
   EntryReceiver(RaftServer server) {
     this.server = server;
@@ -42,8 +42,11 @@ final class EntryReceiver {
   CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request)
       throws IOException {
     RaftServer.Division division = server.getDivision(RatisNode.GROUP);
-    if (request.getLeaderTerm() != writingTerm) {
-      await(writing); // conflicts with the previous leader's entries must be visible in the log
+    if (request.getLeaderTerm() != lastLeaderTerm) {
+      // Conflicts with the previous leader's entries must be visible in the log. Waits only once,
+      // because a write that a snapshot has replaced may never complete.
+      lastLeaderTerm = request.getLeaderTerm();
+      await(writing);
     }
     RaftConfiguration before = division.getRaftConf();
     TermIndex last = TermIndex.valueOf(request.getEntriesList().getLast());
@@ -54,16 +57,13 @@ final class EntryReceiver {
     if (conflicts(division.getRaftLog(), request)) {
       // Truncates. It commits nothing, so Ratis accepts the request again and takes its
       // configurations.
-      writingTerm = -1;
-      writing =
+      await(
           server.appendEntriesAsync(
-              request.toBuilder().setLeaderCommit(RaftLog.INVALID_LOG_INDEX).build());
-      await(writing);
+              request.toBuilder().setLeaderCommit(RaftLog.INVALID_LOG_INDEX).build()));
     }
     CompletableFuture<AppendEntriesReplyProto> reply = server.appendEntriesAsync(request);
     if (!reply.isDone()) {
       writing = reply;
-      writingTerm = request.getLeaderTerm();
     }
     if (!division.getRaftConf().equals(before)) {
       configuredInTerm = request.getLeaderTerm();

@@ -60,7 +60,9 @@ public final class JsonObject {
   /// @throws JsonDecodeException if the object has another field
   public JsonObject onlyKnows(Collection<String> known) throws JsonDecodeException {
     for (String name : names) {
-      if (known.stream().noneMatch(name::equalsIgnoreCase) && !isEmptyEnterpriseField(name)) {
+      if (!known.contains(name)
+          && known.stream().noneMatch(name::equalsIgnoreCase)
+          && !isEmptyEnterpriseField(name)) {
         throw new JsonDecodeException("json: unknown field \"" + name + "\"");
       }
     }
