@@ -3,17 +3,19 @@ package org.consulkv.consensus;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
-import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 
-/// Passes the leader's entries to Ratis so that it does not forget a change of the members. In two
-/// cases a follower would return to former members until its next start (ADR 0227):
+/// Passes the leader's entries to Ratis, and avoids three of its defects (ADR 0227). The first can
+/// lose writes; with the others a follower returns to former members until its next start.
 ///
+/// - While Ratis writes a request, it takes any other with the same first index for a copy, and
+///   acknowledges all its entries without storing them.
 /// - Ratis drops the configurations from the first entry of a request on, even if it already has
 ///   the entries and keeps the rest of its log. The leader repeats a request whose reply is late.
 /// - It takes the configurations of a request before it truncates conflicting entries, and then
@@ -21,54 +23,52 @@ import org.apache.ratis.server.raftlog.RaftLog;
 ///
 /// Threading: confined to the thread that processes AppendEntries requests.
 final class EntryReceiver {
-  private static final long WRITE_TIMEOUT_SECONDS = 10;
+  private static final long WRITE_TIMEOUT_SECONDS = 60;
 
   private final RaftServer server;
 
-  /// The term of the leader whose request last changed the configuration. Ratis appends
-  /// asynchronously, so the entries up to that configuration may not be in the log yet.
-  private long configuredInTerm = -1;
+  /// Requests that Ratis has not answered yet; decremented on its threads.
+  private final AtomicInteger writes = new AtomicInteger();
 
-  /// The latest request that had to wait for the disk.
-  private CompletableFuture<?> writing = CompletableFuture.completedFuture(null);
-
-  private long lastLeaderTerm = -1;
+  /// No entry of these requests has a greater index.
+  private long writingUpTo;
 
   EntryReceiver(RaftServer server) {
     this.server = server;
   }
 
   /// @param request has at least one entry
+  /// @throws IOException if it overlaps entries that are being written; the leader sends it again
   CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request)
       throws IOException {
-    RaftServer.Division division = server.getDivision(RatisNode.GROUP);
-    if (request.getLeaderTerm() != lastLeaderTerm) {
-      // Conflicts with the previous leader's entries must be visible in the log. Waits only once,
-      // because a write that a snapshot has replaced may never complete.
-      lastLeaderTerm = request.getLeaderTerm();
-      await(writing);
+    if (writes.get() == 0) {
+      writingUpTo = RaftLog.INVALID_LOG_INDEX;
+    } else if (request.getEntries(0).getIndex() <= writingUpTo) {
+      throw new IOException("earlier entries are still being written");
     }
-    RaftConfiguration before = division.getRaftConf();
+    RaftServer.Division division = server.getDivision(RatisNode.GROUP);
     TermIndex last = TermIndex.valueOf(request.getEntriesList().getLast());
-    if (last.getIndex() < before.getLogEntryIndex()
-        && (request.getLeaderTerm() == configuredInTerm || division.getRaftLog().contains(last))) {
+    if (last.getIndex() < division.getRaftConf().getLogEntryIndex()
+        && division.getRaftLog().contains(last)) {
       return skip(request, last.getIndex() + 1);
     }
     if (conflicts(division.getRaftLog(), request)) {
       // Truncates. It commits nothing, so Ratis accepts the request again and takes its
       // configurations.
-      await(
-          server.appendEntriesAsync(
-              request.toBuilder().setLeaderCommit(RaftLog.INVALID_LOG_INDEX).build()));
+      await(write(request.toBuilder().setLeaderCommit(RaftLog.INVALID_LOG_INDEX).build()));
     }
+    return write(request);
+  }
+
+  private CompletableFuture<AppendEntriesReplyProto> write(AppendEntriesRequestProto request)
+      throws IOException {
     CompletableFuture<AppendEntriesReplyProto> reply = server.appendEntriesAsync(request);
-    if (!reply.isDone()) {
-      writing = reply;
+    if (reply.isDone()) {
+      return reply;
     }
-    if (!division.getRaftConf().equals(before)) {
-      configuredInTerm = request.getLeaderTerm();
-    }
-    return reply;
+    writes.incrementAndGet();
+    writingUpTo = Math.max(writingUpTo, request.getEntriesList().getLast().getIndex());
+    return reply.whenComplete((_, _) -> writes.decrementAndGet());
   }
 
   private static boolean conflicts(RaftLog log, AppendEntriesRequestProto request) {

@@ -23,8 +23,50 @@ import org.junit.jupiter.api.io.TempDir;
 class EntryReceiverTest {
   private final RpcMethods methods = new RpcMethods();
 
+  @TempDir Path directory;
+
   @Test
-  void keepsTheMembersUntilTheirEntryIsReplaced(@TempDir Path directory) throws IOException {
+  void keepsTheMembersUntilTheirEntryIsReplaced() throws IOException {
+    withFollower(node -> {
+      var _ = send(1, entry(0, 1, 3)).join();
+      var _ = send(1, entry(1, 1, 3)).join();
+      assertThat(reply(send(1, entry(2, 1, 4))).getResult()).isEqualTo(AppendResult.SUCCESS);
+      AppendEntriesReplyProto repeated = reply(send(1, entry(1, 1, 3)));
+      assertThat(node.status(0, -1).peers()).as("after a repetition").hasSize(4);
+      assertThat(repeated.getNextIndex()).isEqualTo(2);
+
+      assertThat(reply(send(2, entry(1, 1, 3))).getNextIndex()).isEqualTo(2);
+      assertThat(reply(send(1, entry(1, 1, 3))).getResult()).isEqualTo(AppendResult.NOT_LEADER);
+      assertThat(node.status(0, -1).peers()).as("after one by the next leader").hasSize(4);
+
+      assertThat(reply(send(3, entry(1, 3, 2).setLeaderCommit(1))).getResult())
+          .isEqualTo(AppendResult.SUCCESS);
+      assertThat(node.status(0, -1).peers()).as("after a conflicting entry").hasSize(2);
+    });
+  }
+
+  @Test
+  void acknowledgesOnlyStoredEntriesWhenARequestIsRepeatedWithMore() throws IOException {
+    withFollower(node -> {
+      for (long index = 0; index < 20; index += 2) {
+        var longer = entry(index, 1, 3).addEntries(entry(index + 1, 1, 3).getEntries(0));
+        CompletableFuture<Bytes> first = send(1, entry(index, 1, 3));
+        CompletableFuture<Bytes> second =
+            send(1, longer).exceptionallyCompose(_ -> first.thenCompose(_ -> send(1, longer)));
+
+        assertThat(reply(second).getMatchIndex()).isEqualTo(index + 1);
+        assertThat(reply(send(1, entry(index + 2, 1, 3).clearEntries())).getResult())
+            .as("a heartbeat after the acknowledged entry")
+            .isEqualTo(AppendResult.SUCCESS);
+      }
+    });
+  }
+
+  private interface Steps {
+    void run(RatisNode<Long> follower) throws IOException;
+  }
+
+  private void withFollower(Steps steps) throws IOException {
     Path files = Files.createDirectories(directory.resolve("raft"));
     RatisLogConfig config =
         RestartableLog.singleServer("n0", FreePort.next(), files)
@@ -38,21 +80,7 @@ class EntryReceiverTest {
               new RatisNodeTermTest.IgnoredEvents());
       RatisNode<Long> node = RatisNode.start(config, false, machine, rpc);
       try {
-        var _ = send(1, entry(0, 1, 3));
-        var _ = send(1, entry(1, 1, 3));
-        CompletableFuture<Bytes> added = send(1, entry(2, 1, 4));
-        AppendEntriesReplyProto repeated = reply(send(1, entry(1, 1, 3)));
-        assertThat(reply(added).getResult()).isEqualTo(AppendResult.SUCCESS);
-        assertThat(node.status(0, -1).peers()).as("after a repetition").hasSize(4);
-        assertThat(repeated.getNextIndex()).isEqualTo(2);
-
-        assertThat(reply(send(2, entry(1, 1, 3))).getNextIndex()).isEqualTo(2);
-        assertThat(reply(send(1, entry(1, 1, 3))).getResult()).isEqualTo(AppendResult.NOT_LEADER);
-        assertThat(node.status(0, -1).peers()).as("after one by the next leader").hasSize(4);
-
-        assertThat(reply(send(3, entry(1, 3, 2).setLeaderCommit(1))).getResult())
-            .isEqualTo(AppendResult.SUCCESS);
-        assertThat(node.status(0, -1).peers()).as("after a conflicting entry").hasSize(2);
+        steps.run(node);
       } finally {
         node.close();
       }
