@@ -208,7 +208,7 @@ public final class SecureMode {
     SecureFiles files = SecureFiles.in(agent.config().process().dataDir().orElseThrow());
     Server server = agent.server().get();
     if (!files.has(SecureFiles.MANAGEMENT_TOKEN)) {
-      // A secret that nobody knows, so that this server lets nobody bootstrap access control.
+      // The random secret is discarded, so this server refuses every ACL bootstrap request.
       server.acl().reserveBootstrap(UUID.randomUUID().toString());
       return;
     }

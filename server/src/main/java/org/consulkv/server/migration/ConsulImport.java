@@ -412,7 +412,7 @@ public final class ConsulImport {
     }
     writeIndexes();
     for (Table<?> table : Table.all()) {
-      // Without tokens, nobody could use a cluster with access control, and anybody could bootstrap
+      // Without tokens, a cluster with access control is unusable, and any caller could bootstrap
       // it.
       boolean keep =
           isCertificateAuthority(table)
