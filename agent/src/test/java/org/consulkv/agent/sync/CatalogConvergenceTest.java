@@ -33,7 +33,7 @@ class CatalogConvergenceTest {
   private final List<String> history = new ArrayList<>();
   private int processCount;
 
-  @SeededTest(runs = 100)
+  @SeededTest(runs = 300)
   void theCatalogConvergesToTheMembers(Gen gen) {
     SimulatedCluster cluster = new SimulatedCluster(gen);
     cluster.time.advance(ofSeconds(5));
