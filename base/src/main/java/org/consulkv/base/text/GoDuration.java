@@ -49,13 +49,13 @@ public final class GoDuration {
             "time: unknown unit " + Quoting.go(unit) + " in duration " + Quoting.go(text));
       }
       try {
-        nanos = Math.addExact(nanos, nanos(number, unitNanos));
+        nanos = Math.addExact(nanos, nanos(number, unitNanos, negative ? -1 : 1));
       } catch (ArithmeticException _) {
         throw invalid(text);
       }
       rest = rest.substring(unitEnd);
     }
-    return Duration.ofNanos(negative ? -nanos : nanos);
+    return Duration.ofNanos(nanos);
   }
 
   public static String format(Duration duration) {
@@ -64,7 +64,12 @@ public final class GoDuration {
       return "0s";
     }
     String sign = nanos < 0 ? "-" : "";
-    long size = Math.abs(nanos);
+    long minutes = Math.abs(nanos / 60_000_000_000L);
+    long size = Math.abs(nanos % 60_000_000_000L);
+    if (minutes > 0) {
+      String hours = minutes >= 60 ? minutes / 60 + "h" : "";
+      return sign + hours + minutes % 60 + "m" + decimal(size, 1_000_000_000L) + "s";
+    }
     if (size < 1_000) {
       return sign + size + "ns";
     }
@@ -74,12 +79,7 @@ public final class GoDuration {
     if (size < 1_000_000_000) {
       return sign + decimal(size, 1_000_000L) + "ms";
     }
-    long minutes = size / 60_000_000_000L;
-    String seconds = decimal(size % 60_000_000_000L, 1_000_000_000L) + "s";
-    if (minutes == 0) {
-      return sign + seconds;
-    }
-    return sign + (minutes >= 60 ? minutes / 60 + "h" : "") + minutes % 60 + "m" + seconds;
+    return sign + decimal(size, 1_000_000_000L) + "s";
   }
 
   private static String decimal(long nanos, long unitNanos) {
@@ -122,20 +122,20 @@ public final class GoDuration {
     return digits;
   }
 
-  /// Rounds down to whole nanoseconds.
+  /// Rounds toward zero. Applies the sign to each part, because the minimum has no positive value.
   ///
   /// @throws ArithmeticException if the result overflows
-  private static long nanos(String number, long unitNanos) {
+  private static long nanos(String number, long unitNanos, long sign) {
     int point = number.contains(".") ? number.indexOf('.') : number.length();
     long whole = 0;
     for (int i = 0; i < point; i++) {
-      whole = Math.addExact(Math.multiplyExact(whole, 10), number.charAt(i) - '0');
+      whole = Math.addExact(Math.multiplyExact(whole, 10), sign * (number.charAt(i) - '0'));
     }
     long fraction = 0;
     for (int i = number.length() - 1; i > point; i--) {
       fraction = (fraction + (number.charAt(i) - '0') * unitNanos) / 10;
     }
-    return Math.addExact(Math.multiplyExact(whole, unitNanos), fraction);
+    return Math.addExact(Math.multiplyExact(whole, unitNanos), sign * fraction);
   }
 
   private static IllegalArgumentException invalid(String text) {

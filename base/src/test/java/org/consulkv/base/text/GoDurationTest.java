@@ -20,6 +20,8 @@ class GoDurationTest {
     "1h15m30.918s, 4530918000000",
     "3us, 3000",
     "9ns, 9",
+    "-9223372036854775808ns, -9223372036854775808",
+    "-1.9ns, -1",
   })
   void parsesGoNotation(String text, long nanos) {
     assertThat(GoDuration.parse(text)).isEqualTo(Duration.ofNanos(nanos));
@@ -34,6 +36,8 @@ class GoDurationTest {
     "1500, 1.5µs",
     "7, 7ns",
     "0, 0s",
+    "-9223372036854775808, -2562047h47m16.854775808s",
+    "9223372036854775807, 2562047h47m16.854775807s",
     "-120000000000, -2m0s",
   })
   void formatsLikeGo(long nanos, String text) {
@@ -47,6 +51,8 @@ class GoDurationTest {
       value = {
         "10| time: missing unit in duration \"10\"",
         "5x| time: unknown unit \"x\" in duration \"5x\"",
+        "9223372036854775808ns| time: invalid duration \"9223372036854775808ns\"",
+        "-9223372036854775809ns| time: invalid duration \"-9223372036854775809ns\"",
         "abc| time: invalid duration \"abc\"",
         "1..2s| time: invalid duration \"1..2s\"",
         "9999999999h| time: invalid duration \"9999999999h\"",
