@@ -1,5 +1,6 @@
 package org.consulkv.server;
 
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.consulkv.runtime.Clock;
@@ -9,6 +10,7 @@ import org.consulkv.state.Snapshot;
 import org.consulkv.state.Stamp;
 import org.consulkv.state.history.HistoryQueries;
 import org.consulkv.state.history.HistoryRetention;
+import org.consulkv.state.kv.ExpiryTables.LoggedClock;
 import org.consulkv.state.kv.ExtendedKvCommand;
 import org.consulkv.state.txn.TxnCommand;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +20,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threading: thread-safe.
 final class CommandStamper {
+  /// The most that a new leader adds to the last logged time. It covers the interval between two
+  /// readings, but not an outage, during which clients cannot renew their keys.
+  private static final long MAX_UNLOGGED_NANOS = Duration.ofMillis(500).toNanos();
+
+  /// A logged reading, and this server's own time when it applied it.
+  private record AppliedReading(long source, long nanos, long localNanos) {}
+
   private final Supplier<Snapshot> state;
   private final Clock clock;
   private final RandomSource randomSource;
@@ -25,6 +34,9 @@ final class CommandStamper {
 
   /// Identifies this server's monotonic clock; 0 until it is needed.
   private final AtomicLong source = new AtomicLong();
+
+  /// Null if the last applied reading is this server's own.
+  private volatile @Nullable AppliedReading foreign;
 
   CommandStamper(
       Supplier<Snapshot> state, Clock clock, RandomSource randomSource, ServerLimits limits) {
@@ -40,12 +52,31 @@ final class CommandStamper {
     Stamp.ClockReading reading =
         command instanceof ExtendedKvCommand
                 || (command instanceof TxnCommand txn && txn.startsTtl())
-            ? new Stamp.ClockReading(source(), clock.nanos(), snapshot.index())
+            ? read(snapshot.index())
             : null;
     if (historyConfigured || HistoryQueries.isEnabled(snapshot)) {
       return new Stamp(clock.now().toEpochMilli(), author.get(), reading);
     }
     return reading == null ? null : new Stamp(0, "", reading);
+  }
+
+  /// Records when a reading was applied, so that this server can continue from it as the leader.
+  void observe(LoggedClock logged) {
+    foreign =
+        logged.source() == source.get()
+            ? null
+            : new AppliedReading(logged.source(), logged.readingNanos(), clock.nanos());
+  }
+
+  private Stamp.ClockReading read(long appliedIndex) {
+    AppliedReading last = foreign;
+    long nowNanos = clock.nanos();
+    if (last == null) {
+      return new Stamp.ClockReading(source(), nowNanos, appliedIndex);
+    }
+    long unloggedNanos = Math.min(nowNanos - last.localNanos(), MAX_UNLOGGED_NANOS);
+    var predecessor = new Stamp.Predecessor(last.source(), last.nanos() + unloggedNanos);
+    return new Stamp.ClockReading(source(), nowNanos, appliedIndex, predecessor);
   }
 
   private long source() {

@@ -96,6 +96,7 @@ public final class Server implements AutoCloseable {
     var upgrade =
         new StateUpgrade(log, store::snapshot, leaderWait, context.pool(), context.calls());
     var stamper = new CommandStamper(store::snapshot, clock, randomSource, config.limits());
+    store.observeClock(stamper::observe);
     writes = new CommandProposer(log, memory, upgrade, stamper, leaderWait);
     blockingQueries =
         new BlockingQueries(store::snapshot, Thread::startVirtualThread, config.limits().parked());

@@ -14,5 +14,15 @@ public record Stamp(long timeMillis, String author, @Nullable ClockReading clock
   ///
   /// @param source identifies the process; readings of different sources are not comparable
   /// @param appliedIndex an index that the process had applied before it read its clock
-  public record ClockReading(long source, long nanos, long appliedIndex) {}
+  /// @param predecessor null unless the last reading that the process had applied was of another
+  ///   one
+  public record ClockReading(
+      long source, long nanos, long appliedIndex, @Nullable Predecessor predecessor) {
+    public ClockReading(long source, long nanos, long appliedIndex) {
+      this(source, nanos, appliedIndex, null);
+    }
+  }
+
+  /// A value that the clock of the previous leader had reached when a reading was taken.
+  public record Predecessor(long source, long nanos) {}
 }

@@ -10,6 +10,7 @@ import org.consulkv.runtime.StateMachine;
 import org.consulkv.state.codec.CommandCodec;
 import org.consulkv.state.history.HistoryApply;
 import org.consulkv.state.kv.ExpiryApply;
+import org.consulkv.state.kv.ExpiryTables;
 import org.consulkv.state.kv.KvTable;
 
 /// The state of a server: applies commands and provides snapshots. Its index counts commands: each
@@ -35,6 +36,7 @@ public final class Store implements StateMachine<Outcome> {
 
   private volatile Consumer<Change> observer = _ -> {};
   private volatile Runnable restoreObserver = () -> {};
+  private volatile Consumer<ExpiryTables.LoggedClock> clockObserver = _ -> {};
 
   public Store() {
     this(DEFAULT_CHANGE_LIMIT_BYTES);
@@ -94,6 +96,11 @@ public final class Store implements StateMachine<Outcome> {
     restoreObserver = action;
   }
 
+  /// Sets what runs on the apply thread when the clock of expiring keys has a new reading.
+  public void observeClock(Consumer<ExpiryTables.LoggedClock> action) {
+    clockObserver = action;
+  }
+
   @Override
   public List<Outcome> apply(List<Bytes> commands) {
     List<Outcome> outcomes = new ArrayList<>(commands.size());
@@ -146,6 +153,9 @@ public final class Store implements StateMachine<Outcome> {
       changes.restart(next.index());
       checksums.clear();
       restoreObserver.run();
+    }
+    if (next.lastIndex(ExpiryTables.CLOCK) != current.lastIndex(ExpiryTables.CLOCK)) {
+      ExpiryTables.clock(next).ifPresent(clockObserver);
     }
     checksums.add(next.index(), next.checksum());
     bytes = txn.bytes(bytes);

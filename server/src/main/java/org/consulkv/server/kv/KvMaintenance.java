@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 public final class KvMaintenance {
   private static final Logger LOG = LoggerFactory.getLogger(KvMaintenance.class);
 
-  /// The most time that is lost when the leader changes.
+  /// The longest pause between two readings of the clock.
   private static final Duration INTERVAL = Duration.ofMillis(250);
 
   /// Limits the rate of commands while keys expire one after the other.

@@ -3,11 +3,14 @@ package org.consulkv.server.kv;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import org.consulkv.runtime.Bytes;
 import org.consulkv.runtime.LogException;
 import org.consulkv.server.Server;
 import org.consulkv.server.TestServer;
+import org.consulkv.state.Outcome;
 import org.consulkv.state.history.HistoryQueries;
 import org.consulkv.state.history.HistoryRetention;
 import org.consulkv.state.kv.Key;
@@ -17,6 +20,7 @@ import org.consulkv.testkit.seed.Gen;
 import org.consulkv.testkit.seed.SeededTest;
 import org.consulkv.testkit.time.SeededRandomSource;
 import org.consulkv.testkit.time.VirtualTime;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class KvMaintenanceTest {
@@ -25,6 +29,12 @@ class KvMaintenanceTest {
       new HistoryRetention(Duration.ofMinutes(1), 10, 1 << 20);
 
   private final TestServer node = new TestServer();
+  private final List<Server> successors = new ArrayList<>();
+
+  @AfterEach
+  void close() {
+    successors.forEach(Server::close);
+  }
 
   private void put(String key, Duration ttl) {
     node.server.kv().write(new KvCommand.Set(Key.of(key), Bytes.EMPTY, 0), ttl).join();
@@ -51,6 +61,46 @@ class KvMaintenanceTest {
       time.advance(STEP.multipliedBy(2));
       assertThat(first.get("a")).isEmpty();
     }
+  }
+
+  /// Starts a server that applies one more reading of the leader, and replaces it after a delay.
+  private DirectLog<Outcome> replace(DirectLog<Outcome> leader, Duration leaderless) {
+    var log = new DirectLog<>(node.store);
+    log.lead(false);
+    var random = new SeededRandomSource(100L + successors.size());
+    successors.add(
+        Server.start(log, node.store, node.time, node.time, random, node.server.config()));
+    node.time.advance(STEP.plusMillis(200));
+    leader.lead(false);
+    node.time.advance(leaderless);
+    log.lead(true);
+    return log;
+  }
+
+  @Test
+  void losesNoTimeInManyChangesOfTheLeader() {
+    put("a", Duration.ofSeconds(30));
+    long dueNanos = node.time.nanos() + Duration.ofSeconds(30).toNanos();
+    DirectLog<Outcome> leader = node.log;
+    for (int i = 0; i < 20; i++) {
+      leader = replace(leader, Duration.ZERO);
+    }
+
+    node.time.advance(Duration.ofNanos(dueNanos - node.time.nanos() - 1));
+    assertThat(node.get("a")).isPresent();
+    node.time.advance(STEP);
+    assertThat(node.get("a")).isEmpty();
+  }
+
+  @Test
+  void leavesTimeForARenewalAfterAnOutage() {
+    put("a", Duration.ofSeconds(5));
+    replace(node.log, Duration.ofMinutes(1));
+
+    node.time.advance(Duration.ofSeconds(4));
+    assertThat(node.get("a")).isPresent();
+    node.time.advance(STEP);
+    assertThat(node.get("a")).isEmpty();
   }
 
   @Test

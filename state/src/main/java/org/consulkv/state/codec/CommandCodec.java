@@ -133,13 +133,21 @@ public final class CommandCodec {
                 ProtobufFields.number(inner, 1, clock.source());
                 ProtobufFields.number(inner, 2, clock.nanos());
                 ProtobufFields.number(inner, 3, clock.appliedIndex());
+                Stamp.Predecessor predecessor = clock.predecessor();
+                if (predecessor != null) {
+                  ProtobufFields.number(inner, 4, predecessor.source());
+                  ProtobufFields.number(inner, 5, predecessor.nanos());
+                }
               }));
     }
   }
 
   private static Stamp.ClockReading readClock(byte[] encoded) throws IOException {
     DecodedFields fields = DecodedFields.read(CodedInputStream.newInstance(encoded));
-    return new Stamp.ClockReading(fields.number(1), fields.number(2), fields.number(3));
+    Stamp.Predecessor predecessor =
+        fields.number(4) == 0 ? null : new Stamp.Predecessor(fields.number(4), fields.number(5));
+    return new Stamp.ClockReading(
+        fields.number(1), fields.number(2), fields.number(3), predecessor);
   }
 
   /// The [StateVersion] that the state must have before this command is proposed.

@@ -12,6 +12,7 @@ import org.consulkv.state.WatchSet;
 import org.consulkv.state.kv.ExpiryTables.Deadline;
 import org.consulkv.state.kv.ExpiryTables.LoggedClock;
 import org.consulkv.state.radix.TreeScan;
+import org.jspecify.annotations.Nullable;
 
 /// Changes the deadlines of keys and the logged clock.
 public final class ExpiryApply {
@@ -29,7 +30,8 @@ public final class ExpiryApply {
     boolean comparable = old.source() == reading.source() && old.index() > txn.restoreIndex();
     long nanos = comparable ? Math.max(old.readingNanos(), reading.nanos()) : reading.nanos();
     long awaited = comparable ? old.awaitedIndex() : Math.max(old.index(), txn.restoreIndex());
-    long passed = awaited == 0 ? nanos - old.readingNanos() : 0;
+    long passed =
+        awaited == 0 ? nanos - old.readingNanos() : unloggedNanos(txn, old, reading.predecessor());
     txn.put(
         ExpiryTables.CLOCK,
         new LoggedClock(
@@ -38,6 +40,15 @@ public final class ExpiryApply {
             nanos,
             reading.appliedIndex() >= awaited ? 0 : awaited,
             txn.index()));
+  }
+
+  /// The time that the previous leader would have added with one more reading.
+  private static long unloggedNanos(
+      Transaction txn, LoggedClock old, Stamp.@Nullable Predecessor predecessor) {
+    boolean running = old.awaitedIndex() == 0 && old.index() > txn.restoreIndex();
+    return running && predecessor != null && predecessor.source() == old.source()
+        ? Math.max(0, predecessor.nanos() - old.readingNanos())
+        : 0;
   }
 
   /// @param ttl zero for the one that the key has

@@ -3,6 +3,7 @@ package org.consulkv.state.kv;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import java.io.IOException;
+import java.util.Optional;
 import org.consulkv.runtime.Bytes;
 import org.consulkv.state.Index;
 import org.consulkv.state.RowCodec;
@@ -84,9 +85,12 @@ public final class ExpiryTables {
   public static final Table<LoggedClock> CLOCK =
       Table.of(22, "kv-clock", CLOCK_CODEC, LoggedClock::index, SINGLETON);
 
+  /// The logged clock; empty before the first reading.
+  public static Optional<LoggedClock> clock(StateView view) {
+    return view.first(SINGLETON, Bytes.EMPTY, WatchSet.NONE);
+  }
+
   static long elapsedNanos(StateView view) {
-    return view.first(SINGLETON, Bytes.EMPTY, WatchSet.NONE)
-        .map(LoggedClock::elapsedNanos)
-        .orElse(0L);
+    return clock(view).map(LoggedClock::elapsedNanos).orElse(0L);
   }
 }

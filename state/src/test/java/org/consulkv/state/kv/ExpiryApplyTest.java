@@ -52,12 +52,13 @@ class ExpiryApplyTest {
       leader = gen.onceIn(10) ? gen.below(origins.length) : leader;
       long ttl = 1L + gen.below(20);
       deadlines.put("k" + now, now + ttl);
-      delayed.add(
-          stamped(
-              store,
-              gen.onceIn(3) ? put(Key.of("k" + now), ttl) : EXPIRE,
-              leader,
-              origins[leader] + now));
+      int other = gen.below(origins.length);
+      var predecessor = new Stamp.Predecessor(other, origins[other] + now - gen.below(3));
+      var reading =
+          new Stamp.ClockReading(
+              leader, origins[leader] + now, store.index(), gen.onceIn(4) ? null : predecessor);
+      Command command = gen.onceIn(3) ? put(Key.of("k" + now), ttl) : EXPIRE;
+      delayed.add(new Command.Stamped(command, new Stamp(0, "", reading)));
       Set<String> gone = new HashSet<>(store.values().keySet());
       if (!gen.onceIn(8)) {
         store.apply(gen.onceIn(4) ? delayed.removeFirst() : delayed.removeLast());
