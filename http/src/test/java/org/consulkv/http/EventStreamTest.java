@@ -209,6 +209,23 @@ class EventStreamTest {
   }
 
   @Test
+  void followsTheOwnTokenUntilItIsDeleted() throws IOException {
+    String self = "/v1/acl/token/self?token=" + SECURED.token("operator = \"read\"");
+    Await.until(() -> SECURED.parked() == 0);
+    StreamClient stream = open(SECURED.client(), self, NDJSON);
+    String path = "acl/token/" + stream.next("result").at("/Result/AccessorID").asText();
+    Await.until(() -> SECURED.parked() == 1);
+
+    put(SECURED, path, "{\"Description\":\"changed\"}");
+    assertThat(stream.next("result").at("/Result/Description").asText()).isEqualTo("changed");
+
+    SECURED.send(RunningApi.MANAGEMENT, "DELETE", "/v1/" + path, "");
+    assertThat(stream.next("error").path("Status").asInt()).isEqualTo(403);
+    assertThat(stream.line()).isNull();
+    assertThat(SECURED.send("", "GET", self + "&index=999999", "").status()).isEqualTo(403);
+  }
+
+  @Test
   void resetsAfterARestoreAndEndsWhenTheAgentStops() throws IOException {
     try (RunningApi api = new RunningApi();
         RawClient client = api.client()) {

@@ -106,8 +106,6 @@ class OpenApiTest {
       }
     }
 
-    assertThat(withoutStream)
-        .as("reads that do not block")
-        .containsExactly("/v1/acl/token/self", "/v1/snapshot");
+    assertThat(withoutStream).as("reads that do not block").containsExactly("/v1/snapshot");
   }
 }

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.Headers;
@@ -14,7 +13,6 @@ import org.consulkv.http.RequestRouting;
 import org.consulkv.http.access.Permission;
 import org.consulkv.http.access.ResultFilter;
 import org.consulkv.http.audit.AuditResources;
-import org.consulkv.http.json.Json;
 import org.consulkv.http.json.JsonDecodeException;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.read.ReadHandler;
@@ -120,8 +118,9 @@ final class AclRequests {
     reading.answer(call, reading.options(call), query, filter);
   }
 
-  /// Answers with the token that the request is made with, or that there is none.
-  void readOwnToken(ApiCall call, Function<Token, Json.Content> content) {
+  /// Answers with the token that the request is made with, or that there is none. Needs no
+  /// permission, because the caller has the secret. Only a valid token can wait for changes.
+  void readOwnToken(ApiCall call) {
     placement.require(call);
     ReadOptions options = reading.options(call);
     reading.afterBarrier(
@@ -131,11 +130,18 @@ final class AclRequests {
           Indexed<Optional<Token>> found =
               AclQueries.tokenBySecret(state(), WatchSet.NONE, call.effectiveToken());
           Optional<Token> valid = found.value().filter(token -> !token.isExpired(clock.now()));
+          if (valid.isPresent() && options.blocks()) {
+            reading.answerPublic(
+                call,
+                options,
+                new TokenReads.BySecret(call.effectiveToken(), clock, call.pretty()));
+            return;
+          }
           Response reply =
               reading.queryHeaders(
                   call.reply(valid.isPresent() ? 200 : 403), options, found.index());
           if (valid.isPresent()) {
-            call.json(reply, content.apply(valid.get()));
+            call.json(reply, json -> AclJson.token(json, TokenView.of(state(), valid.get(), true)));
           } else {
             call.send(reply.headerLines(Headers.PLAIN_TEXT).body(NOT_FOUND.getBytes(UTF_8)));
           }

@@ -45,7 +45,7 @@ final class AclTokenRoutes {
         .with(ERRORS_CARRY_META);
     routes
         .at("/v1/acl/token/self")
-        .on("GET", Permission.NONE, primary.unlessReplicated(this::self))
+        .onBlockingGet(Permission.NONE, primary.unlessReplicated(requests::readOwnToken))
         .with(ERRORS_CARRY_META);
     routes
         .at("/v1/acl/tokens")
@@ -101,12 +101,6 @@ final class AclTokenRoutes {
       requests.read(
           call, new TokenReads.ByAccessor(accessor, call.pretty()), TokenReads.HIDES_SECRETS);
     }
-  }
-
-  /// Needs no permission: the caller has the secret. Does not wait for changes.
-  private void self(ApiCall call) {
-    requests.readOwnToken(
-        call, token -> json -> AclJson.token(json, TokenView.of(requests.state(), token, true)));
   }
 
   private void delete(ApiCall call) {

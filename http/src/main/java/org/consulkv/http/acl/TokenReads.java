@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 import org.consulkv.http.access.ResultFilter;
 import org.consulkv.http.read.ReadResult;
 import org.consulkv.http.read.ResponseFormat;
+import org.consulkv.runtime.Clock;
 import org.consulkv.server.blocking.BlockingQuery;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
@@ -45,6 +46,26 @@ final class TokenReads {
     public Indexed<ReadResult<List<TokenView>>> evaluate(Snapshot snapshot, WatchSet watches) {
       Indexed<Optional<Token>> found = AclQueries.token(snapshot, watches, accessor);
       return AclReads.required(found, token -> TokenView.of(snapshot, token, true), ONE, pretty);
+    }
+  }
+
+  /// The caller's own token. An expired one counts as missing.
+  record BySecret(String secret, Clock clock, boolean pretty)
+      implements BlockingQuery<ReadResult<List<TokenView>>> {
+    @Override
+    public Indexed<ReadResult<List<TokenView>>> evaluate(Snapshot snapshot, WatchSet watches) {
+      Indexed<Optional<Token>> found = AclQueries.tokenBySecret(snapshot, watches, secret);
+      Optional<Token> valid = found.value().filter(token -> !token.isExpired(clock.now()));
+      return AclReads.required(
+          new Indexed<>(found.index(), valid),
+          token -> TokenView.of(snapshot, token, true),
+          ONE,
+          pretty);
+    }
+
+    @Override
+    public String toString() {
+      return "BySecret[hidden]";
     }
   }
 
