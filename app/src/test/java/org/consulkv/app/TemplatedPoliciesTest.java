@@ -3,6 +3,8 @@ package org.consulkv.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
 import org.consulkv.server.Server;
@@ -12,6 +14,7 @@ import org.consulkv.testkit.machine.Await;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -85,6 +88,51 @@ class TemplatedPoliciesTest {
   }
 
   @Test
+  void readsTemplatedPoliciesFromFiles(@TempDir Path directory) throws IOException {
+    Path hcl =
+        Files.writeString(
+            directory.resolve("several.hcl"),
+            """
+            TemplatedPolicy "builtin/service" { Name = "web" }
+            TemplatedPolicy "builtin/service" { name = "api" }
+            TemplatedPolicy "builtin/dns" {}
+            """);
+    Path json =
+        Files.writeString(
+            directory.resolve("one.json"),
+            "{\"templatedPolicy\": {\"builtin/node\": [{\"Name\": \"host\"}]}}");
+    String update = "token update " + token("-service-identity=kept -templated-policy-file=" + hcl);
+
+    assertThat(acl(update + " -append-templated-policy-file=" + json))
+        .contains("builtin/service web", "builtin/service api", "builtin/dns", "builtin/node host");
+    assertThat(acl(update + " -replace-templated-policy-file=" + json))
+        .contains("kept", "builtin/node host")
+        .doesNotContain("builtin/service");
+    assertThat(acl("role create -name=file -templated-policy-file=" + json))
+        .contains("builtin/node host");
+    assertThat(acl("templated-policy preview -file=" + json)).contains("node \"host\"");
+    assertThat(acl("templated-policy preview -file=" + hcl)).contains("exactly one");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "'', at least one TemplatedPolicy",
+    "{, Failed to read",
+    "Policy {}, unknown field \"Policy\"",
+    "{\"TemplatedPolicy\": null}, TemplatedPolicy must be an object",
+    "TemplatedPolicy \"builtin/node\" { Name = 1 }, Name must be one string",
+    "TemplatedPolicy \"builtin/node\" { Node = \"a\" }, unknown variable \"Node\""
+  })
+  void refusesInvalidFiles(String content, String message, @TempDir Path directory)
+      throws IOException {
+    Path file = Files.writeString(directory.resolve("policies"), content);
+
+    assertThat(acl("token create -templated-policy-file=" + file))
+        .startsWith("1 ")
+        .contains(file.toString(), message);
+  }
+
+  @Test
   void anExpandedTokenShowsTheRulesOfItsRoles() {
     assertThat(acl("role create -name=admin -policy-name=global-management")).contains("ID:");
     String token = token("-service-identity=web");
@@ -108,6 +156,8 @@ class TemplatedPoliciesTest {
     "templated-policy preview -name=builtin/dns -var=name:a, invalid Name",
     "templated-policy preview -name=builtin/node -var=name:a\"b, invalid Name",
     "token create -templated-policy=builtin/node -var=other:a, must be name:VALUE",
+    "token create -templated-policy-file=missing, no such file",
+    "templated-policy preview -file=a -name=b, Cannot combine",
     "token delete -id=a -accessor-id=b, Cannot combine",
     "token read -self -expanded, Cannot combine",
     "role create -name=r -service-identity=a -var=name:a, requires exactly one"

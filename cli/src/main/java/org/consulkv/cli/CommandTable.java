@@ -137,8 +137,11 @@ final class CommandTable {
           "intention list",
           "intention match" ->
           ConnectCommands.find(name);
-      case "login", "logout" -> AclCommands.find(name);
-      default -> name.startsWith("acl ") ? AclCommands.find(name) : PlannedCommands.find(name);
+      case "login", "logout" -> AclCommands.find(name, agent.hclReader());
+      default ->
+          name.startsWith("acl ")
+              ? AclCommands.find(name, agent.hclReader())
+              : PlannedCommands.find(name);
     };
   }
 

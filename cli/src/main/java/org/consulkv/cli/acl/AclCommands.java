@@ -1,5 +1,6 @@
 package org.consulkv.cli.acl;
 
+import org.consulkv.cli.catalog.HclReader;
 import org.consulkv.cli.command.Command;
 import org.jspecify.annotations.Nullable;
 
@@ -8,23 +9,23 @@ public final class AclCommands {
   private AclCommands() {}
 
   /// Returns the command with this name, or null if there is none.
-  public static @Nullable Command find(String name) {
+  public static @Nullable Command find(String name, HclReader hcl) {
     return switch (name) {
       case "acl bootstrap" -> new Bootstrap();
       case "acl set-agent-token" -> new SetAgentToken();
       case "acl translate-rules" -> new TranslateRules();
-      case "acl templated-policy list" -> new TemplatedPolicyCommand("list");
-      case "acl templated-policy read" -> new TemplatedPolicyCommand("read");
-      case "acl templated-policy preview" -> new TemplatedPolicyCommand("preview");
+      case "acl templated-policy list" -> new TemplatedPolicyCommand("list", hcl);
+      case "acl templated-policy read" -> new TemplatedPolicyCommand("read", hcl);
+      case "acl templated-policy preview" -> new TemplatedPolicyCommand("preview", hcl);
       case "login" -> new Login();
       case "logout" -> new Logout();
-      case "acl token create" -> new TokenCreate();
-      case "acl token update" -> new TokenUpdate();
+      case "acl token create" -> new TokenCreate(hcl);
+      case "acl token update" -> new TokenUpdate(hcl);
       case "acl token clone" -> new TokenClone();
       case "acl policy create" -> new PolicyWrite(true);
       case "acl policy update" -> new PolicyWrite(false);
-      case "acl role create" -> new RoleWrite(true);
-      case "acl role update" -> new RoleWrite(false);
+      case "acl role create" -> new RoleWrite(true, hcl);
+      case "acl role update" -> new RoleWrite(false, hcl);
       case "acl auth-method create" -> new AuthMethodWrite(true);
       case "acl auth-method update" -> new AuthMethodWrite(false);
       case "acl binding-rule create" -> new BindingRuleWrite(true);

@@ -3,6 +3,7 @@ package org.consulkv.cli.acl;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import org.consulkv.cli.catalog.HclReader;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.flag.Flag;
@@ -19,17 +20,39 @@ final class GrantFlags {
       """
 
         To link a built-in policy, use -templated-policy=NAME and, if it has a variable,
-        add -var=name:VALUE. See "consul acl templated-policy".
+        add -var=name:VALUE. See "consul acl templated-policy". To link several, use
+        -templated-policy-file=PATH with JSON or HCL such as:
+
+            TemplatedPolicy "builtin/service" { Name = "web" }
       """;
 
   static final String TEMPLATE_UPDATE_HELP =
       TEMPLATE_HELP
-          + "  The flag -append-templated-policy does the same, and -replace-templated-policy\n"
-          + "  also removes the other templated policies.\n";
+          + "\n  The flag -append-templated-policy does the same, and -replace-templated-policy\n"
+          + "  also removes the other templated policies. For files, use\n"
+          + "  -append-templated-policy-file and -replace-templated-policy-file.\n";
 
   private static final String REPLACE_TEMPLATES = "replace-templated-policy";
 
-  private final List<Flag> templates = new ArrayList<>();
+  /// A flag that names templated policies, and the one that reads them from files.
+  private record TemplateFlags(Flag names, Flag files) {
+    TemplateFlags(FlagSet flags, String name) {
+      this(
+          flags.list(name, "Name of a templated policy.").hide(),
+          flags.list(name + "-file", "File with templated policies.").hide());
+    }
+
+    boolean isSet() {
+      return names.isSet() || files.isSet();
+    }
+
+    String givenName() {
+      return (names.isSet() ? names : files).name();
+    }
+  }
+
+  private final List<TemplateFlags> templates = new ArrayList<>();
+  private final HclReader hcl;
   private final Flag variables;
   private final Flag policyIds;
   private final Flag policyNames;
@@ -39,14 +62,15 @@ final class GrantFlags {
   private final @Nullable Flag roleNames;
 
   /// @param withRoles whether to declare the flags for roles, which only tokens have
-  GrantFlags(FlagSet flags, boolean withRoles) {
+  GrantFlags(FlagSet flags, boolean withRoles, HclReader hcl) {
+    this.hcl = hcl;
     policyIds = flags.list("policy-id", "ID of a policy to link; may be repeated.");
     policyNames = flags.list("policy-name", "Name of a policy to link; may be repeated.");
     services =
         flags.list(
             "service-identity", "Service identity as SERVICE or SERVICE:DC1,DC2; may be repeated.");
     nodes = flags.list("node-identity", "Node identity as NODE:DATACENTER; may be repeated.");
-    templates.add(flags.list("templated-policy", "Name of a templated policy to link.").hide());
+    templates.add(new TemplateFlags(flags, "templated-policy"));
     variables = flags.list("var", "Its variable as name:VALUE.").hide();
     roleIds = withRoles ? flags.list("role-id", "ID of a role to link; may be repeated.") : null;
     roleNames =
@@ -55,8 +79,8 @@ final class GrantFlags {
 
   /// Declares the flags for templated policies that only updates have.
   void declareUpdateFlags(FlagSet flags) {
-    templates.add(flags.list("append-templated-policy", "A templated policy to add.").hide());
-    templates.add(flags.list(REPLACE_TEMPLATES, "Replaces the templated policies.").hide());
+    templates.add(new TemplateFlags(flags, "append-templated-policy"));
+    templates.add(new TemplateFlags(flags, REPLACE_TEMPLATES));
   }
 
   boolean isEmpty() {
@@ -64,7 +88,7 @@ final class GrantFlags {
         && !policyNames.isSet()
         && !services.isSet()
         && !nodes.isSet()
-        && templates.stream().noneMatch(Flag::isSet)
+        && templates.stream().noneMatch(TemplateFlags::isSet)
         && (roleIds == null || !roleIds.isSet())
         && (roleNames == null || !roleNames.isSet());
   }
@@ -124,24 +148,22 @@ final class GrantFlags {
 
   /// Adds the given templated policies to those of the entry, or replaces them.
   void addTemplates(JsonObject entry) {
-    List<Flag> given = templates.stream().filter(Flag::isSet).toList();
+    List<TemplateFlags> given = templates.stream().filter(TemplateFlags::isSet).toList();
     if (given.size() > 1) {
       throw new CommandError(
-          "Cannot combine -" + given.get(0).name() + " with -" + given.get(1).name());
+          "Cannot combine -" + given.get(0).givenName() + " with -" + given.get(1).givenName());
     }
-    Flag template = (given.isEmpty() ? templates : given).getFirst();
-    if (variables.isSet() && template.all().size() != 1) {
-      throw new CommandError("-var requires exactly one -" + template.name());
+    TemplateFlags template = (given.isEmpty() ? templates : given).getFirst();
+    Flag names = template.names();
+    if (variables.isSet() && names.all().size() != 1) {
+      throw new CommandError("-var requires exactly one -" + names.name());
     }
     if (template.isSet()) {
       JsonObject values = variables(variables, ':');
-      set(
-          entry,
-          "TemplatedPolicies",
-          each(
-              template,
-              name -> new JsonObject().put("TemplateName", name).put("TemplateVariables", values)),
-          !template.name().equals(REPLACE_TEMPLATES));
+      List<JsonObject> links =
+          new ArrayList<>(each(names, name -> TemplatedPolicyFile.link(name, values)));
+      template.files().all().forEach(path -> links.addAll(TemplatedPolicyFile.read(path, hcl)));
+      set(entry, "TemplatedPolicies", links, !names.name().equals(REPLACE_TEMPLATES));
     }
   }
 

@@ -1,5 +1,6 @@
 package org.consulkv.cli.acl;
 
+import org.consulkv.cli.catalog.HclReader;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
@@ -8,13 +9,14 @@ import org.jspecify.annotations.Nullable;
 
 /// `consul acl role create` and `update`.
 public final class RoleWrite extends AclWriteCommand {
-  private final GrantFlags grants = new GrantFlags(flags, false);
+  private final GrantFlags grants;
   private final Flag name = flags.string("name", "The name of the role.");
   private final Flag description = flags.string("description", "What the role is for.");
   private final @Nullable UpdateFlags update;
 
-  public RoleWrite(boolean creates) {
+  public RoleWrite(boolean creates, HclReader hcl) {
     super(AclKind.ROLE, creates);
+    grants = new GrantFlags(flags, false, hcl);
     update = creates ? null : new UpdateFlags(flags, kind);
     if (!creates) {
       grants.declareUpdateFlags(flags);

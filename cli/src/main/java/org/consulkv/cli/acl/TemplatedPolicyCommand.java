@@ -1,6 +1,7 @@
 package org.consulkv.cli.acl;
 
 import java.util.List;
+import org.consulkv.cli.catalog.HclReader;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.PercentEncoding;
 import org.consulkv.cli.client.Request;
@@ -17,12 +18,19 @@ final class TemplatedPolicyCommand extends AclCommand {
   private final String verb;
   private final @Nullable Flag name;
   private final @Nullable Flag variables;
+  private final @Nullable Flag file;
+  private final HclReader hcl;
 
-  TemplatedPolicyCommand(String verb) {
+  TemplatedPolicyCommand(String verb, HclReader hcl) {
     super(AclKind.POLICY, RequestScope.NAMESPACE);
     this.verb = verb;
     name = verb.equals("list") ? null : flags.string("name", "The name of the templated policy.");
     variables = verb.equals("preview") ? flags.list("var", "A variable as name:VALUE.") : null;
+    file =
+        verb.equals("preview")
+            ? flags.string("file", "A file with one templated policy and its variables.")
+            : null;
+    this.hcl = hcl;
   }
 
   @Override
@@ -45,17 +53,33 @@ final class TemplatedPolicyCommand extends AclCommand {
       terminal.print(json ? JsonWriter.indented(all, JSON_INDENT) : String.join("\n", all.names()));
       return ExitCode.OK;
     }
+    if (file != null && file.isSet()) {
+      if (name.isSet() || (variables != null && variables.isSet())) {
+        return terminal.fail("Cannot combine -file with -name or -var");
+      }
+      List<JsonObject> links = TemplatedPolicyFile.read(file.text(), hcl);
+      if (links.size() > 1) {
+        return terminal.fail("-file must contain exactly one templated policy");
+      }
+      JsonObject link = links.getFirst();
+      return preview(link.text("TemplateName"), link.object("TemplateVariables"), client, terminal);
+    }
     if (name.text().isEmpty()) {
       return terminal.fail("Must specify the -name parameter");
     }
-    String encoded = PercentEncoding.key(name.text());
     if (variables != null) {
-      Request request = client.request("POST", "/v1/acl/templated-policy/preview/" + encoded);
-      return show(send(request, GrantFlags.variables(variables, ':')), false, terminal);
+      return preview(name.text(), GrantFlags.variables(variables, ':'), client, terminal);
     }
+    String encoded = PercentEncoding.key(name.text());
     JsonObject template = get(client, "/v1/acl/templated-policy/name/" + encoded);
     terminal.print(json ? JsonWriter.indented(template, JSON_INDENT) : text(template));
     return ExitCode.OK;
+  }
+
+  private int preview(String template, JsonObject values, Client client, Terminal terminal) {
+    Request request =
+        client.request("POST", "/v1/acl/templated-policy/preview/" + PercentEncoding.key(template));
+    return show(send(request, values), false, terminal);
   }
 
   private static JsonObject get(Client client, String path) {

@@ -1,6 +1,7 @@
 package org.consulkv.cli.acl;
 
 import java.util.List;
+import org.consulkv.cli.catalog.HclReader;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.Terminal;
@@ -11,7 +12,7 @@ import org.consulkv.cli.json.JsonObject;
 /// the token, even if none is given; with `-merge-…` they are added. A command with a flag that
 /// Consul 1.10 lacks keeps the kinds of links that it does not name.
 public final class TokenUpdate extends AclWriteCommand {
-  private final GrantFlags grants = new GrantFlags(flags, true);
+  private final GrantFlags grants;
   private final EntryFlags accessor = new EntryFlags(flags, AclKind.TOKEN);
   private final Flag description = flags.string("description", "What the token is for.");
   private final Flag mergePolicies =
@@ -34,8 +35,9 @@ public final class TokenUpdate extends AclWriteCommand {
       flags.list("append-service-identity", "An identity to add.").hide();
   private final Flag appendNodes = flags.list("append-node-identity", "An identity to add.").hide();
 
-  public TokenUpdate() {
+  public TokenUpdate(HclReader hcl) {
     super(AclKind.TOKEN, false);
+    grants = new GrantFlags(flags, true, hcl);
     grants.declareUpdateFlags(flags);
   }
 
@@ -106,7 +108,8 @@ public final class TokenUpdate extends AclWriteCommand {
 
   private boolean keepsUnnamedLinks() {
     return flags.given().stream()
-        .anyMatch(given -> given.flag().name().matches("accessor-id|append-.*|.*templated-policy"));
+        .anyMatch(given ->
+            given.flag().name().matches("accessor-id|append-.*|.*templated-policy(-file)?"));
   }
 
   @Override

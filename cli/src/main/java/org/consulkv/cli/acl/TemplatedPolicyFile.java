@@ -1,0 +1,94 @@
+package org.consulkv.cli.acl;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import org.consulkv.cli.catalog.HclReader;
+import org.consulkv.cli.command.CommandError;
+import org.consulkv.cli.command.InputFiles;
+import org.consulkv.cli.json.JsonError;
+import org.consulkv.cli.json.JsonObject;
+import org.consulkv.cli.json.JsonReader;
+import org.jspecify.annotations.Nullable;
+
+/// Reads templated policies from a file with blocks like `TemplatedPolicy "builtin/service" { Name
+/// = "web" }`, or the same in JSON. Field names are not case-sensitive.
+final class TemplatedPolicyFile {
+  private static final String BLOCK = "TemplatedPolicy";
+
+  private TemplatedPolicyFile() {}
+
+  /// Returns at least one templated policy, in the form of the HTTP API.
+  static List<JsonObject> read(String path, HclReader hcl) {
+    String problem;
+    try {
+      byte[] content = InputFiles.read(path);
+      String text = new String(content, StandardCharsets.UTF_8);
+      Object file = text.stripLeading().startsWith("{") ? JsonReader.read(content) : hcl.read(text);
+      return links(object(file, "the file"));
+    } catch (IOException e) {
+      problem = e.getMessage();
+    } catch (JsonError e) {
+      problem = e.text();
+    }
+    throw new CommandError("Failed to read templated policies from " + path + ": " + problem);
+  }
+
+  static JsonObject link(String name, JsonObject variables) {
+    return new JsonObject().put("TemplateName", name).put("TemplateVariables", variables);
+  }
+
+  private static List<JsonObject> links(JsonObject file) throws IOException {
+    List<JsonObject> links = new ArrayList<>();
+    for (String field : file.names()) {
+      if (!field.equalsIgnoreCase(BLOCK)) {
+        throw new IOException("unknown field \"" + field + "\", expected " + BLOCK);
+      }
+      for (JsonObject templates : blocks(file, field)) {
+        for (String name : templates.names()) {
+          for (JsonObject block : blocks(templates, name)) {
+            links.add(link(name, variables(block)));
+          }
+        }
+      }
+    }
+    if (links.isEmpty()) {
+      throw new IOException("expected at least one " + BLOCK);
+    }
+    return links;
+  }
+
+  private static JsonObject variables(JsonObject block) throws IOException {
+    JsonObject variables = new JsonObject();
+    for (String field : block.names()) {
+      if (!field.equalsIgnoreCase("Name")) {
+        throw new IOException("unknown variable \"" + field + "\", expected Name");
+      }
+      if (variables.has("Name") || !(block.get(field) instanceof String value)) {
+        throw new IOException(field + " must be one string");
+      }
+      variables.put("Name", value);
+    }
+    return variables;
+  }
+
+  /// The value of a field that is an object or a list of objects.
+  private static List<JsonObject> blocks(JsonObject parent, String field) throws IOException {
+    if (parent.list(field).isEmpty()) {
+      return List.of(object(parent.get(field), field));
+    }
+    List<JsonObject> blocks = new ArrayList<>();
+    for (Object element : parent.list(field)) {
+      blocks.add(object(element, field));
+    }
+    return blocks;
+  }
+
+  private static JsonObject object(@Nullable Object value, String name) throws IOException {
+    if (value instanceof JsonObject object) {
+      return object;
+    }
+    throw new IOException(name + " must be an object");
+  }
+}
