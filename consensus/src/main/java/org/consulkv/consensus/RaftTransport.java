@@ -9,7 +9,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
@@ -47,8 +46,7 @@ import org.slf4j.LoggerFactory;
 
 /// Sends and receives the Raft messages of Ratis over [RaftRpc].
 ///
-/// Threading: thread-safe. AppendEntries requests are processed on one thread in the order of their
-/// arrival; requests that may block on the disk or take long run on virtual threads.
+/// Threading: thread-safe. Requests are processed on one thread in the order of their arrival.
 final class RaftTransport implements RaftServerRpc {
   private static final Logger LOG = LoggerFactory.getLogger(RaftTransport.class);
 
@@ -69,7 +67,7 @@ final class RaftTransport implements RaftServerRpc {
 
   private final RpcType type;
   private final RaftServer server;
-  private final EntryReceiver entries;
+  private final RaftReceiver receiver;
   private final RaftRpc rpc;
   private final Duration timeout;
 
@@ -78,15 +76,14 @@ final class RaftTransport implements RaftServerRpc {
   /// The last term in which this server asked for votes.
   private final AtomicLong electionTerm = new AtomicLong();
 
-  private final ExecutorService appendThread =
-      Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("raft-append").factory());
-  private final ExecutorService blockingCalls =
-      Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("raft-call").factory());
+  private final ExecutorService thread =
+      Executors.newSingleThreadExecutor(
+          Thread.ofPlatform().daemon().name("raft-receive").factory());
 
   RaftTransport(RpcType type, RaftServer server, RaftRpc rpc) {
     this.type = type;
     this.server = server;
-    this.entries = new EntryReceiver(server);
+    this.receiver = new RaftReceiver(server);
     this.rpc = rpc;
     this.timeout = RatisSettings.requestTimeout(server.getProperties());
     this.votes =
@@ -156,42 +153,37 @@ final class RaftTransport implements RaftServerRpc {
     methods.on(
         APPEND_ENTRIES,
         handler(
-            appendThread,
             AppendEntriesRequestProto.parser(),
             AppendEntriesRequestProto::getServerRequest,
             this::processAppend));
     methods.on(
         REQUEST_VOTE,
         handler(
-            blockingCalls,
             RequestVoteRequestProto.parser(),
             RequestVoteRequestProto::getServerRequest,
             request -> CompletableFuture.completedFuture(vote(request))));
     methods.on(
         START_ELECTION,
         handler(
-            blockingCalls,
             StartLeaderElectionRequestProto.parser(),
             StartLeaderElectionRequestProto::getServerRequest,
-            request -> CompletableFuture.completedFuture(server.startLeaderElection(request))));
+            request -> CompletableFuture.completedFuture(receiver.startElection(request))));
     methods.on(
         INSTALL_SNAPSHOT,
         handler(
-            blockingCalls,
             InstallSnapshotRequestProto.parser(),
             InstallSnapshotRequestProto::getServerRequest,
-            request ->
-                CompletableFuture.completedFuture(SnapshotReceiver.install(server, request))));
+            request -> CompletableFuture.completedFuture(receiver.installSnapshot(request))));
   }
 
   private CompletableFuture<AppendEntriesReplyProto> processAppend(
       AppendEntriesRequestProto request) throws IOException {
     if (request.getEntriesCount() > 0) {
-      return entries.append(request).thenApply(this::recordContact);
+      return receiver.append(request).thenApply(this::recordContact);
     }
     long startNanos = System.nanoTime();
-    return server
-        .appendEntriesAsync(request)
+    return receiver
+        .append(request)
         .thenApply(reply -> {
           rpc.observer().heartbeatProcessed(System.nanoTime() - startNanos);
           return recordContact(reply);
@@ -202,7 +194,7 @@ final class RaftTransport implements RaftServerRpc {
     if (!rpc.peerFilter().mayVote()) {
       throw new RpcException(Reason.UNREACHABLE, MAY_NOT_VOTE);
     }
-    RequestVoteReplyProto reply = server.requestVote(request);
+    RequestVoteReplyProto reply = receiver.vote(request);
     if (!request.getPreVote() && reply.getServerReply().getSuccess()) {
       votes.saveVote(
           request.getCandidateTerm(), request.getServerRequest().getRequestorId().toStringUtf8());
@@ -228,7 +220,7 @@ final class RaftTransport implements RaftServerRpc {
   }
 
   private <Q extends Message, A extends MessageLite> RpcHandler handler(
-      Executor thread, Parser<Q> parser, RequestHeader<Q> head, Processor<Q, A> processor) {
+      Parser<Q> parser, RequestHeader<Q> head, Processor<Q, A> processor) {
     return bytes -> {
       var answer = new CompletableFuture<Bytes>();
       try {
@@ -374,7 +366,7 @@ final class RaftTransport implements RaftServerRpc {
         new String[] {APPEND_ENTRIES, REQUEST_VOTE, START_ELECTION, INSTALL_SNAPSHOT}) {
       rpc.methods().on(method, _ -> CompletableFuture.failedFuture(unavailable()));
     }
-    appendThread.shutdown();
-    blockingCalls.shutdown();
+    thread.shutdown();
+    receiver.close();
   }
 }

@@ -298,7 +298,7 @@ final class RatisNode<R> implements RaftState {
   }
 
   void close() throws IOException {
-    server.close();
+    machine.logWriter().close(server, machine::isClosed);
   }
 
   /// Whether Ratis has closed this server and will apply no further entry.

@@ -8,11 +8,18 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.consulkv.runtime.Bytes;
 import org.consulkv.runtime.LogStatus.Peer;
 import org.consulkv.runtime.rpc.RpcMethods;
@@ -20,7 +27,7 @@ import org.consulkv.testkit.machine.FreePort;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class EntryReceiverTest {
+class RaftReceiverTest {
   private final RpcMethods methods = new RpcMethods();
 
   @TempDir Path directory;
@@ -60,6 +67,99 @@ class EntryReceiverTest {
             .isEqualTo(AppendResult.SUCCESS);
       }
     });
+  }
+
+  @Test
+  void doesNotVoteForACandidateThatLacksAnEntryWhichItAcknowledges() throws IOException {
+    withFollower(_ -> {
+      for (long term = 1, next = 0; term < 40; term += 2) {
+        for (int i = 0; i < 3; i++) {
+          var _ = send(term, entry(next++, 1, 3));
+        }
+        var vote = RequestVoteRequestProto.newBuilder().setServerRequest(from("n2"));
+        vote.setCandidateTerm(term + 1)
+            .getCandidateLastEntryBuilder()
+            .setTerm(1)
+            .setIndex(next - 1);
+        CompletableFuture<Bytes> last = send(term, entry(next++, 1, 3));
+        var _ = send(term, entry(next, 1, 3).clearEntries()).join(); // all have arrived
+
+        Bytes answer = call("raft.vote", vote.build()).join();
+
+        assertThat(reply(last).getResult()).isEqualTo(AppendResult.SUCCESS);
+        assertThat(RequestVoteReplyProto.parseFrom(answer.shared()).getServerReply().getSuccess())
+            .as("the vote in term %d", term + 1)
+            .isFalse();
+      }
+    });
+  }
+
+  @Test
+  void commitsOnlyEntriesThatTheRequestConfirms() throws IOException {
+    withFollower(node -> {
+      var _ = send(1, entry(0, 1, 3)).join();
+
+      var _ = send(2, entry(0, 2, 3).clearEntries().setLeaderCommit(5)).join();
+
+      assertThat(node.commitIndex()).isEqualTo(-1);
+    });
+  }
+
+  @Test
+  void ignoresTheMembersInASnapshotOfAFormerLeader() throws IOException {
+    withFollower(node -> {
+      var _ = send(2, entry(0, 1, 3)).join();
+
+      var _ = call("raft.snapshot", snapshot(10, entry(5, 1, 5))).join();
+
+      assertThat(node.status(0, -1).peers()).hasSize(3);
+    });
+  }
+
+  @Test
+  void keepsTheMembersOfASnapshotWhileItCatchesUp() throws IOException {
+    withFollower(node -> {
+      var _ = call("raft.snapshot", snapshot(10, entry(20, 1, 5))).join();
+      var command = entry(11, 1, 3);
+      command.getEntriesBuilder(0).getMetadataEntryBuilder().setCommitIndex(0);
+
+      assertThat(reply(send(1, command)).getResult()).isEqualTo(AppendResult.SUCCESS);
+
+      assertThat(node.status(0, -1).peers()).hasSize(5);
+    });
+  }
+
+  @Test
+  void finishesItsWritesBeforeItInstallsASnapshot() throws IOException {
+    withFollower(_ -> {
+      InstallSnapshotRequestProto snapshot = snapshot(500, entry(0, 1, 3));
+      List<CompletableFuture<Bytes>> writes =
+          IntStream.range(0, 200).mapToObj(index -> send(1, entry(index, 1, 3))).toList();
+
+      var _ = call("raft.snapshot", snapshot).join();
+
+      assertThat(reply(writes.getLast()).getResult()).isEqualTo(AppendResult.SUCCESS);
+      assertThat(reply(send(1, entry(501, 1, 3))).getResult()).isEqualTo(AppendResult.SUCCESS);
+    });
+  }
+
+  /// A whole snapshot from the leader of term 1.
+  private InstallSnapshotRequestProto snapshot(
+      long index, AppendEntriesRequestProto.Builder members) throws IOException {
+    TermIndex at = TermIndex.valueOf(1, index);
+    Path file =
+        new SnapshotFiles(directory).write(new RecordingStateMachine().capture(), at).file();
+    var request = InstallSnapshotRequestProto.newBuilder().setServerRequest(from("n1"));
+    request.setLeaderTerm(1).setLastRaftConfigurationLogEntryProto(members.getEntries(0));
+    request
+        .getSnapshotChunkBuilder()
+        .setRequestId("1")
+        .setTermIndex(at.toProto())
+        .setDone(true)
+        .addFileChunksBuilder()
+        .setFilename("sm/" + file.getFileName())
+        .setData(ByteString.copyFrom(Files.readAllBytes(file)));
+    return request.build();
   }
 
   private interface Steps {
@@ -106,17 +206,25 @@ class EntryReceiverTest {
 
   private CompletableFuture<Bytes> send(
       long leaderTerm, AppendEntriesRequestProto.Builder request) {
-    request
-        .setLeaderTerm(leaderTerm)
-        .getServerRequestBuilder()
-        .setRequestorId(ByteString.copyFromUtf8("n1"))
+    return call(
+        "raft.append", request.setLeaderTerm(leaderTerm).setServerRequest(from("n1")).build());
+  }
+
+  private static RaftRpcRequestProto from(String sender) {
+    var head = RaftRpcRequestProto.newBuilder();
+    head.setRequestorId(ByteString.copyFromUtf8(sender))
         .setReplyId(ByteString.copyFromUtf8("n0"))
         .getRaftGroupIdBuilder()
         .setId(RatisNode.GROUP.toByteString());
+    return head.build();
+  }
+
+  private CompletableFuture<Bytes> call(String method, MessageLite request) {
     return methods
-        .handler("raft.append")
+        .handler(method)
         .orElseThrow()
-        .answer(Bytes.owning(request.build().toByteArray()));
+        .answer(Bytes.owning(request.toByteArray()))
+        .orTimeout(1, TimeUnit.MINUTES);
   }
 
   private static AppendEntriesReplyProto reply(CompletableFuture<Bytes> sent) throws IOException {

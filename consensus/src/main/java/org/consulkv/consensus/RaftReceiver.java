@@ -1,0 +1,187 @@
+package org.consulkv.consensus;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
+
+/// Passes the requests of other servers to Ratis, and avoids its defects in processing them (ADR
+/// 0227).
+///
+/// Raft assumes that a server processes one request at a time. Ratis accepts entries before they
+/// are in its log, and meanwhile would vote for a candidate that lacks them. So elections and
+/// snapshots wait here until the accepted entries are written.
+///
+/// Threading: confined to one thread, except for [#close].
+final class RaftReceiver {
+  private final RaftServer server;
+
+  /// Requests with entries that Ratis has not answered yet. Guarded by this.
+  private int writes;
+
+  /// No entry of these requests has a greater index. Guarded by this.
+  private long writingUpTo = RaftLog.INVALID_LOG_INDEX;
+
+  /// Guarded by this.
+  private boolean closed;
+
+  RaftReceiver(RaftServer server) {
+    this.server = server;
+  }
+
+  /// Processes entries or a heartbeat.
+  ///
+  /// @throws IOException if it overlaps entries that are being written; the leader sends it again
+  CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request)
+      throws IOException {
+    if (request.getEntriesCount() == 0) {
+      return pass(request);
+    }
+    // Ratis would take it for a copy, and acknowledge all its entries without storing them.
+    if (isWriting(request.getEntries(0).getIndex())) {
+      throw new IOException("earlier entries are still being written");
+    }
+    RaftServer.Division division = server.getDivision(RatisNode.GROUP);
+    TermIndex last = TermIndex.valueOf(request.getEntriesList().getLast());
+    // Ratis would drop the configurations after repeated entries, although it keeps their entries.
+    if (last.getIndex() < division.getRaftConf().getLogEntryIndex()
+        && division.getRaftLog().contains(last)) {
+      return skip(request, last.getIndex() + 1);
+    }
+    // When it truncates, Ratis drops the configurations of the request too. It takes them from a
+    // repetition, which it accepts if nothing was committed, and which reports any failure.
+    if (conflicts(division.getRaftLog(), request)) {
+      var _ = write(request.toBuilder().setLeaderCommit(RaftLog.INVALID_LOG_INDEX).build());
+      awaitWrites();
+    }
+    return write(request);
+  }
+
+  RequestVoteReplyProto vote(RequestVoteRequestProto request) throws IOException {
+    if (!request.getPreVote()) {
+      awaitWrites();
+    }
+    return server.requestVote(request);
+  }
+
+  StartLeaderElectionReplyProto startElection(StartLeaderElectionRequestProto request)
+      throws IOException {
+    awaitWrites();
+    return server.startLeaderElection(request);
+  }
+
+  /// Processes a part of a snapshot.
+  ///
+  /// Each part contains the leader's latest configuration. Ratis would take it even from a part
+  /// that it rejects, and drop it again when entries arrive that precede it. So it is passed on
+  /// only when the snapshot is installed, and with an index that the snapshot covers.
+  InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request)
+      throws IOException {
+    awaitWrites();
+    RaftServer.Division division = server.getDivision(RatisNode.GROUP);
+    long index = request.getSnapshotChunk().getTermIndex().getIndex();
+    boolean installs =
+        request.getSnapshotChunk().getDone()
+            && request.getLeaderTerm() >= division.getInfo().getCurrentTerm()
+            && index > division.getRaftLog().getLastCommittedIndex();
+    InstallSnapshotRequestProto.Builder part = request.toBuilder();
+    if (!installs) {
+      part.clearLastRaftConfigurationLogEntryProto();
+    } else if (request.getLastRaftConfigurationLogEntryProto().getIndex() > index) {
+      part.getLastRaftConfigurationLogEntryProtoBuilder().setIndex(index);
+    }
+    return SnapshotReceiver.install(server, part.build());
+  }
+
+  /// Ends the wait for writes, which a closed server never completes.
+  synchronized void close() {
+    closed = true;
+    notifyAll();
+  }
+
+  /// Without a previous entry, Ratis would commit one entry more than the request confirms.
+  private CompletableFuture<AppendEntriesReplyProto> pass(AppendEntriesRequestProto request)
+      throws IOException {
+    if (request.hasPreviousLog()) {
+      return server.appendEntriesAsync(request);
+    }
+    long commit = Math.min(request.getLeaderCommit(), request.getEntriesCount() - 1L);
+    return server.appendEntriesAsync(request.toBuilder().setLeaderCommit(commit).build());
+  }
+
+  private CompletableFuture<AppendEntriesReplyProto> write(AppendEntriesRequestProto request)
+      throws IOException {
+    CompletableFuture<AppendEntriesReplyProto> reply = pass(request);
+    if (reply.isDone()) {
+      return reply;
+    }
+    writeStarted(request.getEntriesList().getLast().getIndex());
+    return reply.whenComplete((_, _) -> writeEnded());
+  }
+
+  private synchronized void writeStarted(long lastIndex) {
+    writes++;
+    writingUpTo = Math.max(writingUpTo, lastIndex);
+  }
+
+  private synchronized void writeEnded() {
+    writes--;
+    if (writes == 0) {
+      writingUpTo = RaftLog.INVALID_LOG_INDEX;
+      notifyAll();
+    }
+  }
+
+  private synchronized boolean isWriting(long index) {
+    return index <= writingUpTo;
+  }
+
+  private synchronized void awaitWrites() throws IOException {
+    while (writes > 0) {
+      if (closed) {
+        throw new IOException("the log is closed");
+      }
+      try {
+        wait();
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw (IOException) new InterruptedIOException().initCause(e);
+      }
+    }
+  }
+
+  private static boolean conflicts(RaftLog log, AppendEntriesRequestProto request) {
+    long first = request.getEntries(0).getIndex();
+    long overlap = Math.min(log.getNextIndex() - first, request.getEntriesCount());
+    if (overlap <= 0) {
+      return false;
+    }
+    TermIndex stored = log.getTermIndex(first + overlap - 1);
+    return stored != null && stored.getTerm() != request.getEntries((int) overlap - 1).getTerm();
+  }
+
+  /// Lets Ratis check the request as a heartbeat, and asks the leader to continue after its
+  /// entries. The reply does not acknowledge them, because they may not be on disk yet.
+  private CompletableFuture<AppendEntriesReplyProto> skip(
+      AppendEntriesRequestProto request, long nextIndex) throws IOException {
+    return pass(request.toBuilder().clearEntries().build())
+        .thenApply(reply ->
+            reply.getResult() == AppendResult.SUCCESS
+                ? reply.toBuilder()
+                    .setResult(AppendResult.INCONSISTENCY)
+                    .setNextIndex(nextIndex)
+                    .build()
+                : reply);
+  }
+}
