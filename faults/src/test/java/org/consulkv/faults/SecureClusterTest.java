@@ -105,6 +105,8 @@ class SecureClusterTest {
             "{ source = \"own-metadata\" }",
             "performance",
             "{ raft_multiplier = 1 }",
+            "limits",
+            "{ https_handshake_timeout = \"1m\", rpc_handshake_timeout = \"1m\" }",
             "ports",
             "{ https = " + FreePort.next() + " }");
     return new Node(

@@ -15,6 +15,7 @@ import java.security.GeneralSecurityException;
 import java.time.Duration;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
+import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
 /// A connection to the agent.
@@ -36,14 +37,17 @@ final class Connection {
   /// @param timeout how long the connection may stay open; null for no limit
   static Connection open(ClientConfig config, AgentAddress target, @Nullable Duration timeout)
       throws IOException {
+    // Loading TLS is slow, and the agent's handshake timeout starts with the connection.
+    TlsSocket tls =
+        !target.unix() && target.scheme().equals("https") ? new TlsSocket(config, target) : null;
     Connection plain = target.unix() ? UnixSocket.open(target.host()) : of(connect(target));
     if (timeout == null) {
-      return plain.withTlsIfNeeded(config, target);
+      return plain.withTlsIfNeeded(tls);
     }
     var deadline = new RequestDeadline(timeout);
     deadline.start(plain);
     try {
-      return deadline.wrap(plain.withTlsIfNeeded(config, target));
+      return deadline.wrap(plain.withTlsIfNeeded(tls));
     } catch (IOException e) {
       deadline.cancel();
       throw deadline.explain(e);
@@ -54,10 +58,8 @@ final class Connection {
     return new Connection(socket, socket.getInputStream(), socket.getOutputStream());
   }
 
-  private Connection withTlsIfNeeded(ClientConfig config, AgentAddress target) throws IOException {
-    return socket instanceof Socket tcp && target.scheme().equals("https")
-        ? TlsSocket.open(tcp, config, target)
-        : this;
+  private Connection withTlsIfNeeded(@Nullable TlsSocket tls) throws IOException {
+    return tls != null && socket instanceof Socket tcp ? tls.open(tcp) : this;
   }
 
   private static Socket connect(AgentAddress target) throws IOException {
@@ -100,17 +102,24 @@ final class Connection {
 
   /// Connections over TLS. Nothing of TLS is loaded before the first one.
   static final class TlsSocket {
-    private TlsSocket() {}
+    private final ClientConfig config;
+    private final AgentAddress target;
+    private final SSLSocketFactory factory;
 
-    static Connection open(Socket plain, ClientConfig config, AgentAddress target)
-        throws IOException {
+    TlsSocket(ClientConfig config, AgentAddress target) throws IOException {
+      this.config = config;
+      this.target = target;
+      try {
+        factory = TlsContext.of(config).getSocketFactory();
+      } catch (GeneralSecurityException | IOException e) {
+        throw new IOException("tls: " + e.getMessage(), e);
+      }
+    }
+
+    Connection open(Socket plain) throws IOException {
       String name = config.tlsServerName().isEmpty() ? target.host() : config.tlsServerName();
       try {
-        SSLSocket socket =
-            (SSLSocket)
-                TlsContext.of(config)
-                    .getSocketFactory()
-                    .createSocket(plain, name, target.port(), true);
+        var socket = (SSLSocket) factory.createSocket(plain, name, target.port(), true);
         if (config.tlsVerify()) {
           SSLParameters parameters = socket.getSSLParameters();
           parameters.setEndpointIdentificationAlgorithm("HTTPS");
@@ -118,9 +127,6 @@ final class Connection {
         }
         socket.startHandshake();
         return of(socket);
-      } catch (GeneralSecurityException e) {
-        plain.close();
-        throw new IOException("tls: " + e.getMessage(), e);
       } catch (IOException e) {
         plain.close();
         throw new IOException("tls: " + e.getMessage(), e);

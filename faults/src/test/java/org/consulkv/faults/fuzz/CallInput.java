@@ -1,10 +1,13 @@
 package org.consulkv.faults.fuzz;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
@@ -16,8 +19,7 @@ import org.consulkv.testkit.seed.Gen;
 ///
 /// @param calls number of calls that must be answered; negative if the server cannot determine
 ///   where they end
-/// @param intactFirstCall whether the input is damaged, but begins with a complete call
-record CallInput(Bytes bytes, int calls, boolean intactFirstCall) {
+record CallInput(Bytes bytes, int calls) {
   private static final int REQUEST = 1;
   private static final int ANSWER = 2;
   private static final int FAILURE = 3;
@@ -27,6 +29,7 @@ record CallInput(Bytes bytes, int calls, boolean intactFirstCall) {
   private static final int END = 7;
   private static final int STOPPING = 8;
 
+  private static final String PREFACE = "CKR1C";
   private static final int HEAD_BYTES = 9;
 
   /// Methods that respond soon. Those that remove the server from the cluster get no valid id.
@@ -60,10 +63,9 @@ record CallInput(Bytes bytes, int calls, boolean intactFirstCall) {
   /// @param node the id of the server
   static CallInput make(Gen gen, Corpus corpus, List<String> ids, String node) {
     if (gen.onceIn(8)) {
-      return new CallInput(
-          gen.onceIn(2) ? gen.bytes(gen.size()) : stream(gen, corpus, ids), -1, false);
+      return new CallInput(gen.onceIn(2) ? gen.bytes(gen.size()) : stream(gen, corpus, ids), -1);
     }
-    MessageBuilder out = new MessageBuilder().add("CKR1C");
+    MessageBuilder out = new MessageBuilder().add(PREFACE);
     int calls = 1 + gen.below(4);
     for (int call = 0; call < calls; call++) {
       String method = gen.onceIn(4) ? "api" : gen.oneOf(METHODS);
@@ -79,13 +81,7 @@ record CallInput(Bytes bytes, int calls, boolean intactFirstCall) {
       calls = -1;
     }
     Bytes ping = new MessageBuilder().number(HEAD_BYTES, 4).number(PING, 1).number(0, 8).toBytes();
-    return new CallInput(bytes.concat(ping), calls, calls < 0 && startsWithFrame(bytes));
-  }
-
-  private static boolean startsWithFrame(Bytes bytes) {
-    int body = bytes.length() - "CKR1C".length() - Integer.BYTES;
-    int length = body < 0 ? 0 : ByteBuffer.wrap(bytes.shared()).getInt("CKR1C".length());
-    return length > HEAD_BYTES && length <= body;
+    return new CallInput(bytes.concat(ping), calls);
   }
 
   private static void request(MessageBuilder out, long call, String method, Bytes content) {
@@ -166,14 +162,23 @@ record CallInput(Bytes bytes, int calls, boolean intactFirstCall) {
 
   /// Whether all calls and the heartbeat were answered.
   boolean answered(String answer) {
-    List<Integer> types = types(answer);
-    long answers = types.stream().filter(type -> type == ANSWER || type == FAILURE).count();
-    return calls >= 0 && types.contains(PONG) && answers >= calls;
+    return calls >= 0
+        && contains(answer, PONG)
+        && IntStream.range(0, calls).allMatch(call -> answers(answer, call));
+  }
+
+  /// Whether a valid call may have been executed without an answer, because a damaged frame after
+  /// it closed the connection.
+  boolean lostAnswer(String answer) {
+    return calls < 0
+        && bytes.startsWith(Bytes.utf8(PREFACE))
+        && frames(ByteBuffer.wrap(bytes.shared()), PREFACE.length()).stream()
+            .anyMatch(frame -> frame.type() == REQUEST && !answers(answer, frame.call()));
   }
 
   /// Whether the server has announced that it executes no further calls.
   static boolean stopped(String answer) {
-    return types(answer).contains(STOPPING);
+    return contains(answer, STOPPING);
   }
 
   /// The first message of a TLS handshake.
@@ -187,21 +192,37 @@ record CallInput(Bytes bytes, int calls, boolean intactFirstCall) {
 
   /// Whether some call was executed.
   static boolean succeeded(String answer) {
-    return types(answer).contains(ANSWER);
+    return contains(answer, ANSWER);
   }
 
-  private static List<Integer> types(String answer) {
-    List<Integer> types = new ArrayList<>();
-    int at = 0;
-    while (at + 5 <= answer.length()) {
-      int length = 0;
-      for (int i = 0; i < 4; i++) {
-        length = (length << 8) | answer.charAt(at + i);
+  private record Frame(int type, long call) {}
+
+  private static boolean answers(String answer, long call) {
+    List<Frame> frames = frames(answer);
+    return frames.contains(new Frame(ANSWER, call)) || frames.contains(new Frame(FAILURE, call));
+  }
+
+  private static boolean contains(String answer, int type) {
+    return frames(answer).stream().anyMatch(frame -> frame.type() == type);
+  }
+
+  private static List<Frame> frames(String answer) {
+    return frames(ISO_8859_1.encode(answer), 0);
+  }
+
+  /// The complete frames from `start` on. Those of streams may be too short for a call number.
+  private static List<Frame> frames(ByteBuffer in, int start) {
+    List<Frame> frames = new ArrayList<>();
+    int at = start + Integer.BYTES;
+    while (at < in.limit()) {
+      int length = in.getInt(at - Integer.BYTES);
+      if (length < 1 || length > in.limit() - at) {
+        break;
       }
-      types.add((int) answer.charAt(at + 4));
-      at += 4 + length;
+      frames.add(new Frame(in.get(at), length < HEAD_BYTES ? -1 : in.getLong(at + 1)));
+      at += length + Integer.BYTES;
     }
-    return types;
+    return frames;
   }
 
   @Override

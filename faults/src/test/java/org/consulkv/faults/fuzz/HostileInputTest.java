@@ -8,7 +8,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.consulkv.faults.node.NodeSettings;
@@ -72,7 +72,7 @@ class HostileInputTest {
       boolean succeeded = succeeds(input, input.delimited() ? TIMEOUT : QUICK);
       String after = node.state();
       if (!succeeded && !after.equals(before)) {
-        assertNoChange(input, () -> succeeds(input, Duration.ofSeconds(1)));
+        assertNoChange(input, silence -> succeeds(input, silence));
         after = node.state();
       }
       before = after;
@@ -89,16 +89,19 @@ class HostileInputTest {
     return SUCCESS.matcher(exchange.answer()).find();
   }
 
-  /// Repeats the request by itself, because an earlier one may have had a delayed effect.
-  private static void assertNoChange(Object input, BooleanSupplier succeeds) {
+  /// Repeats the request by itself, because an earlier one may have had a delayed effect, and with
+  /// longer timeouts, because its answer may have been late.
+  private static void assertNoChange(Object input, Predicate<Duration> succeeds) {
+    assertThat(changesState(succeeds, Duration.ofSeconds(1)) && changesState(succeeds, TIMEOUT))
+        .as(() -> "changed by the refused request " + input)
+        .isFalse();
+  }
+
+  private static boolean changesState(Predicate<Duration> succeeds, Duration silence) {
     node.reset();
     node.awaitStableState();
     String before = node.state();
-    if (!succeeds.getAsBoolean()) {
-      assertThat(node.state())
-          .as(() -> "changed by the refused request " + input)
-          .isEqualTo(before);
-    }
+    return !succeeds.test(silence) && !node.state().equals(before);
   }
 
   @SeededTest(runs = 12)
@@ -157,7 +160,7 @@ class HostileInputTest {
       boolean succeeded = succeeds(input, input.calls() >= 0 ? TIMEOUT : QUICK);
       String after = node.state();
       if (!succeeded && !after.equals(before)) {
-        assertNoChange(input, () -> succeeds(input, Duration.ofSeconds(1)));
+        assertNoChange(input, silence -> succeeds(input, silence));
         after = node.state();
       }
       before = after;
@@ -172,7 +175,7 @@ class HostileInputTest {
     if (input.calls() >= 0) {
       assertThat(input.answered(exchange.answer())).as(() -> "answers " + input).isTrue();
     }
-    // A damaged frame closes the connection, so the answer to a valid call before it can be lost.
-    return CallInput.succeeded(exchange.answer()) || (exchange.closed() && input.intactFirstCall());
+    return CallInput.succeeded(exchange.answer())
+        || (exchange.closed() && input.lostAnswer(exchange.answer()));
   }
 }

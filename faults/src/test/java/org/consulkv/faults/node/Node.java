@@ -136,7 +136,7 @@ public final class Node implements Endpoint, AutoCloseable {
   /// In the short form, processes end before the optimizing compiler pays off.
   private String javaOptions() {
     boolean shortForm = !"long".equals(System.getProperty("faults"));
-    return (shortForm ? "-XX:TieredStopAtLevel=1 " : "")
+    return (shortForm ? "-XX:TieredStopAtLevel=1 -XX:-AOTReplayTraining " : "")
         + "-Dio.netty.leakDetection.level=simple "
         + settings.javaOptions();
   }
