@@ -8,7 +8,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.consulkv.runtime.Bytes;
 import org.jspecify.annotations.Nullable;
@@ -28,18 +27,14 @@ public final class JsonObject {
   /// Types whose errors contain the number that does not fit.
   private static final Pattern NUMERIC = Pattern.compile("u?int\\d*|float64|time\\.Duration");
 
-  private final Map<String, JsonNode> fields = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-  private final List<String> names = new ArrayList<>();
+  private final CaseInsensitiveFields fields;
   private final String struct;
   private final String path;
 
   private JsonObject(JsonNode node, String struct, String path) {
     this.struct = struct;
     this.path = path;
-    for (Map.Entry<String, JsonNode> field : node.properties()) {
-      fields.put(field.getKey(), field.getValue());
-      names.add(field.getKey());
-    }
+    this.fields = new CaseInsensitiveFields(node);
   }
 
   /// Reads the object of a whole body; `null` is an empty object.
@@ -59,7 +54,7 @@ public final class JsonObject {
   /// @return this
   /// @throws JsonDecodeException if the object has another field
   public JsonObject onlyKnows(Collection<String> known) throws JsonDecodeException {
-    for (String name : names) {
+    for (String name : fields.names()) {
       if (!known.contains(name)
           && known.stream().noneMatch(name::equalsIgnoreCase)
           && !isEmptyEnterpriseField(name)) {
@@ -77,12 +72,12 @@ public final class JsonObject {
 
   /// The names of all fields, as the client wrote them.
   public List<String> names() {
-    return List.copyOf(names);
+    return List.copyOf(fields.names());
   }
 
   /// Whether the field is present, even with the value `null`.
   public boolean mentions(String name) {
-    return fields.containsKey(name);
+    return fields.get(name) != null;
   }
 
   /// Whether the field is present with a value other than `null`.
@@ -292,7 +287,7 @@ public final class JsonObject {
     Map<String, JsonObject> objects = new LinkedHashMap<>();
     JsonObject map = object(name, "map[string]" + type);
     if (map != null) {
-      for (String key : map.names) {
+      for (String key : map.fields.names()) {
         JsonObject entry = map.object(key, type);
         if (entry != null) {
           objects.put(key, entry);

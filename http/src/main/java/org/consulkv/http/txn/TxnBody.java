@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads the operations in the body of `PUT /v1/txn`.
 final class TxnBody {
+  private static final List<String> KINDS = List.of("KV", "Node", "Service", "Check");
   private static final List<String> KV_FIELDS =
       List.of("Verb", "Key", "Value", "Flags", "Index", "Session", "TTL");
   private static final List<String> BRANCHES = List.of("If", "Then", "Else");
@@ -113,7 +114,7 @@ final class TxnBody {
 
   /// Returns null for an element without an operation, which is ignored.
   private @Nullable TxnOp operation(JsonObject fields) throws JsonDecodeException {
-    fields.onlyKnows(List.of("KV", "Node", "Service", "Check"));
+    fields.onlyKnows(KINDS);
     JsonObject kv = fields.object("KV", "api.KVTxnOp");
     if (kv != null) {
       return key(kv);
