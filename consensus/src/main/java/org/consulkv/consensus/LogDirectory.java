@@ -54,6 +54,12 @@ final class LogDirectory {
     return log;
   }
 
+  /// To be called after damaged snapshots were set aside.
+  void prepareForAppending() throws IOException {
+    segments.prepareForAppending(
+        snapshots.newest().map(SnapshotFiles.Snapshot::at).orElse(NONE).getIndex());
+  }
+
   /// Whether this server is the only voter: by the stored configuration or, in a new directory, by
   /// the initial one.
   boolean isSoleVoter() throws IOException {

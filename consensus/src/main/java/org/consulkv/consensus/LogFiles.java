@@ -70,6 +70,26 @@ final class LogFiles {
     return new Range(first, last, term);
   }
 
+  /// Completes what a killed process may have left undone.
+  ///
+  /// A log that ends before the snapshot is deleted, because Ratis cannot append to it. Otherwise
+  /// its end is synced, because Ratis acknowledges all entries that it finds.
+  ///
+  /// @param snapshotIndex of a snapshot that is intact, or -1
+  void prepareForAppending(long snapshotIndex) throws IOException {
+    List<LogSegment> segments = segments();
+    if (segments.isEmpty()) {
+      return;
+    }
+    LogSegment newest = segments.getLast();
+    if (newest.scan(snapshotIndex).last() < snapshotIndex) {
+      deleteStale(new ArrayList<>(segments));
+    } else {
+      DurableFiles.sync(newest.file());
+    }
+    DurableFiles.syncDirectory(directory);
+  }
+
   boolean isEmpty() throws IOException {
     return segments().isEmpty();
   }

@@ -2,8 +2,8 @@ package org.consulkv.consensus;
 
 import java.io.Closeable;
 import java.io.IOException;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threading: thread-safe.
 final class LogWriterThread {
-  private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+  private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(3);
 
   /// Null until the first write.
   private volatile @Nullable Thread writer;
@@ -23,36 +23,31 @@ final class LogWriterThread {
     writer = Thread.currentThread();
   }
 
-  /// Closes the server, and interrupts the writer when Ratis waits for it.
-  ///
-  /// @param stateMachineClosed after that, the first wait with a timeout is the one for the writer
-  void close(Closeable server, BooleanSupplier stateMachineClosed) throws IOException {
-    Thread closing = Thread.currentThread();
-    var closed = new CompletableFuture<Void>();
+  /// Closes the server, and interrupts the writer as soon as it is idle and no longer needed.
+  void close(Closeable server, BooleanSupplier logClosed) throws IOException {
+    var closed = new AtomicBoolean();
     Thread.ofPlatform()
         .daemon()
         .name("raft-close")
-        .start(() -> {
-          while (!closed.isDone()) {
-            Thread thread = writer;
-            if (thread != null
-                && stateMachineClosed.getAsBoolean()
-                && waits(closing)
-                && waits(thread)) {
-              thread.interrupt();
-              return;
-            }
-            LockSupport.parkNanos(POLL_NANOS);
-          }
-        });
+        .start(() -> interruptWhenIdle(logClosed, closed));
     try {
       server.close();
     } finally {
-      closed.complete(null);
+      closed.set(true);
     }
   }
 
-  private static boolean waits(Thread thread) {
-    return thread.getState() == Thread.State.TIMED_WAITING;
+  private void interruptWhenIdle(BooleanSupplier logClosed, AtomicBoolean serverClosed) {
+    while (!serverClosed.get()) {
+      boolean due = logClosed.getAsBoolean();
+      // Ratis asks the writer to end right after closing the log, and warns of an earlier
+      // interrupt.
+      LockSupport.parkNanos(POLL_NANOS);
+      Thread thread = writer;
+      if (due && thread != null && thread.getState() == Thread.State.TIMED_WAITING) {
+        thread.interrupt();
+        return;
+      }
+    }
   }
 }

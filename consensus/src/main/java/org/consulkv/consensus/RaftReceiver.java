@@ -25,12 +25,14 @@ import org.apache.ratis.server.raftlog.RaftLog;
 ///
 /// Threading: confined to one thread, except for [#close].
 final class RaftReceiver {
+  private static final String STILL_WRITING = "earlier entries are still being written";
+
   private final RaftServer server;
 
-  /// Requests with entries that Ratis has not answered yet. Guarded by this.
+  /// Changes of the log that Ratis has not completed yet. Guarded by this.
   private int writes;
 
-  /// No entry of these requests has a greater index. Guarded by this.
+  /// No entry of these changes has a greater index. Guarded by this.
   private long writingUpTo = RaftLog.INVALID_LOG_INDEX;
 
   /// Guarded by this.
@@ -50,7 +52,7 @@ final class RaftReceiver {
     }
     // Ratis would take it for a copy, and acknowledge all its entries without storing them.
     if (isWriting(request.getEntries(0).getIndex())) {
-      throw new IOException("earlier entries are still being written");
+      throw new IOException(STILL_WRITING);
     }
     RaftServer.Division division = server.getDivision(RatisNode.GROUP);
     TermIndex last = TermIndex.valueOf(request.getEntriesList().getLast());
@@ -90,6 +92,9 @@ final class RaftReceiver {
       throws IOException {
     awaitWrites();
     RaftServer.Division division = server.getDivision(RatisNode.GROUP);
+    if (request.getSnapshotChunk().getDone()) {
+      reconcileLog(division.getRaftLog(), request);
+    }
     long index = request.getSnapshotChunk().getTermIndex().getIndex();
     boolean installs =
         request.getSnapshotChunk().getDone()
@@ -102,6 +107,32 @@ final class RaftReceiver {
       part.getLastRaftConfigurationLogEntryProtoBuilder().setIndex(index);
     }
     return SnapshotReceiver.install(server, part.build());
+  }
+
+  /// Ratis installs a snapshot correctly only if the log ends before it. A longer log that matches
+  /// the snapshot is committed instead, and one that conflicts with it is truncated (Raft, section
+  /// 7).
+  private void reconcileLog(RaftLog log, InstallSnapshotRequestProto request) throws IOException {
+    TermIndex at = TermIndex.valueOf(request.getSnapshotChunk().getTermIndex());
+    if (at.getIndex() <= log.getLastCommittedIndex() || log.getTermIndex(at.getIndex()) == null) {
+      return;
+    }
+    AppendEntriesRequestProto heartbeat =
+        AppendEntriesRequestProto.newBuilder()
+            .setServerRequest(request.getServerRequest())
+            .setLeaderTerm(request.getLeaderTerm())
+            .setPreviousLog(at.toProto())
+            .setLeaderCommit(at.getIndex())
+            .setInitializing(true) // a new server does not start its election timer
+            .build();
+    AppendResult result = server.appendEntries(heartbeat).getResult();
+    if (result == AppendResult.INCONSISTENCY && !log.contains(at)) {
+      CompletableFuture<Long> truncated = track(log.truncate(at.getIndex()), at.getIndex());
+      awaitWrites();
+      var _ = truncated.join();
+    } else if (result != AppendResult.NOT_LEADER && log.getLastCommittedIndex() < at.getIndex()) {
+      throw new IOException(STILL_WRITING);
+    }
   }
 
   /// Ends the wait for writes, which a closed server never completes.
@@ -122,12 +153,15 @@ final class RaftReceiver {
 
   private CompletableFuture<AppendEntriesReplyProto> write(AppendEntriesRequestProto request)
       throws IOException {
-    CompletableFuture<AppendEntriesReplyProto> reply = pass(request);
-    if (reply.isDone()) {
-      return reply;
+    return track(pass(request), request.getEntriesList().getLast().getIndex());
+  }
+
+  private <T> CompletableFuture<T> track(CompletableFuture<T> write, long lastIndex) {
+    if (write.isDone()) {
+      return write;
     }
-    writeStarted(request.getEntriesList().getLast().getIndex());
-    return reply.whenComplete((_, _) -> writeEnded());
+    writeStarted(lastIndex);
+    return write.whenComplete((_, _) -> writeEnded());
   }
 
   private synchronized void writeStarted(long lastIndex) {

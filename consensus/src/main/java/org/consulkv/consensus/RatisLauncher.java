@@ -54,6 +54,7 @@ final class RatisLauncher<R> {
   RatisNode<R> start(RatisStateMachine.Events events, CompletableFuture<Boolean> ready)
       throws IOException {
     Files.createDirectories(config.directory());
+    directory.prepareForAppending();
     boolean soleVoter = directory.isSoleVoter();
     RatisNode<R> started =
         RatisNode.start(

@@ -298,7 +298,9 @@ final class RatisNode<R> implements RaftState {
   }
 
   void close() throws IOException {
-    machine.logWriter().close(server, machine::isClosed);
+    RaftLog log = division.getRaftLog();
+    // A log forgets its entries in the last step of closing.
+    machine.logWriter().close(server, () -> isClosed() && log.getStartIndex() < 0);
   }
 
   /// Whether Ratis has closed this server and will apply no further entry.

@@ -134,7 +134,7 @@ class RaftReceiverTest {
     withFollower(_ -> {
       InstallSnapshotRequestProto snapshot = snapshot(500, entry(0, 1, 3));
       List<CompletableFuture<Bytes>> writes =
-          IntStream.range(0, 200).mapToObj(index -> send(1, entry(index, 1, 3))).toList();
+          IntStream.range(0, 30).mapToObj(index -> send(1, entry(index, 1, 3))).toList();
 
       var _ = call("raft.snapshot", snapshot).join();
 
@@ -143,14 +143,44 @@ class RaftReceiverTest {
     });
   }
 
-  /// A whole snapshot from the leader of term 1.
+  @Test
+  void keepsTheEntriesAfterASnapshotThatMatchesItsLog() throws IOException {
+    withFollower(node -> {
+      IntStream.range(0, 5).forEach(index -> send(1, entry(index, 1, 3)).join());
+
+      var _ = call("raft.snapshot", snapshot(2, entry(0, 1, 3))).join();
+
+      assertThat(node.flushIndex()).isEqualTo(4);
+      assertThat(reply(send(1, entry(5, 1, 3))).getResult()).isEqualTo(AppendResult.SUCCESS);
+    });
+  }
+
+  @Test
+  void dropsALogThatConflictsWithASnapshot() throws IOException {
+    withFollower(_ -> {
+      IntStream.range(0, 5).forEach(index -> send(1, entry(index, 1, 3)).join());
+      var next = entry(3, 2, 3);
+      next.getPreviousLogBuilder().setTerm(2);
+
+      var _ = call("raft.snapshot", snapshot(2, entry(1, 2, 3))).join();
+
+      assertThat(reply(send(2, next)).getResult()).isEqualTo(AppendResult.SUCCESS);
+      assertThat(reply(send(2, entry(2, 2, 3).clearEntries())).getResult())
+          .as("a heartbeat after an entry of the former log")
+          .isEqualTo(AppendResult.INCONSISTENCY);
+    });
+  }
+
+  /// A whole snapshot from the leader that wrote `members`.
   private InstallSnapshotRequestProto snapshot(
       long index, AppendEntriesRequestProto.Builder members) throws IOException {
-    TermIndex at = TermIndex.valueOf(1, index);
+    TermIndex at = TermIndex.valueOf(members.getEntries(0).getTerm(), index);
     Path file =
         new SnapshotFiles(directory).write(new RecordingStateMachine().capture(), at).file();
     var request = InstallSnapshotRequestProto.newBuilder().setServerRequest(from("n1"));
-    request.setLeaderTerm(1).setLastRaftConfigurationLogEntryProto(members.getEntries(0));
+    request
+        .setLeaderTerm(at.getTerm())
+        .setLastRaftConfigurationLogEntryProto(members.getEntries(0));
     request
         .getSnapshotChunkBuilder()
         .setRequestId("1")

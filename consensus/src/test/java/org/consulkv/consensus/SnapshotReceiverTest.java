@@ -85,6 +85,24 @@ class SnapshotReceiverTest {
     Await.until(() -> joining.stateMachine().commands().equals(List.of("first")));
   }
 
+  @Test
+  void continuesAfterACrashBetweenStoringASnapshotAndDroppingTheLog() throws IOException {
+    RestartableLog follower = servers.start("n1", List.of());
+    leader.log().membership().put(new Peer("n1", "", false)).orTimeout(20, SECONDS).join();
+    Await.until(() -> follower.stateMachine().commands().contains("first"));
+    servers.stop(follower);
+    leader.commit("second");
+    compact(leader);
+    Path snapshot = new SnapshotFiles(leader.snapshots()).newest().orElseThrow().file();
+    Files.copy(
+        snapshot, Files.createDirectories(follower.snapshots()).resolve(snapshot.getFileName()));
+
+    servers.restart(follower);
+    leader.commit("last");
+
+    Await.until(() -> follower.stateMachine().commands().equals(leader.stateMachine().commands()));
+  }
+
   /// Ratis has received the last byte and renames the directory to a path at which a symbolic link
   /// exists.
   @Test

@@ -145,7 +145,8 @@ public final class DurableFiles {
     }
   }
 
-  private static void sync(Path file) throws IOException {
+  /// Makes the content of a file durable that was written without this class.
+  public static void sync(Path file) throws IOException {
     try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
       channel.force(true);
     }
