@@ -43,6 +43,7 @@ class AgentLeaveTest {
 
   @Test
   void anAgentThatFailsStaysInTheCatalogAndLosesItsSessions() throws IOException {
+    both.inside.awaitRegistered();
     String session = both.inside.put("/v1/session/create", "{\"LockDelay\": \"0s\"}");
     String id = session.substring(session.indexOf("\"ID\": \"") + 7).substring(0, 36);
     assertThat(both.inside.put("/v1/kv/lock?acquire=" + id, "mine")).isEqualTo("200 true");

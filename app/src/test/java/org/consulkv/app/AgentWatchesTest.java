@@ -70,7 +70,7 @@ class AgentWatchesTest {
         watches = [{
           type = "event", name = "deploy", handler_type = "http",
           http_handler_config {
-            path = "http://u:p%%40+@127.0.0.1:%d/hook", method = "PUT", timeout = "5s"
+            path = "http://u:p%%40+@127.0.0.1:%d/hook", method = "PUT", timeout = "30s"
             header { X-Team = ["a"] }
           }
         }]

@@ -79,14 +79,15 @@ class CertificateAuthorityChangeTest {
             .map(server -> "\"127.0.0.1:" + server.lanPort + "\"")
             .collect(Collectors.joining(","));
     return """
-    node_name = "s%1$d" data_dir = "%2$s/s%1$d" server = true bootstrap_expect = 3
+    node_name = "s%1$d" data_dir = "%2$s/s%1$d" %6$s
     retry_join = [%3$s] retry_interval = "1s" bind_addr = "127.0.0.1"
-    performance { raft_multiplier = 1 }
+    %7$s
     tls { internal_rpc {
       ca_file = "%2$s/%4$s" cert_file = "%2$s/%5$s/server.pem" key_file = "%2$s/%5$s/server-key.pem"
       verify_incoming = true verify_outgoing = true verify_server_hostname = true
     } }
     """
-        .formatted(number, folder, others, authorities, age);
+        .formatted(
+            number, folder, others, authorities, age, TestCluster.SERVER, TestCluster.TIMINGS);
   }
 }

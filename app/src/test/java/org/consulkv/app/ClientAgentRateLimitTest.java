@@ -50,11 +50,12 @@ class ClientAgentRateLimitTest {
     assertThat(client.get("/v1/kv/none")).isEqualTo(REFUSED);
     assertThat(client.put("/v1/kv/a", "b")).isEqualTo(REFUSED);
     assertThat(client.get("/v1/agent/self")).startsWith("200");
-    // Metrics cover the last interval, which may have ended before the requests.
+    // Metrics cover the last interval, so the request is repeated until that has one.
     Await.until(() ->
-        client
-            .get("/v1/agent/metrics")
-            .matches("(?s).*consul\\.client\\.rpc\".*consul\\.client\\.rpc\\.exceeded\".*"));
+        client.get("/v1/kv/none").equals(REFUSED)
+            && client
+                .get("/v1/agent/metrics")
+                .matches("(?s).*consul\\.client\\.rpc\".*consul\\.client\\.rpc\\.exceeded\".*"));
     assertThat(server.get("/v1/agent/metrics")).doesNotContain("consul.client.rpc");
 
     client.reload(settings("rpc_rate = -1"));

@@ -85,7 +85,10 @@ class ClientAgentWithoutServerTest {
   void doesNotUseDnsAnswersOlderThanTheMaximumAge() throws Exception {
     try (TestAgent server = new TestAgent("");
         TestAgent client =
-            clientOf(server, "dns_config { use_cache = true cache_max_age = \"1ms\" }")) {
+            clientOf(
+                server,
+                "dns_config { use_cache = true cache_max_age = \"1ms\" }"
+                    + " performance { rpc_hold_timeout = \"200ms\" }")) {
       register(server, 1);
       Await.until(() -> ports(client).equals(List.of("1")));
       server.stop();

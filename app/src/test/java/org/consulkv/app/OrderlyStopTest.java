@@ -78,8 +78,10 @@ class OrderlyStopTest {
   }
 
   private TestAgent leader() {
-    Await.until(() -> cluster.agents().stream().anyMatch(OrderlyStopTest::leads));
-    return cluster.agents().stream().filter(OrderlyStopTest::leads).findFirst().orElseThrow();
+    List<TestAgent> found = new ArrayList<>();
+    Await.until(
+        () -> found.addAll(cluster.agents().stream().filter(OrderlyStopTest::leads).toList()));
+    return found.getFirst();
   }
 
   private static boolean leads(TestAgent agent) {

@@ -92,6 +92,7 @@ class QuorumLossTest {
     TestAgent third = cluster.start("s3", TestCluster.SERVER);
     Await.until(cluster::allRead);
     assertThat(first.put("/v1/kv/a", "saved")).isEqualTo("200 true");
+    first.awaitRegistered();
     assertThat(first.put("/v1/session/create", "{\"Name\": \"held\", \"Checks\": []}"))
         .startsWith("200");
     // Only a majority has the session for certain; the remaining server must have it as well.

@@ -27,6 +27,7 @@ class RemoteDatacenterTest {
   @BeforeAll
   static void join() throws IOException {
     both = new TwoDatacenters("kv_history { enabled = true } limits { txn_max_ops = 100 }");
+    both.west.awaitRegistered();
     both.west.put(
         "/v1/catalog/register",
         """

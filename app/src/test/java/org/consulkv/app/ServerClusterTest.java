@@ -83,7 +83,8 @@ class ServerClusterTest {
   @Test
   void reportsMetricsOfTheCluster() throws IOException {
     TestAgent first = cluster.agents().getFirst();
-    assertThat(first.put("/v1/session/create", "{\"TTL\":\"30s\"}")).startsWith("200");
+    first.awaitRegistered();
+    assertThat(first.put("/v1/session/create", "{\"TTL\":\"1h\"}")).startsWith("200");
     // Any server, because the leader may change.
     Await.until(() -> servers().anyMatch(one -> gauge(one, "session_ttl.active") == 1));
     Await.until(() -> servers().allMatch(one -> gauge(one, "members.clients") == 1));

@@ -103,7 +103,10 @@ class TelemetryTest {
   void recordsCallsBetweenAgents() throws IOException {
     try (TestCluster cluster = new TestCluster(folder)) {
       TestAgent leader =
-          cluster.start("s1", "server = true bootstrap = true" + TestAgent.TELEMETRY);
+          cluster.start(
+              "s1",
+              "server = true bootstrap = true autopilot { server_stabilization_time = \"200ms\" }"
+                  + TestAgent.TELEMETRY);
       TestAgent replica = cluster.start("s2", TestCluster.REPLICA + TestAgent.TELEMETRY);
       TestAgent client = cluster.start("c1", TestCluster.CLIENT + TestAgent.TELEMETRY);
       Await.until(() -> client.get("/v1/catalog/service/consul?cached").contains("s1"));

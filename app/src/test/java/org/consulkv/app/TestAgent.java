@@ -34,6 +34,7 @@ import org.consulkv.http.HttpServer;
 import org.consulkv.runtime.SystemClock;
 import org.consulkv.runtime.SystemRandomSource;
 import org.consulkv.runtime.SystemTimers;
+import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.machine.FreePort;
 
 /// An agent with its API, DNS and watches on free ports of the loopback address; in dev mode by
@@ -71,7 +72,7 @@ final class TestAgent implements AutoCloseable {
     this.dev = dev;
     fragments.add(
         """
-        node_name = "node1"
+        node_name = "node1" retry_interval = "1s"
         ports { http = %d, dns = %d, serf_lan = %d, serf_wan = %d, server = %d }
         """
             .formatted(port, dnsPort, lanPort, wanPort, FreePort.next()));
@@ -121,6 +122,12 @@ final class TestAgent implements AutoCloseable {
         .filter(line -> line.startsWith("consul_" + start))
         .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
         .sum();
+  }
+
+  /// Waits until the leader has registered this agent's node as alive, which sessions require.
+  void awaitRegistered() {
+    String checks = "/v1/health/node/" + agent.config().node().name();
+    Await.until(() -> get(checks).matches("(?s).*serfHealth[^}]*passing.*"));
   }
 
   Client client() {

@@ -18,6 +18,10 @@ final class TestCluster implements AutoCloseable {
   static final String SERVER =
       "server = true bootstrap_expect = 3 autopilot { server_stabilization_time = \"200ms\" }";
 
+  /// The longest election timeout, so that short pauses of a busy machine cause no election. No
+  /// test sends requests to a server that has left.
+  static final String TIMINGS = "performance { raft_multiplier = 10 leave_drain_time = \"200ms\" }";
+
   static final String CLIENT = "server = false";
   static final String REPLICA = "server = true read_replica = true";
 
@@ -49,10 +53,10 @@ final class TestCluster implements AutoCloseable {
             """
             node_name = "%s" data_dir = "%s" retry_join = [%s] retry_interval = "1s"
             ports { serf_lan = %d, serf_wan = %d, server = %d }
-            bind_addr = "127.0.0.1" performance { raft_multiplier = 1 }
-            %s
+            bind_addr = "127.0.0.1" %s %s
             """
-                .formatted(name, data(name), others, own.lan(), own.wan(), own.server(), more));
+                .formatted(
+                    name, data(name), others, own.lan(), own.wan(), own.server(), TIMINGS, more));
     agents.add(started);
     return started;
   }

@@ -40,7 +40,8 @@ class VerifyServerHostnameTest {
   @Test
   void refusesAServerWithTheNameOfAnotherDatacenter() throws Exception {
     authority.certify("west", "server.dc1.consul");
-    try (TwoDatacenters both = new TwoDatacenters(this::settings)) {
+    String failSoon = "performance { rpc_hold_timeout = \"500ms\" }";
+    try (TwoDatacenters both = new TwoDatacenters(node -> settings(node) + failSoon)) {
       assertThat(both.east.put("/v1/kv/a?dc=dc2", "far")).startsWith("500");
       assertThat(both.west.get("/v1/kv/a")).startsWith("404");
     }
@@ -63,7 +64,6 @@ class VerifyServerHostnameTest {
 
   private String settings(String node) {
     return """
-    performance { rpc_hold_timeout = "500ms" }
     tls { internal_rpc {
       ca_file = "%1$s/ca.pem" cert_file = "%1$s/%2$s.pem" key_file = "%1$s/%2$s-key.pem"
       verify_incoming = true verify_outgoing = true verify_server_hostname = true

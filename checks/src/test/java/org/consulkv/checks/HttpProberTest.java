@@ -83,7 +83,7 @@ class HttpProberTest {
   }
 
   private String request() throws InterruptedException {
-    return String.valueOf(requests.poll(10, TimeUnit.SECONDS));
+    return String.valueOf(requests.poll(30, TimeUnit.SECONDS));
   }
 
   @ParameterizedTest

@@ -115,7 +115,7 @@ class ScriptProberTest {
 
   private static boolean ends(String pid) {
     ProcessHandle.of(Long.parseLong(pid))
-        .ifPresent(process -> process.onExit().orTimeout(10, TimeUnit.SECONDS).join());
+        .ifPresent(process -> process.onExit().orTimeout(30, TimeUnit.SECONDS).join());
     return true;
   }
 

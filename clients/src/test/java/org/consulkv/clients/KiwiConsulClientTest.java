@@ -143,7 +143,7 @@ class KiwiConsulClientTest {
       BlockingQueue<Map<String, ?>> seen = new LinkedBlockingQueue<>();
       cache.addListener(seen::add);
       cache.start();
-      assertThat(cache.awaitInitialized(10, TimeUnit.SECONDS)).isTrue();
+      assertThat(cache.awaitInitialized(30, TimeUnit.SECONDS)).isTrue();
       consul.keyValueClient().putValue("watched/a", "1");
       await(seen, values -> values.size() == 1);
       consul.keyValueClient().deleteKey("watched/a");

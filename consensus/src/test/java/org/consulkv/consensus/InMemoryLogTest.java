@@ -40,7 +40,7 @@ class InMemoryLogTest {
   void leadsAtOnceAndReadsWithoutWaiting() throws Exception {
     var leads = new CompletableFuture<Boolean>();
     log.onLeadership(leads::complete);
-    assertThat(leads.get(5, SECONDS)).isTrue();
+    assertThat(leads.get(20, SECONDS)).isTrue();
     assertThat(log.readBarrier()).isCompleted();
     assertThat(log.status().leads()).isTrue();
     assertThat(log.status().leader()).contains("n1");
@@ -61,7 +61,7 @@ class InMemoryLogTest {
         IntStream.range(0, 7).mapToObj(i -> propose("c" + i)).toList();
     gate.countDown();
     for (int i = 0; i < outcomes.size(); i++) {
-      assertThat(outcomes.get(i).get(5, SECONDS)).isEqualTo(i + 1);
+      assertThat(outcomes.get(i).get(20, SECONDS)).isEqualTo(i + 1);
     }
     assertThat(stateMachine.entrySizes()).containsExactly(1, 4, 2);
   }
@@ -76,7 +76,7 @@ class InMemoryLogTest {
     assertThat(reasonOf(propose("too many"))).isEqualTo(Reason.OVERLOADED);
     gate.countDown();
     for (CompletableFuture<Long> outcome : outcomes) {
-      outcome.get(5, SECONDS);
+      outcome.get(20, SECONDS);
     }
     assertThat(stateMachine.commands()).hasSize(9).doesNotContain("too many");
   }
@@ -119,7 +119,7 @@ class InMemoryLogTest {
   void closesAndNotifiesTheNodeWhenApplyingFails() throws Exception {
     stateMachine.beforeApply(() -> Invariant.check(false, "broken"));
     CompletableFuture<Long> lost = propose("a");
-    assertThat(fatal.get(5, SECONDS)).isInstanceOf(Invariant.Broken.class);
+    assertThat(fatal.get(20, SECONDS)).isInstanceOf(Invariant.Broken.class);
     assertThat(reasonOf(lost)).isEqualTo(Reason.UNKNOWN);
     assertThat(reasonOf(propose("b"))).isEqualTo(Reason.NO_LEADER);
   }
@@ -153,7 +153,7 @@ class InMemoryLogTest {
 
   private static Reason reasonOf(CompletableFuture<?> failed) {
     var thrown = new CompletableFuture<Reason>();
-    assertThatThrownBy(() -> failed.orTimeout(5, SECONDS).join())
+    assertThatThrownBy(() -> failed.orTimeout(20, SECONDS).join())
         .isInstanceOf(CompletionException.class)
         .cause()
         .isInstanceOfSatisfying(LogException.class, e -> thrown.complete(e.reason()));

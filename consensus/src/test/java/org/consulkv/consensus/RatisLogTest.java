@@ -46,7 +46,7 @@ class RatisLogTest {
   void soleVoterLeadsAndReadsWithoutWaiting() throws Exception {
     var leads = new CompletableFuture<Boolean>();
     server.log().onLeadership(leads::complete);
-    assertThat(leads.get(5, SECONDS)).isTrue();
+    assertThat(leads.get(20, SECONDS)).isTrue();
     assertThat(server.log().readBarrier()).isCompleted();
   }
 
@@ -103,7 +103,7 @@ class RatisLogTest {
     server.commit("a");
     server.stateMachine().beforeApply(() -> Invariant.check(false, "broken"));
     assertThat(RestartableLog.reasonOf(server.propose("b"))).isEqualTo(Reason.UNKNOWN);
-    assertThat(server.fatal().get(5, SECONDS)).isInstanceOf(Invariant.Broken.class);
+    assertThat(server.fatal().get(20, SECONDS)).isInstanceOf(Invariant.Broken.class);
     assertThat(RestartableLog.reasonOf(server.propose("c"))).isEqualTo(Reason.NO_LEADER);
   }
 

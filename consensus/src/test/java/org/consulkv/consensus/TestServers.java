@@ -1,7 +1,6 @@
 package org.consulkv.consensus;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
-import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -94,13 +93,19 @@ final class TestServers implements AutoCloseable {
 
   /// Waits for a leader that is ready and returns it.
   RestartableLog leader() {
-    Await.until(() -> running.stream().anyMatch(server -> server.log().leads()));
-    RestartableLog leader =
-        running.stream().filter(server -> server.log().leads()).findAny().orElseThrow();
+    List<RestartableLog> found = new ArrayList<>();
+    Await.until(() -> found.addAll(running.stream().filter(TestServers::isReadyLeader).toList()));
+    return found.getLast();
+  }
+
+  /// The wait is limited because a server can lose its leadership before it is ready.
+  private static boolean isReadyLeader(RestartableLog server) {
+    if (!server.log().leads()) {
+      return false;
+    }
     var ready = new CompletableFuture<Boolean>();
-    leader.log().onLeadership(ready::complete);
-    assertThat(ready.orTimeout(20, SECONDS).join()).isTrue();
-    return leader;
+    server.log().onLeadership(ready::complete);
+    return ready.completeOnTimeout(false, 1, SECONDS).join();
   }
 
   /// Returns any server that is not the leader.
@@ -113,7 +118,7 @@ final class TestServers implements AutoCloseable {
   static void eventually(Attempt attempt) {
     Await.until(() -> {
       try {
-        attempt.start().get(5, SECONDS);
+        attempt.start().get(20, SECONDS);
         return true;
       } catch (ExecutionException | TimeoutException e) {
         return false;

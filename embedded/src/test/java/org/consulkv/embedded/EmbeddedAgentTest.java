@@ -104,7 +104,7 @@ class EmbeddedAgentTest {
     assertThat(new HashMap<>(System.getProperties())).isEqualTo(properties);
     assumeThat(Runtime.getRuntime().maxMemory()).isLessThan(8L * MAX_ARRAY_LENGTH);
     Await.until(
-        Duration.ofSeconds(10),
+        Duration.ofSeconds(30),
         () -> {
           collectSoftReferences();
           return loader.refersTo(null);

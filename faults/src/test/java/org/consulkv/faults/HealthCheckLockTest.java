@@ -65,6 +65,7 @@ class HealthCheckLockTest {
   void aFailingCheckReleasesLocksAndNotifiesWatchers() {
     try (Node node = new Node(NodeSettings.alone(folder)).start()) {
       Client client = node.client();
+      node.awaitRegistered();
       register(client);
       String deleting = session(client, "delete");
       String releasing = session(client, "release");
@@ -86,7 +87,7 @@ class HealthCheckLockTest {
   private void register(Client client) {
     String definition =
         """
-        {"Name":"web","Port":8080,"Check":{"CheckID":"web-up","Interval":"1s","Timeout":"5s",
+        {"Name":"web","Port":8080,"Check":{"CheckID":"web-up","Interval":"1s","Timeout":"30s",
          "HTTP":"http://127.0.0.1:%d/health"}}
         """
             .formatted(service.getAddress().getPort());

@@ -14,7 +14,8 @@ import java.util.concurrent.TimeUnit;
 import org.consulkv.faults.node.Node;
 import org.consulkv.faults.node.NodeSettings;
 import org.consulkv.testkit.machine.Await;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -27,23 +28,31 @@ class LockCommandTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  static Path serverFolder;
+
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   Path folder;
 
-  @SuppressWarnings("NullAway.Init") // set before each test
-  private Node node;
+  @SuppressWarnings("NullAway.Init") // set before all tests
+  private static Node node;
 
   @SuppressWarnings("NullAway.Init") // set before each test
   private Path file;
 
-  @BeforeEach
-  void start() {
-    file = folder.resolve("file");
-    node = new Node(NodeSettings.alone(folder)).start();
+  @BeforeAll
+  static void start() {
+    node = new Node(NodeSettings.alone(serverFolder)).start();
+    node.awaitRegistered();
   }
 
-  @AfterEach
-  void stop() {
+  @AfterAll
+  static void stop() {
     node.close();
+  }
+
+  @BeforeEach
+  void chooseFile() {
+    file = folder.resolve("file");
   }
 
   private List<String> lines() throws IOException {
@@ -92,9 +101,9 @@ class LockCommandTest {
 
   @Test
   void lockEndsOnAnInterruptThatWasIgnoredAtItsStart() throws IOException, InterruptedException {
-    interruptWhenUp("lock", "signal", "echo up >>" + file + "; exec sleep 600");
+    interruptWhenUp("lock", "interrupt", "echo up >>" + file + "; exec sleep 600");
 
-    assertThat(node.client().get("/v1/kv/signal?keys").reply().status()).isEqualTo(404);
+    assertThat(node.client().get("/v1/kv/interrupt?keys").reply().status()).isEqualTo(404);
   }
 
   @Test

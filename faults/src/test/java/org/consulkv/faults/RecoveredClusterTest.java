@@ -9,13 +9,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.UnaryOperator;
 import org.consulkv.faults.cluster.Cluster;
 import org.consulkv.faults.cluster.Replicas;
 import org.consulkv.faults.cluster.WriteAvailability;
 import org.consulkv.faults.network.Network;
 import org.consulkv.faults.node.Answer;
 import org.consulkv.faults.node.Node;
+import org.consulkv.faults.node.NodeSettings;
 import org.consulkv.faults.node.Shell;
 import org.consulkv.testkit.machine.Await;
 import org.junit.jupiter.api.BeforeEach;
@@ -49,7 +49,7 @@ class RecoveredClusterTest {
   @ParameterizedTest
   @EnumSource
   void theRecoveredServerKeepsItsDataWhenLostServersReturn(Survivor how) throws IOException {
-    try (Cluster cluster = Cluster.start(folder, 3, UnaryOperator.identity())) {
+    try (Cluster cluster = Cluster.start(folder, 3, RecoveredClusterTest::withShortStabilization)) {
       Node survivor = cluster.nodes().getLast();
       List<Node> lost = cluster.others(survivor);
       put(survivor, "before");
@@ -85,6 +85,10 @@ class RecoveredClusterTest {
       WriteAvailability.untilAllTakeWrites(cluster.nodes(), LIMIT);
       Replicas.assertAgree(cluster.nodes());
     }
+  }
+
+  private static NodeSettings withShortStabilization(NodeSettings settings) {
+    return settings.with("autopilot", "{ server_stabilization_time = \"200ms\" }");
   }
 
   private static void recover(Node survivor) {

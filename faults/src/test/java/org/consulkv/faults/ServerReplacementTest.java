@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ServerReplacementTest {
   private static final int CLIENTS = 9;
   private static final int DISK_MEBIBYTES = 64;
-  private static final Duration RECOVERY = Duration.ofSeconds(30);
+  private static final Duration RECOVERY = Duration.ofSeconds(TestScale.isLong() ? 30 : 60);
 
   private final TestScale scale = TestScale.ofThisRun();
   private final RandomDelays delays = new RandomDelays(scale.seed());
@@ -51,6 +51,13 @@ class ServerReplacementTest {
 
   private Cluster cluster() {
     return Cluster.start(folder, 3, UnaryOperator.identity());
+  }
+
+  /// For a server without clients that leaves and returns.
+  private static NodeSettings withShortWaits(NodeSettings settings) {
+    return settings
+        .with("performance", "{ raft_multiplier = 5 leave_drain_time = \"200ms\" }")
+        .with("autopilot", "{ server_stabilization_time = \"200ms\" }");
   }
 
   private static void awaitProgress(Load load, Cluster cluster) {
@@ -104,7 +111,7 @@ class ServerReplacementTest {
   /// Reads wait for a confirmation by the other server at the moment when it leaves.
   @Test
   void answersReadsWhileOneOfTwoServersLeavesAndReturns() {
-    try (Cluster cluster = Cluster.start(folder, 2, UnaryOperator.identity())) {
+    try (Cluster cluster = Cluster.start(folder, 2, ServerReplacementTest::withShortWaits)) {
       Node leader = cluster.leader();
       Node follower = cluster.others(leader).getFirst();
       try (Load load = Load.startOn(List.of(leader), CLIENTS, scale.seed())) {

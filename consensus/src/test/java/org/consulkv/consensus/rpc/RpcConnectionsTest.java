@@ -21,6 +21,7 @@ import org.consulkv.runtime.rpc.RpcException;
 import org.consulkv.runtime.rpc.RpcException.Reason;
 import org.consulkv.runtime.rpc.RpcMethods;
 import org.consulkv.testkit.machine.Await;
+import org.consulkv.testkit.machine.FreePort;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -54,7 +55,7 @@ class RpcConnectionsTest {
               held.complete(answer);
               return answer;
             });
-    server = RpcServer.start(local(0), methods);
+    server = RpcServer.start(local(FreePort.next()), methods);
   }
 
   @AfterEach
@@ -111,11 +112,8 @@ class RpcConnectionsTest {
   }
 
   @Test
-  void failsAsUnreachableIfTheConnectionIsRefused() throws IOException {
-    InetSocketAddress unusedPort;
-    try (var free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      unusedPort = local(free.getLocalPort());
-    }
+  void failsAsUnreachableIfTheConnectionIsRefused() {
+    InetSocketAddress unusedPort = local(FreePort.next());
     RpcException failure = failure(client.call(unusedPort, "echo", Bytes.EMPTY, LONG));
     assertThat(failure.reason()).isEqualTo(Reason.UNREACHABLE);
   }

@@ -44,9 +44,11 @@ class RpcTlsTest {
 
   /// The first handshake of a process may take seconds on a busy machine.
   private static final RpcLimits LONG_TIMEOUT =
-      RpcLimits.DEFAULT.withTimeout(Duration.ofSeconds(5));
+      RpcLimits.DEFAULT
+          .withTimeout(Duration.ofSeconds(20))
+          .withIncoming(() -> 100, Duration.ofSeconds(20));
 
-  @TempDir Path directory;
+  @TempDir static Path directory;
 
   private final RpcMethods methods = new RpcMethods();
 
@@ -150,11 +152,11 @@ class RpcTlsTest {
   @Test
   void usesChangedCertificatesForNewConnections() throws Exception {
     RpcTls old = new RpcTls(member, true, true, DC1);
-    RpcTls renewed = new RpcTls(context("server.dc1.consul.renewed"), true, true, null);
+    RpcTls renewed = new RpcTls(context("stranger"), true, true, null);
     var served = new AtomicReference<>(old);
     var shown = new AtomicReference<>(old);
     server.close();
-    listen(() -> Optional.of(served.get()), RpcLimits.DEFAULT);
+    listen(() -> Optional.of(served.get()), LONG_TIMEOUT);
     try (var client = RpcConnections.start("test", () -> Optional.of(shown.get()), LONG_TIMEOUT);
         var late = RpcConnections.start("late", () -> Optional.of(old), LONG_TIMEOUT)) {
       assertThat(echo(client)).isEqualTo("hello");
@@ -176,7 +178,7 @@ class RpcTlsTest {
   }
 
   private void listen(RpcTls tls) throws IOException {
-    listen(tls, RpcLimits.DEFAULT);
+    listen(tls, LONG_TIMEOUT);
   }
 
   private void listen(RpcTls tls, RpcLimits limits) throws IOException {
@@ -224,9 +226,7 @@ class RpcTlsTest {
     }
   }
 
-  /// Creates a certificate that only contexts with the same key store trust.
-  private SSLContext context(String name) throws Exception {
-    Path file = directory.resolve(name + ".p12");
+  private static void createKeyStore(String name, Path file) throws Exception {
     @Nullable String home = System.getProperty("java.home");
     int status =
         new ProcessBuilder(
@@ -250,6 +250,15 @@ class RpcTlsTest {
             .start()
             .waitFor();
     assertThat(status).isZero();
+  }
+
+  /// A new context whose certificate only contexts with the same name trust. Tests share the key
+  /// stores, because each takes a process to create.
+  private static SSLContext context(String name) throws Exception {
+    Path file = directory.resolve(name + ".p12");
+    if (!Files.exists(file)) {
+      createKeyStore(name, file);
+    }
     KeyStore keys = KeyStore.getInstance("PKCS12");
     try (InputStream in = Files.newInputStream(file)) {
       keys.load(in, PASSWORD);

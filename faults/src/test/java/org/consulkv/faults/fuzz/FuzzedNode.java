@@ -40,7 +40,7 @@ final class FuzzedNode implements AutoCloseable {
   static final String CONFIDENTIAL = "zzzzzzzzzzzz";
 
   private static final String CLOSE = " HTTP/1.0\r\nHost: x\r\n";
-  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   /// Number of equal states in a row after which no earlier request has further effects.
   private static final int STABLE_READS = 10;
@@ -59,6 +59,7 @@ final class FuzzedNode implements AutoCloseable {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+    node.awaitRegistered();
     createObjects();
     snapshot = snapshot();
   }

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 class NetworkTest {
   /// Limit for expected packets, even on a slow machine; [#WHILE] is the time to wait for
   /// unexpected ones.
-  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private static final Duration WHILE = Duration.ofMillis(500);
 

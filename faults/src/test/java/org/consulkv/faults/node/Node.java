@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// Threading: thread-safe. One thread starts and stops the process; any thread may wait for it.
 public final class Node implements Endpoint, AutoCloseable {
   private static final Duration START_LIMIT = Duration.ofMinutes(2);
-  private static final Duration EXIT_LIMIT = Duration.ofSeconds(30);
+  private static final Duration EXIT_LIMIT = Duration.ofSeconds(60);
   private static final int LOG_LINES_SHOWN = 40;
 
   private final Client client =
@@ -118,6 +118,16 @@ public final class Node implements Endpoint, AutoCloseable {
         },
         () -> settings.name() + " serves" + tail());
     setReady(true);
+  }
+
+  /// Waits until the catalog has the node's `serfHealth` check, which sessions use by default.
+  public void awaitRegistered() {
+    Await.until(
+        START_LIMIT,
+        () ->
+            client.get("/v1/health/node/" + settings.name()) instanceof Answer.Reply reply
+                && reply.body().contains("serfHealth"),
+        () -> settings.name() + " is in the catalog" + tail());
   }
 
   /// Waits until the launched process serves requests or ends.

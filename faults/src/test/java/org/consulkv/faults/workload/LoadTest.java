@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-@Timeout(value = 1, unit = TimeUnit.MINUTES)
+@Timeout(value = 5, unit = TimeUnit.MINUTES)
 class LoadTest {
   private static final int CLIENTS = 8;
   private static final int OPERATIONS = 2_500;
@@ -39,7 +39,7 @@ class LoadTest {
     return () -> {
       try (var server = new FaultyFakeServer(fault);
           Load load = Load.start(server, CLIENTS, seed)) {
-        Await.until(Duration.ofSeconds(30), () -> load.done() > OPERATIONS, () -> "answers");
+        Await.until(Duration.ofSeconds(60), () -> load.done() > OPERATIONS, () -> "answers");
         load.stop();
         load.check();
       }

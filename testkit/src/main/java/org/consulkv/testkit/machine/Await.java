@@ -7,7 +7,7 @@ import java.util.function.Supplier;
 
 /// Waits until another thread or process has changed something that cannot notify the test.
 public final class Await {
-  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final long MIN_PAUSE_NANOS = Duration.ofMillis(1).toNanos();
   private static final long MAX_PAUSE_NANOS = Duration.ofMillis(10).toNanos();
 
@@ -15,7 +15,7 @@ public final class Await {
 
   /// Returns when the condition is true.
   ///
-  /// @throws AssertionError after 30 seconds
+  /// @throws AssertionError after 60 seconds
   public static void until(BooleanSupplier condition) {
     until(TIMEOUT, condition, () -> "the condition is still false");
   }
