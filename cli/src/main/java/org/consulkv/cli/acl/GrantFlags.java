@@ -20,8 +20,8 @@ final class GrantFlags {
       """
 
         To link a built-in policy, use -templated-policy=NAME and, if it has a variable,
-        add -var=name:VALUE. See "consul acl templated-policy". To link several, use
-        -templated-policy-file=PATH with JSON or HCL such as:
+        add -var=name:VALUE. See "consul acl templated-policy". To link several,
+        use -templated-policy-file=PATH with JSON or HCL such as:
 
             TemplatedPolicy "builtin/service" { Name = "web" }
       """;
@@ -29,8 +29,8 @@ final class GrantFlags {
   static final String TEMPLATE_UPDATE_HELP =
       TEMPLATE_HELP
           + "\n  The flag -append-templated-policy does the same, and -replace-templated-policy\n"
-          + "  also removes the other templated policies. For files, use\n"
-          + "  -append-templated-policy-file and -replace-templated-policy-file.\n";
+          + "  also removes the other templated policies. For files,\n"
+          + "  use -append-templated-policy-file and -replace-templated-policy-file.\n";
 
   private static final String REPLACE_TEMPLATES = "replace-templated-policy";
 
