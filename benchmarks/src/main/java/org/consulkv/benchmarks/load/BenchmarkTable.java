@@ -97,6 +97,7 @@ public final class BenchmarkTable {
       rows.put("4000-keys-etcd", ChangeDelivery.ETCD::manyKeys);
     }
     rows.put("restart-200000", new StartTimes.Restart(200_000));
+    rows.put("stop-200000", new StartTimes.Stop(200_000));
     rows.put("restore-consul-1000000", new ConsulRestore(1_000_000));
     rows.put("first-put", new StartTimes.FirstPut());
     rows.put("kv-get", new CommandLine());
@@ -128,6 +129,12 @@ public final class BenchmarkTable {
     Throughput get = reads("/v1/kv/bench/first");
     rows.put("cluster-put-leader", ThreeServers.through(ThreeServers::leader, put));
     rows.put("cluster-put-follower", ThreeServers.through(ThreeServers::follower, put));
+    if (ChangeDelivery.hasEtcd()) {
+      Throughput etcd = writes(PUT_KEYS, key -> Requests.etcdPut("bench/put/" + key));
+      rows.put("cluster-put-leader-etcd", ThreeServers.throughEtcd(true, etcd));
+      rows.put("cluster-put-follower-etcd", ThreeServers.throughEtcd(false, etcd));
+    }
+    rows.put("cluster-start", new StartTimes.ClusterStart());
     rows.put("cluster-get-leader", ThreeServers.through(ThreeServers::leader, get));
     rows.put("cluster-get-follower", ThreeServers.through(ThreeServers::follower, get));
     rows.put(

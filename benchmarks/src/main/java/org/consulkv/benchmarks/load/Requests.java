@@ -26,9 +26,7 @@ final class Requests {
   /// A transaction that sets `size` keys, named `prefix` followed by numbers from `first`, to
   /// values of 100 bytes.
   static Numbered txn(String prefix, int first, int size) {
-    // In base64, groups of 4 characters can be replaced independently.
-    String rest = "v".repeat(VALUE_BYTES - NUMBER.length() / 4 * 3);
-    String value = NUMBER + Base64.getEncoder().encodeToString(rest.getBytes(ISO_8859_1));
+    String value = base64Value();
     StringBuilder body = new StringBuilder("[");
     for (int i = first; i < first + size; i++) {
       body.append(i == first ? "" : ",")
@@ -42,10 +40,28 @@ final class Requests {
     return withBody("/v1/txn", body.append(']').toString());
   }
 
+  /// Writes a value of 100 bytes through the HTTP gateway of etcd.
+  static Numbered etcdPut(String key) {
+    String encoded = Base64.getEncoder().encodeToString(key.getBytes(ISO_8859_1));
+    return withBody(
+        "POST", "/v3/kv/put", "{\"key\":\"" + encoded + "\",\"value\":\"" + base64Value() + "\"}");
+  }
+
+  /// In base64, groups of 4 characters can be replaced independently.
+  private static String base64Value() {
+    String rest = "v".repeat(VALUE_BYTES - NUMBER.length() / 4 * 3);
+    return NUMBER + Base64.getEncoder().encodeToString(rest.getBytes(ISO_8859_1));
+  }
+
   /// A write with this body, in which [#NUMBER] is replaced by a number.
   static Numbered withBody(String path, String body) {
+    return withBody("PUT", path, body);
+  }
+
+  private static Numbered withBody(String method, String path, String body) {
     String text =
-        "PUT "
+        method
+            + " "
             + path
             + " HTTP/1.1\r\nHost: 127.0.0.1\r\nContent-Length: "
             + body.length()

@@ -101,13 +101,23 @@ final class ServerProcess implements AutoCloseable {
 
   /// A server of etcd from the `PATH`, which syncs writes like [#durable].
   static ServerProcess etcd() throws IOException {
+    return etcd(List.of(freePort()));
+  }
+
+  /// @param peerPorts of all members, its own first
+  static ServerProcess etcd(List<Integer> peerPorts) throws IOException {
     int port = freePort();
-    int peerPort = freePort();
+    int peerPort = peerPorts.getFirst();
     List<String> arguments =
         List.of(
+            "--name=" + peerPort,
             "--listen-client-urls=http://127.0.0.1:" + port,
             "--advertise-client-urls=http://127.0.0.1:" + port,
-            "--listen-peer-urls=http://127.0.0.1:" + peerPort);
+            "--listen-peer-urls=http://127.0.0.1:" + peerPort,
+            "--initial-advertise-peer-urls=http://127.0.0.1:" + peerPort,
+            peerPorts.stream()
+                .map(peer -> peer + "=http://127.0.0.1:" + peer)
+                .collect(Collectors.joining(",", "--initial-cluster=", "")));
     Path folder = Files.createTempDirectory("consul-benchmark");
     return new ServerProcess(Path.of("etcd"), arguments, folder, port, -1, 0, peerPort);
   }
@@ -244,13 +254,23 @@ final class ServerProcess implements AutoCloseable {
   /// Kills the process.
   void kill() throws IOException {
     process.destroyForcibly();
+    awaitExit();
+  }
+
+  /// Stops the process with SIGTERM.
+  void terminate() throws IOException {
+    process.destroy();
+    awaitExit();
+  }
+
+  private void awaitExit() throws IOException {
     try {
       if (!process.waitFor(10, TimeUnit.SECONDS)) {
-        throw new IOException("the agent cannot be killed");
+        throw new IOException("the agent does not end");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw (IOException) new InterruptedIOException("while the agent was killed").initCause(e);
+      throw (IOException) new InterruptedIOException("while the agent was ending").initCause(e);
     }
   }
 

@@ -24,20 +24,29 @@ record ThreeServers(List<ServerProcess> all) implements AutoCloseable {
     ServerProcess of(ThreeServers servers) throws IOException;
   }
 
+  private interface Launcher {
+    /// @param ports by which the servers find each other, this one's first
+    ServerProcess start(List<Integer> ports) throws IOException;
+  }
+
   /// Starts the servers and waits until writes succeed through each of them.
   static ThreeServers start(Path consul) throws IOException {
-    List<Integer> lanPorts = new ArrayList<>();
+    return start(ports -> ServerProcess.member(consul, ports), Requests.put("bench/first"));
+  }
+
+  private static ThreeServers start(Launcher launcher, Requests.Numbered write) throws IOException {
+    List<Integer> ports = new ArrayList<>();
     for (int i = 0; i < COUNT; i++) {
-      lanPorts.add(ServerProcess.freePort());
+      ports.add(ServerProcess.freePort());
     }
     List<ServerProcess> started = new ArrayList<>();
     try {
       for (int i = 0; i < COUNT; i++) {
-        started.add(ServerProcess.member(consul, lanPorts));
-        Collections.rotate(lanPorts, 1);
+        started.add(launcher.start(ports));
+        Collections.rotate(ports, 1);
       }
       ThreeServers servers = new ThreeServers(started);
-      servers.awaitWritable();
+      servers.awaitWritable(write);
       return servers;
     } catch (IOException e) {
       new ThreeServers(started).close();
@@ -54,10 +63,28 @@ record ThreeServers(List<ServerProcess> all) implements AutoCloseable {
     };
   }
 
+  /// Runs a workload through the leader or a follower of three members of etcd.
+  static Workload throughEtcd(boolean leader, Throughput workload) {
+    return setting -> {
+      try (ThreeServers servers = start(ServerProcess::etcd, Requests.etcdPut("bench/first"))) {
+        for (ServerProcess member : servers.all()) {
+          if (text(member, "/metrics").contains("\netcd_server_is_leader 1") == leader) {
+            return workload.measure(setting, member, servers.all());
+          }
+        }
+        throw new IOException("etcd has no leader");
+      }
+    };
+  }
+
   /// Waits until writes succeed through each server.
   void awaitWritable() throws IOException {
+    awaitWritable(Requests.put("bench/first"));
+  }
+
+  private void awaitWritable(Requests.Numbered write) throws IOException {
     for (ServerProcess server : all) {
-      Client.awaitOk(server, Requests.put("bench/first").with(0));
+      Client.awaitOk(server, write.with(0));
     }
   }
 

@@ -57,7 +57,7 @@ record Throughput(Preparation preparation, RequestSource requests) implements Wo
     }
   }
 
-  private static double cpuSeconds(List<ServerProcess> servers) throws IOException {
+  static double cpuSeconds(List<ServerProcess> servers) throws IOException {
     double seconds = 0;
     for (ServerProcess server : servers) {
       seconds += server.cpuSeconds();
