@@ -55,6 +55,10 @@ public interface Agent extends AutoCloseable {
   /// Registers and deregisters this agent's own services and checks.
   Registrations registrations();
 
+  /// Completes when the changes of its services and checks so far are in the catalog, or writing
+  /// them has failed.
+  CompletableFuture<Void> synced();
+
   AgentSelf self();
 
   /// The members of the LAN or WAN pool.

@@ -1,6 +1,7 @@
 package org.consulkv.agent;
 
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.consulkv.agent.cluster.ClusterMembership;
@@ -175,6 +176,10 @@ final class LocalServices implements AutoCloseable {
 
   void syncAll() {
     antiEntropy.syncAll();
+  }
+
+  CompletableFuture<Void> synced() {
+    return antiEntropy.synced();
   }
 
   boolean isSyncing() {

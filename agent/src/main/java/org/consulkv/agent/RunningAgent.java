@@ -300,6 +300,11 @@ public final class RunningAgent implements Agent {
   }
 
   @Override
+  public CompletableFuture<Void> synced() {
+    return local.synced();
+  }
+
+  @Override
   public Registrations registrations() {
     return local.registrations();
   }

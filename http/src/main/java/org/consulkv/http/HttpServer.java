@@ -20,6 +20,7 @@ import org.consulkv.http.acl.AgentPolicy;
 import org.consulkv.http.acl.DisabledAclRoutes;
 import org.consulkv.http.agent.AgentRoutes;
 import org.consulkv.http.agent.CheckRoutes;
+import org.consulkv.http.agent.LocalChanges;
 import org.consulkv.http.agent.LocalHealthRoutes;
 import org.consulkv.http.agent.MembershipRoutes;
 import org.consulkv.http.agent.MetricsHistoryRoute;
@@ -293,9 +294,10 @@ public final class HttpServer implements AutoCloseable {
   private static void addLocal(Agent agent, ApiConfig config, Executor mayBlock, Routes routes) {
     WaitTimes waits =
         new WaitTimes(new SystemRandomSource(), config.defaultWait(), config.maxWait());
-    new ServiceRoutes(agent.local(), agent.registrations(), config.datacenter(), waits, mayBlock)
+    var changes = new LocalChanges(agent, mayBlock);
+    new ServiceRoutes(agent.local(), agent.registrations(), config.datacenter(), waits, changes)
         .addTo(routes);
-    new CheckRoutes(agent.local(), agent.registrations(), mayBlock).addTo(routes);
+    new CheckRoutes(agent.local(), agent.registrations(), changes).addTo(routes);
     new LocalHealthRoutes(agent.local(), config.datacenter()).addTo(routes);
     new MembershipRoutes(agent, mayBlock).addTo(routes);
   }

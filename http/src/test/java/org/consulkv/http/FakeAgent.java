@@ -134,6 +134,11 @@ final class FakeAgent implements Agent {
   }
 
   @Override
+  public CompletableFuture<Void> synced() {
+    return CompletableFuture.completedFuture(null);
+  }
+
+  @Override
   public Registrations registrations() {
     return registrations;
   }

@@ -1,6 +1,7 @@
 package org.consulkv.agent.sync;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -43,6 +44,11 @@ public final class AntiEntropy implements AutoCloseable {
   private final Subscription subscription;
   private @Nullable Scheduled timer;
   private boolean closed;
+
+  /// Completed at the end of the running round, and of the one after it.
+  private CompletableFuture<Void> thisRound = new CompletableFuture<>();
+
+  private CompletableFuture<Void> nextRound = new CompletableFuture<>();
 
   private AntiEntropy(
       LocalState state,
@@ -100,6 +106,15 @@ public final class AntiEntropy implements AutoCloseable {
     return schedule.isRunning();
   }
 
+  /// Completes when the local changes so far are in the catalog, or writing them has failed. It
+  /// does not wait for retries, and may not complete after [#close].
+  public synchronized CompletableFuture<Void> synced() {
+    if (closed || !schedule.isRunning()) {
+      return CompletableFuture.completedFuture(null);
+    }
+    return (schedule.hasRequests() ? nextRound : thisRound).copy();
+  }
+
   /// Starts a full sync, now or after the current round.
   public void syncAll() {
     SyncSchedule.Next next;
@@ -143,6 +158,7 @@ public final class AntiEntropy implements AutoCloseable {
   /// @param nextFull time until the next full sync; empty to keep the scheduled one
   private void roundEnded(Optional<Duration> nextFull, @Nullable Throwable failure) {
     SyncSchedule.Next next;
+    List<CompletableFuture<Void>> ended;
     synchronized (this) {
       if (closed) {
         return;
@@ -154,7 +170,11 @@ public final class AntiEntropy implements AutoCloseable {
       }
       nextFull.ifPresent(this::schedule);
       next = schedule.roundEnded(failure == null);
+      ended = schedule.isRunning() ? List.of(thisRound) : List.of(thisRound, nextRound);
+      thisRound = schedule.isRunning() ? nextRound : new CompletableFuture<>();
+      nextRound = new CompletableFuture<>();
     }
+    ended.forEach(round -> round.complete(null));
     start(next);
   }
 

@@ -37,6 +37,11 @@ final class SyncSchedule {
     return next();
   }
 
+  /// Whether another round is waiting to start.
+  boolean hasRequests() {
+    return fullRequested || partialRequested;
+  }
+
   boolean isRunning() {
     return running;
   }
@@ -47,7 +52,7 @@ final class SyncSchedule {
   }
 
   private Next next() {
-    if (running || failed || !(fullRequested || partialRequested)) {
+    if (running || failed || !hasRequests()) {
       return Next.NONE;
     }
     Next next = fullRequested ? Next.FULL : Next.PARTIAL;

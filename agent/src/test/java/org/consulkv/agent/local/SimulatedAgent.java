@@ -5,6 +5,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 import org.consulkv.agent.sync.AntiEntropy;
 import org.consulkv.agent.sync.LeaderCatalogClient;
@@ -79,6 +81,11 @@ public final class SimulatedAgent {
 
   /// Becomes the leader and starts to sync.
   public SimulatedAgent started() {
+    return started(Runnable::run);
+  }
+
+  /// @param rounds runs the rounds of anti-entropy
+  public SimulatedAgent started(Executor rounds) {
     log.lead(true);
     antiEntropy =
         AntiEntropy.start(
@@ -86,11 +93,15 @@ public final class SimulatedAgent {
             new LeaderCatalogClient(server),
             time,
             new SeededRandomSource(2),
-            Runnable::run,
+            rounds,
             () -> 1,
             SyncIntervals.DEFAULT);
     var _ = CriticalServiceReaper.start(state, registrations, time, Runnable::run);
     return this;
+  }
+
+  public CompletableFuture<Void> synced() {
+    return Objects.requireNonNull(antiEntropy).synced();
   }
 
   /// Reports a server that was discovered.

@@ -5,10 +5,13 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.consulkv.agent.local.SimulatedAgent;
 import org.consulkv.checks.CheckStatus;
+import org.consulkv.runtime.LogException;
 import org.consulkv.runtime.LogException.Reason;
 import org.consulkv.state.catalog.CatalogCommand.Deregister;
 import org.consulkv.state.catalog.CatalogCommand.Register;
@@ -20,6 +23,36 @@ class AntiEntropyTest {
   private static final Duration FULL_ROUND = ofMinutes(2).plusSeconds(1);
 
   private final SimulatedAgent agent = new SimulatedAgent().started();
+
+  @Test
+  void reportsAChangeAsSyncedAfterARoundThatBeganAfterIt() {
+    var rounds = new ArrayDeque<Runnable>();
+    SimulatedAgent slow = new SimulatedAgent().started(rounds::add);
+    slow.service("{\"Name\":\"web\"}");
+    CompletableFuture<Void> synced = slow.synced();
+
+    rounds.remove().run();
+    assertThat(synced).isNotDone();
+    rounds.remove().run();
+
+    assertThat(synced).isCompleted();
+    assertThat(slow.catalogIds()).containsExactly("web");
+    assertThat(slow.synced()).isCompleted();
+  }
+
+  @Test
+  void doesNotLetAChangeWaitForARetry() {
+    var rounds = new ArrayDeque<Runnable>();
+    SimulatedAgent slow = new SimulatedAgent().started(rounds::add);
+    slow.log.failWith(LogException.Reason.STORAGE);
+    slow.service("{\"Name\":\"web\"}");
+    CompletableFuture<Void> synced = slow.synced();
+
+    rounds.remove().run();
+
+    assertThat(synced).isCompleted();
+    assertThat(slow.catalogIds()).isEmpty();
+  }
 
   @Test
   void writesAServiceWithItsChecksAtOnceAndAsOneChange() {

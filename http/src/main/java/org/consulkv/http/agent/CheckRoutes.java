@@ -1,9 +1,8 @@
 package org.consulkv.http.agent;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import org.consulkv.agent.local.LocalCheck;
 import org.consulkv.agent.local.LocalState;
 import org.consulkv.agent.local.Registrations;
@@ -33,14 +32,13 @@ public final class CheckRoutes {
   private final LocalState state;
   private final LocalPermissions permissions;
   private final Registrations registrations;
-  private final Executor mayBlock;
+  private final LocalChanges changes;
 
-  /// @param mayBlock runs blocking work
-  public CheckRoutes(LocalState state, Registrations registrations, Executor mayBlock) {
+  public CheckRoutes(LocalState state, Registrations registrations, LocalChanges changes) {
     this.state = state;
     permissions = new LocalPermissions(state);
     this.registrations = registrations;
-    this.mayBlock = mayBlock;
+    this.changes = changes;
   }
 
   public void addTo(Routes routes) {
@@ -98,7 +96,7 @@ public final class CheckRoutes {
     CheckDefinition definition = DefinitionBodyReader.check(call);
     call.auditResources(() -> List.of("check:" + definition.id()));
     permissions.requireWrite(call, definition);
-    change(call, () -> registrations.register(definition, Origin.REMOTE));
+    changes.apply(call, () -> registrations.register(definition, Origin.REMOTE));
   }
 
   private void deregister(ApiCall call) {
@@ -107,11 +105,7 @@ public final class CheckRoutes {
       throw new ApiException(ErrorKind.REFUSED, "CheckID missing");
     }
     permissions.requireCheckId(call, id);
-    change(call, () -> registrations.deregisterCheck(id));
-  }
-
-  private void change(ApiCall call, Runnable change) {
-    call.follow(CompletableFuture.runAsync(change, mayBlock), _ -> call.ok());
+    changes.apply(call, () -> registrations.deregisterCheck(id));
   }
 
   private void report(ApiCall call, CheckStatus status) {
@@ -139,10 +133,19 @@ public final class CheckRoutes {
   private void heartbeat(ApiCall call, CheckStatus status, String output) {
     String id = call.restText();
     permissions.requireCheckId(call, id);
+    Optional<String> before = status(id);
     if (!registrations.heartbeat(id, status, output)) {
       throw new ApiException(
           ErrorKind.REFUSED, "CheckID " + Quoting.go(id) + " does not have associated TTL");
     }
-    call.ok();
+    if (status(id).equals(before)) {
+      call.ok();
+    } else {
+      changes.respondWhenSynced(call);
+    }
+  }
+
+  private Optional<String> status(String checkId) {
+    return state.check(checkId).map(local -> local.check().status());
   }
 }

@@ -3,8 +3,6 @@ package org.consulkv.http.agent;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import org.consulkv.agent.local.LocalService;
 import org.consulkv.agent.local.LocalState;
 import org.consulkv.agent.local.Registrations;
@@ -33,20 +31,19 @@ public final class ServiceRoutes {
   private final Registrations registrations;
   private final ServiceJson serviceJson;
   private final WaitTimes waits;
-  private final Executor mayBlock;
+  private final LocalChanges changes;
 
-  /// @param mayBlock runs blocking work
   public ServiceRoutes(
       LocalState state,
       Registrations registrations,
       String datacenter,
       WaitTimes waits,
-      Executor mayBlock) {
+      LocalChanges changes) {
     this.state = state;
     permissions = new LocalPermissions(state);
     this.registrations = registrations;
     this.waits = waits;
-    this.mayBlock = mayBlock;
+    this.changes = changes;
     serviceJson = new ServiceJson(datacenter);
   }
 
@@ -102,7 +99,7 @@ public final class ServiceRoutes {
     Optional<String> replace = call.query().value("replace-existing-checks");
     boolean replaces =
         replace.isPresent() && (replace.get().isEmpty() || GoNumberParser.bool(replace.get()));
-    change(call, () -> registrations.register(definition, Origin.REMOTE, replaces));
+    changes.apply(call, () -> registrations.register(definition, Origin.REMOTE, replaces));
   }
 
   private void deregister(ApiCall call) {
@@ -111,7 +108,7 @@ public final class ServiceRoutes {
       throw new ApiException(ErrorKind.REFUSED, "ServiceID missing");
     }
     permissions.requireKnownService(call, id);
-    change(call, () -> registrations.deregisterService(id));
+    changes.apply(call, () -> registrations.deregisterService(id));
   }
 
   private void maintainService(ApiCall call) {
@@ -122,13 +119,13 @@ public final class ServiceRoutes {
     boolean enable = enable(call);
     String reason = call.query().first("reason");
     permissions.requireServiceId(call, id);
-    change(call, () -> registrations.maintainService(id, enable, reason, call.token()));
+    changes.apply(call, () -> registrations.maintainService(id, enable, reason, call.token()));
   }
 
   private void maintainNode(ApiCall call) {
     boolean enable = enable(call);
     String reason = call.query().first("reason");
-    change(call, () -> registrations.maintainNode(enable, reason, call.token()));
+    changes.apply(call, () -> registrations.maintainNode(enable, reason, call.token()));
   }
 
   private static boolean enable(ApiCall call) {
@@ -141,9 +138,5 @@ public final class ServiceRoutes {
     } catch (ApiException e) {
       throw ApiCall.badRequest("Invalid value for enable: " + Quoting.go(enable.get()));
     }
-  }
-
-  private void change(ApiCall call, Runnable change) {
-    call.follow(CompletableFuture.runAsync(change, mayBlock), _ -> call.ok());
   }
 }

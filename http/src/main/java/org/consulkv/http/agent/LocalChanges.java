@@ -1,0 +1,35 @@
+package org.consulkv.http.agent;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import org.consulkv.agent.Agent;
+import org.consulkv.http.ApiCall;
+
+/// Answers requests that change this agent's services and checks. The response waits for the
+/// catalog, so that the client finds its change there. It reports success even if the servers
+/// cannot be reached, because the agent keeps the change and writes it later.
+///
+/// Threading: thread-safe.
+public final class LocalChanges {
+  private static final long MAX_WAIT_SECONDS = 2;
+
+  private final Agent agent;
+  private final Executor mayBlock;
+
+  /// @param mayBlock runs blocking work
+  public LocalChanges(Agent agent, Executor mayBlock) {
+    this.agent = agent;
+    this.mayBlock = mayBlock;
+  }
+
+  /// @param change may block
+  void apply(ApiCall call, Runnable change) {
+    call.follow(CompletableFuture.runAsync(change, mayBlock), _ -> respondWhenSynced(call));
+  }
+
+  void respondWhenSynced(ApiCall call) {
+    call.follow(
+        agent.synced().completeOnTimeout(null, MAX_WAIT_SECONDS, TimeUnit.SECONDS), _ -> call.ok());
+  }
+}
