@@ -80,7 +80,7 @@ class MigrationTest {
         .formatted(token);
   }
 
-  private static TestAgent secured(String name, String token) throws IOException {
+  static TestAgent secured(String name, String token) throws IOException {
     var agent = new TestAgent("node_name = \"" + name + "\"\n" + acl(token));
     Await.until(() ->
         agent.get("/v1/acl/tokens?token=" + token).contains("Anonymous")
@@ -151,7 +151,8 @@ class MigrationTest {
           .containsPattern("Index +346");
       assertThat(documented("-dry-run old.snap", 0, 0))
           .startsWith("0 ")
-          .contains("308  keys", "3  records of the certificate authority", "nothing was changed");
+          .contains("308  keys", "nothing was changed")
+          .contains(MigrationGuideTest.sampleReport());
       assertThat(agent.consul("snapshot", "restore", "-token=" + TOKEN, "-dry-run", SNAPSHOT))
           .contains("nothing was changed");
       byte[] whole = Files.readAllBytes(Path.of(SNAPSHOT));
