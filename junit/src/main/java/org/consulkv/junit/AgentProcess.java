@@ -44,6 +44,7 @@ final class AgentProcess implements UnaryOperator<String> {
             "-XX:TieredStopAtLevel=1",
             "--enable-native-access=ALL-UNNAMED",
             "--sun-misc-unsafe-memory-access=allow",
+            "-Dio.netty.jfr.enabled=false",
             AgentLauncher.CONTROL_CLASS);
     builder.environment().put("CLASSPATH", classPath);
     AgentProcess agent = new AgentProcess(builder.redirectErrorStream(true).start());

@@ -27,7 +27,6 @@ import org.slf4j.LoggerFactory;
 /// Threading: loaded once, by the thread that starts the pool; [#changed] from any thread.
 public final class KeyringFile {
   private static final Logger LOG = LoggerFactory.getLogger("agent");
-  private static final JsonFactory JSON = new JsonFactory();
 
   private final Optional<Path> path;
   private volatile Keyring latest = Keyring.NONE;
@@ -88,7 +87,7 @@ public final class KeyringFile {
 
   private static Keyring read(Path file) throws IOException {
     List<Bytes> keys = new ArrayList<>();
-    try (JsonParser in = JSON.createParser(Files.readString(file, UTF_8))) {
+    try (JsonParser in = new JsonFactory().createParser(Files.readString(file, UTF_8))) {
       if (in.nextToken() != JsonToken.START_ARRAY) {
         throw new IOException("not a JSON list of keys");
       }
@@ -124,7 +123,7 @@ public final class KeyringFile {
       return;
     }
     StringWriter text = new StringWriter();
-    try (JsonGenerator json = JSON.createGenerator(text)) {
+    try (JsonGenerator json = new JsonFactory().createGenerator(text)) {
       json.writeStartArray();
       for (Bytes key : keys.keys()) {
         json.writeString(Keyring.encoded(key));

@@ -14,16 +14,19 @@ import org.consulkv.http.read.ReadOptions;
 
 /// `/v1/internal/ui`.
 public final class UiRoutes {
-  private static final Selectors<NodeSummary> NODE =
-      Selectors.<NodeSummary>builder()
-          .text("ID", summary -> summary.node().id())
-          .text("Node", summary -> summary.node().name())
-          .text("Address", summary -> summary.node().address())
-          .textMap("TaggedAddresses", summary -> summary.node().taggedAddresses())
-          .textMap("Meta", summary -> summary.node().meta())
-          .list("Services", NodeSummary::services, CatalogSelectors.SERVICE)
-          .list("Checks", NodeSummary::checks, CatalogSelectors.CHECK)
-          .build();
+  /// A separate class, so that the selectors are built at the first request and not at the start.
+  private static final class UiSelectors {
+    static final Selectors<NodeSummary> NODE =
+        Selectors.<NodeSummary>builder()
+            .text("ID", summary -> summary.node().id())
+            .text("Node", summary -> summary.node().name())
+            .text("Address", summary -> summary.node().address())
+            .textMap("TaggedAddresses", summary -> summary.node().taggedAddresses())
+            .textMap("Meta", summary -> summary.node().meta())
+            .list("Services", NodeSummary::services, CatalogSelectors.SERVICE)
+            .list("Checks", NodeSummary::checks, CatalogSelectors.CHECK)
+            .build();
+  }
 
   private final ReadHandler reading;
   private final String datacenter;
@@ -48,7 +51,7 @@ public final class UiRoutes {
 
   private void nodes(ApiCall call) {
     ReadOptions options = reading.options(call);
-    var filter = Filter.parse(call.query().first("filter"), NODE);
+    var filter = Filter.parse(call.query().first("filter"), UiSelectors.NODE);
     reading.answer(call, options, new UiReads.Nodes(filter, call.pretty()), NodeSummary.READABLE);
   }
 
