@@ -16,6 +16,17 @@ import org.junit.jupiter.api.io.TempDir;
 /// class path.
 class EmbeddedExampleTest {
   @Test
+  void theDependencyOfTheDocumentationIsThisModule() throws Exception {
+    Matcher dependency =
+        Pattern.compile("<dependency>\\s*(\\S+)\\s*(\\S+)\\s*(\\S+)")
+            .matcher(Files.readString(Path.of("../docs/jvm.md")));
+    assertThat(dependency.find()).isTrue();
+    String pom = Files.readString(Path.of("pom.xml"));
+    assertThat(pom.substring(0, pom.indexOf("<name>")))
+        .contains(dependency.group(1), dependency.group(2), dependency.group(3));
+  }
+
+  @Test
   void theExampleOfTheDocumentationRuns(@TempDir Path directory) throws Exception {
     Matcher example =
         Pattern.compile("```java\n([^`]*public class Demo[^`]*)```")
