@@ -12,6 +12,7 @@
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
+    <maven.javadoc.skip>false</maven.javadoc.skip>
   </properties>
 
   <!-- The tests that need an agent are in the module junit. -->

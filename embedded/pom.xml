@@ -10,6 +10,10 @@
   <name>consul-kv-embedded</name>
   <description>Runs agents in the caller's JVM</description>
 
+  <properties>
+    <maven.javadoc.skip>false</maven.javadoc.skip>
+  </properties>
+
   <dependencies>
     <!-- Without Logback: the application chooses the provider of SLF4J. -->
     <dependency>
