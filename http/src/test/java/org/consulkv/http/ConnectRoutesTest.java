@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.consulkv.http.listener.RawClient;
 import org.consulkv.http.listener.RawClient.Answer;
+import org.consulkv.testkit.machine.Await;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -182,6 +183,40 @@ class ConnectRoutesTest {
       call("PUT", exact("a", "late"), ALLOW);
       assertThat(json(waiting.answer()).path("late")).hasSize(1);
     }
+  }
+
+  /// Returns the response to a blocking query that was waiting when the write arrived.
+  private Answer afterWrite(String target, String token, String method, String body)
+      throws Exception {
+    String read = target + (target.contains("?") ? "&" : "?") + "index=";
+    String index = send("GET", read + 0, token, "").header("X-Consul-Index");
+    try (RawClient waiting = api.client()) {
+      int before = api.server.blockingQueries().parked();
+      waiting.send(request("GET", read + index, token, ""));
+      Await.until(() -> api.server.blockingQueries().parked() > before);
+      call(method, target, body);
+      return waiting.answer();
+    }
+  }
+
+  @Test
+  void blocksUntilOneIntentionIsCreatedOrDeleted() throws Exception {
+    assertThat(afterWrite(exact("a", "one"), MANAGEMENT, "PUT", ALLOW).text()).contains("allow");
+    String body = "{'SourceName':'b','DestinationName':'one','Action':'allow'}";
+    String path = INTENTIONS + "/" + call("POST", INTENTIONS, body).path("ID").asText();
+    assertThat(afterWrite(path, MANAGEMENT, "DELETE", "").status()).isEqualTo(404);
+  }
+
+  @Test
+  void refusesABlockedCallerThatMayNotReadTheNewIntention() throws Exception {
+    assertThat(afterWrite(exact("a", "hidden"), "", "PUT", ALLOW).status()).isEqualTo(403);
+  }
+
+  @Test
+  void blocksUntilTheConfigurationOfTheAuthorityChanges() throws Exception {
+    String body = "{'Provider':'consul','Config':{'LeafCertTTL':'48h'}}";
+    assertThat(afterWrite("/v1/connect/ca/configuration", MANAGEMENT, "PUT", body).text())
+        .contains("48h");
   }
 
   @Test

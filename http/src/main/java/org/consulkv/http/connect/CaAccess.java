@@ -14,7 +14,7 @@ import org.consulkv.state.WatchSet;
 import org.consulkv.state.connect.ServiceCa;
 import org.consulkv.state.connect.ServiceCaTable;
 
-/// Gives endpoints on servers the certificate authority, which the first request creates.
+/// Gives endpoints on servers the certificate authority, and creates it if there is none yet.
 public record CaAccess(ServiceIdentities identities, RequestRouting routing, Executor mayBlock) {
   /// Runs the step when the authority exists, or forwards the request to the leader.
   void whenCreated(ApiCall call, Runnable step) {

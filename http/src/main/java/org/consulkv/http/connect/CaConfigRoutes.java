@@ -3,24 +3,34 @@ package org.consulkv.http.connect;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.consulkv.http.connect.ConnectRequests.guarded;
 
+import com.fasterxml.jackson.core.JsonGenerator;
+import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.Routes;
 import org.consulkv.http.access.Permission;
+import org.consulkv.http.access.ResultFilter;
 import org.consulkv.http.configentry.ConfigJson;
 import org.consulkv.http.json.JsonDecodeException;
 import org.consulkv.http.json.JsonObject;
 import org.consulkv.http.json.JsonReader;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
+import org.consulkv.http.read.ReadResult;
+import org.consulkv.http.read.ResponseFormat;
+import org.consulkv.server.blocking.BlockingQuery;
 import org.consulkv.server.connect.CaSettings;
+import org.consulkv.state.Indexed;
+import org.consulkv.state.Snapshot;
 import org.consulkv.state.WatchSet;
 import org.consulkv.state.configentry.ConfigValue.Fields;
 import org.consulkv.state.connect.ServiceCa;
 
 /// `/v1/connect/ca/configuration`.
 public final class CaConfigRoutes {
+  private static final ResponseFormat<ServiceCa> JSON = ResponseFormat.json(CaConfigRoutes::write);
+
   private final ReadHandler reading;
   private final CaAccess ca;
 
@@ -32,28 +42,35 @@ public final class CaConfigRoutes {
   public void addTo(Routes routes) {
     routes
         .at("/v1/connect/ca/configuration")
-        .on("GET", Permission.OPERATOR_WRITE, guarded(ca.routing(), this::get))
+        .onBlockingGet(Permission.OPERATOR_WRITE, guarded(ca.routing(), this::get))
         .on("PUT", Permission.OPERATOR_WRITE, guarded(ca.routing(), this::put));
   }
 
   private void get(ApiCall call) {
     ReadOptions options = reading.options(call);
-    ca.whenCreated(call, () -> reading.afterBarrier(call, options, () -> send(call)));
+    var query = new Configuration(call.pretty());
+    ca.whenCreated(
+        call, () -> reading.answerWithOptionalIndex(call, options, query, ResultFilter.none()));
   }
 
-  private void send(ApiCall call) {
-    ServiceCa current = CaAccess.read(reading.snapshot(), WatchSet.NONE).value();
-    call.json(json -> {
-      json.writeStartObject();
-      json.writeStringField("Provider", CaSettings.PROVIDER);
-      json.writeFieldName("Config");
-      ConfigJson.write(json, current.config());
-      json.writeNullField("State");
-      json.writeBooleanField("ForceWithoutCrossSigning", false);
-      json.writeNumberField("CreateIndex", current.createIndex());
-      json.writeNumberField("ModifyIndex", current.modifyIndex());
-      json.writeEndObject();
-    });
+  private record Configuration(boolean pretty) implements BlockingQuery<ReadResult<ServiceCa>> {
+    @Override
+    public Indexed<ReadResult<ServiceCa>> evaluate(Snapshot snapshot, WatchSet watches) {
+      Indexed<ServiceCa> found = CaAccess.read(snapshot, watches);
+      return new Indexed<>(found.index(), new ReadResult<>(found.value(), JSON, pretty));
+    }
+  }
+
+  private static void write(JsonGenerator json, ServiceCa current) throws IOException {
+    json.writeStartObject();
+    json.writeStringField("Provider", CaSettings.PROVIDER);
+    json.writeFieldName("Config");
+    ConfigJson.write(json, current.config());
+    json.writeNullField("State");
+    json.writeBooleanField("ForceWithoutCrossSigning", false);
+    json.writeNumberField("CreateIndex", current.createIndex());
+    json.writeNumberField("ModifyIndex", current.modifyIndex());
+    json.writeEndObject();
   }
 
   private void put(ApiCall call) {

@@ -5,16 +5,19 @@ import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.consulkv.http.access.ResultFilter;
 import org.consulkv.http.configentry.ConfigJson;
 import org.consulkv.http.filter.Filter;
 import org.consulkv.http.filter.Selectors;
+import org.consulkv.http.read.NotFoundFormat;
 import org.consulkv.http.read.ReadResult;
 import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.server.acl.Resource;
 import org.consulkv.server.blocking.BlockingQuery;
 import org.consulkv.server.intention.Intention;
 import org.consulkv.server.intention.IntentionQueries;
+import org.consulkv.server.intention.IntentionWrites;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.WatchSet;
@@ -46,7 +49,32 @@ public final class IntentionReads {
   private static final ResponseFormat<Map<String, List<Intention>>> MATCHES =
       ResponseFormat.json(IntentionReads::writeMatches);
 
+  private static final ResponseFormat<Optional<Intention>> ONE =
+      ResponseFormat.json((json, found) -> write(json, found.orElseThrow()));
+  private static final ResponseFormat<Optional<Intention>> MISSING =
+      new NotFoundFormat<>(IntentionWrites.NOT_FOUND);
+
   private IntentionReads() {}
+
+  record Exact(String source, String destination, boolean pretty)
+      implements BlockingQuery<ReadResult<Optional<Intention>>> {
+    @Override
+    public Indexed<ReadResult<Optional<Intention>>> evaluate(Snapshot snapshot, WatchSet watches) {
+      return one(snapshot, IntentionQueries.exact(snapshot, watches, source, destination), pretty);
+    }
+  }
+
+  record ById(String id, boolean pretty) implements BlockingQuery<ReadResult<Optional<Intention>>> {
+    @Override
+    public Indexed<ReadResult<Optional<Intention>>> evaluate(Snapshot snapshot, WatchSet watches) {
+      return one(snapshot, IntentionQueries.byId(snapshot, watches, id), pretty);
+    }
+  }
+
+  private static Indexed<ReadResult<Optional<Intention>>> one(
+      Snapshot snapshot, Optional<Intention> found, boolean pretty) {
+    return indexed(snapshot, new ReadResult<>(found, found.isPresent() ? ONE : MISSING, pretty));
+  }
 
   record All(Filter<Intention> filter, boolean pretty)
       implements BlockingQuery<ReadResult<List<Intention>>> {

@@ -26,12 +26,20 @@ import org.consulkv.server.acl.Resource;
 import org.consulkv.server.intention.Intention;
 import org.consulkv.server.intention.IntentionQueries;
 import org.consulkv.server.intention.IntentionWrites;
+import org.consulkv.state.WatchSet;
 import org.consulkv.state.configentry.ConfigEntry;
 import org.consulkv.state.configentry.ConfigValue.Text;
 
 /// `/v1/connect/intentions`, except `check`.
 public final class IntentionRoutes {
   private static final int MAX_MATCH_NAMES = 128;
+  private static final ResultFilter<Optional<Intention>> REQUIRE_READABLE =
+      ResultFilter.of(
+          (caller, found) -> {
+            found.ifPresent(intention -> requirePermission(intention.isReadableBy(caller)));
+            return found;
+          },
+          Resource.INTENTION);
 
   private final ReadHandler reading;
   private final RequestRouting routing;
@@ -54,12 +62,12 @@ public final class IntentionRoutes {
         .with(Route.Trait.ERRORS_CARRY_META);
     routes
         .at("/v1/connect/intentions/")
-        .on("GET", Permission.DECIDED_BY_ENDPOINT, byId(IntentionRoutes::send))
+        .onBlockingGet(Permission.DECIDED_BY_ENDPOINT, guarded(routing, this::getById))
         .on("PUT", Permission.DECIDED_BY_ENDPOINT, routing.inPrimary(byId(this::update)))
         .on("DELETE", Permission.DECIDED_BY_ENDPOINT, routing.inPrimary(byId(this::deleteById)));
     routes
         .at("/v1/connect/intentions/exact")
-        .on("GET", Permission.DECIDED_BY_ENDPOINT, guarded(routing, this::get))
+        .onBlockingGet(Permission.DECIDED_BY_ENDPOINT, guarded(routing, this::get))
         .on("PUT", Permission.DECIDED_BY_ENDPOINT, routing.inPrimary(guarded(routing, this::put)))
         .on(
             "DELETE",
@@ -117,11 +125,13 @@ public final class IntentionRoutes {
   private void get(ApiCall call) {
     String source = ConnectRequests.source(call);
     String destination = ConnectRequests.destination(call);
-    reading.afterBarrier(
-        call,
-        reading.options(call),
-        () ->
-            send(call, existing(IntentionQueries.exact(reading.snapshot(), source, destination))));
+    var query = new IntentionReads.Exact(source, destination, call.pretty());
+    reading.answerWithOptionalIndex(call, reading.options(call), query, REQUIRE_READABLE);
+  }
+
+  private void getById(ApiCall call) {
+    var query = new IntentionReads.ById(call.restText(), call.pretty());
+    reading.answerWithOptionalIndex(call, reading.options(call), query, REQUIRE_READABLE);
   }
 
   private void put(ApiCall call) {
@@ -176,20 +186,17 @@ public final class IntentionRoutes {
           Runnable step =
               () ->
                   endpoint.accept(
-                      call, existing(IntentionQueries.byId(reading.snapshot(), call.restText())));
-          reading.afterBarrier(
-              call, call.isWrite() ? ReadOptions.PLAIN : reading.options(call), step);
+                      call,
+                      existing(
+                          IntentionQueries.byId(
+                              reading.snapshot(), WatchSet.NONE, call.restText())));
+          reading.afterBarrier(call, ReadOptions.PLAIN, step);
         });
   }
 
   private static Intention existing(Optional<Intention> found) {
     return found.orElseThrow(
         () -> new ApiException(ErrorKind.NOT_FOUND, IntentionWrites.NOT_FOUND));
-  }
-
-  private static void send(ApiCall call, Intention intention) {
-    requirePermission(intention.isReadableBy(call.caller()));
-    call.json(json -> IntentionReads.write(json, intention));
   }
 
   private static void confirm(ApiCall call, CompletableFuture<Void> write) {

@@ -29,14 +29,15 @@ public final class IntentionQueries {
         .toList();
   }
 
-  public static Optional<Intention> byId(Snapshot snapshot, String id) {
-    return all(snapshot, WatchSet.NONE).stream()
+  public static Optional<Intention> byId(Snapshot snapshot, WatchSet watches, String id) {
+    return all(snapshot, watches).stream()
         .filter(each -> !id.isEmpty() && each.id().equals(id))
         .findFirst();
   }
 
-  public static Optional<Intention> exact(Snapshot snapshot, String source, String destination) {
-    return stored(snapshot, WatchSet.NONE, destination)
+  public static Optional<Intention> exact(
+      Snapshot snapshot, WatchSet watches, String source, String destination) {
+    return stored(snapshot, watches, destination)
         .filter(each -> each.source().equals(source))
         .findFirst();
   }
