@@ -8,6 +8,7 @@ import org.consulkv.runtime.Bytes;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;
 import org.consulkv.server.connect.CaClient.Signed;
+import org.consulkv.server.connect.CaSettings;
 import org.consulkv.state.codec.ProtobufFields;
 import org.consulkv.state.connect.ServiceCa;
 import org.consulkv.state.connect.ServiceCaCodec;
@@ -85,8 +86,8 @@ final class CaMessages {
 
   /// Encodes only the public part.
   static Bytes encode(ServiceCa ca) {
-    return Bytes.owning(
-        ProtobufFields.message(4096, out -> ServiceCaCodec.ROW.write(ca.publicPart(), out)));
+    ServiceCa sent = ca.publicPart().withConfig(new CaSettings(ca.config()).forAgents());
+    return Bytes.owning(ProtobufFields.message(4096, out -> ServiceCaCodec.ROW.write(sent, out)));
   }
 
   static Bytes encode(Signed signed) {

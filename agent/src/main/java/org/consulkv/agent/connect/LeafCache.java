@@ -3,11 +3,13 @@ package org.consulkv.agent.connect;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -23,6 +25,7 @@ import org.consulkv.runtime.Timers;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;
 import org.consulkv.server.connect.CaClient;
+import org.consulkv.server.connect.CaSettings;
 import org.consulkv.server.connect.PublicCertificate;
 import org.consulkv.state.connect.ServiceCa;
 import org.jspecify.annotations.Nullable;
@@ -33,8 +36,9 @@ import org.slf4j.LoggerFactory;
 /// Private keys exist only in this agent's memory.
 ///
 /// A certificate is renewed after 60 to 90 % of its life, and when the authority has a new signing
-/// certificate. Only a few requests run at a time. One that hits the servers' rate limit keeps its
-/// place while it backs off, which slows the whole queue to the permitted rate.
+/// certificate. Renewals run one at a time and use at most half of the servers' rate limit. They
+/// thus leave a processor for other requests, and signatures for services without a certificate. A
+/// request that hits the rate limit keeps its place while it backs off.
 ///
 /// Threading: guarded by its own lock. Returned futures complete under it, so their callbacks must
 /// only hand the result to another thread.
@@ -44,6 +48,8 @@ public final class LeafCache implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("agent.connect");
   private static final int MAX_RUNNING = 4;
   private static final Duration UNUSED_TIMEOUT = Duration.ofDays(3);
+  private static final double RENEWAL_SHARE_OF_LIMIT = 0.5;
+  private static final Duration MAX_RENEWAL_PAUSE = Duration.ofSeconds(1);
   private static final Duration ROTATION_DELAY = Duration.ofSeconds(1);
   private static final Duration FIRST_BACKOFF = Duration.ofMillis(50);
   private static final int MAX_DOUBLINGS = 7;
@@ -60,7 +66,13 @@ public final class LeafCache implements AutoCloseable {
   /// The least recently used entry comes first.
   private final Map<Key, Entry> entries = new LinkedHashMap<>(16, 0.75f, true);
 
+  /// Entries without a valid certificate.
   private final LinkedHashSet<Entry> queue = new LinkedHashSet<>();
+
+  private final LinkedHashSet<Entry> renewals = new LinkedHashSet<>();
+  private Duration renewalPause = Duration.ZERO;
+  private @Nullable Entry renewing;
+  private boolean pausing;
   private int running;
   private boolean watching;
   private boolean closed;
@@ -121,6 +133,7 @@ public final class LeafCache implements AutoCloseable {
     entry.waiters.add(new Waiter(waiter));
     var _ = waiter.whenComplete((_, _) -> stopWaiting(entry, waiter));
     if (leaf.isEmpty() && !entry.running) {
+      renewals.remove(entry);
       queue.addFirst(entry);
       startRequests();
     }
@@ -156,11 +169,18 @@ public final class LeafCache implements AutoCloseable {
 
   private void startRequests() {
     while (running < MAX_RUNNING && !queue.isEmpty()) {
-      Entry entry = queue.removeFirst();
-      entry.running = true;
-      running++;
-      worker.execute(() -> request(entry));
+      start(queue.removeFirst());
     }
+    if (renewing == null && !pausing && !renewals.isEmpty()) {
+      renewing = renewals.removeFirst();
+      start(renewing);
+    }
+  }
+
+  private void start(Entry entry) {
+    entry.running = true;
+    running++;
+    worker.execute(() -> request(entry));
   }
 
   private void request(Entry entry) {
@@ -262,6 +282,18 @@ public final class LeafCache implements AutoCloseable {
   private void finish(Entry entry) {
     entry.running = false;
     running--;
+    if (entry.equals(renewing)) {
+      renewing = null;
+      if (!closed) {
+        pausing = true;
+        timers.after(renewalPause, this::endPause);
+      }
+    }
+    startRequests();
+  }
+
+  private synchronized void endPause() {
+    pausing = false;
     startRequests();
   }
 
@@ -273,13 +305,13 @@ public final class LeafCache implements AutoCloseable {
   }
 
   private synchronized void renew(Entry entry) {
-    if (entry.removed || entry.running) {
+    if (entry.removed || entry.running || queue.contains(entry)) {
       return;
     }
     if (entry.waiters.isEmpty() && clock.nanos() - entry.usedNanos > UNUSED_TIMEOUT.toNanos()) {
       remove(entry);
     } else {
-      queue.add(entry);
+      renewals.add(entry);
       startRequests();
     }
   }
@@ -295,11 +327,22 @@ public final class LeafCache implements AutoCloseable {
   private synchronized void rootsReceived(ServiceCa current) {
     signerId = PublicCertificate.of(current.signer().certificate()).id();
     caIndex = current.modifyIndex();
-    for (Entry entry : entries.values()) {
-      if (entry.leaf != null && !entry.leaf.signed().signerId().equals(signerId)) {
-        renewAfter(entry, jitter(ROTATION_DELAY));
-      }
-    }
+    double perSecond =
+        new CaSettings(current.config()).signaturesPerSecond() * RENEWAL_SHARE_OF_LIMIT;
+    renewalPause =
+        Duration.ofNanos(
+            perSecond == 0 ? 0 : Math.min(MAX_RENEWAL_PAUSE.toNanos(), (long) (1e9 / perSecond)));
+    timers.after(jitter(ROTATION_DELAY), this::renewRotated);
+  }
+
+  /// Renews the certificates of former signers. The oldest come first, because they expire first.
+  private synchronized void renewRotated() {
+    entries.values().stream()
+        .filter(entry -> entry.leaf != null && !entry.leaf.signed().signerId().equals(signerId))
+        .filter(entry -> !renewals.contains(entry))
+        .sorted(Comparator.comparingLong(entry -> Objects.requireNonNull(entry.leaf).index()))
+        .toList()
+        .forEach(this::renew);
   }
 
   private synchronized void watchAgain(@Nullable Throwable failure) {
@@ -330,6 +373,7 @@ public final class LeafCache implements AutoCloseable {
     entry.removed = true;
     entries.remove(entry.key);
     queue.remove(entry);
+    renewals.remove(entry);
     if (entry.renewal != null) {
       entry.renewal.cancel();
     }

@@ -18,11 +18,14 @@ import org.consulkv.server.connect.CaClient;
 import org.consulkv.server.connect.CaClient.Signed;
 import org.consulkv.server.connect.PublicCertificate;
 import org.consulkv.state.configentry.ConfigValue.Fields;
+import org.consulkv.state.configentry.ConfigValue.Text;
 import org.consulkv.state.connect.ServiceCa;
 import org.consulkv.testkit.time.SeededRandomSource;
 import org.consulkv.testkit.time.VirtualTime;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class LeafCacheTest {
   private static final Duration LIFE = Duration.ofMinutes(100);
@@ -40,6 +43,7 @@ class LeafCacheTest {
     final KeyPair keys;
     Duration life = LIFE;
     String root;
+    Fields config = Fields.NONE;
     long index = 1;
     int requests;
     @Nullable ErrorKind failure;
@@ -72,13 +76,15 @@ class LeafCacheTest {
       return known == index
           ? rotated.thenCompose(_ -> roots(0))
           : CompletableFuture.completedFuture(
-              new ServiceCa(
-                  "x",
-                  Fields.NONE,
-                  List.of(new ServiceCa.Root(root, 0)),
-                  new ServiceCa.Signer(root, List.of(), Bytes.EMPTY, ""),
-                  1,
-                  index));
+                  new ServiceCa(
+                      "x",
+                      config,
+                      List.of(new ServiceCa.Root(root, 0)),
+                      new ServiceCa.Signer(root, List.of(), Bytes.EMPTY, ""),
+                      1,
+                      index))
+              .thenApply(CaMessages::encode)
+              .thenApply(CaMessages::roots);
     }
 
     @Override
@@ -135,6 +141,34 @@ class LeafCacheTest {
     assertThat(late.resultNow().signed().caIndex()).isEqualTo(1);
     assertThat(get("late").signed().caIndex()).isEqualTo(2);
     assertThat(renewed.resultNow().signed().caIndex()).isEqualTo(2);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"50, 40", "1000, 2", "0, 0", "0.001, 1000"})
+  void renewsTheOldestFirstAtHalfOfTheRateLimit(String limit, long pauseMillis) {
+    ca.config = Fields.NONE.with("CSRMaxPerSecond", new Text(limit));
+    for (int i = 0; i < 5; i++) {
+      Leaf _ = get("s" + i);
+      time.advance(Duration.ofSeconds(1));
+    }
+    var renewed = IntStream.of(4, 3, 2, 1, 0).mapToObj(i -> next("s" + i)).toList().reversed();
+    ca.rotate();
+    time.advance(Duration.ofSeconds(6));
+    long first = renewed.getFirst().resultNow().index();
+    assertThat(renewed)
+        .map(leaf -> leaf.resultNow().index() - first)
+        .containsExactly(0L, pauseMillis, 2 * pauseMillis, 3 * pauseMillis, 4 * pauseMillis);
+  }
+
+  @Test
+  void issuesAFirstCertificateWhileRenewalsWait() {
+    var renewed = IntStream.range(0, 5).mapToObj(i -> next("s" + i)).toList();
+    ca.delivery = new CompletableFuture<>();
+    ca.rotate();
+    time.advance(Duration.ofSeconds(2));
+    assertThat(ca.requests).isEqualTo(renewed.size() + 1);
+    ca.delivery = CompletableFuture.completedFuture(null);
+    assertThat(cache.get("new", "", 0)).isCompleted();
   }
 
   @Test

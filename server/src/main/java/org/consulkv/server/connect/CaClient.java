@@ -9,7 +9,7 @@ import org.consulkv.state.connect.ServiceCa;
 ///
 /// Threading: implementations are thread-safe and do not block.
 public interface CaClient {
-  /// Returns the public part of the authority, and creates the authority if there is none.
+  /// Returns the public part of the authority and its rate limit. Creates it if there is none.
   ///
   /// @param index waits for a limited time until there is a later version; 0 not to wait
   CompletableFuture<ServiceCa> roots(long index);

@@ -142,7 +142,7 @@ public record CaSettings(Fields fields) {
   }
 
   /// For each server; 0 for no limit.
-  double signaturesPerSecond() {
+  public double signaturesPerSecond() {
     return number(PER_SECOND, 50);
   }
 
@@ -211,6 +211,12 @@ public record CaSettings(Fields fields) {
   /// The same in a secondary datacenter, whose root is that of the primary one.
   Fields storedInSecondary() {
     return without(List.of(PRIVATE_KEY, ROOT_CERT, CLUSTER_ID));
+  }
+
+  /// What agents need to pace their renewals.
+  public Fields forAgents() {
+    ConfigValue limit = fields.get(PER_SECOND);
+    return limit == null ? Fields.NONE : Fields.NONE.with(PER_SECOND, limit);
   }
 
   private Fields without(List<String> names) {

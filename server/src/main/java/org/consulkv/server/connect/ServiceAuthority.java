@@ -37,8 +37,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The certificate authority for services on one server. The leader creates it when it is first
-/// needed, and changes it; every server signs. Callers check permissions.
+/// The certificate authority for services on one server. The leader creates and changes it; every
+/// server signs. Callers check permissions.
 ///
 /// All methods except [#stored] block. They throw an [ApiException], of the kind `NO_LEADER` if
 /// only the leader can do the work.
@@ -56,6 +56,10 @@ public final class ServiceAuthority {
   private final Clock clock;
   private final CaChanges changes;
   private final SigningLimiter limiter = new SigningLimiter();
+  private volatile @Nullable LoadedSigner lastSigner;
+
+  /// A signer with its parsed certificate and its decrypted key.
+  private record LoadedSigner(Signer stored, PublicCertificate certificate, Issuer issuer) {}
 
   /// How a secondary datacenter reaches the primary one.
   ///
@@ -227,7 +231,7 @@ public final class ServiceAuthority {
 
   /// No certificate outlives the one that signs it.
   private Duration life(ServiceCa ca, Duration wanted) throws GeneralSecurityException {
-    Instant end = Issuer.parse(ca.signer().certificate()).getNotAfter().toInstant();
+    Instant end = load(ca.signer()).certificate().notAfter();
     Duration left = Duration.between(clock.now(), end);
     if (!left.isPositive()) {
       throw new ApiException(
@@ -238,18 +242,27 @@ public final class ServiceAuthority {
 
   private Signed sign(ServiceCa ca, CertificateRequest request, String keyType, Bytes publicKey)
       throws GeneralSecurityException {
-    if (!changes.encryption().canDecrypt(ca.signer().encryptionKeyId())) {
-      requireLeader(); // which has the key while a new one is rolled out
-    }
+    LoadedSigner signer = load(ca.signer());
     PublicKey subject =
         KeyFactory.getInstance(keyType).generatePublic(new X509EncodedKeySpec(publicKey.toArray()));
     List<String> chain = new ArrayList<>(ca.signer().chain());
-    chain.addFirst(changes.issuer(ca.signer()).sign(request, subject, clock::now));
+    chain.addFirst(signer.issuer().sign(request, subject, clock::now));
     return new Signed(
-        chain,
-        request.uris().getFirst(),
-        PublicCertificate.of(ca.signer().certificate()).id(),
-        ca.modifyIndex());
+        chain, request.uris().getFirst(), signer.certificate().id(), ca.modifyIndex());
+  }
+
+  private LoadedSigner load(Signer signer) throws GeneralSecurityException {
+    LoadedSigner loaded = lastSigner;
+    if (loaded == null || !loaded.stored().equals(signer)) {
+      if (!changes.encryption().canDecrypt(signer.encryptionKeyId())) {
+        requireLeader(); // which has the key while a new one is rolled out
+      }
+      loaded =
+          new LoadedSigner(
+              signer, PublicCertificate.of(signer.certificate()), changes.issuer(signer));
+      lastSigner = loaded;
+    }
+    return loaded;
   }
 
   private interface Change {
