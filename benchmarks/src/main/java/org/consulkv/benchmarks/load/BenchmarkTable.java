@@ -109,8 +109,8 @@ public final class BenchmarkTable {
     rows.put("dns-a", new DnsThroughput(50, DnsThroughput.Type.A));
     rows.put("dns-srv", new DnsThroughput(50, DnsThroughput.Type.SRV));
     rows.put("10000-checks", new ManyChecks(10_000));
-    rows.put("1000-leaves", new LeafRenewals(1_000));
-    rows.put("10000-leaves", new LeafRenewals(10_000));
+    rows.put("1000-leaves", new LeafRenewals(1_000, 3));
+    rows.put("10000-leaves", new LeafRenewals(10_000, 1));
     rows.putAll(ofThreeServers());
     for (String name : List.of("get", "put", "health-service-50")) {
       Workload plain = Objects.requireNonNull(rows.get(name));
