@@ -10,7 +10,9 @@ import org.consulkv.runtime.Bytes;
 import org.consulkv.runtime.Timers;
 import org.consulkv.server.Server;
 import org.consulkv.state.Indexed;
+import org.consulkv.state.WatchSet;
 import org.consulkv.state.configentry.ConfigCommand.Replicate;
+import org.consulkv.state.configentry.ConfigQueries;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -100,9 +102,30 @@ public final class ConfigReplicator implements AutoCloseable {
   }
 
   private CompletableFuture<Indexed<Replicate>> apply(Indexed<Replicate> changes) {
-    return changes.value().isEmpty() || closed
-        ? CompletableFuture.completedFuture(changes)
-        : server.writes().proposeAsLeader(changes.value()).thenApply(_ -> changes);
+    if (changes.value().isEmpty() || closed) {
+      return CompletableFuture.completedFuture(changes);
+    }
+    if (index == 0) {
+      changes.value().written().forEach(each -> warnIfStored("replace", each.kind(), each.name()));
+      changes.value().deleted().forEach(each -> warnIfStored("delete", each.kind(), each.name()));
+    }
+    return server.writes().proposeAsLeader(changes.value()).thenApply(_ -> changes);
+  }
+
+  /// Until this server has caught up once, an entry may date from before its datacenter became a
+  /// secondary one. The state does not record where an entry came from.
+  private void warnIfStored(String action, String kind, String name) {
+    if (ConfigQueries.get(server.reads().snapshot(), WatchSet.NONE, kind, name)
+        .value()
+        .isPresent()) {
+      LOG.atWarn()
+          .addKeyValue("action", action)
+          .addKeyValue("kind", kind)
+          .addKeyValue("name", name)
+          .log(
+              "discarding a configuration entry that differs from the primary datacenter; write it"
+                  + " there if you need it");
+    }
   }
 
   private synchronized void succeeded(Indexed<Replicate> changes) {
