@@ -10,10 +10,15 @@ import org.consulkv.state.configentry.ConfigValue.Fields;
 /// Settings of intentions and of the certificate authority for services. Except for `enabled`, only
 /// those of servers have an effect.
 ///
+/// @param explicit whether the configuration sets `enabled` to true, which is also the default
 /// @param defaultIntentionPolicy `allow` or `deny`; empty to follow `acl.default_policy`
 /// @param ca applies when the authority is created; later changes need the API
 public record ConnectConfig(
-    boolean enabled, String defaultIntentionPolicy, CaSettings ca, KeyEncryption caEncryption) {
+    boolean enabled,
+    boolean explicit,
+    String defaultIntentionPolicy,
+    CaSettings ca,
+    KeyEncryption caEncryption) {
   public ConnectConfig {
     if (!List.of("", "allow", "deny").contains(defaultIntentionPolicy)) {
       throw new ConfigException("default_intention_policy must be \"allow\" or \"deny\"");
@@ -28,6 +33,7 @@ public record ConnectConfig(
     }
     return new ConnectConfig(
         enabled,
+        values.flag("connect.enabled", false),
         values.text("default_intention_policy", ""),
         enabled ? ca(values) : CaSettings.DEFAULT,
         encryption(values));

@@ -272,7 +272,6 @@ public final class EmbeddedAgent implements AutoCloseable {
 node_name = "embedded"
 bind_addr = "127.0.0.1"
 log_level = "info"
-connect { enabled = true }
 """);
       if (directory != null) {
         defaults

@@ -11,12 +11,17 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.consulkv.pki.KeyEncryption;
 import org.consulkv.runtime.Bytes;
 import org.consulkv.runtime.LogMembership;
 import org.consulkv.runtime.SystemHeap;
 import org.consulkv.server.autopilot.ServerClient;
 import org.consulkv.server.autopilot.ServerReport;
+import org.consulkv.server.connect.CaMaintenance;
+import org.consulkv.server.connect.CaSettings;
+import org.consulkv.server.connect.ServiceAuthority;
 import org.consulkv.server.membership.ClusterMember;
 import org.consulkv.server.membership.ClusterMember.Status;
 import org.consulkv.server.membership.FakeClusterMembers;
@@ -63,6 +68,33 @@ class StateUpgradeTest {
   void leavesTheStateOfAnOlderReleaseAsItIs() {
     Server server = startOnOldState();
     assertThat(propose(server, set("a"))).isNotNull();
+
+    assertThat(store.snapshot().version()).isOne();
+  }
+
+  @Test
+  void doesNotRaiseTheStateForARootThatNobodyRequested() {
+    Server server = startOnOldState();
+    var time = new VirtualTime();
+    var authority =
+        new ServiceAuthority(
+            server,
+            CaSettings.DEFAULT,
+            new KeyEncryption(List.of()),
+            Optional.empty(),
+            time,
+            new SeededRandomSource(1));
+    try (var maintenance =
+        new CaMaintenance(
+            server,
+            authority,
+            Optional.empty(),
+            CaMaintenance.Creation.AFTER_ELECTION,
+            time,
+            Runnable::run)) {
+      maintenance.start();
+      time.advance(Duration.ofMinutes(2));
+    }
 
     assertThat(store.snapshot().version()).isOne();
   }

@@ -16,11 +16,11 @@ import org.consulkv.server.configentry.ConfigReplicationSource;
 import org.consulkv.server.configentry.ConfigReplicator;
 import org.consulkv.server.connect.CaClient;
 import org.consulkv.server.connect.CaMaintenance;
+import org.consulkv.server.connect.CaMaintenance.Creation;
 import org.consulkv.server.connect.ServiceAuthority;
 import org.jspecify.annotations.Nullable;
 
 /// Assembles the parts of an agent that issue certificates to services and replicate intentions.
-/// None of them generates a key before the first request.
 ///
 /// Threading: thread-safe.
 public final class ServiceIdentities implements AutoCloseable {
@@ -61,7 +61,8 @@ public final class ServiceIdentities implements AutoCloseable {
                       it, () -> tokens.secret(AgentTokens.Kind.REPLICATION))),
               clock,
               random);
-      maintenance = new CaMaintenance(server.get(), authority, primary, timers, mayBlock);
+      maintenance =
+          new CaMaintenance(server.get(), authority, primary, creation(config), timers, mayBlock);
       if (connect.enabled()) {
         maintenance.start();
       }
@@ -72,6 +73,18 @@ public final class ServiceIdentities implements AutoCloseable {
     leaves = new LeafCache(client, clock, timers, random, mayBlock, LeafCache.MAX_ENTRIES);
     replicator =
         server.flatMap(it -> startReplication(config.node(), it, router, methods, tokens, timers));
+  }
+
+  /// A secondary datacenter needs a token with `operator:write` and writes to the primary one, so
+  /// it does not act on the default of `connect.enabled`.
+  private static Creation creation(AgentConfig config) {
+    if (config.role().dev()) {
+      return Creation.ON_DEMAND;
+    }
+    if (config.connect().explicit()) {
+      return Creation.AFTER_ELECTION;
+    }
+    return config.node().isInPrimaryDatacenter() ? Creation.DEFERRED : Creation.ON_DEMAND;
   }
 
   private static Optional<ConfigReplicator> startReplication(

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps an existing authority up to date while this server leads. In a secondary datacenter, it
-/// watches the roots of the primary one.
+/// Creates the authority and keeps it up to date while this server leads. In a secondary
+/// datacenter, it watches the roots of the primary one.
 ///
 /// Threading: one round at a time; the timer is guarded by its own lock.
 public final class CaMaintenance implements AutoCloseable {
@@ -21,30 +21,50 @@ public final class CaMaintenance implements AutoCloseable {
   private static final Duration WATCH_PAUSE = Duration.ofSeconds(1);
   private static final Duration RETRY_PAUSE = Duration.ofSeconds(10);
 
+  /// The first state version that can store the authority.
+  private static final int STATE_VERSION = 3;
+
   private final Server server;
   private final ServiceAuthority authority;
   private final Optional<CaClient> primary;
+  private final Creation creation;
   private final Timers timers;
   private final Executor mayBlock;
   private Timers.@Nullable Scheduled next;
   private volatile boolean closed;
+
+  /// When the leader creates the authority, unless a request needs it earlier (ADR 0291).
+  public enum Creation {
+    AFTER_ELECTION,
+    /// In the next regular round, so that loading the libraries does not slow the start.
+    DEFERRED,
+    ON_DEMAND
+  }
 
   /// @param primary empty in the primary datacenter
   public CaMaintenance(
       Server server,
       ServiceAuthority authority,
       Optional<CaClient> primary,
+      Creation creation,
       Timers timers,
       Executor mayBlock) {
     this.server = server;
     this.authority = authority;
     this.primary = primary;
+    this.creation = creation;
     this.timers = timers;
     this.mayBlock = mayBlock;
   }
 
   public void start() {
-    schedule(primary.isEmpty() ? INTERVAL : WATCH_PAUSE, 0);
+    boolean awaitsElection = creation == Creation.AFTER_ELECTION && authority.stored().isEmpty();
+    schedule(awaitsElection || primary.isPresent() ? WATCH_PAUSE : INTERVAL, 0);
+  }
+
+  /// Never raises the state version, because that would prevent the rollback of an upgrade.
+  private boolean mayCreate() {
+    return creation != Creation.ON_DEMAND && server.reads().snapshot().version() >= STATE_VERSION;
   }
 
   private synchronized void schedule(Duration delay, long primaryIndex) {
@@ -53,7 +73,7 @@ public final class CaMaintenance implements AutoCloseable {
           timers.after(
               delay,
               () -> {
-                if (server.leads() && authority.stored().isPresent()) {
+                if (server.leads() && (authority.stored().isPresent() || mayCreate())) {
                   mayBlock.execute(() -> round(primaryIndex));
                 } else {
                   start();

@@ -22,6 +22,7 @@ import org.consulkv.server.ApiException;
 import org.consulkv.server.Server;
 import org.consulkv.server.TestServer;
 import org.consulkv.server.connect.CaClient.Signed;
+import org.consulkv.server.connect.CaMaintenance.Creation;
 import org.consulkv.state.configentry.ConfigValue.Fields;
 import org.consulkv.state.configentry.ConfigValue.Text;
 import org.consulkv.state.connect.ServiceCa;
@@ -115,12 +116,34 @@ class ServiceAuthorityTest {
     assertThat(authority.signLeaf("web", publicKey).chain()).hasSize(1);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "AFTER_ELECTION, 1, true",
+    "DEFERRED, 59, false",
+    "DEFERRED, 60, true",
+    "ON_DEMAND, 600, false"
+  })
+  void createsTheRootWithoutARequest(Creation creation, int seconds, boolean created) {
+    maintainFor(creation, seconds);
+    assertThat(authority.stored().isPresent()).isEqualTo(created);
+  }
+
+  private void maintainFor(Creation creation, int seconds) {
+    try (var maintenance =
+        new CaMaintenance(
+            node.server, authority, Optional.empty(), creation, time, Runnable::run)) {
+      maintenance.start();
+      time.advance(Duration.ofSeconds(seconds));
+    }
+  }
+
   @Test
   void rotatesAGeneratedRootAfterHalfOfItsLife() {
     ServiceCa first = authority.getOrCreate();
     time.advance(Duration.ofDays(1824));
     try (var maintenance =
-        new CaMaintenance(node.server, authority, Optional.empty(), time, Runnable::run)) {
+        new CaMaintenance(
+            node.server, authority, Optional.empty(), Creation.ON_DEMAND, time, Runnable::run)) {
       maintenance.start();
       time.advance(Duration.ofHours(23));
       assertThat(authority.getOrCreate()).isEqualTo(first);
