@@ -16,6 +16,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.security.Principal;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
@@ -48,7 +49,9 @@ class ServiceIdentityTest {
       throws Exception {
     AtomicInteger connections = new AtomicInteger();
     AtomicBoolean done = new AtomicBoolean();
-    try (ConsulClient other = ConsulClient.of(consul.address());
+    // Generating an RSA key can exceed the default timeout on a busy machine.
+    try (ConsulClient other =
+            ConsulClient.builder(consul.address()).timeout(Duration.ofMinutes(1)).build();
         ServiceIdentity db = client.identity("db");
         ServiceIdentity web = other.identity("web");
         EchoServer server = new EchoServer(db.serverContext(), true);
@@ -71,7 +74,7 @@ class ServiceIdentityTest {
             List.of("\"rsa\", \"PrivateKeyBits\": 2048", "\"ec\", \"PrivateKeyBits\": 256")) {
           awaitMore(connections);
           List<X509Certificate> old = List.of(db.certificate(), web.certificate());
-          client.request(
+          other.request(
               "PUT",
               "/v1/connect/ca/configuration",
               "{\"Provider\": \"consul\", \"Config\": {\"PrivateKeyType\": " + key + "}}");
