@@ -189,7 +189,7 @@ class ConnectRoutesTest {
   private Answer afterWrite(String target, String token, String method, String body)
       throws Exception {
     String read = target + (target.contains("?") ? "&" : "?") + "index=";
-    String index = send("GET", read + 0, token, "").header("X-Consul-Index");
+    String index = send("GET", target, token, "").header("X-Consul-Index");
     try (RawClient waiting = api.client()) {
       int before = api.server.blockingQueries().parked();
       waiting.send(request("GET", read + index, token, ""));

@@ -49,8 +49,7 @@ public final class CaConfigRoutes {
   private void get(ApiCall call) {
     ReadOptions options = reading.options(call);
     var query = new Configuration(call.pretty());
-    ca.whenCreated(
-        call, () -> reading.answerWithOptionalIndex(call, options, query, ResultFilter.none()));
+    ca.whenCreated(call, () -> reading.answer(call, options, query, ResultFilter.none()));
   }
 
   private record Configuration(boolean pretty) implements BlockingQuery<ReadResult<ServiceCa>> {

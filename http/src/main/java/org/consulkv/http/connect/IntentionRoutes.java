@@ -126,12 +126,12 @@ public final class IntentionRoutes {
     String source = ConnectRequests.source(call);
     String destination = ConnectRequests.destination(call);
     var query = new IntentionReads.Exact(source, destination, call.pretty());
-    reading.answerWithOptionalIndex(call, reading.options(call), query, REQUIRE_READABLE);
+    reading.answer(call, reading.options(call), query, REQUIRE_READABLE);
   }
 
   private void getById(ApiCall call) {
     var query = new IntentionReads.ById(call.restText(), call.pretty());
-    reading.answerWithOptionalIndex(call, reading.options(call), query, REQUIRE_READABLE);
+    reading.answer(call, reading.options(call), query, REQUIRE_READABLE);
   }
 
   private void put(ApiCall call) {

@@ -108,30 +108,6 @@ public final class ReadHandler {
         call, options, effective -> evaluate(call, effective, query, filter, call.caller()));
   }
 
-  /// Answers a read that Consul documents as blocking, but answers without the headers of a query.
-  /// Only requests with `index` or `wait` get these headers; the polls of streams have `wait`.
-  public <T> void answerWithOptionalIndex(
-      ApiCall call,
-      ReadOptions options,
-      BlockingQuery<ReadResult<T>> query,
-      ResultFilter<T> filter) {
-    if (call.query().has("index") || call.query().has("wait")) {
-      answer(call, options, query, filter);
-      return;
-    }
-    routing.require(call);
-    afterBarrier(
-        call,
-        options,
-        () -> {
-          ReadResult<T> found =
-              PermittedQuery.of(query, filter, call.caller())
-                  .evaluate(snapshot(), WatchSet.NONE)
-                  .value();
-          call.send(found.addTo(call.reply(found.status()), call.exchange().allocator()));
-        });
-  }
-
   /// Answers a read of a route that is open to everybody and resolves no token.
   public <T> void answerPublic(
       ApiCall call, ReadOptions options, BlockingQuery<ReadResult<T>> query) {
