@@ -73,7 +73,7 @@ class StateUpgradeTest {
   }
 
   @Test
-  void doesNotRaiseTheStateForARootThatNobodyRequested() {
+  void doesNotRaiseTheStateForARootThatWasNotRequested() {
     Server server = startOnOldState();
     var time = new VirtualTime();
     var authority =

@@ -75,16 +75,10 @@ public final class ServiceIdentities implements AutoCloseable {
         server.flatMap(it -> startReplication(config.node(), it, router, methods, tokens, timers));
   }
 
-  /// A secondary datacenter needs a token with `operator:write` and writes to the primary one, so
-  /// it does not act on the default of `connect.enabled`.
   private static Creation creation(AgentConfig config) {
-    if (config.role().dev()) {
-      return Creation.ON_DEMAND;
-    }
-    if (config.connect().explicit()) {
-      return Creation.AFTER_ELECTION;
-    }
-    return config.node().isInPrimaryDatacenter() ? Creation.DEFERRED : Creation.ON_DEMAND;
+    return config.connect().explicit() && !config.role().dev()
+        ? Creation.AFTER_ELECTION
+        : Creation.ON_DEMAND;
   }
 
   private static Optional<ConfigReplicator> startReplication(

@@ -36,8 +36,6 @@ public final class CaMaintenance implements AutoCloseable {
   /// When the leader creates the authority, unless a request needs it earlier (ADR 0291).
   public enum Creation {
     AFTER_ELECTION,
-    /// In the next regular round, so that loading the libraries does not slow the start.
-    DEFERRED,
     ON_DEMAND
   }
 

@@ -117,12 +117,7 @@ class ServiceAuthorityTest {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "AFTER_ELECTION, 1, true",
-    "DEFERRED, 59, false",
-    "DEFERRED, 60, true",
-    "ON_DEMAND, 600, false"
-  })
+  @CsvSource({"AFTER_ELECTION, 1, true", "ON_DEMAND, 600, false"})
   void createsTheRootWithoutARequest(Creation creation, int seconds, boolean created) {
     maintainFor(creation, seconds);
     assertThat(authority.stored().isPresent()).isEqualTo(created);
