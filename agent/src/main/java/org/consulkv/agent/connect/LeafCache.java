@@ -36,9 +36,9 @@ import org.slf4j.LoggerFactory;
 /// Private keys exist only in this agent's memory.
 ///
 /// A certificate is renewed after 60 to 90 % of its life, and when the authority has a new signing
-/// certificate. Renewals run one at a time and use at most half of the servers' rate limit. They
-/// thus leave a processor for other requests, and signatures for services without a certificate. A
-/// request that hits the rate limit keeps its place while it backs off.
+/// certificate. Renewals run one at a time at half of the servers' rate limit, but at least one a
+/// second. They thus leave a processor for other requests, and signatures for services without a
+/// certificate. A request that hits the rate limit keeps its place while it backs off.
 ///
 /// Threading: guarded by its own lock. Returned futures complete under it, so their callbacks must
 /// only hand the result to another thread.
@@ -66,7 +66,8 @@ public final class LeafCache implements AutoCloseable {
   /// The least recently used entry comes first.
   private final Map<Key, Entry> entries = new LinkedHashMap<>(16, 0.75f, true);
 
-  /// Entries without a valid certificate.
+  /// Entries without a valid certificate, and those that have waited for half of its remaining
+  /// life.
   private final LinkedHashSet<Entry> queue = new LinkedHashSet<>();
 
   private final LinkedHashSet<Entry> renewals = new LinkedHashSet<>();
@@ -298,10 +299,14 @@ public final class LeafCache implements AutoCloseable {
   }
 
   private void renewAfter(Entry entry, Duration delay) {
+    schedule(entry, delay, () -> renew(entry));
+  }
+
+  private void schedule(Entry entry, Duration delay, Runnable renewal) {
     if (entry.renewal != null) {
       entry.renewal.cancel();
     }
-    entry.renewal = timers.after(delay, () -> renew(entry));
+    entry.renewal = timers.after(delay, renewal);
   }
 
   private synchronized void renew(Entry entry) {
@@ -312,6 +317,18 @@ public final class LeafCache implements AutoCloseable {
       remove(entry);
     } else {
       renewals.add(entry);
+      Duration left =
+          valid(entry)
+              .map(leaf -> Duration.between(clock.now(), leaf.validBefore()))
+              .orElse(Duration.ZERO);
+      schedule(entry, Durations.divide(left, 2), () -> renewUrgently(entry));
+      startRequests();
+    }
+  }
+
+  private synchronized void renewUrgently(Entry entry) {
+    if (renewals.remove(entry)) {
+      queue.add(entry);
       startRequests();
     }
   }

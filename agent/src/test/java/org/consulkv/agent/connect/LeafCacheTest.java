@@ -161,6 +161,19 @@ class LeafCacheTest {
   }
 
   @Test
+  void doesNotLetACertificateExpireWhileItsRenewalWaits() {
+    var renewed = IntStream.range(0, 5).mapToObj(i -> next("s" + i)).toList();
+    ca.delivery = new CompletableFuture<>();
+    ca.rotate();
+    time.advance(Duration.ofSeconds(2));
+    ca.delivery = CompletableFuture.completedFuture(null);
+
+    time.advance(LIFE.minusMinutes(1));
+
+    assertThat(renewed).filteredOn(leaf -> !leaf.isDone()).as("without an answer").hasSize(1);
+  }
+
+  @Test
   void issuesAFirstCertificateWhileRenewalsWait() {
     var renewed = IntStream.range(0, 5).mapToObj(i -> next("s" + i)).toList();
     ca.delivery = new CompletableFuture<>();

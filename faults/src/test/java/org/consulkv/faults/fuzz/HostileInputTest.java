@@ -72,7 +72,7 @@ class HostileInputTest {
       boolean succeeded = succeeds(input, input.delimited() ? TIMEOUT : QUICK);
       String after = node.state();
       if (!succeeded && !after.equals(before)) {
-        assertNoChange(input, silence -> succeeds(input, silence));
+        assertNoChange(input, silence -> succeeds(input, silence), Duration.ofSeconds(1));
         after = node.state();
       }
       before = after;
@@ -89,19 +89,23 @@ class HostileInputTest {
     return SUCCESS.matcher(exchange.answer()).find();
   }
 
-  /// Repeats the request by itself, because an earlier one may have had a delayed effect, and with
-  /// longer timeouts, because its answer may have been late.
-  private static void assertNoChange(Object input, Predicate<Duration> succeeds) {
-    assertThat(changesState(succeeds, Duration.ofSeconds(1)) && changesState(succeeds, TIMEOUT))
-        .as(() -> "changed by the refused request " + input)
-        .isFalse();
-  }
-
-  private static boolean changesState(Predicate<Duration> succeeds, Duration silence) {
+  /// Repeats the request by itself, because an earlier one may have had a delayed effect. If it has
+  /// an effect and its answer is late, it is repeated with a longer timeout.
+  private static void assertNoChange(Object input, Predicate<Duration> succeeds, Duration silence) {
     node.reset();
     node.awaitStableState();
     String before = node.state();
-    return !succeeds.test(silence) && !node.state().equals(before);
+    long startNanos = System.nanoTime();
+    if (succeeds.test(silence)) {
+      return;
+    }
+    boolean late = System.nanoTime() - startNanos >= silence.toNanos();
+    String after = node.state();
+    if (late && !after.equals(before) && !silence.equals(TIMEOUT)) {
+      assertNoChange(input, succeeds, TIMEOUT);
+    } else {
+      assertThat(after).as(() -> "changed by the refused request " + input).isEqualTo(before);
+    }
   }
 
   @SeededTest(runs = 12)
@@ -160,7 +164,7 @@ class HostileInputTest {
       boolean succeeded = succeeds(input, input.calls() >= 0 ? TIMEOUT : QUICK);
       String after = node.state();
       if (!succeeded && !after.equals(before)) {
-        assertNoChange(input, silence -> succeeds(input, silence));
+        assertNoChange(input, silence -> succeeds(input, silence), Duration.ofSeconds(1));
         after = node.state();
       }
       before = after;
