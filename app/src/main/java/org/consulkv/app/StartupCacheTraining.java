@@ -4,9 +4,13 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.LineNumberReader;
+import java.io.OutputStream;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
+import java.net.HttpURLConnection;
 import java.net.InetAddress;
+import java.net.Proxy;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -14,7 +18,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /// Runs one command per line of standard input in a single process, to record the start-up cache of
 /// the command line (`bin/train`). A line that starts with `?` is repeated until it succeeds;
-/// `@8600 name` sends a DNS question to an agent.
+/// `@8600 name` sends a DNS question to an agent, and `>URL body` an HTTP `PUT`.
 final class StartupCacheTraining {
   /// Time for three agents to start and elect a leader on a busy machine.
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
@@ -28,6 +32,10 @@ final class StartupCacheTraining {
     for (String line = lines.readLine(); line != null; line = lines.readLine()) {
       if (line.startsWith("@")) {
         queryDns(line.substring(1).split(" ", 2));
+        continue;
+      }
+      if (line.startsWith(">")) {
+        put(line.substring(1).split(" ", 2));
         continue;
       }
       boolean repeat = line.startsWith("?");
@@ -46,6 +54,18 @@ final class StartupCacheTraining {
       status = Main.run(words);
     }
     return status;
+  }
+
+  /// Any response is good enough: on a busy machine, the leader can change.
+  private static void put(String[] urlAndBody) throws IOException {
+    var request =
+        (HttpURLConnection) URI.create(urlAndBody[0]).toURL().openConnection(Proxy.NO_PROXY);
+    request.setRequestMethod("PUT");
+    request.setDoOutput(true);
+    request.getOutputStream().write(urlAndBody[1].getBytes(StandardCharsets.UTF_8));
+    if (request.getResponseCode() == HttpURLConnection.HTTP_OK) {
+      request.getInputStream().transferTo(OutputStream.nullOutputStream());
+    }
   }
 
   /// Asks for SRV records and waits for any response.

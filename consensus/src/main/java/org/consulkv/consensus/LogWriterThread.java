@@ -2,34 +2,43 @@ package org.consulkv.consensus;
 
 import java.io.Closeable;
 import java.io.IOException;
-import java.util.concurrent.TimeUnit;
+import java.lang.invoke.MethodHandles;
+import java.time.Duration;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
-import org.jspecify.annotations.Nullable;
+import org.apache.ratis.server.raftlog.RaftLog;
 
 /// The thread of Ratis that writes the log. When it is idle, it checks only once a second whether
 /// it should end, and closing the server waits for that. An interrupt ends it at once.
 ///
 /// Threading: thread-safe.
 final class LogWriterThread {
-  private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(3);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(2);
 
-  /// Null until the first write.
-  private volatile @Nullable Thread writer;
+  /// Time for a write in progress. A slower one fails, and is not acknowledged.
+  private static final Duration GRACE_PERIOD = Duration.ofMillis(15);
 
-  /// To be called by the thread itself.
-  void register() {
-    writer = Thread.currentThread();
+  private final ExecutorService executor;
+
+  LogWriterThread(RaftLog log) {
+    executor = (ExecutorService) field(field(log, "fileLogWorker"), "workerThreadExecutor");
   }
 
-  /// Closes the server, and interrupts the writer as soon as it is idle and no longer needed.
-  void close(Closeable server, BooleanSupplier logClosed) throws IOException {
+  private static Object field(Object owner, String name) {
+    try {
+      return MethodHandles.privateLookupIn(owner.getClass(), MethodHandles.lookup())
+          .unreflectVarHandle(owner.getClass().getDeclaredField(name))
+          .get(owner);
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException("unsupported release of Ratis", e);
+    }
+  }
+
+  /// Closes the server, and interrupts the writer after Ratis has asked it to end.
+  void close(Closeable server) throws IOException {
     var closed = new AtomicBoolean();
-    Thread.ofPlatform()
-        .daemon()
-        .name("raft-close")
-        .start(() -> interruptWhenIdle(logClosed, closed));
+    Thread.ofPlatform().daemon().name("raft-close").start(() -> interruptAfterShutdown(closed));
     try {
       server.close();
     } finally {
@@ -37,17 +46,14 @@ final class LogWriterThread {
     }
   }
 
-  private void interruptWhenIdle(BooleanSupplier logClosed, AtomicBoolean serverClosed) {
+  private void interruptAfterShutdown(AtomicBoolean serverClosed) {
     while (!serverClosed.get()) {
-      boolean due = logClosed.getAsBoolean();
-      // Ratis asks the writer to end right after closing the log, and warns of an earlier
-      // interrupt.
-      LockSupport.parkNanos(POLL_NANOS);
-      Thread thread = writer;
-      if (due && thread != null && thread.getState() == Thread.State.TIMED_WAITING) {
-        thread.interrupt();
+      if (executor.isShutdown()) {
+        LockSupport.parkNanos(GRACE_PERIOD.toNanos());
+        executor.shutdownNow();
         return;
       }
+      LockSupport.parkNanos(POLL_INTERVAL.toNanos());
     }
   }
 }

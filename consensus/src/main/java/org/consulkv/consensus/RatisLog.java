@@ -1,6 +1,7 @@
 package org.consulkv.consensus;
 
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Optional;
@@ -87,6 +88,11 @@ public final class RatisLog<R> implements ReplicatedLog<R> {
       RpcMethods methods,
       RaftPeerFilter peerFilter)
       throws IOException {
+    // Ratis registers with JMX after it has read the log, and starting JMX takes about 0.1 s.
+    Thread.ofPlatform()
+        .daemon()
+        .name("jmx-prepare")
+        .start(ManagementFactory::getPlatformMBeanServer);
     Files.createDirectories(config.directory());
     RaftRpc rpc = RaftRpc.open(config, addresses, methods, peerFilter);
     return open(config, machine, fatal, rpc, DiskSpaceGuard.of(config.directory()));

@@ -1,7 +1,6 @@
 package org.consulkv.consensus;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
@@ -43,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 final class RatisNode<R> implements RaftState {
   /// All clusters use the same group id; it names a directory below the data directory.
   static final RaftGroupId GROUP =
-      RaftGroupId.valueOf(UUID.nameUUIDFromBytes("consul-kv".getBytes(StandardCharsets.UTF_8)));
+      RaftGroupId.valueOf(UUID.fromString("65f3688a-bb04-3c9a-8018-6e8b66ea2f1d"));
 
   private final RatisLogConfig config;
   private final RaftServer server;
@@ -52,6 +51,7 @@ final class RatisNode<R> implements RaftState {
   private final LastContact lastContact;
   private final RaftMetadataBackup metadata;
   private final RaftServer.Division division;
+  private final LogWriterThread logWriter;
   private final RaftClientAsynchronousProtocol requests;
 
   /// Outcome of the writes that failed with the log; completed when it is known whether they were
@@ -81,6 +81,7 @@ final class RatisNode<R> implements RaftState {
     this.lastContact = lastContact;
     this.metadata = machine.metadata();
     this.division = server.getDivision(GROUP);
+    this.logWriter = new LogWriterThread(division.getRaftLog());
     this.requests = (RaftClientAsynchronousProtocol) division;
   }
 
@@ -298,9 +299,7 @@ final class RatisNode<R> implements RaftState {
   }
 
   void close() throws IOException {
-    RaftLog log = division.getRaftLog();
-    // A log forgets its entries in the last step of closing.
-    machine.logWriter().close(server, () -> isClosed() && log.getStartIndex() < 0);
+    logWriter.close(server);
   }
 
   /// Whether Ratis has closed this server and will apply no further entry.

@@ -35,7 +35,6 @@ final class RatisStateMachine<R> extends BaseStateMachine {
   private final SnapshotReceiver snapshotReceiver;
   private final Events events;
   private final InFlightBatches<R> inFlight = new InFlightBatches<>();
-  private final LogWriterThread logWriter = new LogWriterThread();
   private volatile boolean closed;
 
   /// Lifecycle events of a Ratis server.
@@ -64,10 +63,6 @@ final class RatisStateMachine<R> extends BaseStateMachine {
 
   InFlightBatches<R> inFlight() {
     return inFlight;
-  }
-
-  LogWriterThread logWriter() {
-    return logWriter;
   }
 
   /// Shared by all that save the members while the server runs.
@@ -106,13 +101,6 @@ final class RatisStateMachine<R> extends BaseStateMachine {
         () ->
             EntryCodec.decode(entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer()));
     return NO_REPLY;
-  }
-
-  /// Called by the thread that writes the log, before each fsync.
-  @Override
-  public CompletableFuture<Void> flush(long index) {
-    logWriter.register();
-    return CompletableFuture.completedFuture(null);
   }
 
   @Override

@@ -28,6 +28,8 @@ public final class TxnCommandCodec {
   private static final int OPTIONS = 14;
   private static final int UNKNOWN = 15;
 
+  private static final List<KvVerb> KV_VERBS = List.of(KvVerb.values());
+
   public static final List<CommandKind<?>> KINDS =
       List.of(
           new CommandKind<>(
@@ -187,7 +189,7 @@ public final class TxnCommandCodec {
   }
 
   private static TxnOp kv(KvFields fields) throws IOException {
-    for (KvVerb verb : KvVerb.values()) {
+    for (KvVerb verb : KV_VERBS) {
       if (verb.number() == fields.verb()) {
         return new TxnOp.KvOp(
             verb,
