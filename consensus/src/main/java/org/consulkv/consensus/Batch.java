@@ -52,6 +52,10 @@ final class Batch<R> {
     return commands;
   }
 
+  int size() {
+    return proposals.size();
+  }
+
   /// Total length of the commands.
   long bytes() {
     long bytes = 0;

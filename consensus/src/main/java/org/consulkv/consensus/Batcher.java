@@ -191,7 +191,10 @@ final class Batcher<R> {
   }
 
   private @Nullable Batch<R> nextBatch() {
-    if (pauses > 0 || queue.isEmpty() || inFlight.size() >= limits.entriesInFlight()) {
+    if (pauses > 0
+        || queue.isEmpty()
+        || inFlight.size() >= limits.entriesInFlight()
+        || !isWorthAnEntry()) {
       return null;
     }
     var proposals =
@@ -208,6 +211,17 @@ final class Batcher<R> {
     var batch = new Batch<>(this, proposals);
     inFlight.add(batch);
     return batch;
+  }
+
+  /// An entry costs much more than a command. So a few commands wait for the end of a larger entry,
+  /// and share the next one with those that arrive meanwhile.
+  private boolean isWorthAnEntry() {
+    for (Batch<R> batch : inFlight) {
+      if (queue.size() < batch.size() && queuedBytes < limits.entryBytes()) {
+        return false;
+      }
+    }
+    return true;
   }
 
   private boolean fits(int commands, long bytes, Batch.Proposal<R> proposal) {

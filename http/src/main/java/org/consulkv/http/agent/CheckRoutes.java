@@ -1,7 +1,6 @@
 package org.consulkv.http.agent;
 
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import org.consulkv.agent.local.LocalCheck;
 import org.consulkv.agent.local.LocalState;
@@ -133,19 +132,16 @@ public final class CheckRoutes {
   private void heartbeat(ApiCall call, CheckStatus status, String output) {
     String id = call.restText();
     permissions.requireCheckId(call, id);
-    Optional<String> before = status(id);
+    boolean unchanged =
+        state.check(id).filter(local -> local.check().status().equals(status.text())).isPresent();
     if (!registrations.heartbeat(id, status, output)) {
       throw new ApiException(
           ErrorKind.REFUSED, "CheckID " + Quoting.go(id) + " does not have associated TTL");
     }
-    if (status(id).equals(before)) {
+    if (unchanged) {
       call.ok();
     } else {
       changes.respondWhenSynced(call);
     }
-  }
-
-  private Optional<String> status(String checkId) {
-    return state.check(checkId).map(local -> local.check().status());
   }
 }

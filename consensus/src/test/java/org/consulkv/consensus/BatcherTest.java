@@ -1,0 +1,54 @@
+package org.consulkv.consensus;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import org.consulkv.runtime.Bytes;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class BatcherTest {
+  private final List<Batch<String>> entries = new ArrayList<>();
+  private final Batcher<String> batcher = new Batcher<>(LogLimits.DEFAULT, entries::add);
+
+  @BeforeEach
+  void leaveOneEntryOfFiveCommandsInFlight() {
+    propose(7, 1);
+    complete(0);
+    complete(1);
+  }
+
+  @Test
+  void aFewCommandsWaitUntilALargerEntryIsComplete() {
+    propose(4, 1);
+    assertThat(entries).map(Batch::size).containsExactly(1, 1, 5);
+
+    complete(2);
+
+    assertThat(entries).map(Batch::size).containsExactly(1, 1, 5, 4);
+  }
+
+  @Test
+  void asManyCommandsDoNotWait() {
+    propose(5, 1);
+    assertThat(entries).map(Batch::size).containsExactly(1, 1, 5, 5);
+  }
+
+  @Test
+  void aFullEntryDoesNotWait() {
+    propose(1, LogLimits.DEFAULT.entryBytes());
+    assertThat(entries).map(Batch::size).containsExactly(1, 1, 5, 1);
+  }
+
+  private void propose(int commands, int bytes) {
+    for (int i = 0; i < commands; i++) {
+      var _ = batcher.propose(Bytes.owning(new byte[bytes]));
+    }
+  }
+
+  private void complete(int entry) {
+    entries.get(entry).complete(Collections.nCopies(entries.get(entry).size(), "done"));
+  }
+}
