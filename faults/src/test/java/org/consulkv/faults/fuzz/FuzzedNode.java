@@ -95,6 +95,8 @@ final class FuzzedNode implements AutoCloseable {
   }
 
   private void createObjects() {
+    // Otherwise an agent that has a leaf certificate creates the authority again after each reset.
+    assertThat(client.get("/v1/connect/ca/roots", TIMEOUT).reply().status()).isEqualTo(200);
     for (String key : List.of("a", "a/b", "x/y/z", "é", "lock")) {
       client.put("/v1/kv/" + Client.escape(key), CONFIDENTIAL + key).reply();
     }
