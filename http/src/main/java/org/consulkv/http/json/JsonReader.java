@@ -6,8 +6,13 @@ import com.fasterxml.jackson.core.JsonParseException;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.io.JsonEOFException;
+import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.deser.std.JsonNodeDeserializer;
+import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.regex.Matcher;
@@ -17,10 +22,29 @@ import org.consulkv.server.hcl.JsonSyntaxParser;
 /// Parses request bodies as Go does: anything after the first JSON value is ignored, and errors
 /// have Go's text.
 public final class JsonReader {
-  private static final ObjectMapper MAPPER = new ObjectMapper();
+  private static final ObjectMapper MAPPER =
+      new ObjectMapper()
+          .registerModule(
+              new SimpleModule().addDeserializer(JsonNode.class, new TreeDeserializer()));
   private static final Pattern CHARACTER = Pattern.compile("\\('(.)' \\(code");
 
   private JsonReader() {}
+
+  /// Moves a repeated field to the end, so that it also overrides spellings in another case.
+  private static final class TreeDeserializer extends JsonNodeDeserializer {
+    @Override
+    protected void _handleDuplicateField(
+        JsonParser parser,
+        DeserializationContext context,
+        JsonNodeFactory factory,
+        String name,
+        ObjectNode object,
+        JsonNode earlier,
+        JsonNode later) {
+      object.remove(name);
+      object.set(name, later);
+    }
+  }
 
   /// Parses the first value of the body.
   public static JsonNode read(byte[] body) throws JsonDecodeException {
