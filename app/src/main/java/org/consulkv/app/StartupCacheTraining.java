@@ -56,14 +56,16 @@ final class StartupCacheTraining {
     return status;
   }
 
-  /// Any response is good enough: on a busy machine, the leader can change.
+  /// Tolerates server errors: on a busy machine, the leader can change.
   private static void put(String[] urlAndBody) throws IOException {
     var request =
         (HttpURLConnection) URI.create(urlAndBody[0]).toURL().openConnection(Proxy.NO_PROXY);
     request.setRequestMethod("PUT");
+    request.setReadTimeout((int) TIMEOUT.toMillis());
     request.setDoOutput(true);
     request.getOutputStream().write(urlAndBody[1].getBytes(StandardCharsets.UTF_8));
-    if (request.getResponseCode() == HttpURLConnection.HTTP_OK) {
+    if (request.getResponseCode() < HttpURLConnection.HTTP_INTERNAL_ERROR) {
+      // Throws if the request was refused.
       request.getInputStream().transferTo(OutputStream.nullOutputStream());
     }
   }
