@@ -14,8 +14,8 @@ import org.consulkv.runtime.LogException;
 import org.consulkv.runtime.LogException.Reason;
 import org.jspecify.annotations.Nullable;
 
-/// Group commit: commands that arrive while entries are in flight share the next entry. A single
-/// command is appended at once by the thread that proposes it; under load, the thread that
+/// Group commit: commands that arrive while entries are in flight share the next entry. On an idle
+/// log, a command is appended at once by the thread that proposes it; under load, the thread that
 /// completes an entry appends the next one.
 ///
 /// One thread at a time appends, so commands keep the order in which they were proposed.

@@ -16,7 +16,7 @@ import org.apache.ratis.server.raftlog.RaftLog;
 final class LogWriterThread {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(2);
 
-  /// Time for a write in progress. A slower one fails, and is not acknowledged.
+  /// Time for a write in progress. Interrupting a slower one leaves the files as after a crash.
   private static final Duration GRACE_PERIOD = Duration.ofMillis(15);
 
   private final ExecutorService executor;

@@ -86,7 +86,7 @@ final class RaftReceiver {
   /// Processes a part of a snapshot.
   ///
   /// Each part contains the leader's latest configuration. Ratis would take it even from a part
-  /// that it rejects, and drop it again when entries arrive that precede it. So it is passed on
+  /// that it rejects, and drop it again when entries arrive that precede it. So Ratis receives it
   /// only when the snapshot is installed, and with an index that the snapshot covers.
   InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request)
       throws IOException {

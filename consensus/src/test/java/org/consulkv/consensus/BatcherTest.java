@@ -31,7 +31,7 @@ class BatcherTest {
   }
 
   @Test
-  void asManyCommandsDoNotWait() {
+  void aQueueAsLargeAsTheEntryInFlightDoesNotWait() {
     propose(5, 1);
     assertThat(entries).map(Batch::size).containsExactly(1, 1, 5, 5);
   }

@@ -9,6 +9,8 @@ import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.stream.IntStream;
 import org.consulkv.runtime.Bytes;
 import org.consulkv.runtime.Invariant;
 import org.consulkv.runtime.LogException.Reason;
@@ -73,6 +75,19 @@ class RatisLogTest {
     List<String> commands = server.commitMany("c", 2000);
     assertThat(server.stateMachine().commands()).isEqualTo(commands);
     assertThat(server.stateMachine().entrySizes().size()).isLessThan(500);
+  }
+
+  @Test
+  void keepsAcknowledgedCommandsWhenItIsClosedUnderLoad() throws IOException {
+    var outcomes =
+        IntStream.range(0, 500).mapToObj(_ -> server.propose("x".repeat(10_000))).toList();
+    outcomes.get(50).orTimeout(60, SECONDS).join();
+
+    server.reopen();
+
+    long acknowledged =
+        outcomes.stream().filter(outcome -> outcome.state() == Future.State.SUCCESS).count();
+    assertThat(server.commit("next")).isGreaterThan(acknowledged);
   }
 
   @Test

@@ -66,8 +66,8 @@ public final class LeafCache implements AutoCloseable {
   /// The least recently used entry comes first.
   private final Map<Key, Entry> entries = new LinkedHashMap<>(16, 0.75f, true);
 
-  /// Entries without a valid certificate, and those that have waited for half of its remaining
-  /// life.
+  /// Entries without a valid certificate, and those that have waited for half of their
+  /// certificate's remaining life.
   private final LinkedHashSet<Entry> queue = new LinkedHashSet<>();
 
   private final LinkedHashSet<Entry> renewals = new LinkedHashSet<>();
