@@ -12,7 +12,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
-import java.util.StringTokenizer;
 import java.util.TreeMap;
 import org.consulkv.config.KeySpec.Kind;
 import org.consulkv.config.KeySpec.State;
@@ -54,11 +53,12 @@ final class KeySchema {
   }
 
   private static KeySpec spec(String line) {
-    StringTokenizer words =
-        new StringTokenizer(line); // faster than a regular expression, at every start
-    Invariant.check(words.countTokens() == 3, "not a key's line: %s", line);
-    String name = words.nextToken();
-    String kind = words.nextToken();
+    // Faster than a regular expression or a tokenizer, at every start.
+    int nameEnd = line.indexOf(' ');
+    int kindEnd = line.lastIndexOf(' ');
+    Invariant.check(nameEnd < kindEnd, "not a key's line: %s", line);
+    String name = line.substring(0, nameEnd);
+    String kind = line.substring(nameEnd, kindEnd).trim();
     String block = null;
     if (kind.endsWith("}")) {
       block = kind.substring(1, kind.length() - 1);
@@ -70,7 +70,7 @@ final class KeySchema {
       block = kind.substring(1, kind.length() - 1);
       kind = "named_blocks";
     }
-    String[] state = words.nextToken().split(":", 2);
+    String[] state = line.substring(kindEnd + 1).split(":", 2);
     return new KeySpec(
         name,
         Kind.valueOf(kind.toUpperCase(Locale.ROOT)),

@@ -27,7 +27,7 @@ import org.consulkv.server.acl.AclResolver;
 /// Threading: immutable, so thread-safe.
 public final class ApiDispatcher implements RequestHandlers {
   private final ApiConfig config;
-  private final Routes routes;
+  private final LazyRoutes routes;
   private final RequestRouting routing;
   private final AccessControl access;
   private final AuditLog audit;
@@ -38,7 +38,7 @@ public final class ApiDispatcher implements RequestHandlers {
 
   public ApiDispatcher(
       ApiConfig config,
-      Routes routes,
+      LazyRoutes routes,
       RequestRouting routing,
       AccessControl access,
       AuditLog audit,
@@ -72,7 +72,7 @@ public final class ApiDispatcher implements RequestHandlers {
   }
 
   Routes routes() {
-    return routes;
+    return routes.complete();
   }
 
   RequestRouting routing() {
@@ -135,7 +135,7 @@ public final class ApiDispatcher implements RequestHandlers {
     }
     Route route = routes.find(path.text());
     if (route == null) {
-      return routes.lacksSlash(path.text())
+      return routes().lacksSlash(path.text())
           ? redirect(method, new RequestPath(path.text() + "/"), target)
           : outside(method, path.text(), head.headers());
     }

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import javax.net.ssl.KeyManager;
 import org.consulkv.agent.Agent;
 import org.consulkv.config.AgentConfig;
@@ -189,7 +190,7 @@ public final class HttpServer implements AutoCloseable {
         agent.requestLimiter());
   }
 
-  private static Routes routes(
+  private static LazyRoutes routes(
       Agent agent, Server server, ApiConfig config, RequestRouting routing, Executor mayBlock) {
     ReadHandler reading =
         new ReadHandler(
@@ -201,9 +202,35 @@ public final class HttpServer implements AutoCloseable {
             config.maxWait(),
             agent.metrics().counter("rpc.query"));
     agent.metrics().gauge("rpc.queries_blocking", () -> server.blockingQueries().parked());
-    Routes routes = new Routes();
-    new KvRoutes(reading, server.kv(), routing, new ChangeFeeds(reading, routing, server))
-        .addTo(routes, config.maxValueBytes());
+    var kv = new KvRoutes(reading, server.kv(), routing, new ChangeFeeds(reading, routing, server));
+    Supplier<Routes> kvAndStatus =
+        () -> {
+          Routes routes = new Routes();
+          kv.addTo(routes, config.maxValueBytes());
+          new StatusRoutes(server.raft(), routing).addTo(routes);
+          return routes;
+        };
+    Routes initial = kvAndStatus.get();
+    initial.measure(agent.metrics(), config.nodeName());
+    return new LazyRoutes(
+        initial,
+        () -> {
+          Routes routes = kvAndStatus.get();
+          addRemaining(agent, server, config, reading, routing, mayBlock, routes);
+          routes.measure(agent.metrics(), config.nodeName());
+          UnsupportedEndpoints.addTo(routes, routing);
+          return routes;
+        });
+  }
+
+  private static void addRemaining(
+      Agent agent,
+      Server server,
+      ApiConfig config,
+      ReadHandler reading,
+      RequestRouting routing,
+      Executor mayBlock,
+      Routes routes) {
     new TxnRoutes(
             reading,
             server.transactions(),
@@ -227,7 +254,6 @@ public final class HttpServer implements AutoCloseable {
     new TopologyRoutes(reading, config.datacenter()).addTo(routes);
     new BrowsingRoutes(reading, server.failureTimes()).addTo(routes);
     new RuleRoutes(reading, routing, server.aclResolver()).addTo(routes);
-    new StatusRoutes(server.raft(), routing).addTo(routes);
     new OperatorRoutes(server.raft(), server.reads(), routing).addTo(routes);
     new ChecksumRoutes(server.store().checksums(), routing).addTo(routes);
     new AutopilotRoutes(server.autopilotRules(), server.autopilot(), server.reads(), routing)
@@ -241,9 +267,6 @@ public final class HttpServer implements AutoCloseable {
     new MetricsHistoryRoute(agent.metrics()).addTo(routes);
     new MetricsStreamRoute(agent.metrics()).addTo(routes);
     addAcl(agent, reading, routing, server, mayBlock, routes);
-    routes.measure(agent.metrics(), agent.config().node().name());
-    UnsupportedEndpoints.addTo(routes, routing);
-    return routes;
   }
 
   private static void addConnect(

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /// One path of the API: its methods, which agent may answer each, and the permission that it needs.
 ///
-/// Threading: built at start, then immutable.
+/// Threading: built by one thread, then immutable.
 public final class Route {
   /// Differences in behaviour between groups of endpoints.
   public enum Trait {

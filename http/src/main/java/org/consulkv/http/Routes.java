@@ -1,7 +1,6 @@
 package org.consulkv.http;
 
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// All routes of the API. A path that ends with a slash matches everything below it; the longest
 /// match wins.
 ///
-/// Threading: built at start, then immutable.
+/// Threading: built by one thread, then immutable.
 public final class Routes {
   private final Map<String, Route> exact = new HashMap<>();
   private final List<Route> prefixes = new ArrayList<>();
@@ -41,7 +40,7 @@ public final class Routes {
     }
     Route route = new Route(path);
     prefixes.add(route);
-    prefixes.sort(Comparator.comparingInt((Route r) -> r.path().length()).reversed());
+    prefixes.sort((a, b) -> Integer.compare(b.path().length(), a.path().length()));
     return route;
   }
 

@@ -45,7 +45,7 @@ final class GossipServerDirectory implements ServerDirectory {
     }
     synchronized (this) {
       ServerInfo old = (inWan ? wan : lan).put(member.name(), server.get());
-      return !server.get().equals(old);
+      return old == null || !old.equals(server.get());
     }
   }
 

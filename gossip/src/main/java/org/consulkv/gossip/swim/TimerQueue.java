@@ -1,6 +1,5 @@
 package org.consulkv.gossip.swim;
 
-import java.util.Comparator;
 import java.util.PriorityQueue;
 
 /// Actions to run at given times. It has no thread: its owner calls [#runDue] at the time that
@@ -8,8 +7,7 @@ import java.util.PriorityQueue;
 ///
 /// Threading: confined to the owner's loop.
 public final class TimerQueue {
-  private final PriorityQueue<Entry> entries =
-      new PriorityQueue<>(Comparator.comparingLong(Entry::atNanos).thenComparingLong(i -> i.order));
+  private final PriorityQueue<Entry> entries = new PriorityQueue<>(TimerQueue::compare);
   private long order;
 
   /// A scheduled action.
@@ -23,10 +21,6 @@ public final class TimerQueue {
       this.atNanos = atNanos;
       this.order = order;
       this.action = action;
-    }
-
-    long atNanos() {
-      return atNanos;
     }
 
     /// Prevents the action from running, if it has not run yet.
@@ -54,6 +48,12 @@ public final class TimerQueue {
       Entry entry = entries.remove();
       entry.action.run();
     }
+  }
+
+  private static int compare(Entry a, Entry b) {
+    return a.atNanos == b.atNanos
+        ? Long.compare(a.order, b.order)
+        : Long.compare(a.atNanos, b.atNanos);
   }
 
   private void dropCancelled() {

@@ -76,7 +76,6 @@ public final class HttpListener implements AutoCloseable {
   /// Loads the classes and native libraries of a listener. This takes about 0.1 s, which a
   /// background thread can do while the log is being opened.
   public static void load() {
-    ByteBufAllocator.DEFAULT.directBuffer().release();
     MultiThreadIoEventLoopGroup loop = SocketTransport.best().loops(1);
     ChannelFuture bound =
         new ServerBootstrap()
@@ -87,6 +86,8 @@ public final class HttpListener implements AutoCloseable {
             .awaitUninterruptibly();
     var _ = bound.channel().close();
     var _ = loop.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+    // Last, because only requests need it, and Netty may initialize the flight recorder here.
+    ByteBufAllocator.DEFAULT.directBuffer().release();
   }
 
   /// Starts listening.

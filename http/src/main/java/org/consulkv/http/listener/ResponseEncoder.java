@@ -9,6 +9,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.util.concurrent.FastThreadLocal;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /// Encodes responses as HTTP/1.1. All but large ones need one buffer and one write.
@@ -35,7 +36,10 @@ final class ResponseEncoder {
         }
       };
 
-  private final byte[][] statusLines = new byte[600][];
+  /// By status code; filled at the first use.
+  private final AtomicReferenceArray<byte @Nullable []> statusLines =
+      new AtomicReferenceArray<>(600);
+
   private final byte[] configuredHeaders;
 
   /// @param responseHeaders added to every response to a well-formed request
@@ -43,9 +47,6 @@ final class ResponseEncoder {
     HeaderLines lines = new HeaderLines(128);
     responseHeaders.forEach(lines::line);
     configuredHeaders = Arrays.copyOf(lines.bytes(), lines.length());
-    for (int status = 100; status < 600; status++) {
-      statusLines[status] = ascii("HTTP/1.1 " + HttpResponseStatus.valueOf(status) + "\r\n");
-    }
   }
 
   /// Writes the response without flushing, and releases it in any case.
@@ -108,10 +109,19 @@ final class ResponseEncoder {
     ChannelWrites.write(channel, copy(channel.alloc(), head, head.length()));
   }
 
+  private byte[] statusLine(int status) {
+    byte[] line = statusLines.get(status);
+    if (line == null) {
+      line = ascii("HTTP/1.1 " + HttpResponseStatus.valueOf(status) + "\r\n");
+      statusLines.set(status, line);
+    }
+    return line;
+  }
+
   private HeaderLines head(ClientExchange exchange, Response reply, boolean keepAlive) {
     HeaderLines head = SCRATCH.get();
     head.clear();
-    head.raw(statusLines[reply.status()]);
+    head.raw(statusLine(reply.status()));
     head.raw(reply.headers().bytes(), reply.headers().length());
     if (reply.fromRoute()) {
       head.raw(VARY);

@@ -1,5 +1,8 @@
 package org.consulkv.server.acl;
 
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
 /// Grants or denies access to a resource.
 ///
 /// @param name of the resource, or the start of the names it is for; empty if the resource has none
@@ -17,5 +20,21 @@ public record Rule(Resource resource, String name, boolean prefix, Access access
   /// The same rule without what it grants: rules with equal targets are merged.
   Rule target() {
     return new Rule(resource, name, prefix, Access.DENY);
+  }
+
+  // Written out because every start calls them, and the generated methods are slow to link.
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof Rule that
+        && resource == that.resource
+        && name.equals(that.name)
+        && prefix == that.prefix
+        && access == that.access;
+  }
+
+  @Override
+  public int hashCode() {
+    return Objects.hash(resource, name, prefix, access);
   }
 }

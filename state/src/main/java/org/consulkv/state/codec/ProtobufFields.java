@@ -1,5 +1,7 @@
 package org.consulkv.state.codec;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.WireFormat;
@@ -49,8 +51,14 @@ public final class ProtobufFields {
 
   public static void text(CodedOutputStream out, int field, String value) throws IOException {
     if (!value.isEmpty()) {
-      out.writeString(field, value);
+      writeText(out, field, value);
     }
+  }
+
+  /// Writes the same bytes as `writeString`, whose first call opens every jar to look for classes
+  /// of Android (ADR 0261).
+  private static void writeText(CodedOutputStream out, int field, String value) throws IOException {
+    out.writeByteArray(field, value.getBytes(UTF_8));
   }
 
   public static void bytes(CodedOutputStream out, int field, Bytes value) throws IOException {
@@ -74,7 +82,7 @@ public final class ProtobufFields {
   public static void texts(CodedOutputStream out, int field, List<String> values)
       throws IOException {
     for (String value : values) {
-      out.writeString(field, value);
+      writeText(out, field, value);
     }
   }
 
