@@ -9,6 +9,10 @@
   <artifactId>consul-kv-benchmarks</artifactId>
   <description>JMH benchmarks and a load generator</description>
 
+  <properties>
+    <maven.install.skip>true</maven.install.skip>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.netty</groupId>

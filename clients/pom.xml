@@ -10,6 +10,7 @@
   <description>Tests of third-party Consul clients against the distribution</description>
 
   <properties>
+    <maven.install.skip>true</maven.install.skip>
     <okhttp.version>5.4.0</okhttp.version>
     <kiwi.version>1.12.1</kiwi.version>
     <spring-boot.version>4.0.2</spring-boot.version>

@@ -9,6 +9,10 @@
   <artifactId>consul-kv-faults</artifactId>
   <description>Tests of real processes under faults</description>
 
+  <properties>
+    <maven.install.skip>true</maven.install.skip>
+  </properties>
+
   <dependencies>
     <!-- Only for the build order: the tests run the distribution. -->
     <dependency>
