@@ -55,7 +55,6 @@ public final class ApiCall implements RequestHandler {
   private @Nullable ResolvedToken caller;
 
   /// How often a retry was scheduled because there was no leader.
-  private int attempts;
 
   /// The client's request if this call is one of the reads that its stream consists of.
   private @Nullable ApiCall streamRequest;
@@ -332,13 +331,6 @@ public final class ApiCall implements RequestHandler {
   /// `System.nanoTime()` when the request arrived.
   public long startNanos() {
     return startNanos;
-  }
-
-  /// Counts a retry.
-  ///
-  /// @return the number of earlier retries
-  public int countAttempt() {
-    return attempts++;
   }
 
   /// The name of the agent that the client is connected to.

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class ConcurrentCollectionsTest {
@@ -22,7 +23,7 @@ class ConcurrentCollectionsTest {
   /// name`.
   private static final Pattern DECLARED =
       Pattern.compile(
-          "(\\w+)\\s*=\\s*(?:new\\s+)?"
+          "\\b(\\w++)\\s*=\\s*(?:new\\s+)?"
               + TYPES
               + "|\\b"
               + TYPES
@@ -52,6 +53,9 @@ class ConcurrentCollectionsTest {
 
   private static Set<String> concurrentCollections(String source) {
     Set<String> names = new TreeSet<>();
+    if (Stream.of("Concurrent", "CopyOnWrite", "Blocking", "ChannelGroup").noneMatch(source::contains)) {
+      return names; // much faster than the pattern
+    }
     for (MatchResult declared : DECLARED.matcher(source).results().toList()) {
       names.add(declared.group(1) != null ? declared.group(1) : declared.group(2));
     }

@@ -17,10 +17,6 @@ import org.consulkv.runtime.Timers;
 ///
 /// Threading: thread-safe.
 final class LeaderRetry {
-  /// The average delay between attempts is the timeout divided by this number, like Consul's
-  /// jitter.
-  private static final int ATTEMPTS = 16;
-
   private final Clock clock;
   private final Timers timers;
   private final RandomSource randomSource;
@@ -96,7 +92,7 @@ final class LeaderRetry {
     if (leftNanos <= 0 || skipWaiting.getAsBoolean() || (!admitted && !admit())) {
       return false;
     }
-    long stepNanos = Math.max(1, limit.toNanos() / ATTEMPTS);
+    long stepNanos = LeaderRetryPause.of(waiting.get()).toNanos();
     long delayNanos = Math.min(leftNanos, stepNanos / 2 + randomSource.below(stepNanos));
     timers.after(
         Duration.ofNanos(delayNanos),

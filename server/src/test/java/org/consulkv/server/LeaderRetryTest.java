@@ -25,7 +25,7 @@ class LeaderRetryTest {
     time.advance(Duration.ofSeconds(6));
     assertThat(answer).isNotDone();
     refusal = null;
-    time.advance(Duration.ofSeconds(1));
+    time.advance(Duration.ofMillis(30));
     assertThat(answer).isCompletedWithValue("done");
     assertThat(time.pending()).isZero();
   }
@@ -40,7 +40,20 @@ class LeaderRetryTest {
         .havingCause()
         .isInstanceOf(ApiException.class)
         .withMessage("No cluster leader");
-    assertThat(attempts).isBetween(8, 40);
+    assertThat(attempts).isBetween(300, 400);
+  }
+
+  @Test
+  void retriesLessOftenWhenManyRequestsWait() {
+    int requests = 500;
+    var crowded = new LeaderRetry(time, time, new SeededRandomSource(1), LIMIT, requests);
+    for (int i = 0; i < requests; i++) {
+      var _ = crowded.call(this::attempt);
+    }
+
+    time.advance(LIMIT);
+
+    assertThat(attempts / requests).isBetween(8, 40);
   }
 
   @Test

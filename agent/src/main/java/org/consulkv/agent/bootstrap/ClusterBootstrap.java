@@ -33,11 +33,16 @@ import org.slf4j.LoggerFactory;
 /// servers have been added, so a second cluster would need the same number of servers without a
 /// cluster.
 ///
-/// Threading: one round at a time. The lock guards `running`, `again` and `next`; `roundsToSkip`
-/// belongs to the round.
+/// Threading: one round at a time. `roundsToSkip` belongs to the round; the lock guards the other
+/// fields.
 public final class ClusterBootstrap implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterBootstrap.class);
   private static final Duration PERIOD = Duration.ofMillis(500);
+
+  /// A server joins the pool shortly before it answers calls, so the first retries come quickly.
+  private static final Duration QUICK_RETRY_PAUSE = Duration.ofMillis(40);
+
+  private static final int MAX_QUICK_RETRIES = 50;
 
   /// A candidate that did not get all votes skips fewer rounds than this, so that others can try.
   private static final int MAX_SKIPPED_ROUNDS = 4;
@@ -53,7 +58,8 @@ public final class ClusterBootstrap implements AutoCloseable {
   private final RandomSource randomSource;
   private String lastProgress = "";
   private boolean running;
-  private boolean again;
+  private Duration pause = PERIOD;
+  private int quickRetries;
   private long roundsToSkip;
   private boolean closed;
   private @Nullable Scheduled next;
@@ -112,7 +118,7 @@ public final class ClusterBootstrap implements AutoCloseable {
   /// cluster.
   void startRound() {
     synchronized (this) {
-      again = running;
+      pause = running ? Duration.ZERO : PERIOD;
       if (closed || running) {
         return;
       }
@@ -152,8 +158,14 @@ public final class ClusterBootstrap implements AutoCloseable {
   private synchronized void scheduleNext() {
     running = false;
     if (!closed) {
-      next = timers.after(again ? Duration.ZERO : PERIOD, this::startRound);
-      again = false;
+      next = timers.after(pause, this::startRound);
+    }
+  }
+
+  private synchronized void retrySoon() {
+    if (!pause.isZero() && quickRetries < MAX_QUICK_RETRIES) {
+      quickRetries++;
+      pause = QUICK_RETRY_PAUSE;
     }
   }
 
@@ -185,6 +197,7 @@ public final class ClusterBootstrap implements AutoCloseable {
             Optional<ServerReport> report = reports.get(i).join();
             if (report.isEmpty()) { // a starting server listens before it answers
               logProgress("Waiting for a server to answer", "server", others.get(i).name());
+              retrySoon();
               return CompletableFuture.completedFuture(null);
             }
             exists |= hasLog(report.get());

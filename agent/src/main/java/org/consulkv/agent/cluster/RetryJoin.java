@@ -20,13 +20,16 @@ import org.slf4j.LoggerFactory;
 /// two separate pools.
 ///
 /// The attempts are one interval apart. Within the first interval there are additional early
-/// attempts, the first after a second and the others with growing pauses, so that agents that start
+/// attempts, the first after 125 ms and the others with growing pauses, so that agents that start
 /// together join quickly. Early attempts do not count for the limit of attempts.
 ///
 /// Threading: guarded by its own lock; attempts run on the executor, one at a time.
 final class RetryJoin implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("agent");
-  private static final Duration FIRST_DELAY = Duration.ofSeconds(1);
+  private static final Duration FIRST_DELAY = Duration.ofMillis(125);
+
+  /// Failures before a shorter pause are not logged, unless the attempt counts.
+  private static final Duration MIN_LOGGED_DELAY = Duration.ofSeconds(2);
 
   private final String label;
   private final JoinConfig.Retry config;
@@ -108,7 +111,8 @@ final class RetryJoin implements AutoCloseable {
     if (closed) {
       return;
     }
-    if (untilCounted.isZero()) {
+    boolean counts = untilCounted.isZero();
+    if (counts) {
       attempts++;
       untilCounted = config.interval();
     }
@@ -127,7 +131,7 @@ final class RetryJoin implements AutoCloseable {
       return;
     }
     Duration delay = nextDelay();
-    if (!joined) {
+    if (!joined && (counts || delay.compareTo(MIN_LOGGED_DELAY) >= 0)) {
       LOG.atWarn()
           .addKeyValue("cluster", label)
           .addKeyValue("retry_interval", GoDuration.format(delay))

@@ -1,6 +1,7 @@
 package org.consulkv.agent.router;
 
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.Optional;
 import org.consulkv.agent.router.Router.Leadership;
 import org.consulkv.runtime.Bytes;
@@ -34,6 +35,11 @@ final class LeaderCall extends RetryingCall<Optional<Bytes>> {
         router
             .rpc()
             .call(leader.get(), routedCall.method(), routedCall.request(), routedCall.maxWait()));
+  }
+
+  @Override
+  Duration pause(int retries) {
+    return router.leaderPause();
   }
 
   @Override

@@ -1,5 +1,6 @@
 package org.consulkv.agent.router;
 
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.runtime.AsyncErrors;
 import org.consulkv.runtime.Bytes;
@@ -41,6 +42,11 @@ abstract class RetryingCall<T> {
 
   /// Starts one attempt.
   abstract void attempt();
+
+  /// The mean pause before the next attempt.
+  Duration pause(int retries) {
+    return router.backoff(retries);
+  }
 
   /// Handles the answer.
   abstract void complete(Bytes answer);
@@ -107,7 +113,7 @@ abstract class RetryingCall<T> {
     }
     boolean scheduled =
         router.retryAfterPause(
-            attempts++,
+            pause(attempts++),
             routedCall.sinceNanos(),
             () -> {
               if (result.isDone()) {

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import org.consulkv.server.LeaderRetryPause;
 import org.consulkv.agent.cache.AgentCache;
 import org.consulkv.agent.cache.CacheCounters;
 import org.consulkv.agent.cache.CacheLimits;
@@ -169,17 +170,16 @@ public final class Router implements AutoCloseable {
         datacenter, dc -> new ServerSelector(() -> directory.servers(dc), randomSource));
   }
 
-  /// Holds a request that failed because there is no leader, and runs the step after a pause that
-  /// grows with the number of attempts.
+  /// Holds a request that failed because there is no leader, and runs the step after a pause.
   ///
   /// @return false if `rpc_hold_timeout` has passed, or too many requests are waiting
-  public boolean hold(int tries, long sinceNanos, Runnable step) {
+  public boolean hold(long sinceNanos, Runnable step) {
     if (!reserveWaitingPlace()) {
       return false;
     }
     boolean scheduled =
         retryAfterPause(
-            tries,
+            leaderPause(),
             sinceNanos,
             () -> {
               releaseWaitingPlace();
@@ -209,15 +209,26 @@ public final class Router implements AutoCloseable {
     waiting.decrementAndGet();
   }
 
-  /// Runs the step after a pause that grows with the number of attempts.
+  /// The pause of a server that waits for a leader.
+  Duration leaderPause() {
+    return LeaderRetryPause.of(waiting.get());
+  }
+
+  /// The pause of an agent that waits for a server. It grows with each attempt, because thousands
+  /// of agents may be waiting.
+  Duration backoff(int attempts) {
+    return config.pause(attempts);
+  }
+
+  /// Runs the step after 50 to 150 % of the pause.
   ///
   /// @return false if `rpc_hold_timeout` has passed
-  boolean retryAfterPause(int tries, long sinceNanos, Runnable step) {
+  boolean retryAfterPause(Duration mean, long sinceNanos, Runnable step) {
     long leftNanos = config.holdTimeout().toNanos() - (clock.nanos() - sinceNanos);
     if (leftNanos <= 0) {
       return false;
     }
-    long pause = config.pause(tries).toNanos();
+    long pause = mean.toNanos();
     long delay = Math.min(leftNanos, pause / 2 + randomSource.below(pause));
     timers.after(Duration.ofNanos(delay), step);
     return true;

@@ -264,7 +264,7 @@ final class BootstrapSimulation {
               answer.complete(question.apply(other));
             } else {
               time.after(
-                  Duration.ofSeconds(2),
+                  starting.contains(target) ? Duration.ZERO : Duration.ofSeconds(2),
                   () -> answer.completeExceptionally(new IllegalStateException("no answer")));
             }
           });

@@ -58,6 +58,20 @@ class ClusterBootstrapTest {
   }
 
   @Test
+  void continuesSoonAfterAStartingServerAnswers() {
+    servers.starting.add("c");
+    for (String id : List.of("c", "b", "a")) {
+      servers.start(id, 3);
+    }
+    servers.time.advance(Duration.ofMillis(100));
+
+    servers.starting.clear();
+    servers.time.advance(Duration.ofMillis(100));
+
+    assertThat(servers.serving()).hasSize(1);
+  }
+
+  @Test
   void retriesUntilTheLogReturnsItsMembers() {
     servers.withoutLog.add("a");
     for (String id : List.of("a", "b", "c")) {

@@ -1,5 +1,6 @@
 package org.consulkv.agent.cluster;
 
+import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -37,23 +38,23 @@ class RetryJoinTest {
   void retriesUntilOneWasJoined() {
     start(0, "a");
     time.advance(ofSeconds(95));
-    assertThat(tried).hasSize(8);
+    assertThat(tried).hasSize(11);
     up.add("a");
     time.advance(ofMinutes(5));
-    assertThat(tried).hasSize(9);
+    assertThat(tried).hasSize(12);
   }
 
   @Test
   void retriesWithGrowingPausesUpToTheInterval() {
     start(0, "a");
-    List<Integer> seconds = new ArrayList<>();
-    for (int second = 0; second <= 100; second++) {
-      while (seconds.size() < tried.size()) {
-        seconds.add(second);
+    List<Integer> millis = new ArrayList<>();
+    for (int now = 0; now <= 100_000; now += 125) {
+      while (millis.size() < tried.size()) {
+        millis.add(now);
       }
-      time.advance(ofSeconds(1));
+      time.advance(ofMillis(125));
     }
-    assertThat(seconds).containsExactly(0, 1, 3, 7, 15, 30, 60, 90);
+    assertThat(millis).containsExactly(0, 125, 375, 875, 1_875, 3_875, 7_875, 15_875, 30_000, 60_000, 90_000);
   }
 
   @Test
@@ -61,7 +62,7 @@ class RetryJoinTest {
     up.add("a");
     start(0, "a", "b");
     time.advance(ofMinutes(1));
-    assertThat(tried).containsExactly("a", "b", "b", "b", "b", "b", "b", "b");
+    assertThat(tried).containsExactly("a", "b", "b", "b", "b", "b", "b", "b", "b", "b", "b");
   }
 
   @Test
@@ -71,7 +72,7 @@ class RetryJoinTest {
     assertThat(gaveUp).isFalse();
     time.advance(ofMinutes(5));
     assertThat(gaveUp).isTrue();
-    assertThat(tried).hasSize(3 + 4);
+    assertThat(tried).hasSize(3 + 7);
   }
 
   @Test

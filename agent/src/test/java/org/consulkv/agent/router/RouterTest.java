@@ -47,7 +47,7 @@ class RouterTest {
     assertThat(answer).isNotDone();
 
     cluster.leader = Optional.of("s2");
-    cluster.time.advance(Duration.ofSeconds(1));
+    cluster.time.advance(Duration.ofMillis(30));
     assertThat(answer.join()).contains(Bytes.utf8("s2"));
   }
 

@@ -132,7 +132,6 @@ public final class RequestForwarder {
     return server
         && !streams(call)
         && router.hold(
-            call.countAttempt(),
             call.startNanos(),
             () -> call.exchange().loop().execute(() -> toLeader(call)));
   }

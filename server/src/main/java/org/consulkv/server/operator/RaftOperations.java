@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -21,17 +22,21 @@ import org.consulkv.server.membership.ClusterMembers;
 /// Threading: thread-safe.
 public final class RaftOperations {
   private final Supplier<LogStatus> log;
+  private final BooleanSupplier hasState;
   private final LogMembership membership;
   private final ClusterMembers pool;
   private final Consumer<String> removing;
 
+  /// @param hasState whether this server has applied a command
   /// @param removing receives the id of a server before it is removed
   public RaftOperations(
       Supplier<LogStatus> log,
+      BooleanSupplier hasState,
       LogMembership membership,
       ClusterMembers pool,
       Consumer<String> removing) {
     this.log = log;
+    this.hasState = hasState;
     this.membership = membership;
     this.pool = pool;
     this.removing = removing;
@@ -57,7 +62,13 @@ public final class RaftOperations {
   }
 
   /// Host and port of the leader's server address; empty if there is no leader.
+  ///
+  /// Scripts wait for this before they use a new cluster. A follower therefore names its leader
+  /// only after the first command, because the leader accepts none during the bootstrap.
   public String leader() {
+    if (!hasState.getAsBoolean() && !log.get().leads()) {
+      return "";
+    }
     return configuration().servers().stream()
         .filter(RaftConfiguration.Server::leader)
         .map(RaftConfiguration.Server::address)
