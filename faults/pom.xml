@@ -10,6 +10,7 @@
   <description>Tests of real processes under faults</description>
 
   <properties>
+    <faults.parallel>true</faults.parallel>
     <maven.install.skip>true</maven.install.skip>
   </properties>
 
@@ -59,6 +60,7 @@
         <configuration>
           <systemPropertyVariables>
             <consul.dist>${project.basedir}/../app/target/dist</consul.dist>
+            <junit.jupiter.execution.parallel.enabled>${faults.parallel}</junit.jupiter.execution.parallel.enabled>
           </systemPropertyVariables>
         </configuration>
         <executions>
@@ -78,4 +80,20 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- The clients of the long form never pause, so one test class uses the whole machine. -->
+    <profile>
+      <id>long-faults</id>
+      <activation>
+        <property>
+          <name>faults</name>
+          <value>long</value>
+        </property>
+      </activation>
+      <properties>
+        <faults.parallel>false</faults.parallel>
+      </properties>
+    </profile>
+  </profiles>
 </project>

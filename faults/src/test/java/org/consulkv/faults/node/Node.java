@@ -143,10 +143,11 @@ public final class Node implements Endpoint, AutoCloseable {
     return launched.isAlive();
   }
 
-  /// In the short form, processes end before the optimizing compiler pays off.
+  /// Most processes end before the optimizing compiler pays off, so only the long form uses it.
   private String javaOptions() {
-    boolean shortForm = !"long".equals(System.getProperty("faults"));
-    return (shortForm ? "-XX:TieredStopAtLevel=1 -XX:-AOTReplayTraining " : "")
+    boolean longForm = "long".equals(System.getProperty("faults"));
+    boolean optimize = Boolean.parseBoolean(System.getProperty("faults.optimize", "" + longForm));
+    return (optimize ? "" : "-XX:TieredStopAtLevel=1 -XX:-AOTReplayTraining ")
         + "-Dio.netty.leakDetection.level=simple "
         + settings.javaOptions();
   }
