@@ -54,8 +54,6 @@ public final class ApiCall implements RequestHandler {
   /// The caller's token; null while access control is disabled, and until the token is resolved.
   private @Nullable ResolvedToken caller;
 
-  /// How often a retry was scheduled because there was no leader.
-
   /// The client's request if this call is one of the reads that its stream consists of.
   private @Nullable ApiCall streamRequest;
 

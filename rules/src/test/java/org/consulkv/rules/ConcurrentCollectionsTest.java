@@ -53,7 +53,8 @@ class ConcurrentCollectionsTest {
 
   private static Set<String> concurrentCollections(String source) {
     Set<String> names = new TreeSet<>();
-    if (Stream.of("Concurrent", "CopyOnWrite", "Blocking", "ChannelGroup").noneMatch(source::contains)) {
+    if (Stream.of("Concurrent", "CopyOnWrite", "Blocking", "ChannelGroup")
+        .noneMatch(source::contains)) {
       return names; // much faster than the pattern
     }
     for (MatchResult declared : DECLARED.matcher(source).results().toList()) {

@@ -173,7 +173,12 @@ public final class Server implements AutoCloseable {
             clock,
             timers);
     raft =
-        new RaftOperations(log::status, () -> !store.snapshot().isNew(), context.membership(), context.pool(), autopilot::keepOut);
+        new RaftOperations(
+            log::status,
+            () -> !store.snapshot().isNew(),
+            context.membership(),
+            context.pool(),
+            autopilot::keepOut);
     duties =
         new LeaderDuties(
             upgrade,

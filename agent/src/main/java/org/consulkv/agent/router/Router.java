@@ -12,7 +12,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
-import org.consulkv.server.LeaderRetryPause;
 import org.consulkv.agent.cache.AgentCache;
 import org.consulkv.agent.cache.CacheCounters;
 import org.consulkv.agent.cache.CacheLimits;
@@ -26,6 +25,7 @@ import org.consulkv.runtime.RandomSource;
 import org.consulkv.runtime.Timers;
 import org.consulkv.runtime.Timers.Scheduled;
 import org.consulkv.runtime.rpc.RpcClient;
+import org.consulkv.server.LeaderRetryPause;
 
 /// Sends requests to the leader, to any server of this datacenter, and to other datacenters. While
 /// no server can answer, requests wait and are retried up to `rpc_hold_timeout`.

@@ -42,7 +42,8 @@ final class StreamingCall {
         }
       }
       CompletableFuture<Void> pause = new CompletableFuture<>();
-      if (!router.retryAfterPause(router.backoff(attempts), sinceNanos, () -> pause.complete(null))) {
+      if (!router.retryAfterPause(
+          router.backoff(attempts), sinceNanos, () -> pause.complete(null))) {
         throw unreachable(destination);
       }
       pause.join();

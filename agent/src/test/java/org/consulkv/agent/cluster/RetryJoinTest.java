@@ -54,7 +54,8 @@ class RetryJoinTest {
       }
       time.advance(ofMillis(125));
     }
-    assertThat(millis).containsExactly(0, 125, 375, 875, 1_875, 3_875, 7_875, 15_875, 30_000, 60_000, 90_000);
+    assertThat(millis)
+        .containsExactly(0, 125, 375, 875, 1_875, 3_875, 7_875, 15_875, 30_000, 60_000, 90_000);
   }
 
   @Test

@@ -132,8 +132,7 @@ public final class RequestForwarder {
     return server
         && !streams(call)
         && router.hold(
-            call.startNanos(),
-            () -> call.exchange().loop().execute(() -> toLeader(call)));
+            call.startNanos(), () -> call.exchange().loop().execute(() -> toLeader(call)));
   }
 
   /// Refuses a request that was forwarded too often: agents that disagree about the leader or a

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Optional;
 import org.consulkv.runtime.LogMembership;
 import org.consulkv.runtime.LogStatus;
-import org.consulkv.server.ServerConfig;
 import org.consulkv.server.ClusterContext;
+import org.consulkv.server.ServerConfig;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -21,11 +21,17 @@ class RaftOperationsTest {
   })
   void aFollowerNamesTheLeaderAfterTheFirstCommand(
       String id, LogStatus.Role role, boolean hasState, String expected) {
-    var peers = List.of(new LogStatus.Peer("a", "10.0.0.1:8300", true), new LogStatus.Peer("b", "10.0.0.2:8300", true));
-    var status = new LogStatus(id, role, Optional.of("a"), peers, 1, 1, 1, 1, 1, 1, 0, 0, 0, Duration.ZERO);
+    var peers =
+        List.of(
+            new LogStatus.Peer("a", "10.0.0.1:8300", true),
+            new LogStatus.Peer("b", "10.0.0.2:8300", true));
+    var status =
+        new LogStatus(id, role, Optional.of("a"), peers, 1, 1, 1, 1, 1, 1, 0, 0, 0, Duration.ZERO);
     var pool = ClusterContext.none(ServerConfig.of("b", "b", "dc1", "10.0.0.2")).pool();
 
-    var raft = new RaftOperations(() -> status, () -> hasState, LogMembership.fixed("unused"), pool, _ -> {});
+    var raft =
+        new RaftOperations(
+            () -> status, () -> hasState, LogMembership.fixed("unused"), pool, _ -> {});
 
     assertThat(raft.leader()).isEqualTo(expected);
   }
