@@ -61,7 +61,7 @@ class ConfigRoutesTest {
           {"Kind":"service-defaults","Name":"x","Namespace":"other"} | 400 | invalid config key "Namespace"
           {"Kind":"proxy-defaults","Name":"x"} | 500 | only "global" is supported
           {"Kind":"service-resolver","Name":"x","ConnectTimeout":"soon"} | 400 | ConnectTimeout
-          {"Kind":"service-splitter","Name":"x","Splits":[{"Weight":33.33},{"Weight":66.66}]} | 500 | must be 100, not 99.990000
+          {"Kind":"service-splitter","Name":"x","Splits":[{"Weight":33.33},{"Weight":66.66,"Service":"y"}]} | 500 | must be 100, not 99.990000
           {"Kind":"service-router","Name":"x","Routes":[{},{"Match":{"HTTP":{"PathPrefix":"a"}}}]} | 500 | Route[1] PathPrefix
           {"Kind":"terminating-gateway","Name":"x","Services":[{"Name":"a"},{"Name":"a"}]} | 500 | more than once
           {"Kind":["mesh"]} | 400 | Kind value in payload is not a string

@@ -80,7 +80,8 @@ class ConnectRoutesTest {
     assertThat(created.at("/Meta/k").asText()).isEqualTo("v");
     assertThat(allowed("a", "old")).isTrue();
 
-    call("PUT", path, body.replace("allow", "deny"));
+    assertThat(call("PUT", path, body.replace("allow", "deny")).path("ID"))
+        .isEqualTo(created.required("ID"));
     assertThat(allowed("a", "old")).isFalse();
     assertThat(call("GET", path, "").required("CreatedAt")).isEqualTo(created.path("CreatedAt"));
     assertThat(send("PUT", path, MANAGEMENT, body.replace("old", "new")).text())
@@ -88,7 +89,8 @@ class ConnectRoutesTest {
 
     call("DELETE", path, "");
     assertThat(send("GET", path, MANAGEMENT, "").status()).isEqualTo(404);
-    assertThat(send("DELETE", INTENTIONS + "/", MANAGEMENT, "").status()).isEqualTo(404);
+    assertThat(send("DELETE", INTENTIONS + "/", MANAGEMENT, "").text())
+        .startsWith("Cannot delete non-existent intention");
     assertThat(allowed("b", "old")).isTrue();
   }
 
@@ -122,7 +124,8 @@ class ConnectRoutesTest {
     call("PUT", exact("other", "db"), ALLOW);
     String token = api.token("service \"mine\" { policy = \"write\" intentions = \"write\" }");
     assertThat(json(send("GET", INTENTIONS, token, "")).findValuesAsText("SourceName"))
-        .containsExactly("mine");
+        .contains("mine")
+        .doesNotContain("other");
     assertThat(send("DELETE", exact("mine", "db"), token, "").status()).isEqualTo(403);
     assertThat(
             send("GET", INTENTIONS + "/match?by=destination&name=mine&name=db", token, "").status())

@@ -101,7 +101,8 @@ class DiscoveryChainRoutesTest {
   @Test
   void refusesAChainThatGrowsExponentially() throws IOException {
     for (int i = 0; i < 15; i++) {
-      split("x" + i, "x" + (i + 1), "x" + (i + 1));
+      split("x" + i, "x" + (i + 1), "y" + (i + 1));
+      split("y" + i, "x" + (i + 1), "y" + (i + 1));
     }
     assertThat(api.send(RunningApi.MANAGEMENT, "GET", CHAIN + "x0", "").text())
         .contains("too many splits");

@@ -55,7 +55,8 @@ final class CatalogReader {
   }
 
   List<Health> connectHealth(String service) {
-    return readable(CatalogQueries.connectHealth(snapshot, watches, service));
+    List<Health> proxies = readable(CatalogQueries.connectHealth(snapshot, watches, service));
+    return caller.allows(Resource.SERVICE, Access.READ, service) ? proxies : List.of();
   }
 
   private List<Health> readable(Indexed<List<Health>> found) {

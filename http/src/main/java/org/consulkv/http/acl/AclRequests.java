@@ -10,6 +10,7 @@ import java.util.function.Supplier;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.Headers;
 import org.consulkv.http.RequestRouting;
+import org.consulkv.http.Route;
 import org.consulkv.http.access.Permission;
 import org.consulkv.http.access.ResultFilter;
 import org.consulkv.http.audit.AuditResources;
@@ -100,6 +101,11 @@ final class AclRequests {
     return rest;
   }
 
+  /// A write to a path that ends with a slash instead of an id creates an entry.
+  static Route.Endpoint createOrUpdate(Route.Endpoint create, Route.Endpoint update) {
+    return call -> (call.restText().isEmpty() ? create : update).answer(call);
+  }
+
   Snapshot state() {
     return reading.snapshot();
   }
@@ -131,7 +137,7 @@ final class AclRequests {
               AclQueries.tokenBySecret(state(), WatchSet.NONE, call.effectiveToken());
           Optional<Token> valid = found.value().filter(token -> !token.isExpired(clock.now()));
           if (valid.isPresent() && options.blocks()) {
-            reading.answerPublic(
+            reading.awaitOwnToken(
                 call,
                 options,
                 new TokenReads.BySecret(call.effectiveToken(), clock, call.pretty()));

@@ -37,10 +37,7 @@ final class AclTokenRoutes {
     routes
         .at("/v1/acl/token/")
         .onBlockingGet(AclRequests.READ, primary.unlessReplicated(this::read))
-        .on(
-            "PUT",
-            Permission.ACL_WRITE,
-            call -> (call.restText().isEmpty() ? create : update).answer(call))
+        .on("PUT", Permission.ACL_WRITE, AclRequests.createOrUpdate(create, update))
         .on("DELETE", Permission.ACL_WRITE, primary.unlessLocal(this::named, this::delete))
         .with(ERRORS_CARRY_META);
     routes

@@ -33,7 +33,10 @@ final class AuthMethodRoutes {
     routes
         .at("/v1/acl/auth-method/")
         .onBlockingGet(AclRequests.READ, this::readMethod)
-        .on("PUT", Permission.ACL_WRITE, this::updateMethod)
+        .on(
+            "PUT",
+            Permission.ACL_WRITE,
+            AclRequests.createOrUpdate(this::createMethod, this::updateMethod))
         .on("DELETE", Permission.ACL_WRITE, this::deleteMethod)
         .with(ERRORS_CARRY_META);
     routes
@@ -45,7 +48,10 @@ final class AuthMethodRoutes {
     routes
         .at("/v1/acl/binding-rule/")
         .onBlockingGet(AclRequests.READ, this::readRule)
-        .on("PUT", Permission.ACL_WRITE, this::updateRule)
+        .on(
+            "PUT",
+            Permission.ACL_WRITE,
+            AclRequests.createOrUpdate(this::createRule, this::updateRule))
         .on("DELETE", Permission.ACL_WRITE, this::deleteRule)
         .with(ERRORS_CARRY_META);
     routes

@@ -30,7 +30,10 @@ final class PolicyRoutes {
     routes
         .at("/v1/acl/policy/")
         .onBlockingGet(AclRequests.READ, this::readPolicy)
-        .on("PUT", Permission.ACL_WRITE, primary.always(this::updatePolicy))
+        .on(
+            "PUT",
+            Permission.ACL_WRITE,
+            primary.always(AclRequests.createOrUpdate(this::createPolicy, this::updatePolicy)))
         .on("DELETE", Permission.ACL_WRITE, primary.always(this::deletePolicy))
         .with(ERRORS_CARRY_META);
     routes
@@ -46,7 +49,10 @@ final class PolicyRoutes {
     routes
         .at("/v1/acl/role/")
         .onBlockingGet(AclRequests.READ, this::readRole)
-        .on("PUT", Permission.ACL_WRITE, primary.always(this::updateRole))
+        .on(
+            "PUT",
+            Permission.ACL_WRITE,
+            primary.always(AclRequests.createOrUpdate(this::createRole, this::updateRole)))
         .on("DELETE", Permission.ACL_WRITE, primary.always(this::deleteRole))
         .with(ERRORS_CARRY_META);
     routes

@@ -8,6 +8,7 @@ import org.consulkv.agent.local.LocalService;
 import org.consulkv.agent.local.LocalState;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.Headers;
+import org.consulkv.http.access.TokenWatch;
 import org.consulkv.http.listener.PendingResponse;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;
@@ -25,12 +26,14 @@ final class BlockingServiceRead implements PendingResponse {
   private final ServiceJson serviceJson;
   private final String id;
   private final String knownHash;
+  private final TokenWatch token;
   private @Nullable Subscription subscription;
   private @Nullable Future<?> timer;
   private boolean ended;
 
   BlockingServiceRead(ApiCall call, LocalState state, ServiceJson serviceJson, String id) {
     this.call = call;
+    token = new TokenWatch(call, this::answerNow);
     this.state = state;
     this.serviceJson = serviceJson;
     this.id = id;
@@ -50,6 +53,7 @@ final class BlockingServiceRead implements PendingResponse {
     if (!ended) {
       call.exchange().setPending(this);
       timer = call.exchange().loop().schedule(this::answerNow, waitNanos, TimeUnit.NANOSECONDS);
+      token.start();
     }
   }
 
@@ -84,6 +88,7 @@ final class BlockingServiceRead implements PendingResponse {
 
   private void end() {
     ended = true;
+    token.cancel();
     if (subscription != null) {
       subscription.close();
     }

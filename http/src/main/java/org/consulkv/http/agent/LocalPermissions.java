@@ -13,6 +13,7 @@ import org.consulkv.server.ErrorKind;
 import org.consulkv.server.acl.Access;
 import org.consulkv.server.acl.Authorizer;
 import org.consulkv.server.acl.Resource;
+import org.consulkv.server.catalog.CatalogPermissions;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Service;
 
@@ -40,6 +41,8 @@ final class LocalPermissions {
   void requireWrite(ApiCall call, ServiceDefinition definition) {
     requireService(call, definition.service().name());
     requireServiceId(call, definition.service().id());
+    CatalogPermissions.proxiedBy(definition.service())
+        .ifPresent(name -> requireService(call, name));
     definition.checks().forEach(check -> requireCheckId(call, check.id()));
     definition
         .sidecar()

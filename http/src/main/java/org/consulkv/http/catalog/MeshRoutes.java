@@ -52,7 +52,7 @@ public final class MeshRoutes {
         options,
         new CatalogReads.Instances(
             name, true, call.query().all("tag"), listOptions, WanAddresses.of(call), call.pretty()),
-        ReadableResults.INSTANCES);
+        ReadableResults.proxiesOf(name, ReadableResults.INSTANCES));
   }
 
   private void gatewayServices(ApiCall call) {
@@ -85,6 +85,6 @@ public final class MeshRoutes {
             ListOptions.of(call, CatalogSelectors.HEALTH),
             WanAddresses.of(call),
             call.pretty()),
-        ReadableResults.HEALTH);
+        ReadableResults.proxiesOf(name, ReadableResults.HEALTH));
   }
 }

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import org.consulkv.http.access.ResultFilter;
 import org.consulkv.server.acl.Access;
 import org.consulkv.server.acl.Authorizer;
@@ -51,6 +52,23 @@ final class ReadableResults {
           Resource.SERVICE);
 
   private ReadableResults() {}
+
+  /// Extends a filter for the proxies or gateways of a service: they are hidden unless the caller
+  /// may also read that service.
+  static <E> ResultFilter<List<E>> proxiesOf(String service, ResultFilter<List<E>> filter) {
+    return new ResultFilter<>(filter.passesAll(), new ProxyFilter<>(service, filter));
+  }
+
+  /// A record, so that equal blocking queries share their evaluation.
+  private record ProxyFilter<E>(String service, ResultFilter<List<E>> filter)
+      implements BiFunction<Authorizer, List<E>, List<E>> {
+    @Override
+    public List<E> apply(Authorizer caller, List<E> found) {
+      return found.isEmpty() || caller.allows(Resource.SERVICE, Access.READ, service)
+          ? filter.keep().apply(caller, found)
+          : List.of();
+    }
+  }
 
   private static Optional<NodeServices> node(Authorizer caller, Optional<NodeServices> found) {
     if (found.isEmpty()) {

@@ -1,5 +1,6 @@
 package org.consulkv.http.configentry;
 
+import java.util.ArrayList;
 import java.util.List;
 import org.consulkv.http.access.ResultFilter;
 import org.consulkv.server.acl.Access;
@@ -7,6 +8,7 @@ import org.consulkv.server.acl.Authorizer;
 import org.consulkv.server.acl.Resource;
 import org.consulkv.server.intention.Intention;
 import org.consulkv.state.configentry.ConfigEntry;
+import org.consulkv.state.configentry.ConfigValue.Fields;
 
 /// Permissions for configuration entries: for the service if an entry concerns one service, for the
 /// destination of intentions, and `mesh` for all others.
@@ -26,6 +28,7 @@ final class ConfigPermissions {
       case "proxy-defaults", "mesh" -> true;
       case "ingress-gateway", "terminating-gateway" ->
           caller.allows(Resource.SERVICE, Access.READ, name);
+      case ConfigEntry.SERVICE_INTENTIONS -> Intention.mayRead(caller, name);
       default -> caller.allows(resource(kind), Access.READ, name);
     };
   }
@@ -36,11 +39,25 @@ final class ConfigPermissions {
         : caller.allows(resource(kind), Access.WRITE, name);
   }
 
+  /// Whether the caller may read all services to which a router, splitter or resolver sends
+  /// requests.
+  static boolean mayReadTargets(Authorizer caller, ConfigEntry entry) {
+    Fields data = entry.data();
+    Fields failover = data.object("Failover");
+    List<Fields> targets = new ArrayList<>(data.objects("Splits"));
+    targets.add(data.object("Redirect"));
+    data.objects("Routes").forEach(route -> targets.add(route.object("Destination")));
+    failover.fields().keySet().forEach(subset -> targets.add(failover.object(subset)));
+    return targets.stream()
+        .map(target -> target.text("Service"))
+        .allMatch(name -> name.isEmpty() || caller.allows(Resource.SERVICE, Access.READ, name));
+  }
+
   private static Resource resource(String kind) {
     return switch (kind) {
       case "service-defaults", "service-resolver", "service-router", "service-splitter" ->
           Resource.SERVICE;
-      case "service-intentions" -> Resource.INTENTION;
+
       default -> Resource.MESH;
     };
   }

@@ -63,6 +63,7 @@ public final class ConfigRoutes {
     ConfigEntry entry = ConfigEntries.parse(body);
     call.auditResources(() -> List.of(entry.kind() + ":" + entry.name()));
     require(ConfigPermissions.mayWrite(call.caller(), entry.kind(), entry.name()));
+    require(ConfigPermissions.mayReadTargets(call.caller(), entry));
     afterBarrier(
         call,
         entry.kind(),

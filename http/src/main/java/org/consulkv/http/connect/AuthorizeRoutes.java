@@ -81,6 +81,7 @@ public final class AuthorizeRoutes {
       throw ApiCall.badRequest("Bad request: Target service must be specified");
     }
     String source = service(field(call, "ClientCertURI"));
+    call.require(Resource.INTENTION, Access.READ, target);
     reading.afterBarrier(
         call,
         reading.alwaysCached(call, target),

@@ -2,9 +2,11 @@ package org.consulkv.http.connect;
 
 import static org.consulkv.http.connect.ConnectRequests.require;
 
+import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.consulkv.base.text.Quoting;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.configentry.ConfigJson;
 import org.consulkv.http.json.JsonDecodeException;
@@ -21,6 +23,9 @@ import org.consulkv.state.configentry.ConfigValue.Text;
 ///
 /// @param source as an element of the `Sources` of a configuration entry
 record IntentionBody(String id, String destination, Fields source) {
+  private static final int MAX_TEXT_BYTES = 512;
+  private static final int MAX_KEY_BYTES = 128;
+
   /// Reads the body of a write that names both services in its parameters.
   static IntentionBody exact(ApiCall call) {
     try {
@@ -64,6 +69,7 @@ record IntentionBody(String id, String destination, Fields source) {
       require(json.text(field).isEmpty(), field + " is not supported");
     }
     require(!json.has("JWT"), "JWT is not supported");
+    requireLength("Description", json.text("Description"), MAX_TEXT_BYTES);
     Fields source =
         Fields.NONE
             .with("Name", new Text(json.text("SourceName")))
@@ -73,7 +79,11 @@ record IntentionBody(String id, String destination, Fields source) {
     Map<String, String> meta = json.textMap("Meta");
     if (meta != null && !meta.isEmpty()) {
       Map<String, ConfigValue> values = new LinkedHashMap<>();
-      meta.forEach((key, value) -> values.put(key, new Text(value)));
+      meta.forEach((key, value) -> {
+        requireLength("Meta key " + Quoting.go(key), key, MAX_KEY_BYTES);
+        requireLength("Meta value for key " + Quoting.go(key), value, MAX_TEXT_BYTES);
+        values.put(key, new Text(value));
+      });
       source = source.with(Intention.META, new Fields(values));
     }
     if (!json.objects("Permissions", "structs.IntentionPermission").isEmpty()) {
@@ -84,5 +94,11 @@ record IntentionBody(String id, String destination, Fields source) {
       }
     }
     return new IntentionBody(json.text("ID"), json.text("DestinationName"), source);
+  }
+
+  private static void requireLength(String field, String text, int maxBytes) {
+    require(
+        text.getBytes(StandardCharsets.UTF_8).length <= maxBytes,
+        field + " exceeds maximum length " + maxBytes);
   }
 }

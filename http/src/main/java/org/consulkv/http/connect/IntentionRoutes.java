@@ -21,7 +21,6 @@ import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;
-import org.consulkv.server.acl.Access;
 import org.consulkv.server.acl.Resource;
 import org.consulkv.server.intention.Intention;
 import org.consulkv.server.intention.IntentionQueries;
@@ -63,8 +62,11 @@ public final class IntentionRoutes {
     routes
         .at("/v1/connect/intentions/")
         .onBlockingGet(Permission.DECIDED_BY_ENDPOINT, guarded(routing, this::getById))
-        .on("PUT", Permission.DECIDED_BY_ENDPOINT, routing.inPrimary(byId(this::update)))
-        .on("DELETE", Permission.DECIDED_BY_ENDPOINT, routing.inPrimary(byId(this::deleteById)));
+        .on("PUT", Permission.DECIDED_BY_ENDPOINT, routing.inPrimary(byId("modify", this::update)))
+        .on(
+            "DELETE",
+            Permission.DECIDED_BY_ENDPOINT,
+            routing.inPrimary(byId("delete", this::deleteById)));
     routes
         .at("/v1/connect/intentions/exact")
         .onBlockingGet(Permission.DECIDED_BY_ENDPOINT, guarded(routing, this::get))
@@ -118,7 +120,7 @@ public final class IntentionRoutes {
 
   private static void requireMatch(ApiCall call) {
     for (String service : matchedServices(call).values()) {
-      call.require(Resource.INTENTION, Access.READ, service);
+      requirePermission(Intention.mayRead(call.caller(), service));
     }
   }
 
@@ -155,14 +157,15 @@ public final class IntentionRoutes {
     requireWrite(call, body.destination());
     require(body.id().isEmpty(), "ID must be empty when creating a new intention");
     String id = UUID.randomUUID().toString();
-    call.follow(
-        writes.create(body.destination(), id, body.source()),
-        _ ->
-            call.json(json -> {
-              json.writeStartObject();
-              json.writeStringField("ID", id);
-              json.writeEndObject();
-            }));
+    call.follow(writes.create(body.destination(), id, body.source()), _ -> sendId(call, id));
+  }
+
+  private static void sendId(ApiCall call, String id) {
+    call.json(json -> {
+      json.writeStartObject();
+      json.writeStringField("ID", id);
+      json.writeEndObject();
+    });
   }
 
   private void update(ApiCall call, Intention before) {
@@ -171,7 +174,7 @@ public final class IntentionRoutes {
     require(
         body.destination().equals(before.destination()),
         "DestinationName of an existing intention cannot be changed");
-    call.follow(writes.update(before, body.source()), _ -> call.ok());
+    call.follow(writes.update(before, body.source()), _ -> sendId(call, before.id()));
   }
 
   private void deleteById(ApiCall call, Intention intention) {
@@ -179,24 +182,20 @@ public final class IntentionRoutes {
     confirm(call, writes.deleteById(intention.destination(), intention.id()));
   }
 
-  private Route.Endpoint byId(BiConsumer<ApiCall, Intention> endpoint) {
+  private Route.Endpoint byId(String verb, BiConsumer<ApiCall, Intention> endpoint) {
     return guarded(
         routing,
         call -> {
-          Runnable step =
-              () ->
-                  endpoint.accept(
-                      call,
-                      existing(
-                          IntentionQueries.byId(
-                              reading.snapshot(), WatchSet.NONE, call.restText())));
+          Runnable step = () -> endpoint.accept(call, existing(verb, call.restText()));
           reading.afterBarrier(call, ReadOptions.PLAIN, step);
         });
   }
 
-  private static Intention existing(Optional<Intention> found) {
-    return found.orElseThrow(
-        () -> new ApiException(ErrorKind.NOT_FOUND, IntentionWrites.NOT_FOUND));
+  private Intention existing(String verb, String id) {
+    return IntentionQueries.byId(reading.snapshot(), WatchSet.NONE, id)
+        .orElseThrow(() ->
+            new ApiException(
+                ErrorKind.REFUSED, "Cannot " + verb + " non-existent intention: '" + id + "'"));
   }
 
   private static void confirm(ApiCall call, CompletableFuture<Void> write) {

@@ -14,6 +14,7 @@ import org.consulkv.http.Headers;
 import org.consulkv.http.Route;
 import org.consulkv.http.Routes;
 import org.consulkv.http.access.Permission;
+import org.consulkv.http.access.TokenWatch;
 import org.consulkv.http.listener.PendingResponse;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.read.ReadHandler;
@@ -78,14 +79,19 @@ public final class LeafRoutes {
       call.exchange().setPending(this);
       Future<?> timer =
           call.exchange().loop().schedule(this::answerNow, waitNanos, TimeUnit.NANOSECONDS);
+      TokenWatch token = new TokenWatch(call, this::answerNow);
+      if (isForChange()) {
+        token.start();
+      }
       var _ =
           next.whenCompleteAsync(
               (leaf, failure) -> {
                 timer.cancel(false);
+                token.cancel();
                 if (failure == null) {
                   call.authorizeAgain(() -> send(leaf), call::fail);
                 } else if (!next.isCancelled()) {
-                  call.sendError(failure);
+                  call.authorizeAgain(() -> call.sendError(failure), call::fail);
                 }
               },
               call.exchange().loop());

@@ -4,6 +4,7 @@ import io.netty.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.consulkv.agent.event.UserEvents;
 import org.consulkv.http.ApiCall;
+import org.consulkv.http.access.TokenWatch;
 import org.consulkv.http.listener.PendingResponse;
 import org.jspecify.annotations.Nullable;
 
@@ -16,12 +17,14 @@ final class BlockingEventList implements PendingResponse, Runnable {
   private final UserEvents events;
   private final String name;
   private final long index;
+  private final TokenWatch token;
   private @Nullable Future<?> timer;
   private boolean ended;
 
   /// @param index the index that the client knows
   BlockingEventList(ApiCall call, UserEvents events, String name, long index) {
     this.call = call;
+    token = new TokenWatch(call, this::answerNow);
     this.events = events;
     this.name = name;
     this.index = index;
@@ -31,6 +34,7 @@ final class BlockingEventList implements PendingResponse, Runnable {
     events.addListener(this);
     call.exchange().setPending(this);
     timer = call.exchange().loop().schedule(this::answerNow, waitNanos, TimeUnit.NANOSECONDS);
+    token.start();
     answerIfChanged(); // an event may have arrived in the meantime
   }
 
@@ -62,6 +66,7 @@ final class BlockingEventList implements PendingResponse, Runnable {
       return false;
     }
     ended = true;
+    token.cancel();
     events.removeListener(this);
     if (timer != null) {
       timer.cancel(false);

@@ -7,9 +7,7 @@ import org.consulkv.http.read.ReadResult;
 import org.consulkv.http.read.SelfFilteringQuery;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;
-import org.consulkv.server.acl.Access;
 import org.consulkv.server.acl.Authorizer;
-import org.consulkv.server.acl.Resource;
 import org.consulkv.server.kv.HistoryErrors;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
@@ -65,8 +63,8 @@ record KvListQuery(KvListOptions options, boolean pretty, Authorizer caller)
     private final long index;
     private final VersionedScan scan;
     private final Predicate<FilteredEntry> filter = options.filter().withTimeLimit();
+    private final ReadableKeys readable = new ReadableKeys(caller);
     private boolean ended;
-    private boolean hidden;
 
     Evaluation(Snapshot snapshot) {
       this.snapshot = snapshot;
@@ -85,7 +83,8 @@ record KvListQuery(KvListOptions options, boolean pretty, Authorizer caller)
         while (next() != null) {
           count++;
         }
-        return new ReadResult<>(new KvPage.Count(count), new KvPage.Format(null), pretty, hidden);
+        return new ReadResult<>(
+            new KvPage.Count(count), new KvPage.Format(null), pretty, readable.hasHidden());
       }
       List<KvEntry> entries = new ArrayList<>();
       KvEntry next = next();
@@ -96,7 +95,7 @@ record KvListQuery(KvListOptions options, boolean pretty, Authorizer caller)
           next == null
               ? null
               : new ListCursor(options.at() == null ? 0 : index, nameOf(entries.getLast().key()));
-      return new ReadResult<>(page(entries), new KvPage.Format(more), pretty, hidden);
+      return new ReadResult<>(page(entries), new KvPage.Format(more), pretty, readable.hasHidden());
     }
 
     private KvPage page(List<KvEntry> entries) {
@@ -119,7 +118,7 @@ record KvListQuery(KvListOptions options, boolean pretty, Authorizer caller)
     /// The next result; for a folder, its first matching entry. Null at the end.
     private @Nullable KvEntry next() {
       while (!ended) {
-        KvEntry entry = scan.next(this::isReadable);
+        KvEntry entry = scan.next(readable);
         if (entry == null) {
           return null;
         }
@@ -143,17 +142,6 @@ record KvListQuery(KvListOptions options, boolean pretty, Authorizer caller)
     private Key nameOf(Key key) {
       Key folder = options.folderOf(key);
       return folder == null ? key : folder;
-    }
-
-    /// As in a plain list, the name of a folder decides whether it is shown. A filter would reveal
-    /// something about the keys in it, so it only sees readable ones.
-    private boolean isReadable(Key key) {
-      boolean readable =
-          caller.allows(Resource.KEY, Access.READ, nameOf(key).encoded())
-              && (options.filter().isEmpty()
-                  || caller.allows(Resource.KEY, Access.READ, key.encoded()));
-      hidden |= !readable;
-      return readable;
     }
   }
 }

@@ -3,7 +3,11 @@ package org.consulkv.http.kv;
 import java.util.List;
 import java.util.Optional;
 import org.consulkv.http.read.ReadResult;
+import org.consulkv.http.read.SelfFilteringQuery;
 import org.consulkv.runtime.Bytes;
+import org.consulkv.server.acl.Access;
+import org.consulkv.server.acl.Authorizer;
+import org.consulkv.server.acl.Resource;
 import org.consulkv.server.blocking.BlockingQuery;
 import org.consulkv.server.kv.HistoryErrors;
 import org.consulkv.state.Indexed;
@@ -40,17 +44,32 @@ final class KvReads {
     }
   }
 
-  record Keys(Key prefix, Optional<Bytes> separator, boolean pretty)
-      implements BlockingQuery<ReadResult<List<Key>>> {
+  record Keys(Key prefix, Optional<Bytes> separator, boolean pretty, Authorizer caller)
+      implements SelfFilteringQuery<List<Key>> {
+    /// Callers that may read all keys share one query.
+    @Override
+    public Keys forCaller(Authorizer other) {
+      return new Keys(
+          prefix,
+          separator,
+          pretty,
+          other.allows(Resource.KEY, Access.READ) ? Authorizer.UNRESTRICTED : other);
+    }
+
     @Override
     public Indexed<ReadResult<List<Key>>> evaluate(Snapshot snapshot, WatchSet watches) {
-      Indexed<List<Key>> keys = KvQueries.keys(snapshot, watches, prefix, separator);
+      var readable = new ReadableKeys(caller);
+      Indexed<List<Key>> keys =
+          caller.equals(Authorizer.UNRESTRICTED)
+              ? KvQueries.keys(snapshot, watches, prefix, separator)
+              : KvQueries.keys(snapshot, watches, prefix, separator, readable);
       return new Indexed<>(
           keys.index(),
           new ReadResult<>(
               keys.value(),
               prefix.encoded().isEmpty() ? KvFormats.ALL_KEYS : KvFormats.KEYS,
-              pretty));
+              pretty,
+              readable.hasHidden()));
     }
   }
 

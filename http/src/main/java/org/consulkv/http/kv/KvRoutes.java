@@ -35,9 +35,6 @@ public final class KvRoutes {
       ResultFilter.each(
           (caller, entry) -> caller.allows(Resource.KEY, Access.READ, entry.key().encoded()),
           Resource.KEY);
-  private static final ResultFilter<List<Key>> KEYS =
-      ResultFilter.each(
-          (caller, key) -> caller.allows(Resource.KEY, Access.READ, key.encoded()), Resource.KEY);
 
   private final ReadHandler reading;
   private final KvWrites writes;
@@ -126,7 +123,11 @@ public final class KvRoutes {
       reading.answer(
           call, options, new KvListQuery(list, pretty, call.caller()), ResultFilter.none());
     } else if (query.has("keys")) {
-      reading.answer(call, options, new KvReads.Keys(key, separator(query), pretty), KEYS);
+      reading.answer(
+          call,
+          options,
+          new KvReads.Keys(key, separator(query), pretty, call.caller()),
+          ResultFilter.none());
     } else if (query.has("recurse")) {
       reading.answer(call, options, new KvReads.Recurse(key, pretty), ENTRIES);
     } else if (query.has("details")) {

@@ -38,6 +38,11 @@ final class QueryPermissions {
 
   private QueryPermissions() {}
 
+  /// Applies [#ONE] to a query.
+  static PreparedQuery readable(Authorizer caller, PreparedQuery query) {
+    return isManagement(caller) ? query : ONE.keep().apply(caller, List.of(query)).getFirst();
+  }
+
   private static boolean isManagement(Authorizer caller) {
     return caller.allows(Resource.ACL, Access.WRITE);
   }

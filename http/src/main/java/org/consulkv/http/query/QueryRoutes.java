@@ -188,8 +188,9 @@ public final class QueryRoutes {
         call,
         options,
         () -> {
-          Optional<PreparedQuery> found = PreparedQueries.resolve(reading.snapshot(), name);
-          found.ifPresent(query -> QueryPermissions.require(call.caller(), Access.READ, query));
+          Optional<PreparedQuery> found =
+              PreparedQueries.resolve(reading.snapshot(), name)
+                  .map(query -> QueryPermissions.readable(call.caller(), query));
           answer(
               call,
               options,

@@ -7,18 +7,17 @@ import java.util.function.Supplier;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.ApiDispatcher;
 import org.consulkv.http.Route;
+import org.consulkv.http.access.TokenWatch;
 import org.consulkv.http.forward.ResponseSettings;
 import org.consulkv.http.listener.Exchange;
 import org.consulkv.http.listener.PendingResponse;
 import org.consulkv.http.listener.Response;
 import org.consulkv.server.ApiException;
-import org.consulkv.server.acl.Authorizer;
 import org.consulkv.server.blocking.BlockingQueries;
 import org.consulkv.server.blocking.BlockingQuery;
 import org.consulkv.server.blocking.ParkedQuery;
 import org.consulkv.server.blocking.Waiter;
 import org.consulkv.state.Indexed;
-import org.consulkv.state.radix.Watch;
 import org.jspecify.annotations.Nullable;
 
 /// A blocking query of one client. There may be very many, so each uses little memory.
@@ -37,7 +36,7 @@ final class BlockedRead<T> implements Waiter<ReadResult<T>>, PendingResponse, Ru
   private boolean ended;
 
   /// Fires when the caller's permissions change; null without access control.
-  private @Nullable Watch permissions;
+  private @Nullable TokenWatch permissions;
 
   private final boolean hasToken;
 
@@ -67,24 +66,14 @@ final class BlockedRead<T> implements Waiter<ReadResult<T>>, PendingResponse, Ru
   /// @param again evaluates the query with the new permissions
   void watchPermissions(ApiCall call, Supplier<Indexed<ReadResult<T>>> again) {
     if (!ended) {
-      permissions =
-          call.resolvedToken()
-              .map(token -> token.onChange(() -> exchange.loop().execute(() -> check(call, again))))
-              .orElse(null);
+      permissions = new TokenWatch(call, () -> answerAgain(call, again));
+      permissions.start();
     }
   }
 
-  private void check(ApiCall call, Supplier<Indexed<ReadResult<T>>> again) {
-    if (ended) {
-      return;
-    }
-    Authorizer before = call.caller();
+  private void answerAgain(ApiCall call, Supplier<Indexed<ReadResult<T>>> again) {
     try {
       call.authorize();
-      if (call.caller().equals(before)) {
-        watchPermissions(call, again);
-        return;
-      }
       Indexed<ReadResult<T>> now = again.get();
       cancelQuery();
       answer(now);

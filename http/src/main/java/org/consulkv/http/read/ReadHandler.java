@@ -120,6 +120,16 @@ public final class ReadHandler {
             evaluate(call, effective, query, ResultFilter.none(), Authorizer.UNRESTRICTED));
   }
 
+  /// Runs a blocking query about the caller's own token, after [#afterBarrier]. The deletion of the
+  /// token ends it, whatever the requested index.
+  public <T> void awaitOwnToken(
+      ApiCall call, ReadOptions options, BlockingQuery<ReadResult<T>> query) {
+    queries.add(1);
+    var parked = new BlockedRead<T>(this, call, options);
+    parked.ask(blocking, query, times.nanos(options.maxWait()));
+    parked.watchPermissions(call, () -> query.evaluate(reads.snapshot(), WatchSet.NONE));
+  }
+
   /// Adds to the options whether the response counts as cached, if the client sent `?cached`.
   ///
   /// @throws org.consulkv.server.ApiException if `Cache-Control` is malformed

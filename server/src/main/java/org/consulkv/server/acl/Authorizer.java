@@ -133,6 +133,13 @@ public final class Authorizer {
         : allows(resource, access);
   }
 
+  /// Whether the caller may access a resource with names under at least one name.
+  public boolean allowsAny(Resource resource, Access access) {
+    return (rules(resource).least() == null && decide(null, access))
+        || rules.stream()
+            .anyMatch(rule -> rule.resource() == resource && rule.access().includes(access));
+  }
+
   /// A hash of the rules for keys, which is the same on all servers.
   public String keyRulesDigest() {
     String digest = keyRulesDigest;

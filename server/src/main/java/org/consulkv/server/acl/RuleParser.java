@@ -1,8 +1,10 @@
 package org.consulkv.server.acl;
 
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;
 import org.consulkv.server.hcl.HclParser;
@@ -21,6 +23,7 @@ public final class RuleParser {
   private final boolean legacy;
 
   private final List<Rule> rules = new ArrayList<>();
+  private final Map<Resource, Rule> unnamed = new EnumMap<>(Resource.class);
   private final List<String> ignored = new ArrayList<>();
 
   private RuleParser(boolean legacy) {
@@ -114,10 +117,26 @@ public final class RuleParser {
       if (resource.isNamed()) {
         readBlocks(resource, word, prefix || legacy, entry.value());
       } else {
-        rules.add(Rule.exact(resource, "", single(resource, entry.value())));
+        readSetting(resource, entry.value());
       }
     }
     return rules;
+  }
+
+  /// Reads `word = "access"`. The last of repeated settings counts, and an empty one is no rule.
+  private void readSetting(Resource resource, SyntaxNode value) {
+    Rule previous = unnamed.remove(resource);
+    if (previous != null) {
+      rules.remove(rules.lastIndexOf(previous));
+    }
+    boolean empty =
+        value instanceof SyntaxNode.Null
+            || (value instanceof SyntaxNode.Text text && text.value().isEmpty());
+    if (!empty) {
+      Rule rule = Rule.exact(resource, "", single(resource, value));
+      unnamed.put(resource, rule);
+      rules.add(rule);
+    }
   }
 
   private static Access single(Resource resource, SyntaxNode value) {
@@ -151,7 +170,7 @@ public final class RuleParser {
       case SyntaxNode.Fields settings -> {
         String policy = text(settings, "policy");
         Access access =
-            Access.parse(policy == null ? "" : policy)
+            Access.parse(policy == null ? "" : policy.toLowerCase(Locale.ROOT))
                 .filter(level -> level != Access.LIST || resource == Resource.KEY)
                 .orElseThrow(() -> invalidRule(resource, word, name, policy == null ? "" : policy));
         rules.add(new Rule(resource, name, prefix, access));
@@ -173,7 +192,7 @@ public final class RuleParser {
     if (given == null || given.isEmpty()) {
       return impliedIntentions(service);
     }
-    return Access.parse(given)
+    return Access.parse(given.toLowerCase(Locale.ROOT))
         .filter(access -> access != Access.LIST)
         .orElseThrow(() -> invalid("service intentions", given));
   }

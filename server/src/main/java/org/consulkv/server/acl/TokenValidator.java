@@ -51,8 +51,8 @@ final class TokenValidator {
     }
     GrantsValidator grants = new GrantsValidator(snapshot, "token", asked.local());
     return new Token(
-        id("AccessorID", asked.accessor()),
-        id("SecretID", asked.secret()).text(),
+        accessor(asked.accessor()),
+        secret(asked.secret()),
         asked.description(),
         grants.roles(asked.roles()),
         grants.validate(asked.grants()),
@@ -176,6 +176,24 @@ final class TokenValidator {
         method.maxTokenTtl().isZero() ? null : now.plus(method.maxTokenTtl()),
         0,
         0);
+  }
+
+  /// Accessors are public, so one must not be the secret of another token.
+  private AclId accessor(String asked) {
+    AclId id = id("AccessorID", asked);
+    if (AclQueries.tokenBySecret(snapshot, WatchSet.NONE, id.text()).value().isPresent()) {
+      throw refused("Invalid Token: AccessorID is already in use");
+    }
+    return id;
+  }
+
+  /// A secret keeps its case, because the client sends it as it has chosen it.
+  private String secret(String asked) {
+    AclId id = id("SecretID", asked);
+    if (AclQueries.token(snapshot, WatchSet.NONE, id).value().isPresent()) {
+      throw refused("Invalid Token: SecretID is already in use");
+    }
+    return asked.isEmpty() ? id.text() : asked;
   }
 
   private AclId id(String field, String asked) {

@@ -131,7 +131,15 @@ public final class CatalogPermissions {
       return mayWriteNode(caller, node);
     }
     return (service.name().isEmpty() || mayWriteService(caller, service.name()))
+        && proxiedBy(service).map(name -> mayWriteService(caller, name)).orElse(true)
         && known.map(name -> mayWriteService(caller, name)).orElse(true);
+  }
+
+  /// The service whose traffic a proxy receives. Registering the proxy needs permission to write
+  /// that service.
+  public static Optional<String> proxiedBy(Service proxy) {
+    return Optional.of(proxy.mesh().proxy().destinationServiceName())
+        .filter(name -> !name.isEmpty());
   }
 
   private static String idOf(Service service) {

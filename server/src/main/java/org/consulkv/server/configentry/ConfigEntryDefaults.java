@@ -3,6 +3,7 @@ package org.consulkv.server.configentry;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.UnaryOperator;
 import org.consulkv.state.configentry.ConfigEntry;
 import org.consulkv.state.configentry.ConfigValue.Fields;
@@ -19,8 +20,24 @@ final class ConfigEntryDefaults {
       case ConfigEntry.INGRESS_GATEWAY ->
           withEach(entry, "Listeners", listener -> withDefault(listener, "Protocol", "tcp"));
       case ConfigKinds.SERVICE_INTENTIONS -> intentions(entry);
+      case ConfigEntry.PROXY_DEFAULTS -> withDefault(entry, "Name", ConfigEntry.GLOBAL);
+      case ConfigEntry.SERVICE_ROUTER -> withEach(entry, "Routes", ConfigEntryDefaults::route);
       default -> entry;
     };
+  }
+
+  /// Methods are stored in upper case.
+  private static Fields route(Fields route) {
+    Fields match = route.object("Match");
+    Fields http = match.object("HTTP");
+    List<Text> methods =
+        http.texts("Methods").stream()
+            .map(method -> new Text(method.toUpperCase(Locale.ROOT)))
+            .toList();
+    return methods.isEmpty()
+        ? route
+        : route.with(
+            "Match", match.with("HTTP", http.with("Methods", new Items(List.copyOf(methods)))));
   }
 
   /// The most specific source comes first.

@@ -10,7 +10,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.consulkv.base.text.Quoting;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;
 import org.consulkv.state.configentry.ConfigEntry;
@@ -25,6 +27,8 @@ final class ConfigEntryValidator {
       Set.of("", "random", "round_robin", "least_request", "ring_hash", "maglev");
   private static final Set<String> HASHING = Set.of("ring_hash", "maglev");
 
+  private static final Pattern SUBSET = Pattern.compile("[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?");
+
   private ConfigEntryValidator() {}
 
   /// @param entry normalised
@@ -38,7 +42,7 @@ final class ConfigEntryValidator {
               String.format(
                   Locale.ROOT, "invalid name (\"%s\"), only \"%s\" is supported", name, GLOBAL));
       case SERVICE_ROUTER -> router(entry.objects("Routes"));
-      case SERVICE_SPLITTER -> splitter(entry.objects("Splits"));
+      case SERVICE_SPLITTER -> splitter(name, entry.objects("Splits"));
       case SERVICE_RESOLVER -> resolver(entry);
       case ConfigEntry.INGRESS_GATEWAY -> ingress(entry.objects("Listeners"));
       case ConfigEntry.TERMINATING_GATEWAY -> terminating(entry.objects("Services"));
@@ -55,7 +59,9 @@ final class ConfigEntryValidator {
       boolean rewrites = !routes.get(i).object("Destination").text("PrefixRewrite").isEmpty();
       require(
           !rewrites || match.has("PathExact") || match.has("PathPrefix"),
-          route + " PrefixRewrite needs PathExact or PathPrefix");
+          route
+              + " cannot make use of PrefixRewrite without configuring either PathExact or"
+              + " PathPrefix");
     }
   }
 
@@ -67,20 +73,42 @@ final class ConfigEntryValidator {
           String.format(Locale.ROOT, "%s%s doesn't start with '/': \"%s\"", where, name, path));
     }
     long paths = Stream.of("PathExact", "PathPrefix", "PathRegex").filter(match::has).count();
-    require(paths <= 1, where + "needs at most one of PathExact, PathPrefix and PathRegex");
-    for (Fields header : match.objects("Header")) {
-      require(!header.text("Name").isEmpty(), where + "has a Header without Name");
+    require(
+        paths <= 1,
+        where + "should only contain at most one of PathExact, PathPrefix, or PathRegex");
+    matchers(where + "Header", match.objects("Header"), "Present, Exact, Prefix, Suffix, or Regex");
+    matchers(where + "QueryParam", match.objects("QueryParam"), "Present, Exact, or Regex");
+    Set<String> methods = new HashSet<>();
+    for (String method : match.texts("Methods")) {
+      require(methods.add(method), where + "Methods contains \"" + method + "\" more than once");
     }
-    for (Fields parameter : match.objects("QueryParam")) {
-      require(!parameter.text("Name").isEmpty(), where + "has a QueryParam without Name");
+  }
+
+  private static void matchers(String list, List<Fields> matchers, String choices) {
+    for (int i = 0; i < matchers.size(); i++) {
+      Fields matcher = matchers.get(i);
+      String where = list + "[" + i + "]";
+      require(!matcher.text("Name").isEmpty(), where + " missing required Name field");
+      require(
+          Stream.of("Present", "Exact", "Prefix", "Suffix", "Regex").filter(matcher::has).count()
+              == 1,
+          where + " should only contain one of " + choices);
     }
   }
 
   /// Weights have two decimals.
-  private static void splitter(List<Fields> splits) {
+  private static void splitter(String name, List<Fields> splits) {
     require(!splits.isEmpty(), "no splits configured");
     long hundredths = 0;
+    Set<String> destinations = new HashSet<>();
     for (Fields split : splits) {
+      String destination =
+          "service="
+              + Quoting.go(split.has("Service") ? split.text("Service") : name)
+              + ", subset="
+              + Quoting.go(split.text("ServiceSubset"));
+      require(
+          destinations.add(destination), "split destination occurs more than once: " + destination);
       double weight = split.number("Weight");
       require(weight >= 0 && weight <= 100, "a split's weight must be from 0 to 100");
       hundredths += Math.round(weight * 100);
@@ -93,6 +121,13 @@ final class ConfigEntryValidator {
 
   private static void resolver(Fields entry) {
     Fields subsets = entry.object("Subsets");
+    for (String subset : subsets.fields().keySet()) {
+      require(
+          SUBSET.matcher(subset).matches(),
+          "Subset "
+              + Quoting.go(subset)
+              + " is invalid: must be 1 to 63 lower case letters, digits and inner hyphens");
+    }
     String byDefault = entry.text("DefaultSubset");
     require(
         byDefault.isEmpty() || subsets.has(byDefault),
@@ -102,7 +137,9 @@ final class ConfigEntryValidator {
       require(!redirect.fields().isEmpty(), "Redirect is empty");
       require(
           !redirect.has("ServiceSubset") || redirect.has("Service"),
-          "Redirect.ServiceSubset needs Redirect.Service");
+          "Redirect.ServiceSubset defined without Redirect.Service");
+      require(
+          entry.object("Failover").fields().isEmpty(), "Redirect and Failover cannot both be set");
     }
     Fields failover = entry.object("Failover");
     for (String subset : failover.fields().keySet()) {
@@ -111,6 +148,9 @@ final class ConfigEntryValidator {
       require(
           !failover.object(subset).fields().isEmpty(),
           where + ": one of Service, ServiceSubset and Datacenters is required");
+      require(
+          !failover.object(subset).texts("Datacenters").contains(""),
+          where + ".Datacenters: found empty datacenter");
     }
     String timeout = entry.text("ConnectTimeout");
     require(

@@ -44,8 +44,14 @@ public record Intention(String destination, Fields fields, long createIndex, lon
 
   /// Either end's permission suffices.
   public boolean isReadableBy(Authorizer caller) {
-    return caller.allows(Resource.INTENTION, Access.READ, destination)
-        || caller.allows(Resource.INTENTION, Access.READ, source());
+    return mayRead(caller, destination) || mayRead(caller, source());
+  }
+
+  /// The wildcard applies to every service, so the permission for any of them suffices.
+  public static boolean mayRead(Authorizer caller, String service) {
+    return service.equals(WILDCARD)
+        ? caller.allowsAny(Resource.INTENTION, Access.READ)
+        : caller.allows(Resource.INTENTION, Access.READ, service);
   }
 
   /// The wildcard affects every service, so it needs the permission for all of them.

@@ -2,7 +2,6 @@ package org.consulkv.server.txn;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import org.consulkv.runtime.Bytes;
 import org.consulkv.server.acl.Access;
 import org.consulkv.server.acl.Authorizer;
@@ -16,8 +15,8 @@ import org.consulkv.state.txn.TxnOutcome.Committed;
 import org.consulkv.state.txn.TxnOutcome.Failure;
 import org.consulkv.state.txn.TxnOutcome.Result;
 
-/// What a caller may do in a transaction. A denied write or comparison fails the transaction. A key
-/// that the caller may not read looks to `get` as if it did not exist; from lists it is left out.
+/// What a caller may do in a transaction. A denied write or comparison fails the transaction. Reads
+/// are not refused, but results that the caller may not read are left out.
 public final class TxnPermissions {
   private static final String DENIED = "Permission denied";
 
@@ -34,52 +33,36 @@ public final class TxnPermissions {
   public List<Failure> denied(TxnCommand transaction) {
     List<Failure> failures = new ArrayList<>();
     for (int i = 0; i < transaction.operations().size(); i++) {
-      int position = i;
-      denied(transaction.operations().get(i))
-          .ifPresent(what -> failures.add(new Failure(position, what)));
+      if (!allows(transaction.operations().get(i))) {
+        failures.add(new Failure(i, DENIED));
+      }
     }
     return failures;
   }
 
-  private Optional<String> denied(TxnOp operation) {
+  private boolean allows(TxnOp operation) {
     return switch (operation) {
-      case TxnOp.KvOp kv -> denied(kv);
+      case TxnOp.KvOp kv -> allows(kv);
       case TxnOp.NodeOp(var verb, var node) ->
-          unless(
-              verb.writes()
-                  ? CatalogPermissions.mayWriteNode(caller, node.name())
-                  : CatalogPermissions.mayRead(caller, node));
+          !verb.writes() || CatalogPermissions.mayWriteNode(caller, node.name());
       case TxnOp.ServiceOp(var verb, var service) ->
-          unless(
-              verb.writes()
-                  ? CatalogPermissions.mayWrite(caller, state, service.node(), service)
-                  : CatalogPermissions.mayReadNode(caller, service.node()));
+          !verb.writes() || CatalogPermissions.mayWrite(caller, state, service.node(), service);
       case TxnOp.CheckOp(var verb, var check) ->
-          unless(
-              verb.writes()
-                  ? CatalogPermissions.mayWrite(caller, state, check.node(), check)
-                  : CatalogPermissions.mayReadNode(caller, check.node()));
-      case TxnOp.UnknownVerb _ -> Optional.empty();
+          !verb.writes() || CatalogPermissions.mayWrite(caller, state, check.node(), check);
+      case TxnOp.UnknownVerb _ -> true;
     };
   }
 
-  private static Optional<String> unless(boolean allowed) {
-    return allowed ? Optional.empty() : Optional.of(DENIED);
-  }
-
-  private Optional<String> denied(TxnOp.KvOp kv) {
+  private boolean allows(TxnOp.KvOp kv) {
     Bytes key = kv.key().encoded();
     return switch (kv.verb()) {
-      case GET ->
-          caller.allows(Resource.KEY, Access.READ, key)
-              ? Optional.empty()
-              : Optional.of("key \"" + kv.key().text() + "\" doesn't exist");
-      case GET_TREE -> Optional.empty();
-      case GET_OR_EMPTY, CHECK_INDEX, CHECK_SESSION, CHECK_NOT_EXISTS, CHECK_LOCK ->
-          unless(caller.allows(Resource.KEY, Access.READ, key));
-      case DELETE_TREE -> unless(caller.allowsUnder(Resource.KEY, Access.WRITE, key));
-      case SET, CAS, LOCK, UNLOCK, DELETE, DELETE_CAS, RENEW ->
-          unless(caller.allows(Resource.KEY, Access.WRITE, key));
+      case GET, GET_TREE -> true;
+      case GET_OR_EMPTY, CHECK_INDEX, CHECK_SESSION, CHECK_LOCK ->
+          caller.allows(Resource.KEY, Access.READ, key);
+      case DELETE_TREE -> caller.allowsUnder(Resource.KEY, Access.WRITE, key);
+      // Consul treats check-not-exists as a write.
+      case SET, CAS, LOCK, UNLOCK, DELETE, DELETE_CAS, RENEW, CHECK_NOT_EXISTS ->
+          caller.allows(Resource.KEY, Access.WRITE, key);
     };
   }
 
@@ -98,7 +81,10 @@ public final class TxnPermissions {
       case TxnOutcome.MissingKeyResult _ -> true;
       case TxnOutcome.NodeResult(var node) -> CatalogPermissions.mayRead(caller, node);
       case TxnOutcome.ServiceResult(var service) -> CatalogPermissions.mayRead(caller, service);
-      case TxnOutcome.CheckResult(var check) -> CatalogPermissions.mayRead(caller, check);
+      case TxnOutcome.CheckResult(var check) ->
+          check.serviceName().isEmpty()
+              ? CatalogPermissions.mayReadNode(caller, check.node())
+              : caller.allows(Resource.SERVICE, Access.READ, check.serviceName());
     };
   }
 }

@@ -60,6 +60,16 @@ public sealed interface ConfigValue {
       return fields.get(name) instanceof Fields object ? object : NONE;
     }
 
+    /// The texts of a list; none if it is absent.
+    public List<String> texts(String name) {
+      return fields.get(name) instanceof Items list
+          ? list.items().stream()
+              .filter(Text.class::isInstance)
+              .map(item -> ((Text) item).text())
+              .toList()
+          : List.of();
+    }
+
     /// The objects of a list; none if it is absent.
     public List<Fields> objects(String name) {
       return fields.get(name) instanceof Items list

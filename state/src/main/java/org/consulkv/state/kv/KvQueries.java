@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Predicate;
 import org.consulkv.runtime.Bytes;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.StateView;
@@ -41,6 +42,16 @@ public final class KvQueries {
   /// as [#list].
   public static Indexed<List<Key>> keys(
       StateView view, WatchSet watches, Key prefix, Optional<Bytes> separator) {
+    return keys(view, watches, prefix, separator, _ -> true);
+  }
+
+  /// The same for the visible keys. A folder is listed if it contains one.
+  public static Indexed<List<Key>> keys(
+      StateView view,
+      WatchSet watches,
+      Key prefix,
+      Optional<Bytes> separator,
+      Predicate<Key> visible) {
     List<Key> keys = new ArrayList<>();
     Bytes cutAfter = separator.orElse(Bytes.EMPTY);
     Bytes last = null;
@@ -48,6 +59,9 @@ public final class KvQueries {
     TreeScan<KvEntry> scan = view.prefix(KvTable.ID, prefix.encoded(), watches);
     for (KvEntry entry = scan.next(); entry != null; entry = scan.next()) {
       index = Math.max(index, entry.modifyIndex());
+      if (!visible.test(entry.key())) {
+        continue;
+      }
       if (cutAfter.isEmpty()) {
         keys.add(entry.key());
       } else if (last == null || !entry.key().encoded().startsWith(last)) {

@@ -1,0 +1,63 @@
+package org.consulkv.http.access;
+
+import org.consulkv.http.ApiCall;
+import org.consulkv.server.ApiException;
+import org.consulkv.server.acl.Authorizer;
+import org.consulkv.server.acl.ResolvedToken;
+import org.consulkv.state.radix.Watch;
+import org.jspecify.annotations.Nullable;
+
+/// Ends the wait of a request when its token is deleted or gets other permissions. It never fires
+/// on agents that do not store the token.
+///
+/// Threading: the connection's event loop.
+public final class TokenWatch {
+  private final ApiCall call;
+  private final Runnable onChange;
+  private @Nullable Authorizer permissions;
+  private @Nullable Watch watch;
+  private boolean cancelled;
+
+  /// @param onChange runs at most once, and must authorize the request again
+  public TokenWatch(ApiCall call, Runnable onChange) {
+    this.call = call;
+    this.onChange = onChange;
+  }
+
+  public void start() {
+    if (call.api().access().isEnabled()) {
+      // A route that needs no permission has not resolved the token.
+      call.resolvedToken().ifPresentOrElse(this::watch, this::check);
+    }
+  }
+
+  private void watch(ResolvedToken token) {
+    permissions = token.authorizer();
+    watch = token.onChange(() -> call.exchange().loop().execute(this::check));
+  }
+
+  private void check() {
+    if (cancelled) {
+      return;
+    }
+    ResolvedToken token;
+    try {
+      token = call.api().access().resolve(call.effectiveToken());
+    } catch (ApiException e) {
+      onChange.run(); // its authorization reports the error
+      return;
+    }
+    if (permissions == null || permissions.equals(token.authorizer())) {
+      watch(token);
+    } else {
+      onChange.run();
+    }
+  }
+
+  public void cancel() {
+    cancelled = true;
+    if (watch != null) {
+      watch.cancel();
+    }
+  }
+}

@@ -1,0 +1,198 @@
+package org.consulkv.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.util.stream.Stream;
+import org.consulkv.http.listener.RawClient;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Permissions that depend on the content of a request or a result, as observed with Consul.
+class ResourcePermissionsTest {
+  private static final RunningApi API = RunningApi.secured();
+  private static final String PROXY =
+      "'Kind':'connect-proxy','Port':1,'Proxy':{'DestinationServiceName':'db'}";
+
+  @BeforeAll
+  static void fill() {
+    manage("PUT kv/top/sub/key", "1");
+    manage(
+        "PUT catalog/register",
+        "{'Node':'n','Address':'10.0.0.1','Service':{'Service':'px'," + PROXY + "}}");
+    manage("PUT agent/service/register", "{'Name':'local'}");
+    manage("PUT config", "{'Kind':'proxy-defaults','Config':{'protocol':'http'}}");
+    manage("PUT connect/intentions/exact?source=*&destination=*", "{'Action':'deny'}");
+    manage("POST query", "{'Name':'q','Token':'stored','Service':{'Service':'db'}}");
+  }
+
+  @AfterAll
+  static void close() {
+    API.close();
+  }
+
+  static Stream<Arguments> writesThatInvolveAnotherService() {
+    String service = "'Node':'n','Service':{'Service':'px'," + PROXY + "}";
+    String resolver = "{'Kind':'service-resolver','Name':'px',";
+    return Stream.of(
+        Arguments.of("agent/service/register", "{'Name':'px'," + PROXY + "}", "read", "write"),
+        Arguments.of(
+            "catalog/register",
+            "{'Address':'10.0.0.1','SkipNodeUpdate':true," + service + "}",
+            "read",
+            "write"),
+        Arguments.of("config", resolver + "'Redirect':{'Service':'db'}}", "deny", "read"),
+        Arguments.of("config", resolver + "'Failover':{'*':{'Service':'db'}}}", "deny", "read"),
+        Arguments.of(
+            "config",
+            "{'Kind':'service-splitter','Name':'px','Splits':[{'Weight':100,'Service':'db'}]}",
+            "deny",
+            "read"),
+        Arguments.of(
+            "config",
+            "{'Kind':'service-router','Name':'px','Routes':[{'Destination':{'Service':'db'}}]}",
+            "deny",
+            "read"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("writesThatInvolveAnotherService")
+  void requiresPermissionForTheOtherService(String path, String body, String less, String enough) {
+    assertThat(send(token("service:px:write service:db:" + less), "PUT " + path, body).status())
+        .isEqualTo(403);
+    assertThat(send(token("service:px:write service:db:" + enough), "PUT " + path, body).status())
+        .isEqualTo(200);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          catalog/connect/db | node:n:read service:px:read | service:db:read | px
+          health/connect/db | node:n:read service:px:read | service:db:read | px
+          kv/?keys&separator=/ | key:top/:read | key:top/sub/key:read | top/
+          kv/top/?keys&separator=/ | key:other:read | key:top/sub/key:READ | top/sub/
+          kv/?keys&depth=1 | key:top/:read | key:top/sub/key:read | top/
+          connect/intentions | service:a:deny | service:b:read | deny
+          connect/intentions/match?by=source&name=* | service:a:deny | service:b:read | deny
+          config/service-intentions | service:a:deny | service:b:read | deny
+          """)
+  void showsAResultOnlyWithTheAdditionalRule(
+      String path, String rules, String additional, String result) {
+    assertThat(send(token(rules), "GET " + path, "").text()).doesNotContain(result);
+    assertThat(send(token(rules + " " + additional), "GET " + path, "").text()).contains(result);
+  }
+
+  @Test
+  void hidesTheTokenOfAnExplainedQuery() {
+    assertThat(send(token("query:q:read"), "GET query/q/explain", "").text())
+        .contains("hidden")
+        .doesNotContain("stored");
+    assertThat(send(API.token("acl = \"write\""), "GET query/q/explain", "").text())
+        .contains("stored");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          {'KV':{'Verb':'get','Key':'top/sub/key'}} | "Results":[]
+          {'Node':{'Verb':'get','Node':{'Node':'n'}}} | "Results":[]
+          {'Service':{'Verb':'get','Node':'n','Service':{'ID':'px'}}} | "Results":[]
+          {'KV':{'Verb':'check-not-exists','Key':'a'}} | Permission denied
+          """)
+  void filtersReadsAndRefusesWritesInTransactions(String operation, String expected) {
+    assertThat(
+            send(token("key:a:read"), "PUT txn", "[" + operation + "]").text().replace(": ", ":"))
+        .contains(expected);
+  }
+
+  @Test
+  void authorizesOnlyForCallersThatMayReadTheIntentions() {
+    String token = API.token("service \"db\" { policy = \"write\" intentions = \"deny\" }");
+    String body = "{'Target':'db','ClientCertURI':'spiffe://x/ns/default/dc/dc1/svc/a'}";
+    assertThat(send(token, "POST agent/connect/authorize", body).status()).isEqualTo(403);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"write, read, 403", "write, '', 403", "deny, write, 200"})
+  void appliesTheLastOfRepeatedSettings(String first, String last, int status) {
+    String token = API.token("acl = \"" + first + "\" acl = \"" + last + "\"");
+    assertThat(send(token, "PUT acl/role/", "{'Name':'role'}").status()).isEqualTo(status);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "acl/token/self?index=999999",
+        "event/list?index=1",
+        "agent/service/local?hash=HASH"
+      })
+  void endsAWaitWhenTheTokenIsDeleted(String target) throws IOException {
+    String token = token("service:local:read");
+    String accessor =
+        StreamClient.JSON
+            .readTree(send(token, "GET acl/token/self", "").text())
+            .path("AccessorID")
+            .asText();
+    String hash =
+        StreamClient.JSON
+            .readTree(manage("GET agent/service/local", ""))
+            .path("ContentHash")
+            .asText();
+    try (RawClient client = API.client()) {
+      // Pipelined: the second request starts as soon as the first is answered.
+      client.send(
+          "GET /v1/status/leader HTTP/1.1\r\nHost: a\r\n\r\nGET /v1/"
+              + target.replace("HASH", hash)
+              + "&token="
+              + token
+              + " HTTP/1.1\r\nHost: a\r\n\r\n");
+      assertThat(client.answer().status()).isEqualTo(200);
+      manage("PUT acl/token", "{}");
+      manage("DELETE acl/token/" + accessor, "");
+      assertThat(client.answer().status()).isEqualTo(403);
+    }
+  }
+
+  @Test
+  void keepsTheCaseOfAChosenSecret() {
+    String secret = "ABCDEFAB-1111-2222-3333-444455556666";
+    manage("PUT acl/token", "{'SecretID':'" + secret + "'}");
+    assertThat(send(secret, "GET acl/token/self", "").text()).contains(secret);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"AccessorID, SecretID", "SecretID, AccessorID"})
+  void refusesASecretThatIsTheAccessorOfAnotherToken(String existing, String asked)
+      throws IOException {
+    String id = StreamClient.JSON.readTree(manage("PUT acl/token", "{}")).path(existing).asText();
+    assertThat(
+            send(RunningApi.MANAGEMENT, "PUT acl/token", "{'" + asked + "':'" + id + "'}").text())
+        .contains(asked + " is already in use");
+  }
+
+  /// @param rules like `service:web:read`, separated by spaces
+  private static String token(String rules) {
+    return API.token(rules.replaceAll("(\\w+):(\\S*):(\\w+)", "$1 \"$2\" { policy = \"$3\" }"));
+  }
+
+  private static String manage(String request, String body) {
+    RawClient.Answer answer = send(RunningApi.MANAGEMENT, request, body);
+    assertThat(answer.status()).as(answer.text()).isEqualTo(200);
+    return answer.text();
+  }
+
+  private static RawClient.Answer send(String token, String request, String body) {
+    String[] words = request.split(" ", 2);
+    return API.send(token, words[0], "/v1/" + words[1], body.replace('\'', '"'));
+  }
+}
