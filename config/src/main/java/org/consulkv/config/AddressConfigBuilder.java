@@ -36,11 +36,7 @@ final class AddressConfigBuilder {
   AddressConfig build(PortConfig ports) {
     String bind = single("bind_addr").orElse(dev ? LOOPBACK : ANY);
     String advertise = advertise(bind);
-    String advertiseWan =
-        single("advertise_addr_wan")
-            .or(() -> single("advertise_addr_wan_ipv4"))
-            .or(() -> single("advertise_addr_wan_ipv6"))
-            .orElse(advertise);
+    String advertiseWan = advertised("advertise_addr_wan", "Advertise WAN").orElse(advertise);
     List<String> client = list("client_addr", List.of(LOOPBACK));
     return new AddressConfig(
         bind,
@@ -66,15 +62,28 @@ final class AddressConfigBuilder {
     return mode;
   }
 
-  private String advertise(String bind) {
+  /// The address in a key, or else in its variant for IPv4 or IPv6.
+  private Optional<String> advertised(String key, String title) {
     Optional<String> set =
-        single("advertise_addr")
-            .or(() -> single("advertise_addr_ipv4"))
-            .or(() -> single("advertise_addr_ipv6"));
+        single(key).or(() -> ofFamily(key, "ipv4")).or(() -> ofFamily(key, "ipv6"));
+    if (set.isPresent() && IpAddresses.isAny(set.get())) {
+      throw new ConfigException(title + " address cannot be 0.0.0.0, :: or [::]");
+    }
+    return set;
+  }
+
+  private Optional<String> ofFamily(String key, String family) {
+    String path = key + "_" + family;
+    Optional<String> set = single(path);
+    if (set.isPresent() && set.get().contains(":") != family.equals("ipv6")) {
+      throw new ConfigException(path + " must be an " + family + " address");
+    }
+    return set;
+  }
+
+  private String advertise(String bind) {
+    Optional<String> set = advertised("advertise_addr", "Advertise");
     if (set.isPresent()) {
-      if (IpAddresses.isAny(set.get())) {
-        throw new ConfigException("Advertise address cannot be 0.0.0.0, :: or [::]");
-      }
       return set.get();
     }
     if (!IpAddresses.isAny(bind) || !starting) {
@@ -150,7 +159,8 @@ final class AddressConfigBuilder {
 
   /// Normalizes an address, so that equal addresses have equal text.
   private static String ip(String path, String text) {
-    return IpAddresses.parse(text)
+    boolean bracketed = text.startsWith("[") && text.endsWith("]") && text.contains(":");
+    return IpAddresses.parse(bracketed ? text.substring(1, text.length() - 1) : text)
         .map(AddressFormat::ip)
         .orElseThrow(() -> new ConfigException(path + ": invalid ip address: " + text));
   }

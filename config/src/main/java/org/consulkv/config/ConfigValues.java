@@ -61,6 +61,18 @@ final class ConfigValues {
     return find(path, KeySpec.Kind.DURATION) instanceof Duration duration ? duration : defaultValue;
   }
 
+  /// For keys where zero selects the default.
+  Duration nonZeroDuration(String path, Duration defaultValue) {
+    Duration value = duration(path, defaultValue);
+    return value.isZero() ? defaultValue : value;
+  }
+
+  /// For keys where zero selects the default.
+  int nonZeroInteger(String path, int defaultValue) {
+    int value = integer(path, defaultValue);
+    return value == 0 ? defaultValue : value;
+  }
+
   List<String> texts(String path, List<String> defaultValue) {
     return find(path, KeySpec.Kind.STRINGS) instanceof List<?> list
         ? list.stream().map(String::valueOf).toList()

@@ -64,7 +64,7 @@ final class DefinitionBuilder {
     CheckDefinition read = CheckDefinitionReader.read(fields);
     CheckDefinition check = read.id().isEmpty() ? read.toBuilder().id(read.name()).build() : read;
     String fault =
-        check.name().isEmpty()
+        check.id().isEmpty()
             ? "Missing check name"
             : CheckDefinitionReader.hasInvalidStatus(fields)
                 ? "Bad check status"

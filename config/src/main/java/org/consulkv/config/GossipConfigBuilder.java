@@ -10,8 +10,8 @@ import org.consulkv.config.AgentConfig.RoleConfig;
 
 /// Builds [GossipConfig] and [JoinConfig].
 final class GossipConfigBuilder {
-  private static final Duration SHORTEST_RECONNECT = Duration.ofHours(8);
 
+  private static final Duration SHORTEST_RECONNECT = Duration.ofHours(8);
   private static final String PROVIDER = "provider=";
   private static final String ADVICE = "Set addresses, or a name that resolves to them";
 
@@ -43,7 +43,7 @@ final class GossipConfigBuilder {
 
   private GossipConfig.Pool pool(String name, String suffix, GossipConfig.Pool defaults) {
     String reconnect = "reconnect_timeout" + suffix;
-    Duration timeout = values.duration(reconnect, defaults.reconnectTimeout());
+    Duration timeout = values.nonZeroDuration(reconnect, defaults.reconnectTimeout());
     ConfigValidation.requireAtLeast(reconnect, timeout, SHORTEST_RECONNECT, "8h0m0s");
     String cidrs = "serf_" + name + "_allowed_cidrs";
     List<String> networks = values.texts(cidrs, List.of());
@@ -67,11 +67,17 @@ final class GossipConfigBuilder {
   }
 
   private GossipTimings timings(String key, GossipTimings defaults) {
+    Duration interval = values.duration(key + ".probe_interval", defaults.probeInterval());
+    // The default timeout must fit into a shorter interval.
+    Duration timeout =
+        defaults.probeTimeout().compareTo(interval) > 0
+            ? interval.dividedBy(2)
+            : defaults.probeTimeout();
     return new GossipTimings(
             values.duration(key + ".gossip_interval", defaults.gossipInterval()),
             values.integer(key + ".gossip_nodes", defaults.gossipNodes()),
-            values.duration(key + ".probe_interval", defaults.probeInterval()),
-            values.duration(key + ".probe_timeout", defaults.probeTimeout()),
+            interval,
+            values.duration(key + ".probe_timeout", timeout),
             values.integer(key + ".suspicion_mult", defaults.suspicionMult()),
             values.integer(key + ".retransmit_mult", defaults.retransmitMult()))
         .validated(key);

@@ -17,9 +17,9 @@ final class RaftConfigBuilder {
     return new RaftConfig(
         values.integer("raft_protocol", defaults.protocol()),
         values.integer("performance.raft_multiplier", dev ? 1 : defaults.multiplier()),
-        values.integer("raft_snapshot_threshold", defaults.snapshotThreshold()),
-        values.duration("raft_snapshot_interval", defaults.snapshotInterval()),
-        values.integer("raft_trailing_logs", defaults.trailingLogs()),
+        values.nonZeroInteger("raft_snapshot_threshold", defaults.snapshotThreshold()),
+        values.nonZeroDuration("raft_snapshot_interval", defaults.snapshotInterval()),
+        values.nonZeroInteger("raft_trailing_logs", defaults.trailingLogs()),
         values.duration("performance.rpc_hold_timeout", defaults.rpcHoldTimeout()),
         values.duration("performance.leave_drain_time", defaults.leaveDrainTime()),
         autopilot(),

@@ -56,6 +56,11 @@ final class SettingsFields implements DefinitionFields<RuntimeException> {
   }
 
   @Override
+  public int omittedWeight() {
+    return 1;
+  }
+
+  @Override
   public Duration duration(String name) {
     return values.get(name) instanceof Duration duration ? duration : Duration.ZERO;
   }

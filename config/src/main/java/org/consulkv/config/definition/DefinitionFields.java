@@ -20,6 +20,11 @@ public interface DefinitionFields<E extends Exception> {
 
   int integer(String name) throws E;
 
+  /// The value of a weight that a `weights` block omits: 0 in the API, 1 in configuration files.
+  default int omittedWeight() {
+    return 0;
+  }
+
   Duration duration(String name) throws E;
 
   /// Null if missing.

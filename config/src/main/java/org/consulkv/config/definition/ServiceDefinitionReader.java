@@ -109,6 +109,8 @@ public final class ServiceDefinitionReader {
       throws E {
     return fields == null
         ? Service.Weights.EQUAL
-        : new Service.Weights(fields.integer("passing"), fields.integer("warning"));
+        : new Service.Weights(
+            fields.has("passing") ? fields.integer("passing") : fields.omittedWeight(),
+            fields.has("warning") ? fields.integer("warning") : fields.omittedWeight());
   }
 }

@@ -1,0 +1,74 @@
+package org.consulkv.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.nio.file.Path;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Empty, omitted and unusual values, as observed with Consul.
+class AlternativeValuesTest {
+  @TempDir Path folder;
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          bind_addr = "[::]" | bind_addr = "::"
+          client_addr = "[::1] 127.0.0.1" | client_addr = "::1 127.0.0.1"
+          raft_snapshot_threshold = 0 raft_trailing_logs = 0 | ''
+          raft_snapshot_interval = "0s" reconnect_timeout = "0s" | ''
+          gossip_wan { probe_interval="2s" } | gossip_wan { probe_interval="2s" probe_timeout="1s" }
+          service { name = "a" weights { passing = 1 } } | service { name = "a" }
+          service { name = "a" weights { warning = 1 } } | service { name = "a" }
+          check { id = "a" ttl = "1s" } | check { id = "a" name = "" ttl = "1s" }
+          """)
+  void meanTheSame(String one, String other) {
+    assertThat(load(one)).isEqualTo(load(other));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          advertise_addr_wan = "[::]" | Advertise WAN address cannot be
+          advertise_addr_ipv4 = "::1" | must be an ipv4 address
+          advertise_addr_wan_ipv6 = "10.0.0.1" | must be an ipv6 address
+          check { ttl = "1s" } | Missing check name
+          """)
+  void refusesInvalidValues(String text, String message) {
+    assertThatThrownBy(() -> load(text)).hasMessageContaining(message);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          resolver | subsets { A_b {} } | Subset "A_b" is invalid
+          resolver | redirect { service = "b" } failover "*" { service = "c" } | cannot both be set
+          resolver | failover "*" { datacenters = [""] } | found empty datacenter
+          splitter | splits = [{ weight = 50 }, { weight = 50 service = "a" }] | more than once
+          router | routes match http { methods = ["get", "GET"] } | "GET" more than once
+          router | routes match http header { name = "h" } | Header[0] should only contain one
+          router | routes match http query_param { name="q" exact="a" regex="b" } | only contain one
+          """)
+  void refusesInvalidEntries(String kind, String fields, String message) {
+    assertThatThrownBy(() ->
+            load(
+                "config_entries { bootstrap = [{ name = \"a\" kind = \"service-"
+                    + kind
+                    + "\" "
+                    + fields
+                    + " }] }"))
+        .hasMessageContaining(message);
+  }
+
+  private AgentConfig load(String text) {
+    return new ConfigFiles(folder).check("x.hcl", text);
+  }
+}
