@@ -77,6 +77,7 @@ class AgentWatchesTest {
         """
             .formatted(receiver.getAddress().getPort());
     try (TestAgent one = new TestAgent(settings)) {
+      assertThat(received.poll(30, TimeUnit.SECONDS)).endsWith(" []");
       fire(one, "other");
       fire(one, "deploy");
       String call = received.poll(30, TimeUnit.SECONDS);

@@ -58,7 +58,7 @@ class ConnectCommandsTest {
         .contains("Created At:");
     assertThat(run("intention create web db")).startsWith("1 Error creating intention");
     assertThat(run("intention create -replace default/web db"))
-        .isEqualTo("Updated: web => db (allow)");
+        .isEmpty();
     assertThat(run("intention check web db")).isEqualTo("Allowed");
     assertThat(run("intention check a/b/c db")).startsWith("2 Error");
     assertThat(run("intention match db")).isEqualTo("web => db (allow)");
@@ -85,7 +85,7 @@ class ConnectCommandsTest {
             folder.resolve("i.json"),
             "{\"sourcename\":\"a\",\"DestinationName\":\"b\",\"Action\":\"deny\"}");
     assertThat(run("intention create -allow -file " + file)).startsWith("1 ");
-    assertThat(run("intention create -replace -file " + file)).isEqualTo("Updated: a => b (deny)");
+    assertThat(run("intention create -replace -file " + file)).isEmpty();
     assertThat(run("intention check a b")).isEqualTo("1 Denied");
   }
 

@@ -117,7 +117,9 @@ class TemplatedPoliciesTest {
   @ParameterizedTest
   @CsvSource({
     "'', at least one TemplatedPolicy",
-    "{, Failed to read",
+    "{, unexpected end",
+    "{x}, At 1:",
+    "TemplatedPolicy { Name = \"a\" }, a block with the name of a template",
     "Policy {}, unknown field \"Policy\"",
     "{\"TemplatedPolicy\": null}, TemplatedPolicy must be an object",
     "TemplatedPolicy \"builtin/node\" { Name = 1 }, Name must be one string",
@@ -130,6 +132,21 @@ class TemplatedPoliciesTest {
     assertThat(acl("token create -templated-policy-file=" + file))
         .startsWith("1 ")
         .contains(file.toString(), message);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "@, key \"a\" {, Check the rules in",
+    "@, key \"a\" {}, Check the rules in",
+    "'', '', use -rules=@"
+  })
+  void namesTheFileOfInvalidRules(
+      String prefix, String content, String hint, @TempDir Path directory) throws IOException {
+    Path file = Files.writeString(directory.resolve("rules.hcl"), content);
+
+    assertThat(acl("policy create -name=invalid -rules=" + prefix + file))
+        .startsWith("1 ")
+        .contains(hint, file.toString());
   }
 
   @Test

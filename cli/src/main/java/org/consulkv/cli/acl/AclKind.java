@@ -17,6 +17,7 @@ enum AclKind {
       "binding rule", "Binding rule", "/v1/acl/binding-rule", "/v1/acl/binding-rules", "ID");
 
   private static final int ID_LENGTH = 36;
+  private static final String ANONYMOUS_ID = "00000000-0000-0000-0000-000000000002";
 
   private final String label;
   private final String title;
@@ -65,6 +66,9 @@ enum AclKind {
 
   /// Returns the complete id of the only entry whose id starts with a prefix.
   String idOf(Client client, String start) {
+    if (this == TOKEN && start.equals("anonymous")) {
+      return ANONYMOUS_ID;
+    }
     if (start.length() >= ID_LENGTH || this == AUTH_METHOD) {
       return start;
     }

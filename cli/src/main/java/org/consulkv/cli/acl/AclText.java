@@ -1,5 +1,7 @@
 package org.consulkv.cli.acl;
 
+import java.util.Base64;
+import java.util.HexFormat;
 import java.util.List;
 import org.consulkv.cli.json.JsonObject;
 import org.consulkv.cli.json.JsonWriter;
@@ -136,7 +138,7 @@ final class AclText {
 
   private void meta(JsonObject entry) {
     if (meta) {
-      optional("Hash", entry.text("Hash"));
+      optional("Hash", HexFormat.of().formatHex(Base64.getDecoder().decode(entry.text("Hash"))));
       line("Create Index", entry.text("CreateIndex"));
       line("Modify Index", entry.text("ModifyIndex"));
     }

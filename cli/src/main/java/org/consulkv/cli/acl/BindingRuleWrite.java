@@ -3,6 +3,7 @@ package org.consulkv.cli.acl;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
+import org.consulkv.cli.flag.FlagKind;
 import org.consulkv.cli.json.JsonObject;
 import org.jspecify.annotations.Nullable;
 
@@ -10,7 +11,11 @@ import org.jspecify.annotations.Nullable;
 public final class BindingRuleWrite extends AclWriteCommand {
   private final Flag description = flags.string("description", "What the rule is for.");
   private final Flag bindType =
-      flags.string("bind-type", "What a login is linked to: service, node, role or policy.");
+      flags.declare(
+          "bind-type",
+          FlagKind.STRING,
+          "service",
+          "What a login is linked to: service, node, role or policy.");
   private final Flag bindName =
       flags.string(
           "bind-name",
@@ -67,6 +72,9 @@ public final class BindingRuleWrite extends AclWriteCommand {
           update.merges()
               ? stored
               : rule.put("ID", stored.text("ID")).put("AuthMethod", stored.text("AuthMethod"));
+    }
+    if (!rule.has("BindType")) {
+      rule.put("BindType", bindType.text());
     }
     set(rule, "Description", description);
     set(rule, "BindType", bindType);

@@ -1,7 +1,11 @@
 package org.consulkv.cli.acl;
 
+import java.io.File;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.regex.Pattern;
 import org.consulkv.cli.client.Client;
+import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.PercentEncoding;
 import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.InputFiles;
@@ -12,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 
 /// `consul acl policy create` and `update`.
 public final class PolicyWrite extends AclWriteCommand {
+  private static final Pattern RULE_ERROR =
+      Pattern.compile("Failed to parse ACL rules|Invalid .* (policy|intentions): ");
+
   private final Flag name = flags.string("name", "The name of the policy.");
   private final Flag description = flags.string("description", "What the policy is for.");
   private final Flag rules =
@@ -99,6 +106,27 @@ public final class PolicyWrite extends AclWriteCommand {
       return policy.put("Rules", oldToken.rules(client, terminal));
     }
     return rules.isSet() ? policy.put("Rules", text(rules, terminal)) : policy;
+  }
+
+  @Override
+  protected int run(List<String> arguments, Client client, Terminal terminal) {
+    try {
+      return super.run(arguments, client, terminal);
+    } catch (ClientError e) {
+      throw RULE_ERROR.matcher(e.text()).find() ? new ClientError(e.text() + fileHint()) : e;
+    }
+  }
+
+  /// The agent's error does not say where the rules came from, or what it expects.
+  private String fileHint() {
+    String given = rules.text();
+    if (given.startsWith("@")) {
+      return "\nCheck the rules in "
+          + given.substring(1)
+          + ". Expected HCL or JSON such as: key_prefix \"app/\" { policy = \"read\" }\n"
+          + "A policy is \"read\", \"write\", \"deny\" or, for keys, \"list\".";
+    }
+    return new File(given).isFile() ? "\nTo read the rules from a file, use -rules=@" + given : "";
   }
 
   private static String text(Flag flag, Terminal terminal) {

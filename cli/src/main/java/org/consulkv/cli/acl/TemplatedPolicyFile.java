@@ -7,9 +7,7 @@ import java.util.List;
 import org.consulkv.cli.catalog.HclReader;
 import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.InputFiles;
-import org.consulkv.cli.json.JsonError;
 import org.consulkv.cli.json.JsonObject;
-import org.consulkv.cli.json.JsonReader;
 import org.jspecify.annotations.Nullable;
 
 /// Reads templated policies from a file with blocks like `TemplatedPolicy "builtin/service" { Name
@@ -21,18 +19,19 @@ final class TemplatedPolicyFile {
 
   /// Returns at least one templated policy, in the form of the HTTP API.
   static List<JsonObject> read(String path, HclReader hcl) {
-    String problem;
     try {
-      byte[] content = InputFiles.read(path);
-      String text = new String(content, StandardCharsets.UTF_8);
-      Object file = text.stripLeading().startsWith("{") ? JsonReader.read(content) : hcl.read(text);
-      return links(object(file, "the file"));
+      // The HCL parser also reads JSON, and reports line and column.
+      return links(hcl.read(new String(InputFiles.read(path), StandardCharsets.UTF_8)));
     } catch (IOException e) {
-      problem = e.getMessage();
-    } catch (JsonError e) {
-      problem = e.text();
+      throw new CommandError(
+          "Failed to read templated policies from "
+              + path
+              + ": "
+              + e.getMessage()
+              + "\n"
+              + "Expected HCL or JSON such as: TemplatedPolicy \"builtin/service\" { Name = \"web\""
+              + " }");
     }
-    throw new CommandError("Failed to read templated policies from " + path + ": " + problem);
   }
 
   static JsonObject link(String name, JsonObject variables) {
@@ -47,8 +46,14 @@ final class TemplatedPolicyFile {
       }
       for (JsonObject templates : blocks(file, field)) {
         for (String name : templates.names()) {
+          if (templates.get(name) instanceof String) {
+            throw new IOException(
+                BLOCK
+                    + " must contain a block with the name of a template, not the setting "
+                    + name);
+          }
           for (JsonObject block : blocks(templates, name)) {
-            links.add(link(name, variables(block)));
+            links.add(link(name, variables(name, block)));
           }
         }
       }
@@ -59,14 +64,14 @@ final class TemplatedPolicyFile {
     return links;
   }
 
-  private static JsonObject variables(JsonObject block) throws IOException {
+  private static JsonObject variables(String template, JsonObject block) throws IOException {
     JsonObject variables = new JsonObject();
     for (String field : block.names()) {
       if (!field.equalsIgnoreCase("Name")) {
-        throw new IOException("unknown variable \"" + field + "\", expected Name");
+        throw new IOException(template + ": unknown variable \"" + field + "\", expected Name");
       }
       if (variables.has("Name") || !(block.get(field) instanceof String value)) {
-        throw new IOException(field + " must be one string");
+        throw new IOException(template + ": " + field + " must be one string");
       }
       variables.put("Name", value);
     }

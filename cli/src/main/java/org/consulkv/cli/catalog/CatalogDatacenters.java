@@ -30,6 +30,7 @@ public final class CatalogDatacenters extends ClientCommand {
 
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
+    refuseArguments(arguments);
     Object names = client.get("/v1/catalog/datacenters").sendOk().json();
     for (Object name : JsonObject.listOf(names)) {
       terminal.print(JsonObject.textOf(name));

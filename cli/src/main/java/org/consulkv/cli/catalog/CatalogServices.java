@@ -45,6 +45,7 @@ public final class CatalogServices extends ClientCommand {
 
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
+    refuseArguments(arguments);
     Map<String, Set<String>> found = node.text().isEmpty() ? inCatalog(client) : onNode(client);
     if (found.isEmpty()) {
       terminal.error("No services match the given query - try expanding your search.");

@@ -99,13 +99,14 @@ public final class Maint extends ClientCommand {
       JsonObject check = all.object(id);
       if (id.equals(NODE_CHECK)) {
         String name = self instanceof JsonObject o ? o.object("Config").text("NodeName") : "";
-        terminal.print("Node:\n  Name:   " + name + "\n  Reason: " + check.text("Notes"));
+        terminal.print("Node:\n  Name:   " + name + "\n  Reason: " + check.text("Notes") + "\n");
       } else if (id.startsWith(SERVICE_CHECK)) {
         terminal.print(
             "Service:\n  ID:     "
                 + check.text("ServiceID")
                 + "\n  Reason: "
-                + check.text("Notes"));
+                + check.text("Notes")
+                + "\n");
       }
     }
     return ExitCode.OK;

@@ -1,8 +1,10 @@
 package org.consulkv.cli.catalog;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.InputFiles;
@@ -16,10 +18,36 @@ final class ServiceFile {
   private ServiceFile() {}
 
   /// Reads the blocks `service` and `services` of a file in JSON or HCL. Fields may also have the
-  /// API's names.
+  /// API's names. Of a directory, reads all `.hcl` and `.json` files, which may also contain other
+  /// settings.
   ///
-  /// @throws CommandError if the file has neither block
+  /// @throws CommandError if no file has such a block
   static List<JsonObject> read(String path, HclReader hcl) {
+    List<JsonObject> services = new ArrayList<>();
+    boolean found = false;
+    for (String file : files(path)) {
+      found |= addServices(file, hcl, services);
+    }
+    if (!found) {
+      throw unexpected(path);
+    }
+    return services;
+  }
+
+  private static List<String> files(String path) {
+    File[] children = new File(path).listFiles();
+    return children == null
+        ? List.of(path)
+        : Arrays.stream(children)
+            .filter(File::isFile)
+            .map(File::getPath)
+            .filter(name -> name.endsWith(".hcl") || name.endsWith(".json"))
+            .sorted()
+            .toList();
+  }
+
+  /// @return whether the file has one of the blocks
+  private static boolean addServices(String path, HclReader hcl, List<JsonObject> services) {
     byte[] content;
     try {
       content = InputFiles.read(path);
@@ -40,7 +68,6 @@ final class ServiceFile {
     if (!(file instanceof JsonObject object)) {
       throw unexpected(path);
     }
-    List<JsonObject> services = new ArrayList<>();
     boolean found = false;
     for (String name : object.names()) {
       if (name.equalsIgnoreCase("service") || name.equalsIgnoreCase("services")) {
@@ -53,10 +80,7 @@ final class ServiceFile {
         }
       }
     }
-    if (!found) {
-      throw unexpected(path);
-    }
-    return services;
+    return found;
   }
 
   private static CommandError unexpected(String path) {
@@ -118,6 +142,7 @@ final class ServiceFile {
           inApi,
           switch (inApi) {
             case "Meta", "Header", "Config" -> value;
+            case "Weights" -> value instanceof JsonObject weights ? weights(weights) : value;
             case "TaggedAddresses" -> convertValues(value);
             case "SidecarService" -> value instanceof JsonObject sidecar ? asInApi(sidecar) : value;
             case "Upstreams", "Paths" -> convert(value == null ? null : asList(value));
@@ -125,6 +150,17 @@ final class ServiceFile {
           });
     }
     return converted;
+  }
+
+  /// An omitted weight is 1 in files, but 0 in the API.
+  private static JsonObject weights(JsonObject given) {
+    JsonObject weights = camelCase(given);
+    for (String name : List.of("Passing", "Warning")) {
+      if (weights.find(name) == null) {
+        weights.put(name, 1);
+      }
+    }
+    return weights;
   }
 
   private static @Nullable Object convert(@Nullable Object value) {

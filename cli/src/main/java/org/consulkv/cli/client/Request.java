@@ -77,11 +77,26 @@ public final class Request {
   }
 
   /// Sends the request and reads the status and headers of the response. Accepts any status.
+  ///
+  /// A read follows the agent's redirect from a path like `a//b` to `a/b`, but never to another
+  /// host.
   public Response send() {
+    Response response = sendTo(pathAndQuery());
+    if (response.status() == 301 && method.equals("GET")) {
+      String location = response.header("Location");
+      if (location.startsWith("/v1/")) {
+        response.close();
+        return sendTo(location);
+      }
+    }
+    return response;
+  }
+
+  private Response sendTo(String location) {
     Connection connection = null;
     try {
       connection = Connection.open(config, target, timeout);
-      write(connection.out());
+      write(location, connection.out());
       return Response.read(connection);
     } catch (IOException e) {
       close(connection);
@@ -122,9 +137,9 @@ public final class Request {
     return params.isEmpty() ? path : path + "?" + String.join("&", params);
   }
 
-  private void write(OutputStream out) throws IOException {
+  private void write(String location, OutputStream out) throws IOException {
     StringBuilder head = new StringBuilder(256);
-    head.append(method).append(' ').append(pathAndQuery()).append(" HTTP/1.1\r\nHost: ");
+    head.append(method).append(' ').append(location).append(" HTTP/1.1\r\nHost: ");
     head.append(target.unix() ? "localhost" : target.authority());
     head.append("\r\nUser-Agent: consul-kv\r\nConnection: close\r\n");
     if (!config.token().isEmpty()) {

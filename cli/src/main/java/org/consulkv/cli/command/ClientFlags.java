@@ -80,16 +80,20 @@ public final class ClientFlags {
         stale != null && stale.isOn());
   }
 
-  /// A token file takes precedence over a token, and flags over the environment.
+  /// A token file takes precedence over a token, and flags over the environment. Empty values and
+  /// files count as not set.
   private String token(Terminal terminal) {
-    if (tokenFile.isSet()) {
-      return fileText(tokenFile.text());
-    }
-    if (token.isSet()) {
-      return token.text();
-    }
-    String file = terminal.environment("CONSUL_HTTP_TOKEN_FILE");
-    return file.isEmpty() ? terminal.environment("CONSUL_HTTP_TOKEN") : fileText(file);
+    String fromFlags = token(tokenFile.text(), token.text());
+    return fromFlags.isEmpty()
+        ? token(
+            terminal.environment("CONSUL_HTTP_TOKEN_FILE"),
+            terminal.environment("CONSUL_HTTP_TOKEN"))
+        : fromFlags;
+  }
+
+  private static String token(String file, String value) {
+    String stored = file.isEmpty() ? "" : fileText(file);
+    return stored.isEmpty() ? value : stored;
   }
 
   /// Reads a token from a file.
@@ -102,7 +106,7 @@ public final class ClientFlags {
   }
 
   private static String pick(@Nullable Flag flag, Terminal terminal, String variable) {
-    return flag != null && flag.isSet() ? flag.text() : terminal.environment(variable);
+    return flag != null && !flag.text().isEmpty() ? flag.text() : terminal.environment(variable);
   }
 
   private static boolean isOn(Terminal terminal, String variable, boolean defaultValue) {

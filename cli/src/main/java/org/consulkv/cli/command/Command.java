@@ -47,6 +47,13 @@ public abstract class Command {
     return HelpText.of(usage(), flags);
   }
 
+  /// @throws CommandError if there are arguments after the flags
+  protected static void refuseArguments(List<String> arguments) {
+    if (!arguments.isEmpty()) {
+      throw new CommandError("Too many arguments (expected 0, got " + arguments.size() + ")");
+    }
+  }
+
   /// Prints an error and the help on standard error.
   protected final int failWithHelp(String error, Terminal terminal) {
     terminal.error(error);

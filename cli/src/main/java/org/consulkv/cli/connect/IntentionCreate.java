@@ -47,11 +47,10 @@ final class IntentionCreate extends ClientCommand {
     }
     for (JsonObject intention :
         file.isOn() ? fromFiles(arguments) : List.of(fromArguments(arguments))) {
-      boolean replaced = replace.isOn() && replaceExisting(client, intention);
-      if (!replaced) {
+      if (!replace.isOn() || !replaceExisting(client, intention)) {
         ConnectCommands.send(client.post(Intentions.PATH), intention);
+        terminal.print("Created: " + Intentions.describe(intention));
       }
-      terminal.print((replaced ? "Updated: " : "Created: ") + Intentions.describe(intention));
     }
     return ExitCode.OK;
   }

@@ -47,7 +47,9 @@ final class GoBase64 {
   private static GoBase64 finish(
       ByteArrayOutputStream out, int bits, int left, int padding, int length) {
     if (left > 0 && left + padding != 4) {
-      return new GoBase64(out.toByteArray(), "illegal base64 data at input byte " + length);
+      return new GoBase64(
+          out.toByteArray(),
+          "illegal base64 data at input byte " + (padding == 0 ? length - left : length));
     }
     if (left == 2) {
       out.write(bits >> 4);

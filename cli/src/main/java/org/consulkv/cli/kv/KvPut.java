@@ -86,7 +86,8 @@ public final class KvPut extends ClientCommand {
       return terminal.fail("Error! Missing KEY argument");
     }
     if (arguments.size() > 2) {
-      return terminal.fail("Too many arguments (expected 1 or 2, got " + arguments.size() + ")");
+      return terminal.fail(
+          "Error! Too many arguments (expected 1 or 2, got " + arguments.size() + ")");
     }
     String key = arguments.get(0);
     byte[] value =

@@ -31,10 +31,14 @@ final class KvText {
     append(text, "LockIndex", Long.toUnsignedString(pair.lockIndex()));
     append(text, "ModifyIndex", Long.toUnsignedString(pair.modifyIndex()));
     append(text, "Session", pair.session().isEmpty() ? "-" : pair.session());
+    byte[] value = value(pair, base64);
+    if (value.length == 0) {
+      return bytes(text.append("Value").toString());
+    }
     column(text, "Value");
     ByteArrayOutputStream lines = new ByteArrayOutputStream();
     lines.writeBytes(bytes(text.toString()));
-    lines.writeBytes(value(pair, base64));
+    lines.writeBytes(value);
     return lines.toByteArray();
   }
 

@@ -75,6 +75,10 @@ public final class Lock extends ClientCommand {
       return terminal.fail("Key prefix and child command must be specified");
     } else if (holders.number() <= 0) {
       return terminal.fail("Lock holder limit must be positive");
+    } else if ((limit.isSet() ? limit : timeout).duration().isNegative()) {
+      return terminal.fail("Timeout must be positive");
+    } else if (monitorRetry.number() < 0) {
+      return terminal.fail("Number for 'monitor-retry' must be >= 0");
     }
     String prefix = arguments.getFirst().replaceFirst("^/", "").replaceFirst("/+$", "");
     List<String> words = arguments.subList(1, arguments.size());
@@ -86,7 +90,7 @@ public final class Lock extends ClientCommand {
             holders.number(),
             name.isSet() ? name.text() : "Consul lock for '" + program + "' at '" + prefix + "'",
             (limit.isSet() ? limit : timeout).duration(),
-            Math.max(0, monitorRetry.number()),
+            monitorRetry.number(),
             passStdin.isOn(),
             childExitCode.isOn(),
             verbose.isOn());

@@ -1,6 +1,7 @@
 package org.consulkv.cli.watch;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.consulkv.base.text.Quoting;
@@ -94,6 +95,7 @@ public final class Watch extends ClientCommand {
       return failWithHelp("Watch type must be specified", terminal);
     }
     WatchQuery query = WatchQuery.of(spec());
+    refuseFlagsOfOtherTypes();
     checkExtensions(arguments);
     client.get("/v1/agent/self").sendOk().close();
     try (InterruptExitCode _ = InterruptExitCode.exitsWith(ExitCode.OK)) {
@@ -133,6 +135,29 @@ public final class Watch extends ClientCommand {
               + ": invalid syntax");
     }
     return GoValues.isTrue(text);
+  }
+
+  private void refuseFlagsOfOtherTypes() {
+    List<Flag> supported =
+        switch (type.text()) {
+          case "key" -> List.of(key);
+          case "keyprefix" -> List.of(prefix);
+          case "service" -> List.of(service, tag, passingOnly);
+          case "checks" -> List.of(service, state);
+          case "event" -> List.of(name);
+          case "agent_service" -> List.of(serviceId);
+          case "connect_leaf" -> List.of(service);
+          default -> List.of();
+        };
+    List<String> invalid = new ArrayList<>();
+    for (Flag flag : List.of(key, name, passingOnly, prefix, service, serviceId, state, tag)) {
+      if (!flag.text().isEmpty() && !supported.contains(flag)) {
+        invalid.add(flag.name());
+      }
+    }
+    if (!invalid.isEmpty()) {
+      throw new CommandError("Invalid parameters: [" + String.join(" ", invalid) + "]");
+    }
   }
 
   private void checkExtensions(List<String> program) {

@@ -27,6 +27,7 @@ public final class Watcher {
   private String cursor = "";
   private @Nullable String last;
   private int failures;
+  private boolean started;
 
   /// Receives an error message for each failed attempt.
   public interface ErrorOutput {
@@ -68,7 +69,9 @@ public final class Watcher {
     }
     if (query.isEvents()) {
       List<?> unseen = UnseenEvents.after(previous, value);
-      return unseen.isEmpty() || handler.handle(current, unseen);
+      boolean first = !started;
+      started = true;
+      return (unseen.isEmpty() && !first) || handler.handle(current, unseen);
     }
     String text = JsonWriter.compact(value);
     if (text.equals(last)) {

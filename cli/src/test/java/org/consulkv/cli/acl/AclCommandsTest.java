@@ -20,7 +20,7 @@ class AclCommandsTest {
       """
       {"AccessorID":"%s","SecretID":"s","Description":"t","Policies":[{"ID":"p","Name":"kv"}],\
       "ServiceIdentities":[{"ServiceName":"web","Datacenters":["dc1","dc2"]},{"ServiceName":"db"}],\
-      "Local":false,"CreateTime":"2026-01-02T03:04:05.6Z","Hash":"h","CreateIndex":7,"ModifyIndex":9}\
+      "Local":false,"CreateTime":"2026-01-02T03:04:05.6Z","Hash":"aA==","CreateIndex":7,"ModifyIndex":9}\
       """
           .formatted(ID);
 
@@ -44,7 +44,7 @@ class AclCommandsTest {
             Description:      t
             Local:            false
             Create Time:      2026-01-02 03:04:05.6 +0000 UTC
-            Hash:             h
+            Hash:             68
             Create Index:     7
             Modify Index:     9
             Policies:

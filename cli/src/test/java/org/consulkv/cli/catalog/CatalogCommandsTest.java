@@ -112,7 +112,7 @@ class CatalogCommandsTest {
     assertThat(shell.run("maint", "-enable", "-reason=disks")).isZero();
     assertThat(shell.out()).isEqualTo("Node maintenance is now enabled\n");
     assertThat(shell.run("maint")).isZero();
-    assertThat(shell.out()).isEqualTo("Node:\n  Name:   n\n  Reason: disks\n");
+    assertThat(shell.out()).isEqualTo("Node:\n  Name:   n\n  Reason: disks\n\n");
   }
 
   @Test
