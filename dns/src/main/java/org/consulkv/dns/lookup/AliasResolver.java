@@ -31,6 +31,7 @@ final class AliasResolver {
         && zone.contains(alias.getTarget())) {
       next.apply(question.of(alias.getTarget())).choices().stream()
           .flatMap(choice -> choice.records().stream())
+          .filter(record -> record.getType() != Type.TXT)
           .limit(Lookup.FOLLOWED_RECORDS)
           .forEach(records::add);
     }

@@ -2,11 +2,13 @@ package org.consulkv.dns.lookup;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.xbill.DNS.CNAMERecord;
 import org.xbill.DNS.Name;
 import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Record;
 import org.xbill.DNS.SRVRecord;
+import org.xbill.DNS.Type;
 
 /// The complete answer to a question, before it is shuffled and truncated for a client.
 ///
@@ -49,12 +51,21 @@ public record Answer(
       return new RecordGroup(List.of(record), List.of());
     }
 
+    private static boolean isNodeMeta(Record extra) {
+      return extra.getType() == Type.TXT;
+    }
+
+    private RecordGroup withoutNodeMeta() {
+      return new RecordGroup(records, extras.stream().filter(extra -> !isNodeMeta(extra)).toList());
+    }
+
     /// The targets for which it has no records.
     private List<Name> unresolvedTargets() {
       if (records.size() == 1 && records.getFirst() instanceof CNAMERecord alias) {
         return List.of(alias.getTarget());
       }
-      return extras.isEmpty() && records.getFirst() instanceof SRVRecord service
+      return records.getFirst() instanceof SRVRecord service
+              && extras.stream().allMatch(RecordGroup::isNodeMeta)
           ? List.of(service.getTarget())
           : List.of();
     }
@@ -64,7 +75,7 @@ public record Answer(
         return this;
       }
       if (!(records.getFirst() instanceof CNAMERecord alias)) {
-        return new RecordGroup(records, found);
+        return new RecordGroup(records, Stream.concat(found.stream(), extras.stream()).toList());
       }
       List<Record> all = new ArrayList<>(List.of(alias));
       all.addAll(found);
@@ -112,5 +123,17 @@ public record Answer(
         most,
         authority,
         extras);
+  }
+
+  /// Whether a choice has node metadata among its additional records.
+  public boolean hasNodeMeta() {
+    return choices.stream()
+        .anyMatch(choice -> choice.extras().stream().anyMatch(RecordGroup::isNodeMeta));
+  }
+
+  /// This answer without node metadata among the additional records of its choices.
+  public Answer withoutNodeMeta() {
+    List<RecordGroup> shortened = choices.stream().map(RecordGroup::withoutNodeMeta).toList();
+    return new Answer(rcode, shortened, order, most, authority, extras);
   }
 }

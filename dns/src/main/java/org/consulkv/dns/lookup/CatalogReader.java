@@ -39,7 +39,7 @@ final class CatalogReader {
   Optional<Node> node(String name) {
     Optional<Node> node = snapshot.first(CatalogTables.NODE_NAME, name, watches);
     seen(node.map(Node::modifyIndex).orElseGet(() -> snapshot.lastIndex(CatalogTables.NODES)));
-    return node.filter(this::mayRead);
+    return node.or(() -> CatalogQueries.nodeById(snapshot, watches, name)).filter(this::mayRead);
   }
 
   boolean mayRead(Node node) {

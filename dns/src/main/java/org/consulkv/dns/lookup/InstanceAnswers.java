@@ -66,7 +66,7 @@ final class InstanceAnswers {
     List<RecordGroup> names = new ArrayList<>();
     Set<String> given = new HashSet<>();
     for (Health instance : instances) {
-      String address = address(instance, question.type());
+      String address = address(instance, question);
       if (!given.add(address)) {
         continue;
       }
@@ -88,9 +88,16 @@ final class InstanceAnswers {
     return NodeAnswers.isAddressType(type) || type == Type.TXT;
   }
 
-  private String address(Health instance, int type) {
+  /// An instance whose address is the requested name has the address of its node, because an alias
+  /// would point to itself.
+  private String address(Health instance, Question question) {
     Node node = instance.node();
-    return AddressSelector.of(node, instance.service(), type, zone.isInOtherDatacenter(node));
+    boolean otherDatacenter = zone.isInOtherDatacenter(node);
+    String address = AddressSelector.of(node, instance.service(), question.type(), otherDatacenter);
+    boolean circular =
+        AddressSelector.parse(address).isEmpty()
+            && Zone.hostName(address).filter(question.name()::equals).isPresent();
+    return circular ? AddressSelector.of(node, question.type(), otherDatacenter) : address;
   }
 
   private Optional<RecordGroup> alias(String host, Question question, long ttl) {
@@ -106,9 +113,21 @@ final class InstanceAnswers {
     for (Health instance : instances) {
       service(instance, question, ttl, hosts)
           .filter(choice -> given.add(choice.records().getFirst()))
+          .map(choice -> withNodeMeta(choice, instance.node(), ttl))
           .ifPresent(choices::add);
     }
     return choices;
+  }
+
+  /// Adds the node's metadata under the node's name, whatever the target of the SRV record is.
+  private RecordGroup withNodeMeta(RecordGroup choice, Node node, long ttl) {
+    if (!zone.config().nodeMetaTxt() || node.meta() == null) {
+      return choice;
+    }
+    List<Record> extras = new ArrayList<>(choice.extras());
+    zone.nodeName(node.name(), datacenter(node))
+        .ifPresent(name -> extras.addAll(NodeMetaRecords.records(name, ttl, node)));
+    return new RecordGroup(choice.records(), extras);
   }
 
   /// @param hosts caches the addresses of host names that several instances share
@@ -116,7 +135,7 @@ final class InstanceAnswers {
       Health instance, Question question, long ttl, Map<Name, List<Record>> hosts) {
     Name owner = question.name();
     Node node = instance.node();
-    String address = address(instance, Type.SRV);
+    String address = address(instance, question);
     Optional<InetAddress> ip = AddressSelector.parse(address);
     if (ip.isEmpty()) {
       return Zone.hostName(address)
@@ -133,11 +152,8 @@ final class InstanceAnswers {
             ? zone.nodeName(node.name(), datacenter(node))
             : zone.addressName(ip.get().getAddress(), datacenter(node));
     return target.map(name -> {
-      List<Record> extras = new ArrayList<>();
-      AddressSelector.record(name, ttl, ip.get(), Type.ANY).ifPresent(extras::add);
-      if (byNode && zone.config().nodeMetaTxt()) {
-        extras.addAll(NodeMetaRecords.records(name, ttl, node));
-      }
+      List<Record> extras =
+          AddressSelector.record(name, ttl, ip.get(), Type.ANY).map(List::of).orElse(List.of());
       return new RecordGroup(List.of(record(instance, owner, ttl, name)), extras);
     });
   }

@@ -34,7 +34,7 @@ final class NodeAnswers {
     if (asked) {
       meta.forEach(record -> choices.add(RecordGroup.of(record)));
     }
-    boolean beside = !asked && zone.config().nodeMetaTxt();
+    boolean beside = !asked && isAddressType(question.type()) && zone.config().nodeMetaTxt();
     return new Answer(
         Rcode.NOERROR, choices, Order.FIXED, 0, List.of(), beside ? meta : List.<Record>of());
   }

@@ -18,8 +18,22 @@ import org.xbill.DNS.Type;
 public record ResponseBuilder(DnsConfig config, boolean recursion) {
   private static final byte[] NOTHING = {};
 
-  /// An authoritative answer.
+  /// An authoritative answer. SRV records come with node metadata only if the whole answer fits, so
+  /// that metadata never displaces instances or their addresses.
   public DnsResponse answer(DnsQuery query, Record question, Answer answer) {
+    if (question.getType() != Type.SRV || !answer.hasNodeMeta()) {
+      return encode(query, question, answer);
+    }
+    if (answer.choices().size() <= mostAnswers(query)) {
+      DnsResponse whole = encode(query, question, answer);
+      if (whole.bytes() <= query.mostBytes()) {
+        return whole;
+      }
+    }
+    return encode(query, question, answer.withoutNodeMeta());
+  }
+
+  private DnsResponse encode(DnsQuery query, Record question, Answer answer) {
     boolean far = query.mostBytes() > EncodedRecord.POINTER_REACH;
     Name name = config.compression() ? question.getName() : Name.root;
     EncodedRecordGroup[] choices =

@@ -7,6 +7,11 @@ import java.util.Map;
 import org.consulkv.dns.TestCatalog;
 import org.consulkv.state.catalog.Service;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.xbill.DNS.ARecord;
+import org.xbill.DNS.DClass;
+import org.xbill.DNS.Name;
 import org.xbill.DNS.Type;
 
 class InstanceAnswersTest {
@@ -200,5 +205,51 @@ class InstanceAnswersTest {
 
     assertThat(catalog.ask("web.service.consul", Type.SRV)).hasSize(2);
     assertThat(catalog.ask("web.service.consul", Type.A)).hasSize(2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"web.service.consul", "web.service.consul.", "WEB.service.consul"})
+  void usesTheNodeOfAnInstanceWhoseAddressIsItsOwnName(String address) {
+    catalog.instanceAt("a", "web", 80, address);
+
+    assertThat(catalog.ask("web.service.consul", Type.A))
+        .containsExactly("web.service.consul. 0 A 10.0.0.1");
+    assertThat(catalog.ask("web.service.consul", Type.SRV))
+        .containsExactly(
+            "web.service.consul. 0 SRV 1 1 80 a.node.dc1.consul.",
+            "+ a.node.dc1.consul. 0 A 10.0.0.1");
+    assertThat(catalog.ask("web.service.dc1.consul", Type.A))
+        .hasSize(2)
+        .last()
+        .asString()
+        .endsWith(" A 10.0.0.1");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "10.0.1.2", "m.node.consul", "example.com"})
+  void addsNodeMetadataOnlyToSrvRecordsWhateverTheAddress(String address) {
+    catalog.nodeWithMeta("m", "10.0.0.3", Map.of("k", "v")).instanceAt("m", "web", 80, address);
+
+    assertThat(catalog.ask("web.service.consul", Type.SRV))
+        .containsOnlyOnce("+ m.node.dc1.consul. 0 TXT \"k=v\"");
+    assertThat(catalog.ask("web.service.consul", Type.ANY))
+        .isNotEmpty()
+        .noneMatch(line -> line.contains("TXT"));
+  }
+
+  @Test
+  void completesAnExternalTargetThatHasNodeMetadata() {
+    catalog
+        .nodeWithMeta("m", "10.0.0.3", Map.of("k", "v"))
+        .instanceAt("m", "web", 80, "example.com");
+    Name target = Name.fromConstantString("example.com.");
+    var address = new ARecord(target, DClass.IN, 0, new byte[] {10, 0, 0, 9});
+
+    Answer answer = catalog.look("web.service.consul", Type.SRV).orElseThrow();
+
+    assertThat(answer.externalTargets(Zone.of(catalog.config()))).containsExactly(target);
+    assertThat(answer.completed(target, List.of(address)).choices().getFirst().extras())
+        .map(TestCatalog::text)
+        .containsExactly("example.com. 0 A 10.0.0.9", "m.node.dc1.consul. 0 TXT \"k=v\"");
   }
 }

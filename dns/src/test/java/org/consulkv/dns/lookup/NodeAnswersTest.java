@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Map;
 import org.consulkv.dns.TestCatalog;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.xbill.DNS.Type;
 
 class NodeAnswersTest {
@@ -117,5 +119,25 @@ class NodeAnswersTest {
     catalog.node("web1", "web2.node.consul").node("web2", "web1.node.consul");
 
     assertThat(catalog.ask("web1.node.consul", Type.A)).hasSizeLessThan(10);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"8b2e5c7a", "8B2E5C7A-1111", "8b2e5c7a-1111-2222-3333-444455556666"})
+  void findsAReadableNodeByItsIdUnlessAnotherHasThatName(String id) {
+    String name = id + ".node.consul";
+
+    assertThat(catalog.ask(name, Type.A)).startsWith(name + ". 0 A 127.0.0.1");
+    catalog.askingWith("node_prefix \"8\" { policy = \"read\" }");
+    assertThat(catalog.ask(name, Type.A)).containsExactly("NXDOMAIN", SOA);
+    catalog.node(id, "10.0.0.1");
+    assertThat(catalog.ask(name, Type.A)).containsExactly(name + ". 0 A 10.0.0.1");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {Type.SRV, Type.MX, Type.CNAME})
+  void omitsMetadataForTypesThatNodesDoNotHave(int type) {
+    catalog.nodeWithMeta("web1", "10.0.0.1", Map.of("rack", "r2"));
+
+    assertThat(catalog.ask("web1.node.consul", type)).isEmpty();
   }
 }

@@ -10,6 +10,8 @@ import org.consulkv.dns.TestCatalog;
 import org.consulkv.testkit.seed.Gen;
 import org.consulkv.testkit.seed.SeededTest;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.xbill.DNS.Flags;
 import org.xbill.DNS.Message;
 import org.xbill.DNS.Rcode;
@@ -134,7 +136,8 @@ class DnsResponseTest {
 
     Message srv = ask(catalog, WEB, Type.SRV, 0, false);
     assertThat(srv.getSection(Section.ANSWER)).hasSize(1);
-    assertThat(srv.getSection(Section.ADDITIONAL)).isEmpty();
+    assertThat(DecodedMessages.section(srv, Section.ADDITIONAL))
+        .containsExactly("a.node.dc1.consul. 0 A 10.0.0.1");
     Message node = ask(catalog, "a.node.consul", Type.A, 0, false);
     assertThat(node.getSection(Section.ANSWER)).hasSize(1);
     assertThat(node.getSection(Section.ADDITIONAL)).isEmpty();
@@ -179,5 +182,36 @@ class DnsResponseTest {
           byte[] answer = written.bytes(reply.refusal(query, Rcode.REFUSED));
           assertThat(DecodedMessages.read(answer).getHeader().getID()).isEqualTo(4711);
         });
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    // instances, bytes of metadata, EDNS size, SRV records, TXT records
+    "3, 10, 0, 3, 3",
+    "4, 10, 0, 3, 0",
+    "3, 300, 0, 3, 0",
+    "1, 500, 0, 1, 0",
+    "8, 300, 1232, 8, 0",
+    "8, 300, 4096, 8, 8"
+  })
+  void omitsNodeMetadataBeforeInstancesAndAddresses(
+      int count, int metaBytes, int edns, int services, int texts) {
+    TestCatalog catalog = new TestCatalog("dns_config { enable_truncate = true }");
+    for (int i = 0; i < count; i++) {
+      catalog
+          .nodeWithMeta("n" + i, "10.0.0." + i, Map.of("k", "v".repeat(metaBytes)))
+          .instance("n" + i, "web", 80);
+    }
+
+    Message answer = ask(catalog, WEB, Type.SRV, edns, false);
+
+    assertThat(answer.getSection(Section.ANSWER)).hasSize(services);
+    assertThat(answer.getSection(Section.ADDITIONAL))
+        .filteredOn(record -> record.getType() == Type.A)
+        .hasSize(services);
+    assertThat(answer.getSection(Section.ADDITIONAL))
+        .filteredOn(record -> record.getType() == Type.TXT)
+        .hasSize(texts);
+    assertThat(DecodedMessages.isCut(answer)).isEqualTo(services < count);
   }
 }

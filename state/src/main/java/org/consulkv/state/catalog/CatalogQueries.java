@@ -38,7 +38,7 @@ public final class CatalogQueries {
   public static Indexed<Optional<NodeServices>> node(
       StateView view, WatchSet watches, String name) {
     Optional<Node> node =
-        view.first(CatalogTables.NODE_NAME, name, watches).or(() -> byId(view, watches, name));
+        view.first(CatalogTables.NODE_NAME, name, watches).or(() -> nodeById(view, watches, name));
     if (node.isEmpty()) {
       return view.indexed(0, Optional.empty());
     }
@@ -50,7 +50,7 @@ public final class CatalogQueries {
 
   /// The node whose id starts with this text, if there is exactly one. `consul catalog nodes` shows
   /// ids in this short form.
-  private static Optional<Node> byId(StateView view, WatchSet watches, String start) {
+  public static Optional<Node> nodeById(StateView view, WatchSet watches, String start) {
     if (start.length() < MIN_ID_PREFIX) {
       return Optional.empty();
     }
