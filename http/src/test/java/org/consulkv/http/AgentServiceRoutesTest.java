@@ -1,5 +1,7 @@
 package org.consulkv.http;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -153,5 +155,19 @@ class AgentServiceRoutesTest {
     assertThat(get("/v1/agent/service/db").text())
         .contains("\"EnableTagOverride\": true", "\"Address\": \"10.0.0.1\"");
     assertThat(get("/v1/agent/checks").text()).contains("\"service:db\"");
+  }
+
+  @Test
+  void returnsTheTagsOfAServiceWithItsHealth() throws IOException {
+    put(REGISTER, "{\"Name\":\"db\",\"Tags\":[\"a\"],\"Check\":{\"TTL\":\"30s\"}}");
+
+    assertThat(get("/v1/agent/health/service/id/db").text())
+        .containsIgnoringWhitespaces("\"ServiceTags\":[\"a\"]");
+  }
+
+  @Test
+  void encodesTheReasonInUtf8() throws IOException {
+    assertThat(get("/v1/agent/health/service/id/%E4%B8%80").header("X-Consul-Reason"))
+        .isEqualTo(new String("ServiceId 一 not found".getBytes(UTF_8), ISO_8859_1));
   }
 }

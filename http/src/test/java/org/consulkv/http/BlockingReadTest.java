@@ -10,6 +10,8 @@ import org.consulkv.http.listener.RawClient;
 import org.consulkv.http.listener.RawClient.Answer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class BlockingReadTest {
   private final RunningApi api = new RunningApi("limits { http_max_conns_per_client = 0 }");
@@ -99,5 +101,41 @@ class BlockingReadTest {
           .isLessThan(deadline);
       Thread.onSpinWait();
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "catalog/services",
+        "catalog/service/web",
+        "health/service/web",
+        "health/checks/web",
+        "health/state/any"
+      })
+  void wakesWhenANodeGainsOrLosesTheRequiredMetadata(String path) throws IOException {
+    String target = "/v1/" + path + "?node-meta=rack:r1";
+    registerInRack("r0");
+
+    for (String rack : List.of("r1", "r2")) {
+      try (RawClient waiting = api.client()) {
+        String index = waiting.get(target).answer().header("X-Consul-Index");
+        waiting.get(target + "&index=" + index);
+        awaitParked(1);
+        registerInRack(rack);
+
+        assertThat(waiting.answer().text().contains("web")).isEqualTo(rack.equals("r1"));
+        awaitParked(0);
+      }
+    }
+  }
+
+  private void registerInRack(String rack) {
+    String body =
+        """
+        {"Node":"n","Address":"10.0.0.1","NodeMeta":{"rack":"%s"},
+         "Service":{"Service":"web"},"Check":{"Name":"c","ServiceID":"web"}}
+        """
+            .formatted(rack);
+    assertThat(api.send("", "PUT", "/v1/catalog/register", body).status()).isEqualTo(200);
   }
 }

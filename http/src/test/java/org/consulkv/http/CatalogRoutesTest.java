@@ -10,6 +10,9 @@ import org.consulkv.http.listener.RawClient.Answer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class CatalogRoutesTest {
   private final RunningApi api = new RunningApi();
@@ -108,5 +111,55 @@ class CatalogRoutesTest {
         .results()
         .map(found -> found.group(1))
         .toList();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"catalog/connect", "health/connect", "health/ingress"})
+  void reportsCacheHitsForTheServiceMesh(String path) throws IOException {
+    String target = "/v1/" + path + "/web?cached";
+
+    assertThat(client.get(target).answer().header("X-Cache")).isEqualTo("MISS");
+    assertThat(client.get(target).answer().header("X-Cache")).isEqualTo("HIT");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0,0,1,1", "65536,2,1,1", "2,-1,1,1", "2,65536,1,1", "65535,0,65535,0"})
+  void replacesWeightsThatAreOutOfRange(
+      int passing, int warning, int storedPassing, int storedWarning) throws IOException {
+    String service =
+        "'Service':{'Service':'db','Weights':{'Passing':%d,'Warning':%d}}"
+            .formatted(passing, warning);
+
+    put("catalog/register", "{'Node':'n1','SkipNodeUpdate':true," + service + "}", 200);
+    put("txn", "[{'Service':{'Verb':'set','Node':'n2'," + service + "}}]", 200);
+
+    for (String node : List.of("n1", "n2")) {
+      assertThat(client.get("/v1/catalog/service/db?filter=Node==" + node).answer().text())
+          .containsIgnoringWhitespaces(
+              "{\"Passing\":%d,\"Warning\":%d}".formatted(storedPassing, storedWarning));
+    }
+  }
+
+  @Test
+  void refusesChecksWithoutIdAndName() throws IOException {
+    put("catalog/register", "{'Node':'n1','Address':'a','Check':{'Notes':'x'}}", 500);
+    put("catalog/register", "{'Node':'n1','Address':'a','Checks':[{'Name':'x'},{}]}", 500);
+    put("txn", "[{'Check':{'Verb':'set','Check':{'Node':'n1'}}}]", 409);
+    put("txn", "[{'Check':{'Verb':'cas','Check':{'Node':'n1'}}}]", 409);
+
+    assertThat(client.get("/v1/health/node/n1").answer().text()).containsOnlyOnce("CheckID");
+  }
+
+  @Test
+  void acceptsATokenInTheBody() throws IOException {
+    put("catalog/register", "{'Node':'n4','Address':'a','Token':'t'}", 200);
+    put("coordinate/update", "{'Node':'n4','Coord':{'Vec':[0,0,0,0,0,0,0,0]},'Token':''}", 200);
+    put("catalog/deregister", "{'Node':'n4','token':null}", 200);
+  }
+
+  /// @param body JSON with single quotes
+  private void put(String path, String body, int expectedStatus) throws IOException {
+    Answer answer = client.put("/v1/" + path, body.replace('\'', '"')).answer();
+    assertThat(answer.status()).as("%s: %s", body, answer.text()).isEqualTo(expectedStatus);
   }
 }

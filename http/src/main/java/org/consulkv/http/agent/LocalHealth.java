@@ -88,7 +88,9 @@ record LocalHealth(Service service, List<Check> checks, Status status) {
     json.writeStringField("Output", check.output());
     json.writeStringField("ServiceID", check.serviceId());
     json.writeStringField("ServiceName", check.serviceName());
-    json.writeNullField("ServiceTags");
+    List<String> tags = check.serviceTags();
+    json.writeFieldName("ServiceTags");
+    ValueWriter.write(json, tags == null || tags.isEmpty() ? null : tags);
     json.writeStringField("Type", "");
     json.writeFieldName("Definition");
     ValueWriter.write(json, NO_DEFINITION);

@@ -1,5 +1,6 @@
 package org.consulkv.http.agent;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.List;
@@ -112,7 +113,9 @@ public final class LocalHealthRoutes {
   }
 
   private static Response reply(ApiCall call, int status, String reason) {
-    return call.reply(status).header(Headers.REASON, reason);
+    // Headers are written with one byte for each character, and the reason may contain any name.
+    return call.reply(status)
+        .header(Headers.REASON, new String(reason.getBytes(UTF_8), ISO_8859_1));
   }
 
   private static void text(ApiCall call, int status, String text) {

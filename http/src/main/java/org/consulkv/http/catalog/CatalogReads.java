@@ -82,7 +82,8 @@ final class CatalogReads {
       Indexed<Map<String, SortedSet<String>>> found = CatalogQueries.services(snapshot, watches);
       Map<String, SortedSet<String>> services =
           meta.isEmpty() ? found.value() : ofNodes(snapshot, watches);
-      return new Indexed<>(found.index(), new ReadResult<>(services, SERVICES, pretty));
+      long index = Math.max(found.index(), ListOptions.watchNodeMeta(snapshot, watches, meta));
+      return new Indexed<>(index, new ReadResult<>(services, SERVICES, pretty));
     }
 
     @Override

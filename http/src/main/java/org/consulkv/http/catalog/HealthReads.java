@@ -68,7 +68,10 @@ final class HealthReads {
               snapshot,
               found.value(),
               check -> CatalogQueries.nodeOf(snapshot, check).orElse(null));
-      return new Indexed<>(found.index(), new ReadResult<>(checks, CHECKS, pretty));
+      long index =
+          Math.max(
+              found.index(), ListOptions.watchNodeMeta(snapshot, watches, listOptions.nodeMeta()));
+      return new Indexed<>(index, new ReadResult<>(checks, CHECKS, pretty));
     }
 
     @Override

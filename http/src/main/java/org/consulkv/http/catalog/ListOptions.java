@@ -9,6 +9,8 @@ import org.consulkv.http.filter.Filter;
 import org.consulkv.http.filter.Selectors;
 import org.consulkv.http.request.QueryString;
 import org.consulkv.state.Snapshot;
+import org.consulkv.state.WatchSet;
+import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.coordinate.Distances;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +44,17 @@ record ListOptions<T>(Map<String, String> nodeMeta, Filter<T> filter, String nea
           colon < 0 ? pair : pair.substring(0, colon), colon < 0 ? "" : pair.substring(colon + 1));
     }
     return meta;
+  }
+
+  /// Watches the nodes if `?node-meta` makes a result depend on them.
+  ///
+  /// @return the index of their last change; 0 if no metadata is required
+  static long watchNodeMeta(Snapshot snapshot, WatchSet watches, Map<String, String> required) {
+    if (required.isEmpty()) {
+      return 0;
+    }
+    var _ = snapshot.everything(CatalogTables.NODE_NAME, watches);
+    return snapshot.lastIndex(CatalogTables.NODES);
   }
 
   /// Whether the list is not sorted by distance, so that its order depends only on its elements.

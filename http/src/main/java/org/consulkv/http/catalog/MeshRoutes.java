@@ -32,10 +32,16 @@ public final class MeshRoutes {
             routes
                 .at("/v1/health/ingress/")
                 .onBlockingGet(Permission.FILTERED, call -> health(call, Target.INGRESS)))
-        .forEach(
-            route -> route.with(Route.Trait.REPORTS_CONSISTENCY, Route.Trait.REFUSES_NAMESPACES));
+        .forEach(route ->
+            route.with(
+                Route.Trait.REPORTS_CONSISTENCY,
+                Route.Trait.REFUSES_NAMESPACES,
+                Route.Trait.CACHED_AND_REFRESHED));
     List.of(
-            routes.at("/v1/catalog/connect/").onBlockingGet(Permission.FILTERED, this::instances),
+            routes
+                .at("/v1/catalog/connect/")
+                .onBlockingGet(Permission.FILTERED, this::instances)
+                .with(Route.Trait.CACHED_AND_REFRESHED),
             routes
                 .at("/v1/catalog/gateway-services/")
                 .onBlockingGet(Permission.on(Resource.SERVICE, Access.READ), this::gatewayServices))
@@ -47,11 +53,13 @@ public final class MeshRoutes {
     ReadOptions options = reading.options(call);
     String name = required(call, "Missing service name");
     var listOptions = ListOptions.of(call, CatalogSelectors.INSTANCE);
+    var query =
+        new CatalogReads.Instances(
+            name, true, call.query().all("tag"), listOptions, WanAddresses.of(call), call.pretty());
     reading.answer(
         call,
-        options,
-        new CatalogReads.Instances(
-            name, true, call.query().all("tag"), listOptions, WanAddresses.of(call), call.pretty()),
+        reading.cached(call, options, query),
+        query,
         ReadableResults.proxiesOf(name, ReadableResults.INSTANCES));
   }
 
@@ -74,9 +82,7 @@ public final class MeshRoutes {
           call, ReadOptions.PLAIN, new HealthReads.MalformedPassing(name), ResultFilter.none());
       return;
     }
-    reading.answer(
-        call,
-        options,
+    var query =
         new HealthReads.Instances(
             name,
             target,
@@ -84,7 +90,11 @@ public final class MeshRoutes {
             call.query().all("tag"),
             ListOptions.of(call, CatalogSelectors.HEALTH),
             WanAddresses.of(call),
-            call.pretty()),
+            call.pretty());
+    reading.answer(
+        call,
+        reading.cached(call, options, query),
+        query,
         ReadableResults.proxiesOf(name, ReadableResults.HEALTH));
   }
 }

@@ -13,7 +13,8 @@ import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
 
-/// The bodies of `PUT /v1/catalog/register` and `deregister`.
+/// The bodies of `PUT /v1/catalog/register` and `deregister`. As in Consul, the field `Token` is
+/// accepted but does not authorize the request.
 ///
 /// @param datacenter the datacenter that the request names; may be empty
 record RegisterBody<C extends CatalogCommand>(String datacenter, C command) {
@@ -28,9 +29,10 @@ record RegisterBody<C extends CatalogCommand>(String datacenter, C command) {
           "Service",
           "Check",
           "Checks",
-          "SkipNodeUpdate");
+          "SkipNodeUpdate",
+          "Token");
   private static final List<String> DEREGISTER_FIELDS =
-      List.of("Datacenter", "Node", "Address", "ServiceID", "CheckID");
+      List.of("Datacenter", "Node", "Address", "ServiceID", "CheckID", "Token");
 
   /// @param here the datacenter to use if the body has none
   static RegisterBody<Register> register(byte[] body, String here) throws JsonDecodeException {

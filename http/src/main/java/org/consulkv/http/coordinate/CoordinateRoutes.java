@@ -118,7 +118,7 @@ public final class CoordinateRoutes {
       JsonObject fields =
           JsonObject.of(
               JsonReader.read(body), "CoordinateUpdateRequest", "structs.CoordinateUpdateRequest");
-      fields.onlyKnows(List.of("Datacenter", "Node", "Segment", "Coord"));
+      fields.onlyKnows(List.of("Datacenter", "Node", "Segment", "Coord", "Token"));
       JsonObject coord = fields.object("Coord", "coordinate.Coordinate");
       if (coord != null) {
         coord.onlyKnows(List.of("Vec", "Error", "Adjustment", "Height"));

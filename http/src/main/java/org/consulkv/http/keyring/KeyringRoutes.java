@@ -63,7 +63,7 @@ public final class KeyringRoutes {
     try {
       JsonObject body =
           JsonObject.of(JsonReader.read(call.body("http")), "keyringArgs", "agent.keyringArgs");
-      key = body.onlyKnows(List.of("Key")).text("Key");
+      key = body.onlyKnows(List.of("Key", "Token")).text("Key");
     } catch (JsonDecodeException e) {
       throw ApiCall.badRequest("Bad request: Request decode failed: " + e.getMessage());
     }

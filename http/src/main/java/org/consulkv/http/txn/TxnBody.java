@@ -189,7 +189,7 @@ final class TxnBody {
     Service service =
         CatalogBody.service(fields.object("Service", "api.AgentService"), fields.text("Node"));
     return verb.isPresent()
-        ? new TxnOp.ServiceOp(verb.get(), service)
+        ? new TxnOp.ServiceOp(verb.get(), RegistrationValidator.withValidWeights(service))
         : new TxnOp.UnknownVerb("Service", word);
   }
 

@@ -13,6 +13,8 @@ import org.consulkv.state.catalog.Service;
 
 /// Validates registrations and adds default values.
 public final class RegistrationValidator {
+  private static final int MAX_WEIGHT = 65_535;
+
   private RegistrationValidator() {}
 
   /// Returns the registration with default values.
@@ -22,6 +24,7 @@ public final class RegistrationValidator {
     requireNode(request.node(), request.skipNodeUpdate());
     Optional<Service> service = request.service().flatMap(RegistrationValidator::service);
     request.checks().forEach(check -> requireSameNode(check, request.node()));
+    request.checks().forEach(RegistrationValidator::requireCheckId);
     List<Check> checks = request.checks().stream().map(RegistrationValidator::withType).toList();
     return new Register(request.node(), request.skipNodeUpdate(), service, checks);
   }
@@ -73,8 +76,23 @@ public final class RegistrationValidator {
       return Optional.empty();
     }
     requireService(service);
-    return Optional.of(
-        service.weights().passing() < 1 ? service.withWeights(Service.Weights.EQUAL) : service);
+    return Optional.of(withValidWeights(service));
+  }
+
+  /// Replaces weights that are out of range by the default. The Go client sends zeros if the caller
+  /// sets no weights.
+  public static Service withValidWeights(Service service) {
+    int passing = service.weights().passing();
+    int warning = service.weights().warning();
+    boolean valid = passing >= 1 && passing <= MAX_WEIGHT && warning >= 0 && warning <= MAX_WEIGHT;
+    return valid ? service : service.withWeights(Service.Weights.EQUAL);
+  }
+
+  /// @throws ApiException if the check has no id, without which it could not be deregistered
+  public static void requireCheckId(Check check) {
+    if (check.id().isEmpty()) {
+      throw refused("failed inserting check: Must provide CheckID or Name");
+    }
   }
 
   /// @throws ApiException if the service's metadata or mesh configuration is invalid

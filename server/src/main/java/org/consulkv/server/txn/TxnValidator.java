@@ -22,6 +22,8 @@ final class TxnValidator {
         case TxnOp.NodeOp node when node.writes() -> requireNode(node.node());
         case TxnOp.ServiceOp service when service.writes() ->
             requireService(service.verb(), service.service());
+        case TxnOp.CheckOp check when stores(check.verb()) ->
+            RegistrationValidator.requireCheckId(check.check());
         case TxnOp.NodeOp _, TxnOp.ServiceOp _, TxnOp.CheckOp _, TxnOp.UnknownVerb _ -> {}
       }
       return Optional.empty();
@@ -49,8 +51,12 @@ final class TxnValidator {
     if (service.name().isEmpty()) {
       throw RegistrationValidator.refused("Must provide service name with ID");
     }
-    if (verb == CatalogVerb.SET || verb == CatalogVerb.CAS) {
+    if (stores(verb)) {
       RegistrationValidator.requireService(service);
     }
+  }
+
+  private static boolean stores(CatalogVerb verb) {
+    return verb == CatalogVerb.SET || verb == CatalogVerb.CAS;
   }
 }
