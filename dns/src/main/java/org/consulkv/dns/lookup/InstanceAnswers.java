@@ -94,8 +94,9 @@ final class InstanceAnswers {
     Node node = instance.node();
     boolean otherDatacenter = zone.isInOtherDatacenter(node);
     String address = AddressSelector.of(node, instance.service(), question.type(), otherDatacenter);
+    // The search for a letter avoids parsing every IPv4 address as a name.
     boolean circular =
-        AddressSelector.parse(address).isEmpty()
+        address.chars().anyMatch(Character::isLetter)
             && Zone.hostName(address).filter(question.name()::equals).isPresent();
     return circular ? AddressSelector.of(node, question.type(), otherDatacenter) : address;
   }

@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.consulkv.state.catalog.Node;
 import org.xbill.DNS.DClass;
 import org.xbill.DNS.Name;
@@ -18,6 +19,7 @@ import org.xbill.DNS.Type;
 final class NodeMetaRecords {
   private static final String PLAIN = "rfc1035-";
   private static final int STRING_BYTES = 255;
+  private static final Pattern OUTER_BLANK = Pattern.compile("^[ \t]|[ \t]$");
 
   private NodeMetaRecords() {}
 
@@ -39,7 +41,7 @@ final class NodeMetaRecords {
   /// Quotes the characters of a key that would end it.
   private static String quoted(String key) {
     String marked = key.replace("`", "``").replace("=", "`=");
-    return marked.replaceAll("^[ \t]", "`$0").replaceAll("[ \t]$", "`$0");
+    return OUTER_BLANK.matcher(marked).replaceAll("`$0");
   }
 
   /// Splits the text into strings of at most 255 bytes, each preceded by its length.

@@ -79,7 +79,7 @@ public final class DnsResponse {
     return ResponseCodec.decode(encoded);
   }
 
-  /// The approximate memory that it uses.
+  /// The length with all records, which is also about the memory that it uses.
   public int bytes() {
     return bytes;
   }
