@@ -10,7 +10,6 @@ import org.consulkv.config.AgentConfig.RoleConfig;
 
 /// Builds [GossipConfig] and [JoinConfig].
 final class GossipConfigBuilder {
-
   private static final Duration SHORTEST_RECONNECT = Duration.ofHours(8);
   private static final String PROVIDER = "provider=";
   private static final String ADVICE = "Set addresses, or a name that resolves to them";

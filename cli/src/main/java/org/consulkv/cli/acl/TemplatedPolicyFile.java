@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// = "web" }`, or the same in JSON. Field names are not case-sensitive.
 final class TemplatedPolicyFile {
   private static final String BLOCK = "TemplatedPolicy";
+  private static final String EXAMPLE = BLOCK + " \"builtin/service\" { Name = \"web\" }";
 
   private TemplatedPolicyFile() {}
 
@@ -28,9 +29,8 @@ final class TemplatedPolicyFile {
               + path
               + ": "
               + e.getMessage()
-              + "\n"
-              + "Expected HCL or JSON such as: TemplatedPolicy \"builtin/service\" { Name = \"web\""
-              + " }");
+              + "\nExpected HCL or JSON such as: "
+              + EXAMPLE);
     }
   }
 
