@@ -10,8 +10,11 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
+import org.consulkv.http.configentry.ConfigJson;
 import org.consulkv.http.listener.RawClient;
 import org.consulkv.http.listener.RawClient.Answer;
+import org.consulkv.state.configentry.ConfigEntry;
 import org.consulkv.testkit.machine.Await;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
@@ -116,6 +119,20 @@ class ConnectRoutesTest {
     call("DELETE", exact("a", "last"), "");
     assertThat(send("GET", "/v1/config/service-intentions/last", MANAGEMENT, "").status())
         .isEqualTo(404);
+  }
+
+  @Test
+  void deletesASourceAlthoughAnotherIsNoLongerValid() throws Exception {
+    call("PUT", "/v1/config", "{'Kind':'service-defaults','Name':'old','Protocol':'http'}");
+    String json =
+        """
+        {"Kind":"service-intentions","Name":"old","Sources":[{"Name":"a","Action":"allow"},
+          {"Name":"b","Permissions":[{"Action":"allow","HTTP":{"Header":[{"Name":"x"}]}}]}]}
+        """;
+    var entry = ConfigEntry.of("service-intentions", "old", ConfigJson.read(json.getBytes(UTF_8)));
+    api.server.configEntries().put(entry, OptionalLong.empty()).join();
+    call("DELETE", exact("a", "old"), "");
+    assertThat(call("GET", "/v1/config/service-intentions/old", "").path("Sources")).hasSize(1);
   }
 
   @Test

@@ -166,13 +166,19 @@ public final class IntentionWrites {
       throw new ApiException(
           ErrorKind.REFUSED, "DestinationName differs only in case from an existing destination");
     }
-    List<Fields> sources = new ArrayList<>(before.data().objects("Sources"));
+    List<Fields> stored = before.data().objects("Sources");
+    List<Fields> sources = new ArrayList<>(stored);
     edit.accept(sources);
-    return sources.isEmpty()
-        ? server.configEntries().delete(SERVICE_INTENTIONS, destination, before.modifyIndex())
-        : server
-            .configEntries()
-            .put(validated(before, sources), OptionalLong.of(before.modifyIndex()));
+    if (sources.isEmpty()) {
+      return server.configEntries().delete(SERVICE_INTENTIONS, destination, before.modifyIndex());
+    }
+    // A deletion must succeed even if another source was stored under less strict rules.
+    ConfigEntry after =
+        sources.size() < stored.size()
+            ? ConfigEntry.of(
+                SERVICE_INTENTIONS, destination, withSources(before.data(), sources.stream()))
+            : validated(before, sources);
+    return server.configEntries().put(after, OptionalLong.of(before.modifyIndex()));
   }
 
   /// The schema of entries excludes the legacy fields, so that nobody can forge an id through
