@@ -102,6 +102,26 @@ class ReplacementPermissionsTest {
     assertRefused("/v1/txn", "[" + operation + "]");
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          catalog/register | {"Node":"own","Address":"a","ID":"8B2E5C7A-9999-2222-3333-444455556666"}
+          catalog/register | {"Node":"N9","Address":"a"}
+          catalog/register | {"Node":"N9","SkipNodeUpdate":true,"Check":{"CheckID":"disk"}}
+          catalog/deregister | {"Node":"N9"}
+          txn | [{"Node":{"Verb":"set","Node":{"Node":"own","ID":"8b2e5c7a-9999-2222-3333-444455556666"}}}]
+          txn | [{"Node":{"Verb":"delete","Node":{"Node":"N9"}}}]
+          """)
+  void isNeededForANodeWithTheSameIdOrAnotherCase(String path, String body) throws IOException {
+    String others =
+        api.token("node_prefix \"\" { policy = \"write\" } node \"n9\" { policy = \"read\" }");
+    List<Object> before = catalog();
+    assertThat(send(others, "/v1/" + path, body).text()).contains("Permission denied");
+    assertThat(catalog()).isEqualTo(before);
+  }
+
   private void assertRefused(String path, String body) throws IOException {
     List<Object> before = catalog();
     assertThat(send(web, path, body).text()).contains("Permission denied");

@@ -79,6 +79,7 @@ class ResourcePermissionsTest {
           health/connect/db | node:n:read service:px:read | service:db:read | px
           kv/?keys&separator=/ | key:top/:read | key:top/sub/key:read | top/
           kv/top/?keys&separator=/ | key:other:read | key:top/sub/key:READ | top/sub/
+          internal/ui/nodes?filter=Services.Service==px | node:n:read | service:px:read | 10.0.0.1
           kv/?keys&depth=1 | key:top/:read | key:top/sub/key:read | top/
           connect/intentions | service:a:deny | service:b:read | deny
           connect/intentions/match?by=source&name=* | service:a:deny | service:b:read | deny
@@ -88,6 +89,23 @@ class ResourcePermissionsTest {
       String path, String rules, String additional, String result) {
     assertThat(send(token(rules), "GET " + path, "").text()).doesNotContain(result);
     assertThat(send(token(rules + " " + additional), "GET " + path, "").text()).contains(result);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "catalog/nodes?filter=Node==, n",
+    "health/service/px?filter=Service.Proxy.DestinationServiceName==, db",
+    "connect/intentions?filter=Action==, deny",
+    "internal/ui/nodes?filter=Node==, n"
+  })
+  void doesNotTellWhetherAFilterMatchesHiddenData(String path, String hidden) {
+    String header = "X-Consul-Results-Filtered-By-ACLs";
+    String token = token("key:a:read");
+    assertThat(manage("GET " + path + hidden, "")).contains('"' + hidden + '"');
+    assertThat(send(token, "GET " + path + hidden, "").header(header))
+        .isEqualTo(send(token, "GET " + path + "other", "").header(header));
+    assertThat(send(token, "GET " + path.substring(0, path.indexOf('?')), "").header(header))
+        .isEqualTo("true");
   }
 
   @Test
@@ -134,10 +152,13 @@ class ResourcePermissionsTest {
       strings = {
         "acl/token/self?index=999999",
         "event/list?index=1",
+        "agent/connect/ca/leaf/local?index=INDEX",
         "agent/service/local?hash=HASH"
       })
   void endsAWaitWhenTheTokenIsDeleted(String target) throws IOException {
-    String token = token("service:local:read");
+    String token = token("service:local:write");
+    String index =
+        send(token, "GET " + target.substring(0, target.indexOf('?')), "").header("X-Consul-Index");
     String accessor =
         StreamClient.JSON
             .readTree(send(token, "GET acl/token/self", "").text())
@@ -152,7 +173,7 @@ class ResourcePermissionsTest {
       // Pipelined: the second request starts as soon as the first is answered.
       client.send(
           "GET /v1/status/leader HTTP/1.1\r\nHost: a\r\n\r\nGET /v1/"
-              + target.replace("HASH", hash)
+              + target.replace("HASH", hash).replace("INDEX", index)
               + "&token="
               + token
               + " HTTP/1.1\r\nHost: a\r\n\r\n");

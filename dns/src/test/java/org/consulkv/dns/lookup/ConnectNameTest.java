@@ -28,6 +28,21 @@ class ConnectNameTest {
   }
 
   @Test
+  void returnsProxiesOnlyToCallersThatMayReadTheirDestination() {
+    Proxy proxy = new Proxy("db", "", "", 0, "", "", 0, false, "", "", "", List.of());
+    catalog.instance(
+        Service.of("node1", "px", "px", 80).toBuilder()
+            .kind(Service.PROXY)
+            .mesh(new MeshSettings(false, proxy))
+            .build());
+    String rules = "node \"node1\" { policy = \"read\" } service \"px\" { policy = \"read\" }";
+    assertThat(catalog.askingWith(rules).ask("db.connect.consul", Type.A)).contains("NXDOMAIN");
+    catalog.askingWith(rules + " service \"db\" { policy = \"read\" }");
+    assertThat(catalog.ask("db.connect.consul", Type.A))
+        .containsExactly("db.connect.consul. 0 A 127.0.0.1");
+  }
+
+  @Test
   void omitsCriticalInstances() {
     catalog.instance(
         TestCatalog.at("node1", "web", 80, "10.0.0.8", List.of(), Service.Weights.EQUAL)

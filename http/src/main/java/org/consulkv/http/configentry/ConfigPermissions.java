@@ -57,7 +57,6 @@ final class ConfigPermissions {
     return switch (kind) {
       case "service-defaults", "service-resolver", "service-router", "service-splitter" ->
           Resource.SERVICE;
-
       default -> Resource.MESH;
     };
   }

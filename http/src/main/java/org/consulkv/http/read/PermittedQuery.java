@@ -1,5 +1,6 @@
 package org.consulkv.http.read;
 
+import org.consulkv.http.ApiCall;
 import org.consulkv.http.access.ResultFilter;
 import org.consulkv.server.acl.Authorizer;
 import org.consulkv.server.blocking.BlockingQuery;
@@ -10,23 +11,37 @@ import org.jspecify.annotations.Nullable;
 
 /// A query whose result is filtered by the caller's permissions. Callers with equal permissions
 /// share its result.
+///
+/// @param reportsRemoval whether the caller is told that something was left out
 record PermittedQuery<T>(
-    BlockingQuery<ReadResult<T>> query, ResultFilter<T> filter, Authorizer caller)
+    BlockingQuery<ReadResult<T>> query,
+    ResultFilter<T> filter,
+    Authorizer caller,
+    boolean reportsRemoval)
     implements BlockingQuery<ReadResult<T>> {
 
   /// Returns the query itself if the caller may read everything.
   static <T> BlockingQuery<ReadResult<T>> of(
-      BlockingQuery<ReadResult<T>> query, ResultFilter<T> filter, Authorizer caller) {
+      BlockingQuery<ReadResult<T>> query, ResultFilter<T> filter, Authorizer caller, ApiCall call) {
     if (query instanceof SelfFilteringQuery<T> selfFiltering) {
       return selfFiltering.forCaller(caller);
     }
-    return filter.passesAll().test(caller) ? query : new PermittedQuery<>(query, filter, caller);
+    return filter.passesAll().test(caller)
+        ? query
+        : new PermittedQuery<>(query, filter, caller, !selectsByContent(call));
+  }
+
+  /// These parameters are applied before the permissions. Reporting a removal would tell the caller
+  /// whether they match data that it may not read.
+  private static boolean selectsByContent(ApiCall call) {
+    return call.query().has("filter") || call.query().has("node-meta") || call.query().has("tag");
   }
 
   @Override
   public Indexed<ReadResult<T>> evaluate(Snapshot snapshot, WatchSet watches) {
     Indexed<ReadResult<T>> found = query.evaluate(snapshot, watches);
-    ReadResult<T> filtered = found.value().filter(value -> filter.keep().apply(caller, value));
+    ReadResult<T> filtered =
+        found.value().filter(value -> filter.keep().apply(caller, value), reportsRemoval);
     return new Indexed<>(found.index(), filtered);
   }
 

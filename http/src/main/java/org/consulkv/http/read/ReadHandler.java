@@ -213,7 +213,7 @@ public final class ReadHandler {
       BlockingQuery<ReadResult<T>> whole,
       ResultFilter<T> filter,
       Authorizer caller) {
-    BlockingQuery<ReadResult<T>> query = PermittedQuery.of(whole, filter, caller);
+    BlockingQuery<ReadResult<T>> query = PermittedQuery.of(whole, filter, caller, call);
     if (options.blocks()) {
       var parked = new BlockedRead<T>(this, call, options);
       parked.ask(blocking, query, times.nanos(options.maxWait()));
@@ -221,7 +221,7 @@ public final class ReadHandler {
         parked.watchPermissions(
             call,
             () ->
-                PermittedQuery.of(whole, filter, call.caller())
+                PermittedQuery.of(whole, filter, call.caller(), call)
                     .evaluate(reads.snapshot(), WatchSet.NONE));
       }
       return;

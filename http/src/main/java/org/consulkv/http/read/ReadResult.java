@@ -44,9 +44,9 @@ public final class ReadResult<T> {
   ///
   /// @param filter returns the same object if nothing was removed
   @SuppressWarnings("ReferenceEquality") // see above
-  ReadResult<T> filter(UnaryOperator<T> filter) {
+  ReadResult<T> filter(UnaryOperator<T> filter, boolean reportsRemoval) {
     T readable = filter.apply(value);
-    return readable == value ? this : new ReadResult<>(readable, format, pretty, true);
+    return readable == value ? this : new ReadResult<>(readable, format, pretty, reportsRemoval);
   }
 
   /// Whether anything was removed that the caller may not read.

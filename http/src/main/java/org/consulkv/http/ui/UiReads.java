@@ -6,6 +6,8 @@ import java.util.Optional;
 import org.consulkv.http.filter.Filter;
 import org.consulkv.http.read.ReadResult;
 import org.consulkv.http.read.ResponseFormat;
+import org.consulkv.http.read.SelfFilteringQuery;
+import org.consulkv.server.acl.Authorizer;
 import org.consulkv.server.blocking.BlockingQuery;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
@@ -26,16 +28,28 @@ final class UiReads {
 
   private UiReads() {}
 
-  record Nodes(Filter<NodeSummary> filter, boolean pretty)
-      implements BlockingQuery<ReadResult<List<NodeSummary>>> {
+  /// The filter can select nodes by their services and checks, so it only sees readable ones.
+  record Nodes(Filter<NodeSummary> filter, boolean pretty, Authorizer caller)
+      implements SelfFilteringQuery<List<NodeSummary>> {
+    @Override
+    public Nodes forCaller(Authorizer other) {
+      boolean readsAll = NodeSummary.READABLE.passesAll().test(other);
+      return new Nodes(filter, pretty, readsAll ? Authorizer.UNRESTRICTED : other);
+    }
+
     @Override
     public Indexed<ReadResult<List<NodeSummary>>> evaluate(Snapshot snapshot, WatchSet watches) {
       List<NodeSummary> summaries = new ArrayList<>();
       for (Node node : CatalogQueries.nodes(snapshot, WatchSet.NONE).value()) {
         summary(snapshot, node.name()).ifPresent(summaries::add);
       }
+      List<NodeSummary> readable =
+          caller.equals(Authorizer.UNRESTRICTED)
+              ? summaries
+              : NodeSummary.READABLE.keep().apply(caller, summaries);
       return new Indexed<>(
-          index(snapshot, watches), new ReadResult<>(filter.of(summaries), NODES, pretty));
+          index(snapshot, watches),
+          new ReadResult<>(filter.of(readable), NODES, pretty, !readable.equals(summaries)));
     }
   }
 

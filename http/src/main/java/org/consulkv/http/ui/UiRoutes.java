@@ -52,7 +52,11 @@ public final class UiRoutes {
   private void nodes(ApiCall call) {
     ReadOptions options = reading.options(call);
     var filter = Filter.parse(call.query().first("filter"), UiSelectors.NODE);
-    reading.answer(call, options, new UiReads.Nodes(filter, call.pretty()), NodeSummary.READABLE);
+    reading.answer(
+        call,
+        options,
+        new UiReads.Nodes(filter, call.pretty(), call.caller()),
+        ResultFilter.none());
   }
 
   private void node(ApiCall call) {

@@ -70,7 +70,7 @@ public final class CatalogPermissions {
     Node node = asked.node();
     Optional<Node> known = state.first(CatalogTables.NODE_NAME, node.name(), WatchSet.NONE);
     if (!known.map(found -> asked.skipNodeUpdate() || isSame(node, found)).orElse(false)
-        && !mayWriteNode(caller, node.name())) {
+        && !mayWrite(caller, state, node)) {
       return false;
     }
     if (asked.service().isPresent()
@@ -100,7 +100,7 @@ public final class CatalogPermissions {
   }
 
   private static boolean mayDeregister(Authorizer caller, StateView state, Deregister asked) {
-    if (mayWriteNode(caller, asked.node())) {
+    if (mayWriteNode(caller, state, asked.node())) {
       return true;
     }
     if (!asked.serviceId().isEmpty()) {
@@ -119,8 +119,28 @@ public final class CatalogPermissions {
     return caller.allows(Resource.NODE, Access.WRITE, node);
   }
 
+  /// The catalog ignores the case of names and rules do not, so the stored name counts, too.
+  private static boolean mayWriteNode(Authorizer caller, StateView state, String node) {
+    return mayWriteNode(caller, node)
+        && state
+            .first(CatalogTables.NODE_NAME, node, WatchSet.NONE)
+            .map(known -> mayWriteNode(caller, known.name()))
+            .orElse(true);
+  }
+
   private static boolean mayWriteService(Authorizer caller, String name) {
     return caller.allows(Resource.SERVICE, Access.WRITE, name);
+  }
+
+  /// Whether a node may be written, and one with the same id, which would be renamed and lose its
+  /// services, checks and sessions.
+  public static boolean mayWrite(Authorizer caller, StateView state, Node node) {
+    Node sameId =
+        node.id().isEmpty()
+            ? null
+            : state.all(CatalogTables.NODE_ID, node.id(), WatchSet.NONE).next();
+    return mayWriteNode(caller, state, node.name())
+        && (sameId == null || mayWriteNode(caller, sameId.name()));
   }
 
   /// Whether a service may be written, and one with the same id that it replaces. One that is not
@@ -128,7 +148,7 @@ public final class CatalogPermissions {
   public static boolean mayWrite(Authorizer caller, StateView state, String node, Service service) {
     Optional<String> known = serviceName(state, node, idOf(service));
     if (service.name().isEmpty() && known.isEmpty()) {
-      return mayWriteNode(caller, node);
+      return mayWriteNode(caller, state, node);
     }
     return (service.name().isEmpty() || mayWriteService(caller, service.name()))
         && proxiedBy(service).map(name -> mayWriteService(caller, name)).orElse(true)
@@ -149,7 +169,7 @@ public final class CatalogPermissions {
   /// Whether a check may be written, and one with the same id that it replaces: a caller who may
   /// write the service that a check is about, or else the node.
   public static boolean mayWrite(Authorizer caller, StateView state, String node, Check check) {
-    return mayWriteCheck(caller, node, serviceName(state, node, check.serviceId()))
+    return mayWriteCheck(caller, state, node, serviceName(state, node, check.serviceId()))
         && mayReplaceCheck(caller, state, node, check.id());
   }
 
@@ -158,14 +178,18 @@ public final class CatalogPermissions {
     return check(state, node, id)
         .map(known ->
             mayWriteCheck(
-                caller, node, Optional.of(known.serviceName()).filter(name -> !name.isEmpty())))
+                caller,
+                state,
+                node,
+                Optional.of(known.serviceName()).filter(name -> !name.isEmpty())))
         .orElse(true);
   }
 
-  private static boolean mayWriteCheck(Authorizer caller, String node, Optional<String> service) {
+  private static boolean mayWriteCheck(
+      Authorizer caller, StateView state, String node, Optional<String> service) {
     return service
         .map(name -> mayWriteService(caller, name))
-        .orElseGet(() -> mayWriteNode(caller, node));
+        .orElseGet(() -> mayWriteNode(caller, state, node));
   }
 
   /// Ids are compared as the state does, without case.

@@ -44,7 +44,7 @@ public final class TxnPermissions {
     return switch (operation) {
       case TxnOp.KvOp kv -> allows(kv);
       case TxnOp.NodeOp(var verb, var node) ->
-          !verb.writes() || CatalogPermissions.mayWriteNode(caller, node.name());
+          !verb.writes() || CatalogPermissions.mayWrite(caller, state, node);
       case TxnOp.ServiceOp(var verb, var service) ->
           !verb.writes() || CatalogPermissions.mayWrite(caller, state, service.node(), service);
       case TxnOp.CheckOp(var verb, var check) ->
