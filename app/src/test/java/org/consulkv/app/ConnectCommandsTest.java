@@ -57,8 +57,7 @@ class ConnectCommandsTest {
         .containsPattern("Meta\\[k]: +v")
         .contains("Created At:");
     assertThat(run("intention create web db")).startsWith("1 Error creating intention");
-    assertThat(run("intention create -replace default/web db"))
-        .isEmpty();
+    assertThat(run("intention create -replace default/web db")).isEmpty();
     assertThat(run("intention check web db")).isEqualTo("Allowed");
     assertThat(run("intention check a/b/c db")).startsWith("2 Error");
     assertThat(run("intention match db")).isEqualTo("web => db (allow)");
