@@ -180,8 +180,8 @@ public final class Autopilot {
     var _ = CompletableFuture.allOf(all).whenComplete((_, _) -> evaluateReports(limits, startedIn));
   }
 
-  /// The servers in the pool. If a server was renamed, it is in the pool twice, and the member with
-  /// the better status counts.
+  /// Updates `observed`, and returns the servers in the pool. If a server was renamed, it is in the
+  /// pool twice, and the member with the better status counts.
   private List<ClusterMember> servers() {
     Map<String, ClusterMember> servers = new TreeMap<>();
     var nearest = BinaryOperator.minBy(Comparator.comparing(ClusterMember::status));
@@ -190,11 +190,25 @@ public final class Autopilot {
         servers.merge(member.id(), member, nearest);
       }
     }
+    List<ClusterMember> inPool = List.copyOf(servers.values());
+    for (Peer peer : log.get().peers()) {
+      if (!peer.id().equals(identity.self())) {
+        servers.computeIfAbsent(peer.id(), _ -> failedMember(peer));
+      }
+    }
     long now = clock.nanos();
     observed.keySet().retainAll(servers.keySet());
     servers.forEach((id, member) ->
         observed.computeIfAbsent(id, _ -> new ObservedServer(member, now)).member(member));
-    return List.copyOf(servers.values());
+    return inPool;
+  }
+
+  /// A member of the Raft group that is not in the pool counts as failed, because gossip does not
+  /// report servers that failed before this one started.
+  private static ClusterMember failedMember(Peer peer) {
+    var part = new ClusterMember.ServerPart(peer.address(), 0, peer.voter(), 0, "", Map.of());
+    return new ClusterMember(
+        "(unknown)", peer.id(), "", null, null, Status.FAILED, Optional.of(part));
   }
 
   private CompletableFuture<?> requestReport(ClusterMember server, long startedIn) {

@@ -25,7 +25,7 @@ final class VoterPlan {
 
   private VoterPlan() {}
 
-  /// A server in the pool.
+  /// A server in the pool or in the Raft group.
   ///
   /// @param voter false for a read replica
   /// @param answers whether it answered the last call and does not belong to another cluster
@@ -119,7 +119,7 @@ final class VoterPlan {
       }
       Candidate candidate = inPool.get(peer.id());
       if (candidate == null || candidate.status() == Status.ALIVE) {
-        continue; // not in the pool yet, or alive
+        continue; // not observed yet, or alive
       }
       boolean gone = candidate.status() == Status.LEFT || candidate.status() == Status.REAPED;
       if (gone && keepsMajority(inRaft, inPool, peer)) {

@@ -30,14 +30,14 @@ class AutopilotTest {
   private Autopilot pilot = pilot();
 
   @Test
-  void serversTakeInAtOnceWhomTheClusterIsFoundedWith() {
+  void addsTheExpectedServersAtOnce() {
     lead(3, "a", "b", "c");
     assertThat(servers.changes).containsExactly("+b", "+c");
     assertThat(servers.adopted).containsExactly("b", "c");
   }
 
   @Test
-  void serversTakeInALaterServerWhenItIsStable() {
+  void addsALaterServerWhenItIsStable() {
     servers = new FakeServers("a", "b", "c");
     lead(3, "a", "b", "c");
     pool.put(FakeClusterMembers.server("d", 3));
@@ -48,7 +48,7 @@ class AutopilotTest {
   }
 
   @Test
-  void serversCountTheTimeAnewWhenANewServerFellSilentMeanwhile() {
+  void restartsTheStabilizationTimeWhenAServerStopsAnswering() {
     servers = new FakeServers("a", "b", "c");
     lead(3, "a", "b", "c");
     pool.put(FakeClusterMembers.server("d", 3));
@@ -63,7 +63,7 @@ class AutopilotTest {
   }
 
   @Test
-  void serversGiveAReadReplicaNoVote() {
+  void addsAReadReplicaWithoutAVote() {
     servers = new FakeServers("a", "b", "c");
     lead(3, "a", "b", "c");
     pool.put(FakeClusterMembers.server("r", 0, false));
@@ -72,7 +72,7 @@ class AutopilotTest {
   }
 
   @Test
-  void serversTakeTheVoteOfOneThatCameBackAsAReadReplica() {
+  void demotesAVoterThatReturnsAsAReadReplica() {
     servers = new FakeServers("a", "b", "c");
     pool.put(FakeClusterMembers.server("c", 0, false));
     lead(3, "a", "b");
@@ -83,7 +83,7 @@ class AutopilotTest {
   }
 
   @Test
-  void serversGiveAReadReplicaAVoteThatCameBackToHaveOne() {
+  void promotesAReadReplicaThatReturnsAsAVoter() {
     servers = new FakeServers("a", "b", "c");
     servers.peers.put("d", new Peer("d", "d:8300", false));
     lead(3, "a", "b", "c", "d");
@@ -92,7 +92,7 @@ class AutopilotTest {
   }
 
   @Test
-  void serversTakeNoVoteThatTheOthersCouldNotGoOnWithout() {
+  void demotesNoVoterThatTheMajorityNeeds() {
     servers = new FakeServers("a", "b", "c");
     pool.put(FakeClusterMembers.server("c", 0, false));
     lead(3, "a", "b");
@@ -102,7 +102,7 @@ class AutopilotTest {
   }
 
   @Test
-  void serversHandLeadershipOverBeforeTheLeaderGivesUpItsVote() {
+  void transfersLeadershipBeforeItDemotesTheLeader() {
     servers = new FakeServers("a", "b", "c");
     pool.put(FakeClusterMembers.server("a", 0, false));
     lead(3, "b", "c");
@@ -110,7 +110,7 @@ class AutopilotTest {
   }
 
   @Test
-  void serversNeverTakeTheLastVote() {
+  void neverDemotesTheLastVoter() {
     pool.put(FakeClusterMembers.server("a", 0, false));
     pool.put(FakeClusterMembers.server("r", 0, false));
     servers.peers.put("r", new Peer("r", "r:8300", false));
@@ -120,7 +120,7 @@ class AutopilotTest {
   }
 
   @Test
-  void serversNeverTakeInAServerOfAnotherCluster() {
+  void neverAddsAServerOfAnotherCluster() {
     servers.clusters.put("b", "theirs");
     lead(3, "a", "b");
     time.advance(Duration.ofMinutes(5));
@@ -128,7 +128,7 @@ class AutopilotTest {
   }
 
   @Test
-  void serversTryAgainWhenAServerCouldNotBeTakenIn() {
+  void retriesAddingAServer() {
     servers.refusesChanges = true;
     lead(3, "a", "b");
     assertThat(servers.changes).isEmpty();
@@ -138,7 +138,7 @@ class AutopilotTest {
   }
 
   @Test
-  void serversKeepAFailedServerAsLongAsNobodyTookItsPlace() {
+  void keepsAFailedServerUntilItIsReplaced() {
     servers = new FakeServers("a", "b", "c");
     lead(3, "a", "b", "c");
     fails("c");
@@ -147,7 +147,7 @@ class AutopilotTest {
   }
 
   @Test
-  void serversTakeOutAFailedServerThatWasReplaced() {
+  void removesAFailedServerThatWasReplaced() {
     servers = new FakeServers("a", "b", "c");
     lead(3, "a", "b", "c");
     fails("c");
@@ -158,7 +158,35 @@ class AutopilotTest {
   }
 
   @Test
-  void serversKeepAFailedServerThatWasReplacedIfTheyAreToldTo() {
+  void removesAReplacedServerThatIsNotInThePool() {
+    servers = new FakeServers("a", "b", "c", "d");
+    lead(3, "a", "b", "d");
+    time.advance(Duration.ofSeconds(8));
+    assertThat(servers.changes).isEmpty();
+
+    time.advance(STABLE);
+
+    assertThat(servers.changes).containsExactly("-c");
+    assertThat(pilot.health().healthy()).isTrue();
+  }
+
+  @Test
+  void isUnhealthyWhileAVoterIsNotInThePool() {
+    servers = new FakeServers("a", "b", "c", "d", "e");
+    lead(5, "a", "b", "c");
+    time.advance(Duration.ofHours(1));
+    assertThat(servers.changes).isEmpty();
+    assertThat(pilot.health().healthy()).isFalse();
+    assertThat(pilot.health().failureTolerance()).isZero();
+
+    pool.put(FakeClusterMembers.server("d", 5));
+    pool.put(FakeClusterMembers.server("e", 5));
+
+    assertThat(pilot.health().failureTolerance()).isEqualTo(2);
+  }
+
+  @Test
+  void keepsAReplacedServerIfCleanupIsDisabled() {
     rules = with(false, 0);
     servers = new FakeServers("a", "b", "c", "d");
     lead(3, "a", "b", "c", "d");
@@ -168,7 +196,7 @@ class AutopilotTest {
   }
 
   @Test
-  void serversKeepAsManyAsTheLeastQuorumAsksFor() {
+  void keepsTheMinimumQuorum() {
     rules = with(true, 4);
     servers = new FakeServers("a", "b", "c", "d");
     lead(3, "a", "b", "c", "d");
@@ -178,7 +206,7 @@ class AutopilotTest {
   }
 
   @Test
-  void serversTakeOutAServerThatLeft() {
+  void removesAServerThatLeft() {
     servers = new FakeServers("a", "b", "c");
     lead(3, "a", "b", "c");
     pool.is("c", Status.LEFT);
@@ -188,7 +216,7 @@ class AutopilotTest {
 
   /// The pool lists it under its old name, too, until that is forgotten.
   @Test
-  void serversKeepOneThatCameBackUnderAnotherName() {
+  void keepsAServerThatReturnsWithAnotherName() {
     servers = new FakeServers("a", "b", "c");
     lead(3, "a", "b", "c");
     ClusterMember old = FakeClusterMembers.server("c", 3);
@@ -202,7 +230,7 @@ class AutopilotTest {
   }
 
   @Test
-  void serversDoNotTakeOutOneThatLeftIfTheRestCouldNotGoOn() {
+  void keepsAServerThatLeftIfNoMajorityWouldRemain() {
     servers = new FakeServers("a", "b", "c", "d");
     lead(4, "a", "b", "c", "d");
     fails("b");
@@ -213,7 +241,7 @@ class AutopilotTest {
   }
 
   @Test
-  void serversAreHealthyWhenAllKeepUp() {
+  void isHealthyWhenAllServersKeepUp() {
     servers = new FakeServers("a", "b", "c");
     lead(3, "a", "b", "c");
     ClusterHealth health = pilot.health();
@@ -223,7 +251,7 @@ class AutopilotTest {
   }
 
   @Test
-  void serversAreUnhealthyWhenOneLags() {
+  void isUnhealthyWhenAServerLags() {
     servers = new FakeServers("a", "b", "c");
     lead(3, "a", "b", "c");
     servers.lag = 251;
@@ -235,7 +263,7 @@ class AutopilotTest {
   }
 
   @Test
-  void serversAreUnhealthyWhenOneHasNotHeardFromTheLeader() {
+  void isUnhealthyWhenAServerHasNoContactWithTheLeader() {
     servers = new FakeServers("a", "b", "c");
     lead(3, "a", "b", "c");
     servers.lastContact = Duration.ofMillis(201);
@@ -244,7 +272,7 @@ class AutopilotTest {
   }
 
   @Test
-  void serversTellSinceWhenEachIsAsItIs() {
+  void reportsWhenTheHealthOfEachServerChanged() {
     servers = new FakeServers("a", "b", "c");
     lead(3, "a", "b", "c");
     var start = time.now();
@@ -266,7 +294,7 @@ class AutopilotTest {
   }
 
   @Test
-  void serversAreUnhealthyWhenTheDataOfOneDiffers() {
+  void isUnhealthyWhenTheDataOfAServerDiffers() {
     servers = new FakeServers("a", "b", "c");
     lead(3, "a", "b", "c");
     List<Outcome> _ = store.apply(List.of());
@@ -282,7 +310,7 @@ class AutopilotTest {
   }
 
   @Test
-  void serversTellHowMuchTheMemoryOfTheOthersThatVoteCanHold() {
+  void reportsTheCapacityOfTheOtherVoters() {
     servers.storeCapacities.put("b", 500L);
     servers.storeCapacities.put("c", 400L);
     lead(3, "a", "b", "c");
@@ -297,7 +325,7 @@ class AutopilotTest {
 
     pilot.stop();
 
-    assertThat(capacities.get()).as("nobody is asked any more").isEmpty();
+    assertThat(capacities.get()).as("after the end of leadership").isEmpty();
   }
 
   private Autopilot pilot() {
