@@ -176,6 +176,11 @@ class KvExtensionsTest {
 
   @Test
   void revealsNothingAboutKeysThatTheCallerMayNotRead() {
+    assertThat(
+            getLimited("/v1/kv/p/b/absent?keys&limit=1")
+                .header("X-Consul-Results-Filtered-By-ACLs"))
+        .as("the same with and without hidden keys")
+        .isEqualTo("true");
     set("p/a/b", "secret");
     Answer filtered = getLimited("/v1/kv/p/?keys&depth=1&filter=Value==secret");
     assertThat(filtered.status()).isEqualTo(404);

@@ -185,6 +185,16 @@ class ResourcePermissionsTest {
   }
 
   @Test
+  void aQueryListsProxiesOnlyWithPermissionForTheirService() {
+    manage("POST query", "{'Name':'proxies','Service':{'Service':'db','Connect':true}}");
+    String rules = "node:n:read service:px:read";
+    String execute = "GET query/proxies/execute";
+
+    assertThat(send(token(rules), execute, "").text()).contains("Nodes").doesNotContain("px");
+    assertThat(send(token(rules + " service:db:read"), execute, "").text()).contains("px");
+  }
+
+  @Test
   void keepsTheCaseOfAChosenSecret() {
     String secret = "ABCDEFAB-1111-2222-3333-444455556666";
     manage("PUT acl/token", "{'SecretID':'" + secret + "'}");

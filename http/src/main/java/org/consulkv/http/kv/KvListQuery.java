@@ -7,7 +7,9 @@ import org.consulkv.http.read.ReadResult;
 import org.consulkv.http.read.SelfFilteringQuery;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;
+import org.consulkv.server.acl.Access;
 import org.consulkv.server.acl.Authorizer;
+import org.consulkv.server.acl.Resource;
 import org.consulkv.server.kv.HistoryErrors;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
@@ -39,6 +41,11 @@ record KvListQuery(KvListOptions options, boolean pretty, Authorizer caller)
     } catch (HistoryUnavailableException e) {
       throw HistoryErrors.of(e.reason());
     }
+  }
+
+  /// Depends on the rules alone. Otherwise a caller could find hidden names with forged cursors.
+  private boolean mayHideKeys() {
+    return !caller.allowsUnder(Resource.KEY, Access.READ, options.prefix().encoded());
   }
 
   /// The index of the state to list.
@@ -84,7 +91,7 @@ record KvListQuery(KvListOptions options, boolean pretty, Authorizer caller)
           count++;
         }
         return new ReadResult<>(
-            new KvPage.Count(count), new KvPage.Format(null), pretty, readable.hasHidden());
+            new KvPage.Count(count), new KvPage.Format(null), pretty, mayHideKeys());
       }
       List<KvEntry> entries = new ArrayList<>();
       KvEntry next = next();
@@ -95,7 +102,7 @@ record KvListQuery(KvListOptions options, boolean pretty, Authorizer caller)
           next == null
               ? null
               : new ListCursor(options.at() == null ? 0 : index, nameOf(entries.getLast().key()));
-      return new ReadResult<>(page(entries), new KvPage.Format(more), pretty, readable.hasHidden());
+      return new ReadResult<>(page(entries), new KvPage.Format(more), pretty, mayHideKeys());
     }
 
     private KvPage page(List<KvEntry> entries) {

@@ -10,8 +10,10 @@ import org.consulkv.runtime.RandomSource;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.CommandProposer;
 import org.consulkv.server.ErrorKind;
+import org.consulkv.server.acl.Access;
 import org.consulkv.server.acl.AclResolver;
 import org.consulkv.server.acl.Authorizer;
+import org.consulkv.server.acl.Resource;
 import org.consulkv.server.catalog.CatalogPermissions;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Outcome;
@@ -164,7 +166,7 @@ public final class PreparedQueries {
   }
 
   /// Executes a query in this datacenter only. Returns only instances that the query's token, or
-  /// else the caller\'s, may read.
+  /// else the caller's, may read.
   ///
   /// @return empty if the query does not exist
   /// @throws ApiException if the id is that of a template
@@ -175,13 +177,16 @@ public final class PreparedQueries {
   private QueryResult execute(Snapshot snapshot, PreparedQuery query, ExecuteOptions options) {
     List<Health> wanted = new ArrayList<>();
     String service = query.service().service();
+    boolean connect = options.connect() || query.service().connect();
     Indexed<List<Health>> found =
-        options.connect() || query.service().connect()
+        connect
             ? CatalogQueries.connectHealth(snapshot, WatchSet.NONE, service)
             : CatalogQueries.health(snapshot, WatchSet.NONE, service);
     Authorizer caller = acl.resolve(snapshot, token(query, options)).authorizer();
+    boolean mayList = !connect || caller.allows(Resource.SERVICE, Access.READ, service);
     for (Health instance : found.value()) {
-      if (InstanceMatcher.wants(query.service(), instance)
+      if (mayList
+          && InstanceMatcher.wants(query.service(), instance)
           && CatalogPermissions.mayRead(caller, instance)) {
         wanted.add(instance);
       }
