@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListMap;
 import org.consulkv.agent.acl.AgentTokens;
 import org.consulkv.agent.local.CatalogItem.OfCheck;
 import org.consulkv.agent.local.CatalogItem.OfNode;
@@ -30,7 +31,7 @@ public final class LocalState {
   private final AgentTokens tokens;
   private final LocalChangeNotifier changes = new LocalChangeNotifier();
   private final NavigableMap<String, LocalService> services = new TreeMap<>();
-  private final NavigableMap<String, LocalCheck> checks = new TreeMap<>();
+  private final NavigableMap<String, LocalCheck> checks = new ConcurrentSkipListMap<>();
   private final Map<String, Set<String>> checksOf = new HashMap<>();
   private final Map<String, Long> criticalSinceNanos = new HashMap<>();
   private final UnsyncedItems unsynced = new UnsyncedItems();
@@ -84,7 +85,8 @@ public final class LocalState {
     return List.copyOf(checks.values());
   }
 
-  public synchronized Optional<LocalCheck> check(String id) {
+  /// Takes no lock, because every TTL heartbeat calls it.
+  public Optional<LocalCheck> check(String id) {
     return Optional.ofNullable(checks.get(id));
   }
 

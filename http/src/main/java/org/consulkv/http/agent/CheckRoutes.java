@@ -1,6 +1,7 @@
 package org.consulkv.http.agent;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.consulkv.agent.local.LocalCheck;
 import org.consulkv.agent.local.LocalState;
@@ -131,14 +132,13 @@ public final class CheckRoutes {
 
   private void heartbeat(ApiCall call, CheckStatus status, String output) {
     String id = call.restText();
-    permissions.requireCheckId(call, id);
-    boolean unchanged =
-        state.check(id).filter(local -> local.check().status().equals(status.text())).isPresent();
-    if (!registrations.heartbeat(id, status, output)) {
+    Optional<Check> before = state.check(id).map(LocalCheck::check);
+    before.ifPresent(check -> permissions.requireCheck(call, check));
+    if (before.isEmpty() || !registrations.heartbeat(id, status, output)) {
       throw new ApiException(
           ErrorKind.REFUSED, "CheckID " + Quoting.go(id) + " does not have associated TTL");
     }
-    if (unchanged) {
+    if (before.get().status().equals(status.text())) {
       call.ok();
     } else {
       changes.respondWhenSynced(call);

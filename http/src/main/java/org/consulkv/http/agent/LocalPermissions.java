@@ -1,7 +1,5 @@
 package org.consulkv.http.agent;
 
-import java.util.Optional;
-import org.consulkv.agent.local.LocalCheck;
 import org.consulkv.agent.local.LocalService;
 import org.consulkv.agent.local.LocalState;
 import org.consulkv.base.text.Quoting;
@@ -77,14 +75,14 @@ final class LocalPermissions {
 
   /// Requires permission for the check with this id, if it exists.
   void requireCheckId(ApiCall call, String id) {
-    Optional<Check> known = state.check(id).map(LocalCheck::check);
-    if (known.isPresent()) {
-      String service = known.get().serviceName();
-      if (service.isEmpty()) {
-        requireNode(call);
-      } else {
-        requireService(call, service);
-      }
+    state.check(id).ifPresent(known -> requireCheck(call, known.check()));
+  }
+
+  void requireCheck(ApiCall call, Check check) {
+    if (check.serviceName().isEmpty()) {
+      requireNode(call);
+    } else {
+      requireService(call, check.serviceName());
     }
   }
 
