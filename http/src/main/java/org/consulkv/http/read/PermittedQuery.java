@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// A query whose result is filtered by the caller's permissions. Callers with equal permissions
 /// share its result.
 ///
-/// @param reportsRemoval whether the caller is told that something was left out
+/// @param reportsRemoval whether the response indicates that results were filtered
 record PermittedQuery<T>(
     BlockingQuery<ReadResult<T>> query,
     ResultFilter<T> filter,
@@ -31,8 +31,8 @@ record PermittedQuery<T>(
         : new PermittedQuery<>(query, filter, caller, !selectsByContent(call));
   }
 
-  /// These parameters are applied before the permissions. Reporting a removal would tell the caller
-  /// whether they match data that it may not read.
+  /// These parameters are applied before the permissions. Reporting a removal would reveal whether
+  /// they match data that the caller may not read.
   private static boolean selectsByContent(ApiCall call) {
     return call.query().has("filter") || call.query().has("node-meta") || call.query().has("tag");
   }
