@@ -23,7 +23,8 @@ import org.consulkv.state.catalog.Node;
 
 /// The services and checks of this agent in memory, and which of them differ from the catalog.
 ///
-/// Threading: guarded by its own lock, which is not held while listeners run.
+/// Threading: guarded by its own lock, which is not held while listeners run. [#check] reads
+/// without it.
 public final class LocalState {
   private volatile Node node;
   private final Clock clock;

@@ -38,7 +38,7 @@ final class LeaderCall extends RetryingCall<Optional<Bytes>> {
   }
 
   @Override
-  Duration pause(int retries) {
+  Duration pause(int attempt) {
     return router.leaderPause();
   }
 

@@ -44,8 +44,8 @@ abstract class RetryingCall<T> {
   abstract void attempt();
 
   /// The mean pause before the next attempt.
-  Duration pause(int retries) {
-    return router.backoff(retries);
+  Duration pause(int attempt) {
+    return router.backoff(attempt);
   }
 
   /// Handles the answer.
