@@ -30,6 +30,7 @@ class ResourcePermissionsTest {
     manage("PUT config", "{'Kind':'proxy-defaults','Config':{'protocol':'http'}}");
     manage("PUT connect/intentions/exact?source=*&destination=*", "{'Action':'deny'}");
     manage("POST query", "{'Name':'q','Token':'stored','Service':{'Service':'db'}}");
+    manage("POST query", "{'Name':'upper','Service':{'Service':'DB','Connect':true}}");
   }
 
   @AfterAll
@@ -77,6 +78,9 @@ class ResourcePermissionsTest {
           """
           catalog/connect/db | node:n:read service:px:read | service:db:read | px
           health/connect/db | node:n:read service:px:read | service:db:read | px
+          catalog/connect/DB | node:n:read service:px:read service:DB:read | service:db:read | px
+          health/connect/DB | node:n:read service:px:read service:DB:read | service:db:read | px
+          query/upper/execute | node:n:read service:px:read service:DB:read | service:db:read | px
           kv/?keys&separator=/ | key:top/:read | key:top/sub/key:read | top/
           kv/top/?keys&separator=/ | key:other:read | key:top/sub/key:READ | top/sub/
           internal/ui/nodes?filter=Services.Service==px | node:n:read | service:px:read | 10.0.0.1

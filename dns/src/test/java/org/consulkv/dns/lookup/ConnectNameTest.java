@@ -28,6 +28,21 @@ class ConnectNameTest {
   }
 
   @Test
+  void checksTheStoredDestinationIfItsCaseDiffers() {
+    Proxy proxy = new Proxy("DB", "", "", 0, "", "", 0, false, "", "", "", List.of());
+    catalog.instance(
+        Service.of("node1", "px", "px", 80).toBuilder()
+            .kind(Service.PROXY)
+            .mesh(new MeshSettings(false, proxy))
+            .build());
+    String rules = "node \"node1\" { policy = \"read\" } service_prefix \"\" { policy = \"read\" }";
+    assertThat(catalog.askingWith(rules).ask("db.connect.consul", Type.A))
+        .containsExactly("db.connect.consul. 0 A 127.0.0.1");
+    catalog.askingWith(rules + " service \"DB\" { policy = \"deny\" }");
+    assertThat(catalog.ask("db.connect.consul", Type.A)).contains("NXDOMAIN");
+  }
+
+  @Test
   void returnsProxiesOnlyToCallersThatMayReadTheirDestination() {
     Proxy proxy = new Proxy("db", "", "", 0, "", "", 0, false, "", "", "", List.of());
     catalog.instance(

@@ -60,7 +60,7 @@ public final class MeshRoutes {
         call,
         reading.cached(call, options, query),
         query,
-        ReadableResults.proxiesOf(name, ReadableResults.INSTANCES));
+        ReadableResults.proxiesOf(name, ReadableResults.PROXY_INSTANCES));
   }
 
   private void gatewayServices(ApiCall call) {
@@ -95,6 +95,6 @@ public final class MeshRoutes {
         call,
         reading.cached(call, options, query),
         query,
-        ReadableResults.proxiesOf(name, ReadableResults.HEALTH));
+        ReadableResults.proxiesOf(name, ReadableResults.PROXY_HEALTH));
   }
 }

@@ -33,6 +33,22 @@ final class ReadableResults {
   static final ResultFilter<List<Health>> HEALTH =
       ResultFilter.each(CatalogPermissions::mayRead, Resource.NODE, Resource.SERVICE);
 
+  static final ResultFilter<List<Instance>> PROXY_INSTANCES =
+      ResultFilter.each(
+          (caller, proxy) ->
+              CatalogPermissions.mayRead(caller, proxy)
+                  && CatalogPermissions.mayReadDestination(caller, proxy.service()),
+          Resource.NODE,
+          Resource.SERVICE);
+
+  static final ResultFilter<List<Health>> PROXY_HEALTH =
+      ResultFilter.each(
+          (caller, proxy) ->
+              CatalogPermissions.mayRead(caller, proxy)
+                  && CatalogPermissions.mayReadDestination(caller, proxy.service()),
+          Resource.NODE,
+          Resource.SERVICE);
+
   /// A node that the caller may not read is returned as if it did not exist.
   static final ResultFilter<Optional<NodeServices>> NODE =
       ResultFilter.of(ReadableResults::node, Resource.NODE, Resource.SERVICE);

@@ -51,6 +51,14 @@ public final class CatalogPermissions {
             || caller.allows(Resource.SERVICE, Access.READ, check.serviceName()));
   }
 
+  /// Whether the caller may read the destination of a proxy; true for other services. Lookups
+  /// ignore case and rules do not, so checking only the requested name is not enough.
+  public static boolean mayReadDestination(Authorizer caller, Service proxy) {
+    return proxiedBy(proxy)
+        .map(name -> caller.allows(Resource.SERVICE, Access.READ, name))
+        .orElse(true);
+  }
+
   /// Whether a change may be made: who writes a service needs no permission for its node as long as
   /// the node stays as it is, and who writes a node may also remove what is on it.
   ///
