@@ -44,6 +44,8 @@ abstract class RetryingCall<T> {
   abstract void attempt();
 
   /// The mean pause before the next attempt.
+  ///
+  /// @param attempt the failed attempt, counted from 0
   Duration pause(int attempt) {
     return router.backoff(attempt);
   }

@@ -53,8 +53,8 @@ public final class CatalogPermissions {
 
   /// Whether the caller may read the destination of a proxy; true for other services. Lookups
   /// ignore case and rules do not, so checking only the requested name is not enough.
-  public static boolean mayReadDestination(Authorizer caller, Service proxy) {
-    return proxiedBy(proxy)
+  public static boolean mayReadDestination(Authorizer caller, Service service) {
+    return proxiedBy(service)
         .map(name -> caller.allows(Resource.SERVICE, Access.READ, name))
         .orElse(true);
   }

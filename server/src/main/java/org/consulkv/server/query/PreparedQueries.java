@@ -183,7 +183,7 @@ public final class PreparedQueries {
             ? CatalogQueries.connectHealth(snapshot, WatchSet.NONE, service)
             : CatalogQueries.health(snapshot, WatchSet.NONE, service);
     Authorizer caller = acl.resolve(snapshot, token(query, options)).authorizer();
-    // Proxies have names of their own, but reveal where the service runs.
+    // Proxies reveal where their destination runs, so listing them needs service:read for it.
     boolean mayList = !connect || caller.allows(Resource.SERVICE, Access.READ, service);
     for (Health instance : found.value()) {
       if (mayList
