@@ -6,11 +6,8 @@ import java.io.OutputStream;
 import java.math.BigInteger;
 import java.net.InetAddress;
 import java.security.GeneralSecurityException;
-import java.security.KeyPair;
-import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.SecureRandom;
-import java.security.Signature;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -25,6 +22,7 @@ import org.bouncycastle.asn1.DERNull;
 import org.bouncycastle.asn1.DEROctetString;
 import org.bouncycastle.asn1.DERUTF8String;
 import org.bouncycastle.asn1.pkcs.PKCSObjectIdentifiers;
+import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x500.X500NameBuilder;
 import org.bouncycastle.asn1.x500.style.BCStyle;
 import org.bouncycastle.asn1.x509.AlgorithmIdentifier;
@@ -38,6 +36,8 @@ import org.bouncycastle.asn1.x509.GeneralSubtree;
 import org.bouncycastle.asn1.x509.KeyPurposeId;
 import org.bouncycastle.asn1.x509.KeyUsage;
 import org.bouncycastle.asn1.x509.NameConstraints;
+import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
+import org.bouncycastle.asn1.x509.Time;
 import org.bouncycastle.asn1.x9.X9ObjectIdentifiers;
 import org.bouncycastle.cert.X509CertificateHolder;
 import org.bouncycastle.cert.X509v3CertificateBuilder;
@@ -45,10 +45,9 @@ import org.bouncycastle.cert.jcajce.JcaX509ExtensionUtils;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.ContentSigner;
 import org.bouncycastle.operator.RuntimeOperatorException;
-import org.jspecify.annotations.Nullable;
 
-/// Encodes certificates with Bouncy Castle; the JDK computes the signatures. The library is loaded
-/// only when a certificate is signed.
+/// Encodes certificates with Bouncy Castle. The library is loaded only when a certificate is
+/// signed.
 ///
 /// @see "RFC 5280, section 4"
 final class CertificateEncoder {
@@ -60,41 +59,48 @@ final class CertificateEncoder {
 
   static X500Principal name(String commonName) throws CertificateException {
     try {
-      return new X500Principal(
-          new X500NameBuilder()
-              .addRDN(BCStyle.CN, new DERUTF8String(commonName))
-              .build()
-              .getEncoded());
+      return new X500Principal(x500Name(commonName).getEncoded());
     } catch (IOException e) {
       throw new CertificateException("cannot encode the name " + commonName, e);
     }
   }
 
+  private static X500Name x500Name(String commonName) {
+    return new X500NameBuilder().addRDN(BCStyle.CN, new DERUTF8String(commonName)).build();
+  }
+
   /// Returns the certificate in DER.
   ///
-  /// @param authority the issuer's certificate; null if it is new
+  /// @param betweenSteps runs between parts of the work that take about equally long
   static byte[] sign(
       CertificateRequest request,
       PublicKey subject,
-      X500Principal issuer,
-      KeyPair issuerKeys,
-      @Nullable X509Certificate authority,
-      Instant now)
+      Issuer issuer,
+      Instant now,
+      Runnable betweenSteps)
       throws GeneralSecurityException {
+    var notBefore = new Time(Date.from(now.minus(CLOCK_SKEW)));
+    var notAfter = new Time(Date.from(now.plus(request.life())));
+    betweenSteps.run();
+
     var builder =
-        new JcaX509v3CertificateBuilder(
-            issuer,
+        new X509v3CertificateBuilder(
+            X500Name.getInstance(issuer.name().getEncoded()),
             new BigInteger(SERIAL_BITS, RANDOM).setBit(SERIAL_BITS),
-            Date.from(now.minus(CLOCK_SKEW)),
-            Date.from(now.plus(request.life())),
-            name(request.commonName()),
-            subject);
+            notBefore,
+            notAfter,
+            x500Name(request.commonName()),
+            SubjectPublicKeyInfo.getInstance(subject.getEncoded()));
+    betweenSteps.run();
+
     var ids = new JcaX509ExtensionUtils();
+    X509Certificate authority = issuer.certificate();
     AuthorityKeyIdentifier issuerId =
         authority == null
-            ? ids.createAuthorityKeyIdentifier(issuerKeys.getPublic())
+            ? ids.createAuthorityKeyIdentifier(issuer.publicKey())
             : new AuthorityKeyIdentifier(
                 ids.createAuthorityKeyIdentifier(authority).getKeyIdentifierOctets());
+    betweenSteps.run();
 
     try {
       addUsages(builder, request);
@@ -109,7 +115,7 @@ final class CertificateEncoder {
           Extension.subjectKeyIdentifier, false, ids.createSubjectKeyIdentifier(subject));
       builder.addExtension(Extension.authorityKeyIdentifier, false, issuerId);
       addNames(builder, request);
-      return builder.build(new JdkSigner(issuerKeys.getPrivate())).getEncoded();
+      return builder.build(new Signer(issuer.key(), betweenSteps)).getEncoded();
     } catch (IOException | RuntimeOperatorException e) {
       throw new CertificateException(e.getMessage(), e);
     }
@@ -117,7 +123,7 @@ final class CertificateEncoder {
 
   /// Returns a copy of a root that another authority has signed, in DER.
   static byte[] crossSign(
-      X509Certificate root, String uri, X509Certificate authority, PrivateKey key)
+      X509Certificate root, String uri, X509Certificate authority, SigningKey key)
       throws GeneralSecurityException {
     var builder =
         new JcaX509v3CertificateBuilder(
@@ -145,7 +151,7 @@ final class CertificateEncoder {
           Extension.subjectAlternativeName,
           false,
           new GeneralNames(ascii(GeneralName.uniformResourceIdentifier, uri)));
-      return builder.build(new JdkSigner(key)).getEncoded();
+      return builder.build(new Signer(key, () -> {})).getEncoded();
     } catch (IOException | RuntimeOperatorException e) {
       throw new CertificateException(e.getMessage(), e);
     }
@@ -203,19 +209,19 @@ final class CertificateEncoder {
   }
 
   /// Replaces the library's signer, which first loads the identifiers of all its algorithms.
-  private static final class JdkSigner implements ContentSigner {
+  private static final class Signer implements ContentSigner {
     private final ByteArrayOutputStream content = new ByteArrayOutputStream();
-    private final PrivateKey key;
-    private final boolean rsa;
+    private final SigningKey key;
+    private final Runnable betweenSteps;
 
-    JdkSigner(PrivateKey key) {
+    Signer(SigningKey key, Runnable betweenSteps) {
       this.key = key;
-      rsa = key.getAlgorithm().equals("RSA");
+      this.betweenSteps = betweenSteps;
     }
 
     @Override
     public AlgorithmIdentifier getAlgorithmIdentifier() {
-      return rsa
+      return key.isRsa()
           ? new AlgorithmIdentifier(PKCSObjectIdentifiers.sha256WithRSAEncryption, DERNull.INSTANCE)
           : new AlgorithmIdentifier(X9ObjectIdentifiers.ecdsa_with_SHA256);
     }
@@ -228,10 +234,10 @@ final class CertificateEncoder {
     @Override
     public byte[] getSignature() {
       try {
-        Signature signature = Signature.getInstance(rsa ? "SHA256withRSA" : "SHA256withECDSA");
-        signature.initSign(key);
-        signature.update(content.toByteArray());
-        return signature.sign();
+        betweenSteps.run();
+        byte[] signature = key.sign(content.toByteArray());
+        betweenSteps.run();
+        return signature;
       } catch (GeneralSecurityException e) {
         throw new RuntimeOperatorException(e.getMessage(), e);
       }

@@ -29,12 +29,18 @@ import org.jspecify.annotations.Nullable;
 /// Threading: immutable.
 public final class Issuer {
   private final X500Principal name;
-  private final KeyPair keys;
+  private final PublicKey publicKey;
+  private final SigningKey key;
   private final @Nullable X509Certificate certificate;
 
-  private Issuer(X500Principal name, KeyPair keys, @Nullable X509Certificate certificate) {
+  private Issuer(
+      X500Principal name,
+      PublicKey publicKey,
+      SigningKey key,
+      @Nullable X509Certificate certificate) {
     this.name = name;
-    this.keys = keys;
+    this.publicKey = publicKey;
+    this.key = key;
     this.certificate = certificate;
   }
 
@@ -47,12 +53,42 @@ public final class Issuer {
   /// Returns an existing authority.
   public static Issuer of(X509Certificate authority, PrivateKey key) {
     return new Issuer(
-        authority.getSubjectX500Principal(), new KeyPair(authority.getPublicKey(), key), authority);
+        authority.getSubjectX500Principal(),
+        authority.getPublicKey(),
+        new SigningKey(key),
+        authority);
   }
 
   /// Returns a new authority, which can sign its own certificate.
   public static Issuer of(String commonName, KeyPair keys) throws GeneralSecurityException {
-    return new Issuer(CertificateEncoder.name(commonName), keys, null);
+    return new Issuer(
+        CertificateEncoder.name(commonName),
+        keys.getPublic(),
+        new SigningKey(keys.getPrivate()),
+        null);
+  }
+
+  /// Returns this authority for signing many certificates. It uses native code if that is
+  /// available, which the first call loads.
+  public Issuer inNativeCode() throws GeneralSecurityException {
+    return new Issuer(name, publicKey, key.inNativeCode(), certificate);
+  }
+
+  X500Principal name() {
+    return name;
+  }
+
+  PublicKey publicKey() {
+    return publicKey;
+  }
+
+  SigningKey key() {
+    return key;
+  }
+
+  /// Null if the authority is new.
+  @Nullable X509Certificate certificate() {
+    return certificate;
   }
 
   /// Generates a key pair on the curve P-256.
@@ -67,9 +103,17 @@ public final class Issuer {
   /// @throws IllegalArgumentException if a name or address of the request is malformed
   public String sign(CertificateRequest request, PublicKey subject, InstantSource clock)
       throws GeneralSecurityException {
+    return sign(request, subject, clock, () -> {});
+  }
+
+  /// @param betweenSteps runs several times during the work, so that the caller can free the
+  ///   processor for more urgent work
+  public String sign(
+      CertificateRequest request, PublicKey subject, InstantSource clock, Runnable betweenSteps)
+      throws GeneralSecurityException {
     return pem(
         "CERTIFICATE",
-        CertificateEncoder.sign(request, subject, name, keys, certificate, clock.instant()));
+        CertificateEncoder.sign(request, subject, this, clock.instant(), betweenSteps));
   }
 
   /// Certifies the name and key of another root, so that those who trust this authority accept the
@@ -79,8 +123,7 @@ public final class Issuer {
   public String crossSign(X509Certificate root, String uri) throws GeneralSecurityException {
     return pem(
         "CERTIFICATE",
-        CertificateEncoder.crossSign(
-            root, uri, Objects.requireNonNull(certificate), keys.getPrivate()));
+        CertificateEncoder.crossSign(root, uri, Objects.requireNonNull(certificate), key));
   }
 
   /// Whether a certificate has the name and the signature of an authority.

@@ -90,8 +90,9 @@ class ArchitectureTest {
   }
 
   @Test
-  void onlyPkiUsesBouncyCastle() {
+  void onlyPkiUsesBouncyCastleAndConscrypt() {
     onlyIn("org.bouncycastle..", "org.consulkv.pki..");
+    onlyIn("org.conscrypt..", "org.consulkv.pki..");
   }
 
   @Test

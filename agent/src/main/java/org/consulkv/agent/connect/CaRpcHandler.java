@@ -119,7 +119,8 @@ final class CaRpcHandler {
     try {
       if (method.equals(CaMessages.SIGN_LEAF)) {
         requireWrite(request.token(), Resource.SERVICE, request.subject());
-        return CaMessages.encode(authority.signLeaf(request.subject(), request.publicKey()));
+        return CaMessages.encode(
+            authority.signLeaf(request.subject(), request.publicKey(), RenewalThread::pause));
       }
       requireWrite(request.token(), Resource.OPERATOR, "");
       return CaMessages.encode(authority.signIntermediate(request.subject(), request.publicKey()));

@@ -1,7 +1,6 @@
 package org.consulkv.agent.connect;
 
 import java.security.GeneralSecurityException;
-import java.security.KeyPair;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -15,8 +14,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.consulkv.base.time.Durations;
-import org.consulkv.pki.Issuer;
-import org.consulkv.pki.KeyPairs;
+import org.consulkv.pki.LeafKey;
 import org.consulkv.runtime.AsyncErrors;
 import org.consulkv.runtime.Bytes;
 import org.consulkv.runtime.Clock;
@@ -195,13 +193,11 @@ public final class LeafCache implements AutoCloseable {
 
   private void request(Entry entry, boolean inBackground) {
     try {
-      KeyPair keys = Issuer.newKeys();
-      send(
-          entry,
-          inBackground,
-          Bytes.owning(keys.getPublic().getEncoded()),
-          KeyPairs.sec1Pem(keys),
-          0);
+      LeafKey key = LeafKey.generate();
+      RenewalThread.pause();
+      String privateKey = key.privateKeyPem();
+      RenewalThread.pause();
+      send(entry, inBackground, Bytes.owning(key.publicKey()), privateKey, 0);
     } catch (GeneralSecurityException e) {
       failed(entry, e);
     }
@@ -213,9 +209,11 @@ public final class LeafCache implements AutoCloseable {
         CompletableFuture.completedFuture(entry.key)
             .thenCompose(key -> ca.signLeaf(key.token(), key.service(), publicKey, inBackground))
             .thenAcceptAsync(
-                signed ->
-                    received(
-                        entry, signed, PublicCertificate.of(signed.chain().getFirst()), privateKey),
+                signed -> {
+                  PublicCertificate certificate = PublicCertificate.of(signed.chain().getFirst());
+                  RenewalThread.pause();
+                  received(entry, signed, certificate, privateKey);
+                },
                 executor(inBackground))
             .whenComplete((_, failure) -> {
               if (failure != null

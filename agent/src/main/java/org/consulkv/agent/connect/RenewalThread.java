@@ -16,11 +16,11 @@ import java.util.concurrent.locks.LockSupport;
 ///
 /// Threading: thread-safe.
 final class RenewalThread implements Executor, AutoCloseable {
-  private static final int MAX_QUEUED = 1024;
+  static final int MAX_QUEUED = 1024;
+
   private static final Duration KEEP_ALIVE = Duration.ofMinutes(1);
 
-  /// Frees the processor between tasks, for threads that could not preempt this one.
-  private static final Duration GAP = Duration.ofNanos(200_000);
+  private static final Duration PAUSE = Duration.ofNanos(200_000);
 
   private final ThreadPoolExecutor pool =
       new ThreadPoolExecutor(
@@ -29,24 +29,36 @@ final class RenewalThread implements Executor, AutoCloseable {
           KEEP_ALIVE.toMillis(),
           TimeUnit.MILLISECONDS,
           new LinkedBlockingQueue<>(MAX_QUEUED),
-          RenewalThread::newThread,
+          Worker::new,
           (task, _) -> Thread.startVirtualThread(task));
 
-  private static Thread newThread(Runnable worker) {
-    return Thread.ofPlatform()
-        .name("leaf-renewals")
-        .daemon()
-        .unstarted(() -> {
-          TimeSlice.lengthen();
-          worker.run();
-        });
+  private static final class Worker extends Thread {
+    Worker(Runnable tasks) {
+      super(tasks, "leaf-renewals");
+      setDaemon(true);
+    }
+
+    @Override
+    public void run() {
+      TimeSlice.lengthen();
+      super.run();
+    }
+  }
+
+  /// Frees the processor briefly, for threads that could not preempt this one. Tasks call it after
+  /// every 0.1 to 0.2 ms of work, outside of locks. Does nothing on other threads.
+  static void pause() {
+    if (Thread.currentThread() instanceof Worker) {
+      // Not yield, for which Linux may charge the thread its whole long slice.
+      LockSupport.parkNanos(PAUSE.toNanos());
+    }
   }
 
   /// After [#close], runs the task on a virtual thread, so that its caller still gets an answer.
   @Override
   public void execute(Runnable task) {
     pool.execute(() -> {
-      LockSupport.parkNanos(GAP.toNanos());
+      pause();
       task.run();
     });
   }

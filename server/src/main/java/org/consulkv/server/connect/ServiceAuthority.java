@@ -173,7 +173,9 @@ public final class ServiceAuthority {
   }
 
   /// Signs the certificate of a service, within the rate limits.
-  public Signed signLeaf(String service, Bytes publicKey) {
+  ///
+  /// @param betweenSteps runs several times during the work, and may pause briefly
+  public Signed signLeaf(String service, Bytes publicKey, Runnable betweenSteps) {
     ServiceCa ca = getOrCreate();
     CaSettings settings = new CaSettings(ca.config());
     String uri = SpiffeIds.ofService(ca.trustDomain(), server.config().datacenter(), service);
@@ -192,7 +194,8 @@ public final class ServiceAuthority {
               List.of(),
               life(ca, settings.leafTtl())),
           "ec",
-          publicKey);
+          publicKey,
+          betweenSteps);
     } catch (GeneralSecurityException e) {
       throw failed(e);
     } finally {
@@ -219,7 +222,8 @@ public final class ServiceAuthority {
               ca,
               changes.authorityRequest("Intermediate", ca.trustDomain(), life),
               keyType,
-              publicKey);
+              publicKey,
+              () -> {});
       LOG.atInfo()
           .addKeyValue("id", PublicCertificate.of(signed.chain().getFirst()).id())
           .log("signed an intermediate certificate");
@@ -240,13 +244,19 @@ public final class ServiceAuthority {
     return left.compareTo(wanted) < 0 ? left : wanted;
   }
 
-  private Signed sign(ServiceCa ca, CertificateRequest request, String keyType, Bytes publicKey)
+  private Signed sign(
+      ServiceCa ca,
+      CertificateRequest request,
+      String keyType,
+      Bytes publicKey,
+      Runnable betweenSteps)
       throws GeneralSecurityException {
     LoadedSigner signer = load(ca.signer());
     PublicKey subject =
         KeyFactory.getInstance(keyType).generatePublic(new X509EncodedKeySpec(publicKey.toArray()));
     List<String> chain = new ArrayList<>(ca.signer().chain());
-    chain.addFirst(signer.issuer().sign(request, subject, clock::now));
+    betweenSteps.run();
+    chain.addFirst(signer.issuer().sign(request, subject, clock::now, betweenSteps));
     return new Signed(
         chain, request.uris().getFirst(), signer.certificate().id(), ca.modifyIndex());
   }
@@ -259,7 +269,9 @@ public final class ServiceAuthority {
       }
       loaded =
           new LoadedSigner(
-              signer, PublicCertificate.of(signer.certificate()), changes.issuer(signer));
+              signer,
+              PublicCertificate.of(signer.certificate()),
+              changes.issuer(signer).inNativeCode());
       lastSigner = loaded;
     }
     return loaded;

@@ -8,13 +8,18 @@ import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
 import java.util.jar.JarFile;
 import java.util.jar.Manifest;
 
-/// Removes the signatures from jars of the distribution when it is built. Start-up caches cannot
-/// contain signed classes, and verifying them takes half a second (ADR 0291).
-final class JarSignatureRemover {
+/// Trims jars of the distribution when it is built.
+///
+/// - Removes signatures. Start-up caches cannot contain signed classes, and verifying them takes
+///   half a second (ADR 0291).
+/// - Moves native libraries for Linux to `native` beside the jar, and removes those for other
+///   systems. Otherwise the agent would copy one to the temporary directory (ADR 0294).
+final class JarTrimmer {
   public static void main(String[] jars) throws IOException {
     for (String jar : jars) {
       try (FileSystem content = FileSystems.newFileSystem(Path.of(jar))) {
@@ -25,6 +30,22 @@ final class JarSignatureRemover {
             Files.delete(signature);
           }
         }
+        moveLibraries(content.getPath("META-INF", "native"), Path.of(jar).resolveSibling("native"));
+      }
+    }
+  }
+
+  private static void moveLibraries(Path directory, Path target) throws IOException {
+    if (!Files.isDirectory(directory)) {
+      return;
+    }
+    try (DirectoryStream<Path> libraries = Files.newDirectoryStream(directory)) {
+      for (Path library : libraries) {
+        String name = library.getFileName().toString();
+        if (name.endsWith(".so")) {
+          Files.copy(library, target.resolve(name), StandardCopyOption.REPLACE_EXISTING);
+        }
+        Files.delete(library);
       }
     }
   }
@@ -45,5 +66,5 @@ final class JarSignatureRemover {
     Files.setLastModifiedTime(file, time);
   }
 
-  private JarSignatureRemover() {}
+  private JarTrimmer() {}
 }
