@@ -3,6 +3,7 @@ package org.consulkv.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.util.Locale;
 import java.util.stream.Stream;
 import org.consulkv.http.listener.RawClient;
 import org.junit.jupiter.api.AfterAll;
@@ -35,6 +36,7 @@ class ResourcePermissionsTest {
         "PUT config",
         "{'Kind':'ingress-gateway','Name':'gw',"
             + "'Listeners':[{'Port':1,'Protocol':'http','Services':[{'Name':'web'}]}]}");
+    manage("PUT config", "{'Kind':'service-resolver','Name':'routed','ConnectTimeout':'77s'}");
     manage("PUT connect/intentions/exact?source=*&destination=*", "{'Action':'deny'}");
     manage("POST query", "{'Name':'q','Token':'stored','Service':{'Service':'db'}}");
     manage("POST query", "{'Name':'upper','Service':{'Service':'DB','Connect':true}}");
@@ -103,6 +105,24 @@ class ResourcePermissionsTest {
       String path, String rules, String additional, String result) {
     assertThat(send(token(rules), "GET " + path, "").text()).doesNotContain(result);
     assertThat(send(token(rules + " " + additional), "GET " + path, "").text()).contains(result);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "discovery-chain/%s, routed",
+    "discovery-chain/%s?cached, routed",
+    "internal/ui/service-topology/%s?kind=, routed",
+    "internal/ui/service-topology/%s?kind=ingress-gateway, gw",
+    "internal/ui/gateway-services-nodes/%s, gw",
+    "internal/ui/gateway-intentions/%s, gw"
+  })
+  void requiresPermissionForTheStoredNameOfAnEntry(String path, String stored) {
+    String requested = stored.toUpperCase(Locale.ROOT);
+    String rule = "service:" + requested + ":read";
+    String request = "GET " + path.formatted(requested);
+    assertThat(send(token(rule + " service:" + stored + ":read"), request, "").status())
+        .isEqualTo(200);
+    assertThat(send(token(rule), request, "").status()).isEqualTo(403);
   }
 
   @ParameterizedTest

@@ -13,6 +13,7 @@ import org.consulkv.http.Routes;
 import org.consulkv.http.access.Permission;
 import org.consulkv.http.access.ResultFilter;
 import org.consulkv.http.configentry.ConfigJson;
+import org.consulkv.http.configentry.ConfiguredServiceQuery;
 import org.consulkv.http.json.JsonDecodeException;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
@@ -72,7 +73,14 @@ public final class DiscoveryChainRoutes {
                 call.restText(), requested.isEmpty() ? own : requested, own, overrides),
             call.pretty());
     ReadOptions options = reading.cached(call, reading.options(call), query);
-    ca.whenCreated(call, () -> reading.answer(call, options, query, ResultFilter.none()));
+    ca.whenCreated(
+        call,
+        () ->
+            reading.answer(
+                call,
+                options,
+                new ConfiguredServiceQuery<>(call.restText(), query),
+                ConfiguredServiceQuery.readable(ResultFilter.none())));
   }
 
   private record Chain(ChainCompiler.Request request, boolean pretty)

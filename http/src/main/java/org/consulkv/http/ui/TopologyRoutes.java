@@ -5,6 +5,8 @@ import org.consulkv.base.text.Quoting;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.Routes;
 import org.consulkv.http.access.Permission;
+import org.consulkv.http.access.ResultFilter;
+import org.consulkv.http.configentry.ConfiguredServiceQuery;
 import org.consulkv.http.connect.AuthorizeRoutes;
 import org.consulkv.http.connect.IntentionReads;
 import org.consulkv.http.read.ReadHandler;
@@ -58,28 +60,32 @@ public final class TopologyRoutes {
     if (!kind.isEmpty() && !kind.equals(Service.INGRESS_GATEWAY)) {
       throw ApiCall.badRequest("Unsupported service kind " + Quoting.go(kind));
     }
-    reading.answer(
+    answer(
         call,
-        reading.options(call),
         new Topology.Query(
             service, datacenter, AuthorizeRoutes.allowsByDefault(call), call.pretty()),
         Topology.READABLE);
   }
 
   private void gatewayServices(ApiCall call) {
-    reading.answer(
+    answer(
         call,
-        reading.options(call),
         new GatewayServices(name(call, "gateway"), datacenter, call.pretty()),
         ServiceInstances.READABLE);
   }
 
   private void gatewayIntentions(ApiCall call) {
+    answer(
+        call, new GatewayIntentions(name(call, "gateway"), call.pretty()), IntentionReads.READABLE);
+  }
+
+  private <T> void answer(
+      ApiCall call, BlockingQuery<ReadResult<T>> query, ResultFilter<T> filter) {
     reading.answer(
         call,
         reading.options(call),
-        new GatewayIntentions(name(call, "gateway"), call.pretty()),
-        IntentionReads.READABLE);
+        new ConfiguredServiceQuery<>(call.restText(), query),
+        ConfiguredServiceQuery.readable(filter));
   }
 
   private static String name(ApiCall call, String what) {
