@@ -20,7 +20,7 @@
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcpkix-jdk18on</artifactId>
     </dependency>
-    <!-- The distribution contains it; embedded agents use the JDK instead (ADR 0294). -->
+    <!-- The distribution contains it; embedded agents work without it (ADR 0294). -->
     <dependency>
       <groupId>org.conscrypt</groupId>
       <artifactId>conscrypt-openjdk-uber</artifactId>

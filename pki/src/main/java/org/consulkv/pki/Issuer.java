@@ -70,8 +70,8 @@ public final class Issuer {
 
   /// Returns this authority for signing many certificates. It uses native code if that is
   /// available, which the first call loads.
-  public Issuer inNativeCode() throws GeneralSecurityException {
-    return new Issuer(name, publicKey, key.inNativeCode(), certificate);
+  public Issuer preferNativeCode() throws GeneralSecurityException {
+    return new Issuer(name, publicKey, key.preferNativeCode(), certificate);
   }
 
   X500Principal name() {

@@ -23,8 +23,10 @@ final class NativeCrypto {
       return Conscrypt.class.getModule().isNativeAccessEnabled()
           ? Optional.of(Conscrypt.newProvider())
           : Optional.empty();
-    } catch (LinkageError e) {
-      LOG.atDebug()
+    } catch (NoClassDefFoundError _) {
+      return Optional.empty(); // as expected in embedded agents
+    } catch (LinkageError | RuntimeException e) {
+      LOG.atInfo()
           .addKeyValue("error", e.toString())
           .log("Native cryptography is unavailable, using the JDK for leaf certificates");
       return Optional.empty();

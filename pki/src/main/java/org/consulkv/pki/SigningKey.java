@@ -27,7 +27,7 @@ final class SigningKey {
 
   /// Moves an elliptic curve key to native code if that is available. RSA keys stay with the JDK,
   /// because BoringSSL refuses some that operators may have.
-  SigningKey inNativeCode() throws GeneralSecurityException {
+  SigningKey preferNativeCode() throws GeneralSecurityException {
     if (isRsa() || NativeCrypto.PROVIDER.isEmpty()) {
       return this;
     }

@@ -22,10 +22,10 @@ class IssuerTest {
 
   @ParameterizedTest
   @CsvSource({"ec, 256", "ec, 384", "ec, 521", "rsa, 2048"})
-  void signsInNativeCodeWhatTheJdkVerifies(String type, int bits) throws Exception {
+  void signsWhatTheJdkVerifiesIfNativeCodeIsPreferred(String type, int bits) throws Exception {
     KeyPair keys = KeyPairs.generate(type, bits);
     X509Certificate root = root(keys);
-    Issuer issuer = Issuer.of(root, keys.getPrivate()).inNativeCode();
+    Issuer issuer = Issuer.of(root, keys.getPrivate()).preferNativeCode();
 
     X509Certificate leaf = Issuer.parse(issuer.sign(LEAF, Issuer.newKeys().getPublic(), CLOCK));
 

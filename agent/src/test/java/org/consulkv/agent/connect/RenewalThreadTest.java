@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
@@ -50,6 +51,27 @@ class RenewalThreadTest {
     renewals.close();
     assertThat(thread.join(Duration.ofSeconds(30))).isTrue();
     assertThat(supplyAsync(() -> "late", renewals).join()).isEqualTo("late");
+  }
+
+  @Test
+  void runsWhatDoesNotFitIntoItsQueueOnVirtualThreads() {
+    var started = new CompletableFuture<Boolean>();
+    var release = new CompletableFuture<Boolean>();
+    renewals.execute(() -> {
+      started.complete(true);
+      release.join();
+    });
+    try {
+      started.join();
+      for (int i = 0; i < RenewalThread.MAX_QUEUED; i++) {
+        renewals.execute(() -> {});
+      }
+      assertThat(supplyAsync(() -> Thread.currentThread().isVirtual(), renewals))
+          .succeedsWithin(Duration.ofSeconds(30))
+          .isEqualTo(true);
+    } finally {
+      release.complete(true);
+    }
   }
 
   private static void assumeCustomSlices() throws IOException {

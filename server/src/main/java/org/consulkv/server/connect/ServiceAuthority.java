@@ -271,7 +271,7 @@ public final class ServiceAuthority {
           new LoadedSigner(
               signer,
               PublicCertificate.of(signer.certificate()),
-              changes.issuer(signer).inNativeCode());
+              changes.issuer(signer).preferNativeCode());
       lastSigner = loaded;
     }
     return loaded;
