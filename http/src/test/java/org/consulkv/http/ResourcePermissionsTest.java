@@ -126,6 +126,29 @@ class ResourcePermissionsTest {
   }
 
   @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          redirects | resolver | 'Redirect':{'Service':'%s'}
+          splits | splitter | 'Splits':[{'Weight':100,'Service':'%s'}]
+          routes | router | 'Routes':[{'Destination':{'Service':'%s'}}]
+          """)
+  void hidesAChainThatRefersToADeniedServiceInAnotherCase(String name, String kind, String target) {
+    String entry = "{'Kind':'service-" + kind + "','Name':'" + name + "'," + target + "}";
+    String chain = "GET discovery-chain/" + name;
+    String rules = "service:" + name + ":write service:ROUTED:read";
+    assertThat(send(token(rules), "PUT config", entry.formatted("ROUTED")).status()).isEqualTo(200);
+    assertThat(send(token(rules), chain, "").status()).isEqualTo(403);
+    assertThat(send(token(rules + " service:routed:read"), chain, "").text()).contains("1m17s");
+
+    // Whoever wrote the stored name was permitted to read that service, and chose to refer to it.
+    manage("PUT config", entry.formatted("routed"));
+    assertThat(send(token(rules), chain, "").text()).contains("1m17s");
+  }
+
+  @ParameterizedTest
   @CsvSource({
     "catalog/nodes?filter=Node==, n",
     "health/service/px?filter=Service.Proxy.DestinationServiceName==, db",

@@ -8,6 +8,7 @@ import org.consulkv.http.read.ReadResult;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;
 import org.consulkv.server.acl.Access;
+import org.consulkv.server.acl.Authorizer;
 import org.consulkv.server.acl.Resource;
 import org.consulkv.server.blocking.BlockingQuery;
 import org.consulkv.state.Indexed;
@@ -48,12 +49,16 @@ public record ConfiguredServiceQuery<T>(String service, BlockingQuery<ReadResult
     return new ResultFilter<>(
         filter.passesAll().and(caller -> caller.allows(Resource.SERVICE, Access.READ)),
         (caller, result) -> {
-          if (!result.storedNames().stream()
-              .allMatch(name -> caller.allows(Resource.SERVICE, Access.READ, name))) {
-            throw new ApiException(ErrorKind.FORBIDDEN, ApiCall.PERMISSION_DENIED);
-          }
+          requireRead(caller, result.storedNames());
           T kept = filter.keep().apply(caller, result.value());
           return kept == result.value() ? result : new Result<>(kept, result.storedNames());
         });
+  }
+
+  /// @throws ApiException if the caller may not read all of these services
+  public static void requireRead(Authorizer caller, List<String> services) {
+    if (!services.stream().allMatch(name -> caller.allows(Resource.SERVICE, Access.READ, name))) {
+      throw new ApiException(ErrorKind.FORBIDDEN, ApiCall.PERMISSION_DENIED);
+    }
   }
 }

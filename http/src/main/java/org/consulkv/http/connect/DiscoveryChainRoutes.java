@@ -24,6 +24,7 @@ import org.consulkv.server.acl.Access;
 import org.consulkv.server.acl.Resource;
 import org.consulkv.server.blocking.BlockingQuery;
 import org.consulkv.server.discovery.ChainCompiler;
+import org.consulkv.server.discovery.ChainCompiler.Compiled;
 import org.consulkv.server.discovery.ChainOverrides;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
@@ -38,7 +39,16 @@ import org.consulkv.state.configentry.ConfigValue.Text;
 /// `/v1/discovery-chain/:service`.
 public final class DiscoveryChainRoutes {
   private static final String UNDECODABLE = "Bad request: Request decoding failed: ";
-  private static final ResponseFormat<Fields> FORMAT = ResponseFormat.json(ConfigJson::write);
+  private static final ResponseFormat<Compiled> FORMAT =
+      ResponseFormat.json(
+          (json, compiled) -> ConfigJson.write(json, Fields.NONE.with("Chain", compiled.chain())));
+  private static final ResultFilter<Compiled> READABLE =
+      ResultFilter.of(
+          (caller, compiled) -> {
+            ConfiguredServiceQuery.requireRead(caller, compiled.otherSpellings());
+            return compiled;
+          },
+          Resource.SERVICE);
 
   private final ReadHandler reading;
   private final CaAccess ca;
@@ -80,18 +90,17 @@ public final class DiscoveryChainRoutes {
                 call,
                 options,
                 new ConfiguredServiceQuery<>(call.restText(), query),
-                ConfiguredServiceQuery.readable(ResultFilter.none())));
+                ConfiguredServiceQuery.readable(READABLE)));
   }
 
   private record Chain(ChainCompiler.Request request, boolean pretty)
-      implements BlockingQuery<ReadResult<Fields>> {
+      implements BlockingQuery<ReadResult<Compiled>> {
     @Override
-    public Indexed<ReadResult<Fields>> evaluate(Snapshot snapshot, WatchSet watches) {
+    public Indexed<ReadResult<Compiled>> evaluate(Snapshot snapshot, WatchSet watches) {
       String domain = CaAccess.read(snapshot, WatchSet.NONE).value().trustDomain();
-      Fields chain = ChainCompiler.compile(snapshot, watches, request, domain);
+      Compiled chain = ChainCompiler.compile(snapshot, watches, request, domain);
       return snapshot.indexed(
-          snapshot.lastIndex(ConfigTable.TABLE),
-          new ReadResult<>(Fields.NONE.with("Chain", chain), FORMAT, pretty));
+          snapshot.lastIndex(ConfigTable.TABLE), new ReadResult<>(chain, FORMAT, pretty));
     }
   }
 

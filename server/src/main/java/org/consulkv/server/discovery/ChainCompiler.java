@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.consulkv.base.text.GoDuration;
@@ -45,6 +46,7 @@ public final class ChainCompiler {
   private final String trustDomain;
   private final Map<String, Fields> nodes = new TreeMap<>();
   private final Map<String, ConfigValue> targets = new TreeMap<>();
+  private final Set<String> otherSpellings = new LinkedHashSet<>();
   private int steps;
 
   // The overrides that have changed something.
@@ -55,6 +57,10 @@ public final class ChainCompiler {
   /// @param clientDatacenter where the chain is used; its targets need no mesh gateway
   public record Request(
       String service, String datacenter, String clientDatacenter, ChainOverrides overrides) {}
+
+  /// @param otherSpellings the stored names of entries that were referred to in another case. The
+  ///   author of such a reference needed no permission for them.
+  public record Compiled(Fields chain, List<String> otherSpellings) {}
 
   private record Target(String service, String subset, String datacenter) {
     String id() {
@@ -82,9 +88,11 @@ public final class ChainCompiler {
   }
 
   /// @throws ApiException if the chain is too large
-  public static Fields compile(
+  public static Compiled compile(
       StateView view, WatchSet watches, Request request, String trustDomain) {
-    return new ChainCompiler(view, watches, request, trustDomain).chain();
+    var compiler = new ChainCompiler(view, watches, request, trustDomain);
+    Fields chain = compiler.chain();
+    return new Compiled(chain, List.copyOf(compiler.otherSpellings));
   }
 
   private Fields chain() {
@@ -296,10 +304,12 @@ public final class ChainCompiler {
   }
 
   private Fields entry(String kind, String name) {
-    return ConfigQueries.get(view, watches, kind, name)
-        .value()
-        .map(ConfigEntry::data)
-        .orElse(Fields.NONE);
+    Optional<ConfigEntry> found = ConfigQueries.get(view, watches, kind, name).value();
+    found
+        .map(ConfigEntry::name)
+        .filter(stored -> !stored.equals(name))
+        .ifPresent(otherSpellings::add);
+    return found.map(ConfigEntry::data).orElse(Fields.NONE);
   }
 
   private String add(Fields node) {
