@@ -2,6 +2,7 @@ package org.consulkv.server.connect;
 
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
+import java.security.PublicKey;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.HashSet;
@@ -201,6 +202,24 @@ public record CaSettings(Fields fields) {
     } catch (GeneralSecurityException e) {
       throw invalid(ROOT_CERT + ": " + e.getMessage());
     }
+  }
+
+  /// Completes the key's type and size. They are those of the operator's key if there is one.
+  /// Otherwise they stay as before if both are omitted, because a change would rotate the root.
+  CaSettings withKeyTypeOr(CaSettings before) {
+    Optional<PublicKey> key = keys().map(KeyPair::getPublic);
+    if (key.isPresent()) {
+      return withKeyType(KeyPairs.type(key.get()), KeyPairs.bits(key.get()));
+    }
+    return fields.has(KEY_TYPE) || fields.has(KEY_BITS)
+        ? this
+        : withKeyType(before.keyType(), before.keyBits());
+  }
+
+  private CaSettings withKeyType(String type, int bits) {
+    return type.equals(keyType()) && bits == keyBits()
+        ? this
+        : new CaSettings(fields.with(KEY_TYPE, new Text(type)).with(KEY_BITS, new Numeric(bits)));
   }
 
   /// The fields without the private key, which is stored only once, and encrypted.

@@ -102,7 +102,7 @@ public final class ServiceAuthority {
         return existing.get();
       }
       return remote.isEmpty()
-          ? changes.create(initial)
+          ? changes.create(initial.withKeyTypeOr(CaSettings.DEFAULT))
           : new ServiceCa(
               remote.get().trustDomain(),
               initial.storedInSecondary(),
@@ -121,10 +121,13 @@ public final class ServiceAuthority {
     CaSettings.require(
         primary.isEmpty() || settings.fields().equals(settings.storedInSecondary()),
         "PrivateKey, RootCert and ClusterID can be set only in the primary datacenter");
-    change(() ->
-        primary.isEmpty()
-            ? changes.configure(getOrCreate(), settings, force)
-            : renewIntermediate(getOrCreate().withConfig(settings.stored()), force));
+    change(() -> {
+      ServiceCa ca = getOrCreate();
+      CaSettings complete = settings.withKeyTypeOr(new CaSettings(ca.config()));
+      return primary.isEmpty()
+          ? changes.configure(ca, complete, force)
+          : renewIntermediate(ca.withConfig(complete.stored()), force);
+    });
   }
 
   /// In the primary datacenter: removes replaced roots and renews the active one when it is due.

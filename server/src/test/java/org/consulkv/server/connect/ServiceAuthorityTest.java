@@ -148,6 +148,33 @@ class ServiceAuthorityTest {
     assertThat(authority.getOrCreate().trustDomain()).isEqualTo(first.trustDomain());
   }
 
+  @ParameterizedTest
+  @CsvSource({"rsa, 2048", "ec, 384"})
+  void keepsTheKeyIfItsTypeAndSizeAreOmitted(String type, String bits) {
+    authority.configure(settings("PrivateKeyType", type, "PrivateKeyBits", bits), false);
+    String root = authority.getOrCreate().activeRoot();
+
+    authority.configure(settings("LeafCertTTL", "2h"), false);
+    authority.configure(settings("LeafCertTTL", "3h"), false);
+    assertThat(authority.getOrCreate().activeRoot()).isEqualTo(root);
+
+    authority.configure(settings("PrivateKeyType", "ec"), false);
+    assertThat(PublicCertificate.of(authority.getOrCreate().activeRoot()).keyBits()).isEqualTo(256);
+  }
+
+  @Test
+  void storesTheTypeAndSizeOfTheOperatorsKey() throws Exception {
+    String key = Issuer.pem(KeyPairs.generate("ec", 384).getPrivate());
+    authority.configure(settings("PrivateKeyType", "rsa", "PrivateKey", key), false);
+    ServiceCa configured = authority.getOrCreate();
+    CaSettings stored = CaSettings.parse(configured.config());
+    assertThat(stored.keyType() + stored.keyBits()).isEqualTo("ec384");
+
+    authority.configure(stored, false);
+    authority.configure(settings("LeafCertTTL", "2h"), false);
+    assertThat(authority.getOrCreate().activeRoot()).isEqualTo(configured.activeRoot());
+  }
+
   @Test
   void usesAnExternalRootUntilItExpires() throws Exception {
     String root = externalRoot(Duration.ofHours(5));
