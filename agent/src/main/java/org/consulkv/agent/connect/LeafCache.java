@@ -75,6 +75,7 @@ public final class LeafCache implements AutoCloseable {
   private boolean pausing;
   private int running;
   private boolean watching;
+  private boolean rotating;
   private boolean closed;
   private String signerId = "";
   private long caIndex;
@@ -303,6 +304,7 @@ public final class LeafCache implements AutoCloseable {
         timers.after(renewalPause, this::endPause);
       }
     }
+    reportEndOfRotation();
     startRequests();
   }
 
@@ -367,12 +369,33 @@ public final class LeafCache implements AutoCloseable {
 
   /// Renews the certificates of former signers. The oldest come first, because they expire first.
   private synchronized void renewRotated() {
-    entries.values().stream()
-        .filter(entry -> entry.leaf != null && !entry.leaf.signed().signerId().equals(signerId))
-        .filter(entry -> !renewals.contains(entry))
-        .sorted(Comparator.comparingLong(entry -> Objects.requireNonNull(entry.leaf).index()))
-        .toList()
-        .forEach(this::renew);
+    List<Entry> rotated =
+        entries.values().stream()
+            .filter(entry -> hasFormerSigner(entry) && !renewals.contains(entry))
+            .sorted(Comparator.comparingLong(entry -> Objects.requireNonNull(entry.leaf).index()))
+            .toList();
+    if (!rotated.isEmpty()) {
+      rotating = true;
+      LOG.atInfo()
+          .addKeyValue("count", rotated.size())
+          .log("Renewing leaf certificates after a rotation");
+      rotated.forEach(this::renew);
+      reportEndOfRotation();
+    }
+  }
+
+  private boolean hasFormerSigner(Entry entry) {
+    return entry.leaf != null && !entry.leaf.signed().signerId().equals(signerId);
+  }
+
+  private void reportEndOfRotation() {
+    if (rotating
+        && !closed
+        && renewals.isEmpty()
+        && entries.values().stream().noneMatch(this::hasFormerSigner)) {
+      rotating = false;
+      LOG.info("Renewed all leaf certificates after a rotation");
+    }
   }
 
   private synchronized void watchAgain(@Nullable Throwable failure) {

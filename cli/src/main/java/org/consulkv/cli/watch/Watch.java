@@ -38,7 +38,7 @@ public final class Watch extends ClientCommand {
       flags.string("passingonly", "`true` for healthy instances only, for -type=service.");
   private final Flag prefix = flags.string("prefix", "The prefix to watch, for -type=keyprefix.");
   private final Flag service =
-      flags.string("service", "The service to watch, for -type=service and -type=checks.");
+      flags.string("service", "The service to watch, for -type=service, checks and connect_leaf.");
   private final Flag serviceId =
       flags
           .string("service_id", "The service of the agent to watch, for -type=agent_service.")
