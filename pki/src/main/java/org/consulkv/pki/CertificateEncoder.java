@@ -12,6 +12,7 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Date;
 import java.util.List;
@@ -45,9 +46,12 @@ import org.bouncycastle.cert.jcajce.JcaX509ExtensionUtils;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.ContentSigner;
 import org.bouncycastle.operator.RuntimeOperatorException;
+import org.jspecify.annotations.Nullable;
 
-/// Encodes certificates with Bouncy Castle. The library is loaded only when a certificate is
-/// signed.
+/// Encodes the certificates of one authority with Bouncy Castle. The library is loaded only when a
+/// certificate is signed.
+///
+/// Threading: thread-safe.
 ///
 /// @see "RFC 5280, section 4"
 final class CertificateEncoder {
@@ -55,7 +59,30 @@ final class CertificateEncoder {
   private static final Duration CLOCK_SKEW = Duration.ofMinutes(1);
   private static final SecureRandom RANDOM = new SecureRandom();
 
-  private CertificateEncoder() {}
+  private final X500Name issuer;
+  private final AuthorityKeyIdentifier issuerId;
+  private final SigningKey key;
+  private final boolean selfSigning;
+
+  /// Encoding the two times takes longer than a signature, and they change once a second.
+  private volatile @Nullable Validity lastValidity;
+
+  private record Validity(Instant start, Instant end, Time notBefore, Time notAfter) {}
+
+  /// @param authority the issuer's certificate; null if it is new
+  CertificateEncoder(
+      X500Principal name, PublicKey publicKey, SigningKey key, @Nullable X509Certificate authority)
+      throws GeneralSecurityException {
+    var ids = new JcaX509ExtensionUtils();
+    issuer = X500Name.getInstance(name.getEncoded());
+    issuerId =
+        authority == null
+            ? ids.createAuthorityKeyIdentifier(publicKey)
+            : new AuthorityKeyIdentifier(
+                ids.createAuthorityKeyIdentifier(authority).getKeyIdentifierOctets());
+    this.key = key;
+    selfSigning = authority == null;
+  }
 
   static X500Principal name(String commonName) throws CertificateException {
     try {
@@ -69,37 +96,21 @@ final class CertificateEncoder {
     return new X500NameBuilder().addRDN(BCStyle.CN, new DERUTF8String(commonName)).build();
   }
 
-  /// Returns the certificate in DER.
-  ///
   /// @param betweenSteps runs between parts of the work that take about equally long
-  static byte[] sign(
-      CertificateRequest request,
-      PublicKey subject,
-      Issuer issuer,
-      Instant now,
-      Runnable betweenSteps)
+  IssuedCertificate sign(
+      CertificateRequest request, PublicKey subject, Instant now, Runnable betweenSteps)
       throws GeneralSecurityException {
-    var notBefore = new Time(Date.from(now.minus(CLOCK_SKEW)));
-    var notAfter = new Time(Date.from(now.plus(request.life())));
-    betweenSteps.run();
-
+    Validity validity = validity(now, request.life());
+    BigInteger serial = new BigInteger(SERIAL_BITS, RANDOM).setBit(SERIAL_BITS);
+    var publicKey = SubjectPublicKeyInfo.getInstance(subject.getEncoded());
     var builder =
         new X509v3CertificateBuilder(
-            X500Name.getInstance(issuer.name().getEncoded()),
-            new BigInteger(SERIAL_BITS, RANDOM).setBit(SERIAL_BITS),
-            notBefore,
-            notAfter,
+            issuer,
+            serial,
+            validity.notBefore(),
+            validity.notAfter(),
             x500Name(request.commonName()),
-            SubjectPublicKeyInfo.getInstance(subject.getEncoded()));
-    betweenSteps.run();
-
-    var ids = new JcaX509ExtensionUtils();
-    X509Certificate authority = issuer.certificate();
-    AuthorityKeyIdentifier issuerId =
-        authority == null
-            ? ids.createAuthorityKeyIdentifier(issuer.publicKey())
-            : new AuthorityKeyIdentifier(
-                ids.createAuthorityKeyIdentifier(authority).getKeyIdentifierOctets());
+            publicKey);
     betweenSteps.run();
 
     try {
@@ -108,30 +119,43 @@ final class CertificateEncoder {
       builder.addExtension(
           Extension.basicConstraints,
           true,
-          request.authority() && authority != null
+          request.authority() && !selfSigning
               ? new BasicConstraints(0)
               : new BasicConstraints(request.authority()));
       builder.addExtension(
-          Extension.subjectKeyIdentifier, false, ids.createSubjectKeyIdentifier(subject));
+          Extension.subjectKeyIdentifier,
+          false,
+          new JcaX509ExtensionUtils().createSubjectKeyIdentifier(publicKey));
       builder.addExtension(Extension.authorityKeyIdentifier, false, issuerId);
       addNames(builder, request);
-      return builder.build(new Signer(issuer.key(), betweenSteps)).getEncoded();
+      byte[] der = builder.build(new Signer(key, betweenSteps)).getEncoded();
+      return new IssuedCertificate(
+          Issuer.pem("CERTIFICATE", der), serial, validity.start(), validity.end());
     } catch (IOException | RuntimeOperatorException e) {
       throw new CertificateException(e.getMessage(), e);
     }
   }
 
-  /// Returns a copy of a root that another authority has signed, in DER.
-  static byte[] crossSign(
-      X509Certificate root, String uri, X509Certificate authority, SigningKey key)
-      throws GeneralSecurityException {
+  private Validity validity(Instant now, Duration life) {
+    Instant start = now.minus(CLOCK_SKEW).truncatedTo(ChronoUnit.SECONDS);
+    Instant end = now.plus(life).truncatedTo(ChronoUnit.SECONDS);
+    Validity validity = lastValidity;
+    if (validity == null || !validity.start().equals(start) || !validity.end().equals(end)) {
+      validity = new Validity(start, end, new Time(Date.from(start)), new Time(Date.from(end)));
+      lastValidity = validity;
+    }
+    return validity;
+  }
+
+  /// Returns a copy of a root that this authority has signed, in DER.
+  byte[] crossSign(X509Certificate root, String uri) throws GeneralSecurityException {
     var builder =
         new JcaX509v3CertificateBuilder(
-            authority.getSubjectX500Principal(),
+            issuer,
             new BigInteger(SERIAL_BITS, RANDOM).setBit(SERIAL_BITS),
             root.getNotBefore(),
             root.getNotAfter(),
-            root.getSubjectX500Principal(),
+            X500Name.getInstance(root.getSubjectX500Principal().getEncoded()),
             root.getPublicKey());
     try {
       var original = new X509CertificateHolder(root.getEncoded());
@@ -141,12 +165,7 @@ final class CertificateEncoder {
           builder.addExtension(original.getExtension(id));
         }
       }
-      byte[] issuerId =
-          new JcaX509ExtensionUtils()
-              .createAuthorityKeyIdentifier(authority)
-              .getKeyIdentifierOctets();
-      builder.addExtension(
-          Extension.authorityKeyIdentifier, false, new AuthorityKeyIdentifier(issuerId));
+      builder.addExtension(Extension.authorityKeyIdentifier, false, issuerId);
       builder.addExtension(
           Extension.subjectAlternativeName,
           false,

@@ -18,7 +18,6 @@ import java.security.cert.X509Certificate;
 import java.security.spec.ECGenParameterSpec;
 import java.time.InstantSource;
 import java.util.Base64;
-import java.util.Objects;
 import javax.security.auth.x500.X500Principal;
 import org.consulkv.base.pem.PemKey;
 import org.consulkv.base.pem.PemStores;
@@ -26,12 +25,13 @@ import org.jspecify.annotations.Nullable;
 
 /// A certificate authority, which signs certificates.
 ///
-/// Threading: immutable.
+/// Threading: thread-safe.
 public final class Issuer {
   private final X500Principal name;
   private final PublicKey publicKey;
   private final SigningKey key;
   private final @Nullable X509Certificate certificate;
+  private volatile @Nullable CertificateEncoder encoder;
 
   private Issuer(
       X500Principal name,
@@ -74,21 +74,13 @@ public final class Issuer {
     return new Issuer(name, publicKey, key.preferNativeCode(), certificate);
   }
 
-  X500Principal name() {
-    return name;
-  }
-
-  PublicKey publicKey() {
-    return publicKey;
-  }
-
-  SigningKey key() {
-    return key;
-  }
-
-  /// Null if the authority is new.
-  @Nullable X509Certificate certificate() {
-    return certificate;
+  private CertificateEncoder encoder() throws GeneralSecurityException {
+    CertificateEncoder created = encoder;
+    if (created == null) {
+      created = new CertificateEncoder(name, publicKey, key, certificate);
+      encoder = created;
+    }
+    return created;
   }
 
   /// Generates a key pair on the curve P-256.
@@ -103,17 +95,17 @@ public final class Issuer {
   /// @throws IllegalArgumentException if a name or address of the request is malformed
   public String sign(CertificateRequest request, PublicKey subject, InstantSource clock)
       throws GeneralSecurityException {
-    return sign(request, subject, clock, () -> {});
+    return issue(request, subject, clock, () -> {}).pem();
   }
 
+  /// Like [#sign], for the certificates of services.
+  ///
   /// @param betweenSteps runs several times during the work, so that the caller can free the
   ///   processor for more urgent work
-  public String sign(
+  public IssuedCertificate issue(
       CertificateRequest request, PublicKey subject, InstantSource clock, Runnable betweenSteps)
       throws GeneralSecurityException {
-    return pem(
-        "CERTIFICATE",
-        CertificateEncoder.sign(request, subject, this, clock.instant(), betweenSteps));
+    return encoder().sign(request, subject, clock.instant(), betweenSteps);
   }
 
   /// Certifies the name and key of another root, so that those who trust this authority accept the
@@ -121,9 +113,7 @@ public final class Issuer {
   ///
   /// @param uri the only alternative name of the new certificate
   public String crossSign(X509Certificate root, String uri) throws GeneralSecurityException {
-    return pem(
-        "CERTIFICATE",
-        CertificateEncoder.crossSign(root, uri, Objects.requireNonNull(certificate), key));
+    return pem("CERTIFICATE", encoder().crossSign(root, uri));
   }
 
   /// Whether a certificate has the name and the signature of an authority.

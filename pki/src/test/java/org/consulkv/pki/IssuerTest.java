@@ -8,6 +8,7 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -36,10 +37,33 @@ class IssuerTest {
   }
 
   @Test
+  void reportsTheFieldsOfEachCertificateAsTimeAndLifeChange() throws Exception {
+    KeyPair keys = Issuer.newKeys();
+    Issuer issuer = Issuer.of("root", keys);
+    for (long[] millis :
+        new long[][] {{0, 5000}, {400, 5000}, {400, 5700}, {1100, 5000}, {0, 5000}}) {
+      Instant now = CLOCK.instant().plusMillis(millis[0]);
+      var request = CertificateRequest.ofAuthority("web", Duration.ofMillis(millis[1]));
+
+      IssuedCertificate issued = issuer.issue(request, keys.getPublic(), () -> now, () -> {});
+
+      X509Certificate parsed = Issuer.parse(issued.pem());
+      assertThat(issued.serialNumber()).isEqualTo(parsed.getSerialNumber());
+      assertThat(issued.notBefore())
+          .isEqualTo(parsed.getNotBefore().toInstant())
+          .isEqualTo(now.minusSeconds(60).truncatedTo(ChronoUnit.SECONDS));
+      assertThat(issued.notAfter())
+          .isEqualTo(parsed.getNotAfter().toInstant())
+          .isEqualTo(now.plus(request.life()).truncatedTo(ChronoUnit.SECONDS));
+    }
+  }
+
+  @Test
   void letsTheCallerPauseBetweenSteps() throws Exception {
     KeyPair keys = Issuer.newKeys();
     var pauses = new AtomicInteger();
-    String _ = Issuer.of("root", keys).sign(LEAF, keys.getPublic(), CLOCK, pauses::incrementAndGet);
+    IssuedCertificate _ =
+        Issuer.of("root", keys).issue(LEAF, keys.getPublic(), CLOCK, pauses::incrementAndGet);
     assertThat(pauses).hasValueGreaterThan(1);
   }
 

@@ -2,13 +2,16 @@ package org.consulkv.agent.connect;
 
 import com.google.protobuf.CodedInputStream;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.consulkv.runtime.Bytes;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;
 import org.consulkv.server.connect.CaClient.Signed;
+import org.consulkv.server.connect.CaClient.Summary;
 import org.consulkv.server.connect.CaSettings;
+import org.consulkv.server.connect.PublicCertificate;
 import org.consulkv.state.codec.ProtobufFields;
 import org.consulkv.state.connect.ServiceCa;
 import org.consulkv.state.connect.ServiceCaCodec;
@@ -31,6 +34,9 @@ final class CaMessages {
   private static final int SIGNER_ID = 3;
   private static final int DENIED = 5;
   private static final int RATE_LIMITED = 6;
+  private static final int SERIAL_NUMBER = 7;
+  private static final int NOT_BEFORE_SECONDS = 8;
+  private static final int NOT_AFTER_SECONDS = 9;
 
   private CaMessages() {}
 
@@ -118,6 +124,10 @@ final class CaMessages {
               ProtobufFields.text(out, SPIFFE_ID, signed.uri());
               ProtobufFields.text(out, SIGNER_ID, signed.signerId());
               ProtobufFields.number(out, INDEX, signed.caIndex());
+              Summary summary = signed.summary();
+              ProtobufFields.text(out, SERIAL_NUMBER, summary.serialNumber());
+              ProtobufFields.number(out, NOT_BEFORE_SECONDS, summary.notBefore().getEpochSecond());
+              ProtobufFields.number(out, NOT_AFTER_SECONDS, summary.notAfter().getEpochSecond());
             }));
   }
 
@@ -147,6 +157,9 @@ final class CaMessages {
     List<String> chain = new ArrayList<>();
     String uri = "";
     String signer = "";
+    String serialNumber = "";
+    Instant notBefore = Instant.EPOCH;
+    Instant notAfter = Instant.EPOCH;
     long index = 0;
     try {
       CodedInputStream in = CodedInputStream.newInstance(encoded.shared());
@@ -156,6 +169,9 @@ final class CaMessages {
           case SPIFFE_ID -> uri = in.readString();
           case SIGNER_ID -> signer = in.readString();
           case INDEX -> index = in.readUInt64();
+          case SERIAL_NUMBER -> serialNumber = in.readString();
+          case NOT_BEFORE_SECONDS -> notBefore = Instant.ofEpochSecond(in.readUInt64());
+          case NOT_AFTER_SECONDS -> notAfter = Instant.ofEpochSecond(in.readUInt64());
           case DENIED -> throw new ApiException(ErrorKind.FORBIDDEN, in.readString());
           case RATE_LIMITED -> throw new ApiException(ErrorKind.TOO_MANY_REQUESTS, in.readString());
           default -> in.skipField(tag);
@@ -164,7 +180,11 @@ final class CaMessages {
     } catch (IOException e) {
       throw malformed(e);
     }
-    return new Signed(chain, uri, signer, index);
+    Summary summary =
+        serialNumber.isEmpty() // from an older server
+            ? PublicCertificate.of(chain.getFirst()).summary()
+            : new Summary(serialNumber, notBefore, notAfter);
+    return new Signed(chain, uri, signer, index, summary);
   }
 
   private static ApiException malformed(IOException cause) {

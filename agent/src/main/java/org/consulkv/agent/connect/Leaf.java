@@ -8,16 +8,22 @@ import org.consulkv.server.connect.CaClient;
 /// @param privateKey in PEM
 /// @param index for blocking queries. Signing writes nothing to the log, so it is the time of issue
 ///   in milliseconds, which also increases across restarts of the agent.
-public record Leaf(
-    CaClient.Signed signed,
-    String privateKey,
-    String serialNumber,
-    Instant validAfter,
-    Instant validBefore,
-    long index) {
+public record Leaf(CaClient.Signed signed, String privateKey, long index) {
+  public String serialNumber() {
+    return signed.summary().serialNumber();
+  }
+
+  public Instant validAfter() {
+    return signed.summary().notBefore();
+  }
+
+  public Instant validBefore() {
+    return signed.summary().notAfter();
+  }
+
   /// Omits the private key.
   @Override
   public String toString() {
-    return "Leaf[" + signed.uri() + ", serialNumber=" + serialNumber + "]";
+    return "Leaf[" + signed.uri() + ", serialNumber=" + serialNumber() + "]";
   }
 }

@@ -98,7 +98,7 @@ public final class LeafCache implements AutoCloseable {
     }
   }
 
-  /// @param worker generates keys and parses certificates
+  /// @param worker generates keys and receives certificates
   /// @param background does that for renewals that are not urgent
   LeafCache(
       CaClient ca,
@@ -209,13 +209,7 @@ public final class LeafCache implements AutoCloseable {
     var _ =
         CompletableFuture.completedFuture(entry.key)
             .thenCompose(key -> ca.signLeaf(key.token(), key.service(), publicKey, inBackground))
-            .thenAcceptAsync(
-                signed -> {
-                  PublicCertificate certificate = PublicCertificate.of(signed.chain().getFirst());
-                  RenewalThread.pause();
-                  received(entry, signed, certificate, privateKey);
-                },
-                executor(inBackground))
+            .thenAcceptAsync(signed -> received(entry, signed, privateKey), executor(inBackground))
             .whenComplete((_, failure) -> {
               if (failure != null
                   && !backOff(
@@ -243,19 +237,11 @@ public final class LeafCache implements AutoCloseable {
     return AsyncErrors.cause(failure) instanceof ApiException error && error.kind() == kind;
   }
 
-  private synchronized void received(
-      Entry entry, CaClient.Signed signed, PublicCertificate certificate, String privateKey) {
+  private synchronized void received(Entry entry, CaClient.Signed signed, String privateKey) {
     if (!entry.removed) {
       long index =
           Math.max(clock.now().toEpochMilli(), entry.leaf == null ? 1 : entry.leaf.index() + 1);
-      Leaf leaf =
-          new Leaf(
-              signed,
-              privateKey,
-              certificate.serialNumber(),
-              certificate.notBefore(),
-              certificate.notAfter(),
-              index);
+      Leaf leaf = new Leaf(signed, privateKey, index);
       entry.leaf = leaf;
       boolean rotatedMeanwhile = signed.caIndex() < caIndex && !signed.signerId().equals(signerId);
       renewAfter(entry, rotatedMeanwhile ? jitter(ROTATION_DELAY) : renewalDelay(leaf));

@@ -108,8 +108,14 @@ class LeafCacheTest {
       if (failure != null) {
         return CompletableFuture.failedFuture(new ApiException(failure, failure.name()));
       }
+      String leaf = certificate();
       var signed =
-          new Signed(List.of(certificate()), service, PublicCertificate.of(root).id(), index);
+          new Signed(
+              List.of(leaf),
+              service,
+              PublicCertificate.of(root).id(),
+              index,
+              PublicCertificate.of(leaf).summary());
       return delivery.thenApply(_ -> signed);
     }
 

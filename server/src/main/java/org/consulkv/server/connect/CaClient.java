@@ -1,5 +1,6 @@
 package org.consulkv.server.connect;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.runtime.Bytes;
@@ -28,9 +29,14 @@ public interface CaClient {
   /// @param uri its SPIFFE id
   /// @param signerId the fingerprint of the certificate that signed it
   /// @param caIndex the authority's ModifyIndex at that time
-  record Signed(List<String> chain, String uri, String signerId, long caIndex) {
+  record Signed(List<String> chain, String uri, String signerId, long caIndex, Summary summary) {
     public Signed {
       chain = List.copyOf(chain);
     }
   }
+
+  /// Fields of a certificate. They save the agent from parsing it.
+  ///
+  /// @param serialNumber in hexadecimal, with colons
+  record Summary(String serialNumber, Instant notBefore, Instant notAfter) {}
 }

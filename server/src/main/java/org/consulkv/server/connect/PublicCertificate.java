@@ -1,5 +1,6 @@
 package org.consulkv.server.connect;
 
+import java.math.BigInteger;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.cert.X509Certificate;
@@ -40,7 +41,15 @@ public record PublicCertificate(String id, X509Certificate x509) {
   }
 
   public String serialNumber() {
-    return HEX.formatHex(x509.getSerialNumber().toByteArray());
+    return format(x509.getSerialNumber());
+  }
+
+  static String format(BigInteger serialNumber) {
+    return HEX.formatHex(serialNumber.toByteArray());
+  }
+
+  public CaClient.Summary summary() {
+    return new CaClient.Summary(serialNumber(), notBefore(), notAfter());
   }
 
   public String keyType() {

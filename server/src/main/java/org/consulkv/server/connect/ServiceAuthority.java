@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 import org.consulkv.pki.CertificateRequest;
+import org.consulkv.pki.IssuedCertificate;
 import org.consulkv.pki.Issuer;
 import org.consulkv.pki.KeyEncryption;
 import org.consulkv.pki.KeyPairs;
@@ -259,9 +260,17 @@ public final class ServiceAuthority {
         KeyFactory.getInstance(keyType).generatePublic(new X509EncodedKeySpec(publicKey.toArray()));
     List<String> chain = new ArrayList<>(ca.signer().chain());
     betweenSteps.run();
-    chain.addFirst(signer.issuer().sign(request, subject, clock::now, betweenSteps));
+    IssuedCertificate issued = signer.issuer().issue(request, subject, clock::now, betweenSteps);
+    chain.addFirst(issued.pem());
     return new Signed(
-        chain, request.uris().getFirst(), signer.certificate().id(), ca.modifyIndex());
+        chain,
+        request.uris().getFirst(),
+        signer.certificate().id(),
+        ca.modifyIndex(),
+        new CaClient.Summary(
+            PublicCertificate.format(issued.serialNumber()),
+            issued.notBefore(),
+            issued.notAfter()));
   }
 
   private LoadedSigner load(Signer signer) throws GeneralSecurityException {
