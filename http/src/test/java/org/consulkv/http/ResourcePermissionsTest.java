@@ -37,6 +37,7 @@ class ResourcePermissionsTest {
         "{'Kind':'ingress-gateway','Name':'gw',"
             + "'Listeners':[{'Port':1,'Protocol':'http','Services':[{'Name':'web'}]}]}");
     manage("PUT config", "{'Kind':'service-resolver','Name':'routed','ConnectTimeout':'77s'}");
+    manage("PUT config", "{'Kind':'service-defaults','Name':'moved','Protocol':'grpc'}");
     manage("PUT connect/intentions/exact?source=*&destination=*", "{'Action':'deny'}");
     manage("POST query", "{'Name':'q','Token':'stored','Service':{'Service':'db'}}");
     manage("POST query", "{'Name':'upper','Service':{'Service':'DB','Connect':true}}");
@@ -111,6 +112,7 @@ class ResourcePermissionsTest {
   @CsvSource({
     "discovery-chain/%s, routed",
     "discovery-chain/%s?cached, routed",
+    "discovery-chain/%s, moved",
     "internal/ui/service-topology/%s?kind=, routed",
     "internal/ui/service-topology/%s?kind=ingress-gateway, gw",
     "internal/ui/gateway-services-nodes/%s, gw",

@@ -18,6 +18,7 @@ import java.security.cert.X509Certificate;
 import java.security.spec.ECGenParameterSpec;
 import java.time.InstantSource;
 import java.util.Base64;
+import java.util.Objects;
 import javax.security.auth.x500.X500Principal;
 import org.consulkv.base.pem.PemKey;
 import org.consulkv.base.pem.PemStores;
@@ -98,7 +99,7 @@ public final class Issuer {
     return issue(request, subject, clock, () -> {}).pem();
   }
 
-  /// Like [#sign], for the certificates of services.
+  /// Like [#sign], but in steps, and returns some fields of the certificate too.
   ///
   /// @param betweenSteps runs several times during the work, so that the caller can free the
   ///   processor for more urgent work
@@ -113,6 +114,7 @@ public final class Issuer {
   ///
   /// @param uri the only alternative name of the new certificate
   public String crossSign(X509Certificate root, String uri) throws GeneralSecurityException {
+    Objects.requireNonNull(certificate, "a new authority cannot cross-sign");
     return pem("CERTIFICATE", encoder().crossSign(root, uri));
   }
 

@@ -2,6 +2,7 @@ package org.consulkv.agent.connect;
 
 import com.google.protobuf.CodedInputStream;
 import java.io.IOException;
+import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -177,7 +178,10 @@ final class CaMessages {
           default -> in.skipField(tag);
         }
       }
-    } catch (IOException e) {
+      if (chain.isEmpty()) {
+        throw new IOException("no certificate");
+      }
+    } catch (IOException | DateTimeException e) {
       throw malformed(e);
     }
     Summary summary =
@@ -187,7 +191,7 @@ final class CaMessages {
     return new Signed(chain, uri, signer, index, summary);
   }
 
-  private static ApiException malformed(IOException cause) {
+  private static ApiException malformed(Exception cause) {
     return new ApiException(ErrorKind.REFUSED, "malformed certificate message", cause);
   }
 }

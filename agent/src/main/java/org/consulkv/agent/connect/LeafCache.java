@@ -360,14 +360,14 @@ public final class LeafCache implements AutoCloseable {
             .filter(entry -> hasFormerSigner(entry) && !renewals.contains(entry))
             .sorted(Comparator.comparingLong(entry -> Objects.requireNonNull(entry.leaf).index()))
             .toList();
-    if (!rotated.isEmpty()) {
+    if (!rotating && !rotated.isEmpty()) {
       rotating = true;
       LOG.atInfo()
           .addKeyValue("count", rotated.size())
           .log("Renewing leaf certificates after a rotation");
-      rotated.forEach(this::renew);
-      reportEndOfRotation();
     }
+    rotated.forEach(this::renew);
+    reportEndOfRotation();
   }
 
   private boolean hasFormerSigner(Entry entry) {
@@ -380,7 +380,7 @@ public final class LeafCache implements AutoCloseable {
         && renewals.isEmpty()
         && entries.values().stream().noneMatch(this::hasFormerSigner)) {
       rotating = false;
-      LOG.info("Renewed all leaf certificates after a rotation");
+      LOG.info("Finished renewing leaf certificates after a rotation");
     }
   }
 
@@ -420,6 +420,7 @@ public final class LeafCache implements AutoCloseable {
 
   /// Removes all certificates. Waiting clients get an error, and a new certificate when they retry.
   public synchronized void clear() {
+    rotating = false;
     var cleared = new ApiException(ErrorKind.OVERLOADED, "the leaf certificates were reset");
     List.copyOf(entries.values()).forEach(entry -> fail(entry, cleared));
   }

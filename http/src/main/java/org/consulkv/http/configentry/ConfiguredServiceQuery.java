@@ -44,6 +44,7 @@ public record ConfiguredServiceQuery<T>(String service, BlockingQuery<ReadResult
   }
 
   /// Refuses callers that may not read a stored name, and applies the query's own filter to others.
+  /// Keep the result in a constant: blocking queries are shared only if their filters are equal.
   @SuppressWarnings("ReferenceEquality") // filters return the same object if they remove nothing
   public static <T> ResultFilter<Result<T>> readable(ResultFilter<T> filter) {
     return new ResultFilter<>(

@@ -83,14 +83,7 @@ public final class DiscoveryChainRoutes {
                 call.restText(), requested.isEmpty() ? own : requested, own, overrides),
             call.pretty());
     ReadOptions options = reading.cached(call, reading.options(call), query);
-    ca.whenCreated(
-        call,
-        () ->
-            reading.answer(
-                call,
-                options,
-                new ConfiguredServiceQuery<>(call.restText(), query),
-                ConfiguredServiceQuery.readable(READABLE)));
+    ca.whenCreated(call, () -> reading.answer(call, options, query, READABLE));
   }
 
   private record Chain(ChainCompiler.Request request, boolean pretty)

@@ -51,8 +51,8 @@ public final class ReadResult<T> {
   }
 
   /// Returns the same response with a value that also holds what a filter needs.
-  public <W> ReadResult<W> wrap(Function<T, W> wrap, Function<W, T> unwrap) {
-    return new ReadResult<>(wrap.apply(value), format.ofPart(unwrap), pretty, filtered);
+  public <W> ReadResult<W> wrap(Function<T, W> wrapper, Function<W, T> unwrap) {
+    return new ReadResult<>(wrapper.apply(value), format.ofPart(unwrap), pretty, filtered);
   }
 
   /// Whether anything was removed that the caller may not read.

@@ -7,6 +7,7 @@ import org.consulkv.http.Routes;
 import org.consulkv.http.access.Permission;
 import org.consulkv.http.access.ResultFilter;
 import org.consulkv.http.configentry.ConfiguredServiceQuery;
+import org.consulkv.http.configentry.ConfiguredServiceQuery.Result;
 import org.consulkv.http.connect.AuthorizeRoutes;
 import org.consulkv.http.connect.IntentionReads;
 import org.consulkv.http.read.ReadHandler;
@@ -29,6 +30,13 @@ import org.consulkv.state.configentry.GatewayService;
 
 /// The summaries of `/v1/internal/ui` about connections between services, and about gateways.
 public final class TopologyRoutes {
+  private static final ResultFilter<Result<Topology>> TOPOLOGY =
+      ConfiguredServiceQuery.readable(Topology.READABLE);
+  private static final ResultFilter<Result<List<ServiceInstances>>> SERVICES =
+      ConfiguredServiceQuery.readable(ServiceInstances.READABLE);
+  private static final ResultFilter<Result<List<Intention>>> INTENTIONS =
+      ConfiguredServiceQuery.readable(IntentionReads.READABLE);
+
   private final ReadHandler reading;
   private final String datacenter;
 
@@ -64,28 +72,21 @@ public final class TopologyRoutes {
         call,
         new Topology.Query(
             service, datacenter, AuthorizeRoutes.allowsByDefault(call), call.pretty()),
-        Topology.READABLE);
+        TOPOLOGY);
   }
 
   private void gatewayServices(ApiCall call) {
-    answer(
-        call,
-        new GatewayServices(name(call, "gateway"), datacenter, call.pretty()),
-        ServiceInstances.READABLE);
+    answer(call, new GatewayServices(name(call, "gateway"), datacenter, call.pretty()), SERVICES);
   }
 
   private void gatewayIntentions(ApiCall call) {
-    answer(
-        call, new GatewayIntentions(name(call, "gateway"), call.pretty()), IntentionReads.READABLE);
+    answer(call, new GatewayIntentions(name(call, "gateway"), call.pretty()), INTENTIONS);
   }
 
   private <T> void answer(
-      ApiCall call, BlockingQuery<ReadResult<T>> query, ResultFilter<T> filter) {
+      ApiCall call, BlockingQuery<ReadResult<T>> query, ResultFilter<Result<T>> filter) {
     reading.answer(
-        call,
-        reading.options(call),
-        new ConfiguredServiceQuery<>(call.restText(), query),
-        ConfiguredServiceQuery.readable(filter));
+        call, reading.options(call), new ConfiguredServiceQuery<>(call.restText(), query), filter);
   }
 
   private static String name(ApiCall call, String what) {

@@ -205,15 +205,15 @@ public record CaSettings(Fields fields) {
   }
 
   /// Completes the key's type and size. They are those of the operator's key if there is one.
-  /// Otherwise they stay as before if both are omitted, because a change would rotate the root.
-  CaSettings withKeyTypeOr(CaSettings before) {
+  /// Otherwise omitted ones stay as before, because a change would rotate the root.
+  CaSettings completeKeyType(CaSettings before) {
     Optional<PublicKey> key = keys().map(KeyPair::getPublic);
     if (key.isPresent()) {
       return withKeyType(KeyPairs.type(key.get()), KeyPairs.bits(key.get()));
     }
-    return fields.has(KEY_TYPE) || fields.has(KEY_BITS)
-        ? this
-        : withKeyType(before.keyType(), before.keyBits());
+    boolean changed =
+        whole(KEY_BITS) != 0 || (fields.has(KEY_TYPE) && !keyType().equals(before.keyType()));
+    return changed ? this : withKeyType(before.keyType(), before.keyBits());
   }
 
   private CaSettings withKeyType(String type, int bits) {

@@ -103,7 +103,7 @@ public final class ServiceAuthority {
         return existing.get();
       }
       return remote.isEmpty()
-          ? changes.create(initial.withKeyTypeOr(CaSettings.DEFAULT))
+          ? changes.create(initial.completeKeyType(CaSettings.DEFAULT))
           : new ServiceCa(
               remote.get().trustDomain(),
               initial.storedInSecondary(),
@@ -124,7 +124,7 @@ public final class ServiceAuthority {
         "PrivateKey, RootCert and ClusterID can be set only in the primary datacenter");
     change(() -> {
       ServiceCa ca = getOrCreate();
-      CaSettings complete = settings.withKeyTypeOr(new CaSettings(ca.config()));
+      CaSettings complete = settings.completeKeyType(new CaSettings(ca.config()));
       return primary.isEmpty()
           ? changes.configure(ca, complete, force)
           : renewIntermediate(ca.withConfig(complete.stored()), force);

@@ -58,8 +58,8 @@ public final class ChainCompiler {
   public record Request(
       String service, String datacenter, String clientDatacenter, ChainOverrides overrides) {}
 
-  /// @param otherSpellings the stored names of entries that were referred to in another case. The
-  ///   author of such a reference needed no permission for them.
+  /// @param otherSpellings the stored names of entries that the request or another entry names in
+  ///   another case. Nobody's permission for them has been checked.
   public record Compiled(Fields chain, List<String> otherSpellings) {}
 
   private record Target(String service, String subset, String datacenter) {
@@ -96,6 +96,7 @@ public final class ChainCompiler {
   }
 
   private Fields chain() {
+    Fields _ = entry(ConfigEntry.SERVICE_DEFAULTS, request.service()); // notes its spelling
     String configured = ConfigQueries.protocol(view, watches, request.service());
     String protocol = orElse(request.overrides().protocol(), configured);
     Target own = new Target(request.service(), "", request.datacenter());

@@ -155,10 +155,11 @@ class ServiceAuthorityTest {
     String root = authority.getOrCreate().activeRoot();
 
     authority.configure(settings("LeafCertTTL", "2h"), false);
-    authority.configure(settings("LeafCertTTL", "3h"), false);
+    authority.configure(settings("PrivateKeyType", "", "PrivateKeyBits", "0"), false);
+    authority.configure(settings("PrivateKeyType", type), false);
     assertThat(authority.getOrCreate().activeRoot()).isEqualTo(root);
 
-    authority.configure(settings("PrivateKeyType", "ec"), false);
+    authority.configure(settings("PrivateKeyType", "ec", "PrivateKeyBits", "256"), false);
     assertThat(PublicCertificate.of(authority.getOrCreate().activeRoot()).keyBits()).isEqualTo(256);
   }
 
