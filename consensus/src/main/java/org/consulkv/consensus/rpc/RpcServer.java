@@ -129,7 +129,8 @@ public final class RpcServer implements AutoCloseable {
   /// of later requests are notified that these were not executed.
   @Override
   public void close() {
-    var _ = listening.close().awaitUninterruptibly();
+    // First, or notified callers could reconnect and lose calls in the backlog.
+    SocketTransport.stopListening(listening);
     for (Channel connection : connections) {
       if (connection.pipeline().get(ServerCallHandler.class) == null) {
         var _ = connection.close();

@@ -1,6 +1,7 @@
 package org.consulkv.consensus.rpc;
 
 import io.netty.channel.Channel;
+import io.netty.channel.EventLoop;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.Epoll;
@@ -11,10 +12,14 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.Promise;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 
 /// Chooses epoll where it is available, and NIO elsewhere.
 final class SocketTransport {
   private static final boolean EPOLL = Epoll.isAvailable();
+  private static final Duration SELECT_TIMEOUT = Duration.ofSeconds(5);
 
   private SocketTransport() {}
 
@@ -27,6 +32,20 @@ final class SocketTransport {
 
   static Class<? extends ServerChannel> listening() {
     return EPOLL ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
+  }
+
+  /// Closes a listening channel, and returns when the system refuses connections to it. Blocks.
+  static void stopListening(Channel listening) {
+    var _ = listening.close().awaitUninterruptibly();
+    EventLoop loop = listening.eventLoop();
+    if (!loop.isShuttingDown()) {
+      // NIO closes the socket in the next select. A task that the loop schedules runs after that.
+      Promise<Boolean> selected = loop.newPromise();
+      loop.execute(() -> {
+        var _ = loop.schedule(() -> selected.trySuccess(true), 0, TimeUnit.NANOSECONDS);
+      });
+      boolean _ = selected.awaitUninterruptibly(SELECT_TIMEOUT.toMillis());
+    }
   }
 
   static Class<? extends Channel> connecting() {
