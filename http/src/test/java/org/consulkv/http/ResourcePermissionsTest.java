@@ -37,7 +37,9 @@ class ResourcePermissionsTest {
         "{'Kind':'ingress-gateway','Name':'gw',"
             + "'Listeners':[{'Port':1,'Protocol':'http','Services':[{'Name':'web'}]}]}");
     manage("PUT config", "{'Kind':'service-resolver','Name':'routed','ConnectTimeout':'77s'}");
-    manage("PUT config", "{'Kind':'service-defaults','Name':'moved','Protocol':'grpc'}");
+    manage("PUT config", "{'Kind':'service-defaults','Name':'moved','Protocol':'http'}");
+    manage(
+        "PUT config", "{'Kind':'service-resolver','Name':'MOVED','Redirect':{'Service':'other'}}");
     manage("PUT connect/intentions/exact?source=*&destination=*", "{'Action':'deny'}");
     manage("POST query", "{'Name':'q','Token':'stored','Service':{'Service':'db'}}");
     manage("POST query", "{'Name':'upper','Service':{'Service':'DB','Connect':true}}");
@@ -141,13 +143,29 @@ class ResourcePermissionsTest {
     String entry = "{'Kind':'service-" + kind + "','Name':'" + name + "'," + target + "}";
     String chain = "GET discovery-chain/" + name;
     String rules = "service:" + name + ":write service:ROUTED:read";
-    assertThat(send(token(rules), "PUT config", entry.formatted("ROUTED")).status()).isEqualTo(200);
+    assertThat(send(token(rules), "PUT config", entry.formatted("ROUTED")).status()).isEqualTo(403);
+    assertThat(
+            send(token(rules + " service:routed:read"), "PUT config", entry.formatted("ROUTED"))
+                .status())
+        .isEqualTo(200);
     assertThat(send(token(rules), chain, "").status()).isEqualTo(403);
     assertThat(send(token(rules + " service:routed:read"), chain, "").text()).contains("1m17s");
 
     // Whoever wrote the stored name was permitted to read that service, and chose to refer to it.
     manage("PUT config", entry.formatted("routed"));
     assertThat(send(token(rules), chain, "").text()).contains("1m17s");
+  }
+
+  @Test
+  void refusesAnEntryForADeniedServiceInAnotherCase() {
+    manage("PUT config", "{'Kind':'service-resolver','Name':'owned'}");
+    String entry = "{'Kind':'service-defaults','Name':'OWNED','Protocol':'http'}";
+    assertThat(send(token("service:OWNED:write service:owned:read"), "PUT config", entry).status())
+        .isEqualTo(403);
+    assertThat(send(token("service:owned:read"), "GET discovery-chain/owned", "").status())
+        .isEqualTo(200);
+    assertThat(send(token("service:OWNED:write service:owned:write"), "PUT config", entry).status())
+        .isEqualTo(200);
   }
 
   @ParameterizedTest

@@ -5,6 +5,9 @@ import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
+import org.consulkv.http.ApiCall;
+import org.consulkv.server.ApiException;
+import org.consulkv.server.ErrorKind;
 import org.consulkv.server.acl.Access;
 import org.consulkv.server.acl.Authorizer;
 import org.consulkv.server.acl.Resource;
@@ -13,7 +16,7 @@ import org.consulkv.server.acl.Resource;
 ///
 /// @param passesAll whether a caller gets everything, so that nothing need be looked at
 /// @param keep gives the same object if nothing has to be removed; may refuse the whole result with
-///   an [org.consulkv.server.ApiException]
+///   an [ApiException]
 public record ResultFilter<T>(Predicate<Authorizer> passesAll, BiFunction<Authorizer, T, T> keep) {
   /// For results that the route's permission covers.
   public static <T> ResultFilter<T> none() {
@@ -47,6 +50,13 @@ public record ResultFilter<T>(Predicate<Authorizer> passesAll, BiFunction<Author
       }
     }
     return list;
+  }
+
+  /// Refuses a whole result unless the caller may read all of these services.
+  public static void requireServices(Authorizer caller, List<String> services) {
+    if (!services.stream().allMatch(name -> caller.allows(Resource.SERVICE, Access.READ, name))) {
+      throw new ApiException(ErrorKind.FORBIDDEN, ApiCall.PERMISSION_DENIED);
+    }
   }
 
   private static boolean mayReadAll(Authorizer caller, List<Resource> resources) {

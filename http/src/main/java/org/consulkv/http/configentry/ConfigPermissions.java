@@ -2,12 +2,16 @@ package org.consulkv.http.configentry;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.consulkv.http.access.ResultFilter;
 import org.consulkv.server.acl.Access;
 import org.consulkv.server.acl.Authorizer;
 import org.consulkv.server.acl.Resource;
 import org.consulkv.server.intention.Intention;
+import org.consulkv.state.StateView;
+import org.consulkv.state.WatchSet;
 import org.consulkv.state.configentry.ConfigEntry;
+import org.consulkv.state.configentry.ConfigQueries;
 import org.consulkv.state.configentry.ConfigValue.Fields;
 
 /// Permissions for configuration entries: for the service if an entry concerns one service, for the
@@ -42,15 +46,28 @@ final class ConfigPermissions {
   /// Whether the caller may read all services to which a router, splitter or resolver sends
   /// requests.
   static boolean mayReadTargets(Authorizer caller, ConfigEntry entry) {
+    return targets(entry).allMatch(name -> caller.allows(Resource.SERVICE, Access.READ, name));
+  }
+
+  /// Whether the permissions for a write also hold for the stored names of its service and of its
+  /// targets. Their entries are found in any case, and the write would change or reveal them.
+  static boolean mayWriteAsStored(Authorizer caller, StateView state, ConfigEntry entry) {
+    return resource(entry.kind()) != Resource.SERVICE
+        || (ConfigQueries.storedNames(state, WatchSet.NONE, entry.name()).stream()
+                .allMatch(name -> caller.allows(Resource.SERVICE, Access.WRITE, name))
+            && targets(entry)
+                .flatMap(name -> ConfigQueries.storedNames(state, WatchSet.NONE, name).stream())
+                .allMatch(name -> caller.allows(Resource.SERVICE, Access.READ, name)));
+  }
+
+  private static Stream<String> targets(ConfigEntry entry) {
     Fields data = entry.data();
     Fields failover = data.object("Failover");
     List<Fields> targets = new ArrayList<>(data.objects("Splits"));
     targets.add(data.object("Redirect"));
     data.objects("Routes").forEach(route -> targets.add(route.object("Destination")));
     failover.fields().keySet().forEach(subset -> targets.add(failover.object(subset)));
-    return targets.stream()
-        .map(target -> target.text("Service"))
-        .allMatch(name -> name.isEmpty() || caller.allows(Resource.SERVICE, Access.READ, name));
+    return targets.stream().map(target -> target.text("Service")).filter(name -> !name.isEmpty());
   }
 
   private static Resource resource(String kind) {

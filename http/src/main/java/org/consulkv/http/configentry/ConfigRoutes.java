@@ -69,6 +69,7 @@ public final class ConfigRoutes {
         entry.kind(),
         entry.name(),
         () -> {
+          require(ConfigPermissions.mayWriteAsStored(call.caller(), reading.snapshot(), entry));
           IntentionWrites.requireMatchingProtocol(reading.snapshot(), entry);
           call.follow(
               entries.put(entry, expectedIndex),

@@ -13,7 +13,6 @@ import org.consulkv.http.Routes;
 import org.consulkv.http.access.Permission;
 import org.consulkv.http.access.ResultFilter;
 import org.consulkv.http.configentry.ConfigJson;
-import org.consulkv.http.configentry.ConfiguredServiceQuery;
 import org.consulkv.http.json.JsonDecodeException;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
@@ -45,7 +44,7 @@ public final class DiscoveryChainRoutes {
   private static final ResultFilter<Compiled> READABLE =
       ResultFilter.of(
           (caller, compiled) -> {
-            ConfiguredServiceQuery.requireRead(caller, compiled.otherSpellings());
+            ResultFilter.requireServices(caller, compiled.otherSpellings());
             return compiled;
           },
           Resource.SERVICE);

@@ -35,7 +35,7 @@ public interface ResponseFormat<T> {
 
   void write(T value, boolean pretty, OutputStream out) throws IOException;
 
-  /// Encodes another type by a part of it.
+  /// Returns a format for a wrapper type that encodes only the wrapped value.
   default <W> ResponseFormat<W> ofPart(Function<W, T> part) {
     ResponseFormat<T> format = this;
     return new ResponseFormat<>() {

@@ -6,13 +6,12 @@ import org.consulkv.http.ApiCall;
 import org.consulkv.http.Routes;
 import org.consulkv.http.access.Permission;
 import org.consulkv.http.access.ResultFilter;
-import org.consulkv.http.configentry.ConfiguredServiceQuery;
-import org.consulkv.http.configentry.ConfiguredServiceQuery.Result;
 import org.consulkv.http.connect.AuthorizeRoutes;
 import org.consulkv.http.connect.IntentionReads;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadResult;
 import org.consulkv.http.read.ResponseFormat;
+import org.consulkv.http.ui.StoredNameCheck.Result;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;
 import org.consulkv.server.acl.Access;
@@ -31,11 +30,11 @@ import org.consulkv.state.configentry.GatewayService;
 /// The summaries of `/v1/internal/ui` about connections between services, and about gateways.
 public final class TopologyRoutes {
   private static final ResultFilter<Result<Topology>> TOPOLOGY =
-      ConfiguredServiceQuery.readable(Topology.READABLE);
+      StoredNameCheck.readable(Topology.READABLE);
   private static final ResultFilter<Result<List<ServiceInstances>>> SERVICES =
-      ConfiguredServiceQuery.readable(ServiceInstances.READABLE);
+      StoredNameCheck.readable(ServiceInstances.READABLE);
   private static final ResultFilter<Result<List<Intention>>> INTENTIONS =
-      ConfiguredServiceQuery.readable(IntentionReads.READABLE);
+      StoredNameCheck.readable(IntentionReads.READABLE);
 
   private final ReadHandler reading;
   private final String datacenter;
@@ -86,7 +85,7 @@ public final class TopologyRoutes {
   private <T> void answer(
       ApiCall call, BlockingQuery<ReadResult<T>> query, ResultFilter<Result<T>> filter) {
     reading.answer(
-        call, reading.options(call), new ConfiguredServiceQuery<>(call.restText(), query), filter);
+        call, reading.options(call), new StoredNameCheck<>(call.restText(), query), filter);
   }
 
   private static String name(ApiCall call, String what) {

@@ -59,7 +59,7 @@ public final class ChainCompiler {
       String service, String datacenter, String clientDatacenter, ChainOverrides overrides) {}
 
   /// @param otherSpellings the stored names of entries that the request or another entry names in
-  ///   another case. Nobody's permission for them has been checked.
+  ///   another case. The caller must check that the reader has `service:read` for them.
   public record Compiled(Fields chain, List<String> otherSpellings) {}
 
   private record Target(String service, String subset, String datacenter) {
@@ -96,7 +96,8 @@ public final class ChainCompiler {
   }
 
   private Fields chain() {
-    Fields _ = entry(ConfigEntry.SERVICE_DEFAULTS, request.service()); // notes its spelling
+    // The protocol comes from this entry, so record its stored name even after a redirect.
+    Fields _ = entry(ConfigEntry.SERVICE_DEFAULTS, request.service());
     String configured = ConfigQueries.protocol(view, watches, request.service());
     String protocol = orElse(request.overrides().protocol(), configured);
     Target own = new Target(request.service(), "", request.datacenter());

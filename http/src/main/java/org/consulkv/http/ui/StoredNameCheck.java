@@ -1,42 +1,26 @@
-package org.consulkv.http.configentry;
+package org.consulkv.http.ui;
 
 import java.util.List;
-import java.util.stream.Stream;
-import org.consulkv.http.ApiCall;
 import org.consulkv.http.access.ResultFilter;
 import org.consulkv.http.read.ReadResult;
-import org.consulkv.server.ApiException;
-import org.consulkv.server.ErrorKind;
 import org.consulkv.server.acl.Access;
-import org.consulkv.server.acl.Authorizer;
 import org.consulkv.server.acl.Resource;
 import org.consulkv.server.blocking.BlockingQuery;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.WatchSet;
-import org.consulkv.state.configentry.ConfigEntry;
 import org.consulkv.state.configentry.ConfigQueries;
 
 /// A query whose result is derived from the configuration entries of a service. Lookups of entries
 /// ignore case and rules do not, so the caller also needs `service:read` for their stored names.
-public record ConfiguredServiceQuery<T>(String service, BlockingQuery<ReadResult<T>> query)
-    implements BlockingQuery<ReadResult<ConfiguredServiceQuery.Result<T>>> {
+record StoredNameCheck<T>(String service, BlockingQuery<ReadResult<T>> query)
+    implements BlockingQuery<ReadResult<StoredNameCheck.Result<T>>> {
 
-  public record Result<T>(T value, List<String> storedNames) {}
+  record Result<T>(T value, List<String> storedNames) {}
 
   @Override
   public Indexed<ReadResult<Result<T>>> evaluate(Snapshot snapshot, WatchSet watches) {
-    List<String> storedNames =
-        Stream.of(
-                ConfigEntry.SERVICE_DEFAULTS,
-                ConfigEntry.SERVICE_ROUTER,
-                ConfigEntry.SERVICE_SPLITTER,
-                ConfigEntry.SERVICE_RESOLVER,
-                ConfigEntry.INGRESS_GATEWAY,
-                ConfigEntry.TERMINATING_GATEWAY)
-            .flatMap(kind -> ConfigQueries.get(snapshot, watches, kind, service).value().stream())
-            .map(ConfigEntry::name)
-            .toList();
+    List<String> storedNames = ConfigQueries.storedNames(snapshot, watches, service);
     Indexed<ReadResult<T>> found = query.evaluate(snapshot, watches);
     return new Indexed<>(
         found.index(),
@@ -46,20 +30,13 @@ public record ConfiguredServiceQuery<T>(String service, BlockingQuery<ReadResult
   /// Refuses callers that may not read a stored name, and applies the query's own filter to others.
   /// Keep the result in a constant: blocking queries are shared only if their filters are equal.
   @SuppressWarnings("ReferenceEquality") // filters return the same object if they remove nothing
-  public static <T> ResultFilter<Result<T>> readable(ResultFilter<T> filter) {
+  static <T> ResultFilter<Result<T>> readable(ResultFilter<T> filter) {
     return new ResultFilter<>(
         filter.passesAll().and(caller -> caller.allows(Resource.SERVICE, Access.READ)),
         (caller, result) -> {
-          requireRead(caller, result.storedNames());
+          ResultFilter.requireServices(caller, result.storedNames());
           T kept = filter.keep().apply(caller, result.value());
           return kept == result.value() ? result : new Result<>(kept, result.storedNames());
         });
-  }
-
-  /// @throws ApiException if the caller may not read all of these services
-  public static void requireRead(Authorizer caller, List<String> services) {
-    if (!services.stream().allMatch(name -> caller.allows(Resource.SERVICE, Access.READ, name))) {
-      throw new ApiException(ErrorKind.FORBIDDEN, ApiCall.PERMISSION_DENIED);
-    }
   }
 }
