@@ -204,16 +204,24 @@ public record CaSettings(Fields fields) {
     }
   }
 
-  /// Completes the key's type and size. They are those of the operator's key if there is one.
-  /// Otherwise omitted ones stay as before, because a change would rotate the root.
+  /// Completes the key's type and size, so that they describe the key that will be in use. Omitted
+  /// ones stay as before, because a change would rotate the root.
+  ///
+  /// @throws ApiException if a size without a type would replace an RSA key with an elliptic curve
   CaSettings completeKeyType(CaSettings before) {
     Optional<PublicKey> key = keys().map(KeyPair::getPublic);
     if (key.isPresent()) {
       return withKeyType(KeyPairs.type(key.get()), KeyPairs.bits(key.get()));
     }
-    boolean changed =
-        whole(KEY_BITS) != 0 || (fields.has(KEY_TYPE) && !keyType().equals(before.keyType()));
-    return changed ? this : withKeyType(before.keyType(), before.keyBits());
+    boolean sameType = !fields.has(KEY_TYPE) || keyType().equals(before.keyType());
+    // A root without its key is accepted only if it is the active one.
+    if (hasRoot() || (sameType && whole(KEY_BITS) == 0)) {
+      return withKeyType(before.keyType(), before.keyBits());
+    }
+    require(
+        fields.has(KEY_TYPE) || keyType().equals(before.keyType()),
+        KEY_BITS + " needs " + KEY_TYPE + ", because the current key is " + before.keyType());
+    return this;
   }
 
   private CaSettings withKeyType(String type, int bits) {

@@ -164,6 +164,30 @@ class ServiceAuthorityTest {
   }
 
   @Test
+  void changesTheTypeOfAKeyOnlyIfAnotherTypeIsNamed() {
+    authority.configure(settings("PrivateKeyType", "RSA"), false);
+    ServiceCa rsa = authority.getOrCreate();
+    assertThat(PublicCertificate.of(rsa.activeRoot()).keyType()).isEqualTo("rsa");
+
+    assertThatThrownBy(() -> authority.configure(settings("PrivateKeyBits", "384"), false))
+        .hasMessageContaining("PrivateKeyBits needs PrivateKeyType");
+    assertThat(authority.getOrCreate()).isEqualTo(rsa);
+
+    authority.configure(settings("PrivateKeyType", "ec"), false);
+    assertThat(PublicCertificate.of(authority.getOrCreate().activeRoot()).keyBits()).isEqualTo(256);
+  }
+
+  @Test
+  void storesTheTypeOfAnExternalRootThatIsRepeatedWithAnotherType() throws Exception {
+    String root = externalRoot(Duration.ofDays(9));
+    authority.configure(
+        settings("RootCert", root, "PrivateKey", Issuer.pem(keys.getPrivate())), false);
+    authority.configure(settings("RootCert", root, "PrivateKeyType", "rsa"), false);
+    CaSettings stored = new CaSettings(authority.getOrCreate().config());
+    assertThat(stored.keyType() + stored.keyBits()).isEqualTo("ec256");
+  }
+
+  @Test
   void storesTheTypeAndSizeOfTheOperatorsKey() throws Exception {
     String key = Issuer.pem(KeyPairs.generate("ec", 384).getPrivate());
     authority.configure(settings("PrivateKeyType", "rsa", "PrivateKey", key), false);
