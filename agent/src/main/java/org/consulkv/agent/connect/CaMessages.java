@@ -9,8 +9,8 @@ import java.util.List;
 import org.consulkv.runtime.Bytes;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;
+import org.consulkv.server.connect.CaClient.CertificateSummary;
 import org.consulkv.server.connect.CaClient.Signed;
-import org.consulkv.server.connect.CaClient.Summary;
 import org.consulkv.server.connect.CaSettings;
 import org.consulkv.server.connect.PublicCertificate;
 import org.consulkv.state.codec.ProtobufFields;
@@ -125,7 +125,7 @@ final class CaMessages {
               ProtobufFields.text(out, SPIFFE_ID, signed.uri());
               ProtobufFields.text(out, SIGNER_ID, signed.signerId());
               ProtobufFields.number(out, INDEX, signed.caIndex());
-              Summary summary = signed.summary();
+              CertificateSummary summary = signed.summary();
               ProtobufFields.text(out, SERIAL_NUMBER, summary.serialNumber());
               ProtobufFields.number(out, NOT_BEFORE_SECONDS, summary.notBefore().getEpochSecond());
               ProtobufFields.number(out, NOT_AFTER_SECONDS, summary.notAfter().getEpochSecond());
@@ -184,10 +184,10 @@ final class CaMessages {
     } catch (IOException | DateTimeException e) {
       throw malformed(e);
     }
-    Summary summary =
+    CertificateSummary summary =
         serialNumber.isEmpty() // from an older server
             ? PublicCertificate.of(chain.getFirst()).summary()
-            : new Summary(serialNumber, notBefore, notAfter);
+            : new CertificateSummary(serialNumber, notBefore, notAfter);
     return new Signed(chain, uri, signer, index, summary);
   }
 

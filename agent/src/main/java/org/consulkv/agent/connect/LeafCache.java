@@ -199,7 +199,7 @@ public final class LeafCache implements AutoCloseable {
       String privateKey = key.privateKeyPem();
       RenewalThread.pause();
       send(entry, inBackground, Bytes.owning(key.publicKey()), privateKey, 0);
-    } catch (GeneralSecurityException | RuntimeException e) { // native code throws both
+    } catch (GeneralSecurityException | RuntimeException e) { // Conscrypt throws both
       failed(entry, e);
     }
   }

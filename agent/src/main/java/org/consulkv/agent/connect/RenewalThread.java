@@ -49,7 +49,7 @@ final class RenewalThread implements Executor, AutoCloseable {
   /// every 0.1 to 0.2 ms of work, outside of locks. Does nothing on other threads.
   static void pause() {
     if (Thread.currentThread() instanceof Worker) {
-      // Not yield, for which Linux may charge the thread its whole long slice.
+      // Not Thread.yield(): Linux may count the rest of the 100 ms slice as used.
       LockSupport.parkNanos(PAUSE.toNanos());
     }
   }

@@ -1,6 +1,7 @@
 package org.consulkv.agent.connect;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.security.KeyPair;
 import java.time.Duration;
@@ -8,8 +9,9 @@ import java.time.Instant;
 import java.util.List;
 import org.consulkv.pki.CertificateRequest;
 import org.consulkv.pki.Issuer;
+import org.consulkv.runtime.Bytes;
+import org.consulkv.server.connect.CaClient.CertificateSummary;
 import org.consulkv.server.connect.CaClient.Signed;
-import org.consulkv.server.connect.CaClient.Summary;
 import org.consulkv.server.connect.PublicCertificate;
 import org.junit.jupiter.api.Test;
 
@@ -20,8 +22,18 @@ class CaMessagesTest {
   void carriesTheSummarySoThatTheCertificateIsNotParsed() {
     var signed =
         new Signed(
-            List.of("opaque"), "uri", "id", 7, new Summary("4a:01", NOW, NOW.plusSeconds(9)));
+            List.of("opaque"),
+            "uri",
+            "id",
+            7,
+            new CertificateSummary("4a:01", NOW, NOW.plusSeconds(9)));
     assertThat(CaMessages.signed(CaMessages.encode(signed))).isEqualTo(signed);
+  }
+
+  @Test
+  void refusesAResponseWithoutACertificate() {
+    assertThatThrownBy(() -> CaMessages.signed(Bytes.EMPTY))
+        .hasMessage("malformed certificate message");
   }
 
   @Test
@@ -33,14 +45,14 @@ class CaMessagesTest {
                 CertificateRequest.ofAuthority("ca", Duration.ofHours(1)),
                 keys.getPublic(),
                 () -> NOW);
-    var absent = new Summary("", Instant.EPOCH, Instant.EPOCH);
+    var absent = new CertificateSummary("", Instant.EPOCH, Instant.EPOCH);
 
     Signed received =
         CaMessages.signed(CaMessages.encode(new Signed(List.of(pem), "uri", "id", 7, absent)));
 
     assertThat(received.summary())
         .isEqualTo(
-            new Summary(
+            new CertificateSummary(
                 PublicCertificate.of(pem).serialNumber(),
                 NOW.minusSeconds(60),
                 NOW.plusSeconds(3600)));

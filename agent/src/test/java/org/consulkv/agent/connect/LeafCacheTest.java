@@ -3,6 +3,10 @@ package org.consulkv.agent.connect;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.time.Duration;
@@ -29,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.LoggerFactory;
 
 class LeafCacheTest {
   private static final Duration LIFE = Duration.ofMinutes(100);
@@ -179,6 +184,33 @@ class LeafCacheTest {
     assertThat(renewed)
         .map(leaf -> leaf.resultNow().index() - first)
         .containsExactly(0L, pauseMillis, 2 * pauseMillis, 3 * pauseMillis, 4 * pauseMillis);
+  }
+
+  @Test
+  void logsTheStartAndTheEndOfTheRenewalsAfterARotation() {
+    var logger = (Logger) LoggerFactory.getLogger("agent.connect");
+    var logged = new ListAppender<ILoggingEvent>();
+    logged.start();
+    logger.setLevel(Level.INFO);
+    logger.addAppender(logged);
+    try {
+      List.of("a", "b").forEach(this::get);
+      time.advance(Duration.ofSeconds(2));
+      ca.delivery = new CompletableFuture<>();
+      ca.rotate();
+      time.advance(Duration.ofSeconds(2));
+      String start = "Renewing leaf certificates after a rotation";
+      assertThat(logged.list).map(ILoggingEvent::getMessage).containsExactly(start);
+
+      ca.delivery.complete(null);
+      time.advance(Duration.ofSeconds(2));
+      assertThat(logged.list)
+          .map(ILoggingEvent::getMessage)
+          .containsExactly(start, "Finished renewing leaf certificates after a rotation");
+    } finally {
+      logger.detachAppender(logged);
+      logger.setLevel(null);
+    }
   }
 
   @Test

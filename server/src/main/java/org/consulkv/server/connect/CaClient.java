@@ -29,7 +29,8 @@ public interface CaClient {
   /// @param uri its SPIFFE id
   /// @param signerId the fingerprint of the certificate that signed it
   /// @param caIndex the authority's ModifyIndex at that time
-  record Signed(List<String> chain, String uri, String signerId, long caIndex, Summary summary) {
+  record Signed(
+      List<String> chain, String uri, String signerId, long caIndex, CertificateSummary summary) {
     public Signed {
       chain = List.copyOf(chain);
     }
@@ -38,5 +39,5 @@ public interface CaClient {
   /// Fields of a certificate. They save the agent from parsing it.
   ///
   /// @param serialNumber in hexadecimal, with colons
-  record Summary(String serialNumber, Instant notBefore, Instant notAfter) {}
+  record CertificateSummary(String serialNumber, Instant notBefore, Instant notAfter) {}
 }

@@ -41,15 +41,15 @@ public record PublicCertificate(String id, X509Certificate x509) {
   }
 
   public String serialNumber() {
-    return format(x509.getSerialNumber());
+    return formatSerialNumber(x509.getSerialNumber());
   }
 
-  static String format(BigInteger serialNumber) {
+  static String formatSerialNumber(BigInteger serialNumber) {
     return HEX.formatHex(serialNumber.toByteArray());
   }
 
-  public CaClient.Summary summary() {
-    return new CaClient.Summary(serialNumber(), notBefore(), notAfter());
+  public CaClient.CertificateSummary summary() {
+    return new CaClient.CertificateSummary(serialNumber(), notBefore(), notAfter());
   }
 
   public String keyType() {

@@ -267,8 +267,8 @@ public final class ServiceAuthority {
         request.uris().getFirst(),
         signer.certificate().id(),
         ca.modifyIndex(),
-        new CaClient.Summary(
-            PublicCertificate.format(issued.serialNumber()),
+        new CaClient.CertificateSummary(
+            PublicCertificate.formatSerialNumber(issued.serialNumber()),
             issued.notBefore(),
             issued.notAfter()));
   }
