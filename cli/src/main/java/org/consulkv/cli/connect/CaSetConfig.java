@@ -27,8 +27,16 @@ final class CaSetConfig extends ClientCommand {
     return """
     Usage: consul connect ca set-config [options]
 
-      Replaces the configuration of the certificate authority for services. Another
-      PrivateKey, RootCert, PrivateKeyType or PrivateKeyBits rotates the root.
+      Replaces the configuration of the certificate authority for services. Omitted
+      fields return to their defaults, except PrivateKey and its type and size, so
+      start from the current configuration:
+
+          $ consul connect ca get-config | jq '.Config.LeafCertTTL = "12h"' > ca.json
+          $ consul connect ca set-config -config-file=ca.json
+
+      Another PrivateKey, RootCert, PrivateKeyType or PrivateKeyBits rotates the
+      root, and so does omitting RootCert. Agents then renew all certificates.
+      Other changes apply only to new certificates.
     """;
   }
 
