@@ -11,11 +11,18 @@ import java.security.PublicKey;
 import java.security.interfaces.ECPrivateKey;
 import java.security.interfaces.ECPublicKey;
 import java.security.interfaces.RSAPublicKey;
+import java.security.spec.InvalidKeySpecException;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.security.spec.X509EncodedKeySpec;
 import java.util.Locale;
+import java.util.Set;
+import org.bouncycastle.asn1.ASN1Encodable;
+import org.bouncycastle.asn1.pkcs.PKCSObjectIdentifiers;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
+import org.bouncycastle.asn1.sec.SECObjectIdentifiers;
+import org.bouncycastle.asn1.x509.AlgorithmIdentifier;
 import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
+import org.bouncycastle.asn1.x9.X9ObjectIdentifiers;
 import org.bouncycastle.crypto.params.AsymmetricKeyParameter;
 import org.bouncycastle.crypto.params.ECPrivateKeyParameters;
 import org.bouncycastle.crypto.params.ECPublicKeyParameters;
@@ -66,14 +73,43 @@ public final class KeyPairs {
   }
 
   /// Parses a private key in PEM (PKCS #8, PKCS #1 or SEC 1) and computes its public key.
+  ///
+  /// @throws InvalidKeyException if the key is malformed or [unsupported][#requireSupported]
   public static KeyPair parse(String pem) throws GeneralSecurityException {
     return Parser.parse(pem);
+  }
+
+  /// Refuses all keys except RSA and those on the named curves P-256, P-384 and P-521. The JDK
+  /// parses keys on other curves, but cannot compute their signatures.
+  public static void requireSupported(PublicKey key) throws InvalidKeyException {
+    Parser.requireSupported(SubjectPublicKeyInfo.getInstance(key.getEncoded()).getAlgorithm());
   }
 
   /// A separate class, so that the library's parsers are loaded only for a key of the operator.
   private static final class Parser {
     /// Enough for RSA keys of 8192 bits. The parser is recursive, so this also limits its depth.
     private static final int MAX_CHARACTERS = 8192;
+
+    private static final String MALFORMED = "malformed private key";
+
+    private static final Set<ASN1Encodable> CURVES =
+        Set.of(
+            SECObjectIdentifiers.secp256r1,
+            SECObjectIdentifiers.secp384r1,
+            SECObjectIdentifiers.secp521r1);
+
+    static void requireSupported(AlgorithmIdentifier key) throws InvalidKeyException {
+      if (key.getAlgorithm().equals(PKCSObjectIdentifiers.rsaEncryption)) {
+        return;
+      }
+      if (!key.getAlgorithm().equals(X9ObjectIdentifiers.id_ecPublicKey)) {
+        throw new InvalidKeyException("unsupported key type; use ECDSA, or RSA without PSS");
+      }
+      if (key.getParameters() == null || !CURVES.contains(key.getParameters())) {
+        throw new InvalidKeyException(
+            "unsupported curve; use P-256, P-384 or P-521, by name instead of explicit parameters");
+      }
+    }
 
     static KeyPair parse(String pem) throws GeneralSecurityException {
       if (pem.length() > MAX_CHARACTERS) {
@@ -88,14 +124,16 @@ public final class KeyPairs {
             return complete(info);
           }
         }
-      } catch (IOException | RuntimeException e) { // the library throws both for malformed input
-        throw new InvalidKeyException("malformed private key", e);
+      } catch (IOException | InvalidKeySpecException | RuntimeException e) {
+        // The libraries throw all of these for malformed input.
+        throw new InvalidKeyException(MALFORMED, e);
       }
       throw new InvalidKeyException("no unencrypted private key in PEM");
     }
 
     private static KeyPair complete(PrivateKeyInfo info)
         throws IOException, GeneralSecurityException {
+      requireSupported(info.getPrivateKeyAlgorithm());
       AsymmetricKeyParameter publicKey =
           switch (PrivateKeyFactory.createKey(info)) {
             case ECPrivateKeyParameters ec ->
@@ -103,7 +141,7 @@ public final class KeyPairs {
                     ec.getParameters().getG().multiply(ec.getD()), ec.getParameters());
             case RSAPrivateCrtKeyParameters rsa ->
                 new RSAKeyParameters(false, rsa.getModulus(), rsa.getPublicExponent());
-            default -> throw new InvalidKeyException("neither an elliptic curve nor an RSA key");
+            default -> throw new InvalidKeyException(MALFORMED);
           };
       KeyFactory factory =
           KeyFactory.getInstance(publicKey instanceof RSAKeyParameters ? "RSA" : "EC");

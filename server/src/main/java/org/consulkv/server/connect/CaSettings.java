@@ -3,6 +3,7 @@ package org.consulkv.server.connect;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.PublicKey;
+import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.HashSet;
@@ -197,8 +198,13 @@ public record CaSettings(Fields fields) {
       require(
           root.getBasicConstraints() >= 0 && (usage == null || usage[keyCertSign]),
           "RootCert is not a CA certificate");
+      KeyPairs.requireSupported(root.getPublicKey());
       require(Issuer.hasIssued(root, root), "RootCert is not self-signed");
       return Optional.of(root);
+    } catch (CertificateException _) { // its message consists of class names
+      throw invalid(
+          "RootCert is not a valid certificate in PEM; an elliptic curve key in it must name its"
+              + " curve and be uncompressed");
     } catch (GeneralSecurityException e) {
       throw invalid(ROOT_CERT + ": " + e.getMessage());
     }

@@ -253,7 +253,8 @@ class ServiceAuthorityTest {
   void namesTheInvalidField(String name, String value) {
     assertThatThrownBy(() -> settings(name, value))
         .isInstanceOf(ApiException.class)
-        .hasMessageContaining(name);
+        .hasMessageContaining(name)
+        .hasMessageNotContaining("Exception");
   }
 
   @Test
