@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import javax.net.ssl.KeyManager;
 import org.consulkv.agent.acl.AgentTokens;
 import org.consulkv.agent.cluster.ClusterMembership;
@@ -90,7 +91,6 @@ public final class RunningAgent implements Agent {
     configReload.add(node::prepare);
     configReload.add(newer -> () -> dependencies.log().setLevel(newer.log().level()));
     configReload.add(newer -> () -> metrics.reload(newer.telemetry()));
-    configReload.add(_ -> this::registerCertificateGauge);
   }
 
   /// Starts the agent of this process, which also handles the uncaught exceptions of all threads.
@@ -219,8 +219,9 @@ public final class RunningAgent implements Agent {
     ProcessGauges.register(metrics);
     metrics.gauge("version", () -> 1, "version", Version.NUMBER, "pre_release", "");
     metrics.gauge("cache.entries_count", node.router()::cachedAnswers);
-    registerCertificateGauge();
-    node.tls().onFirstCertificate(this::registerCertificateGauge);
+    registerExpiryGauge("agent.tls.cert.expiry", node.tls()::certificateExpiry);
+    registerExpiryGauge("mesh.active-root-ca.expiry", identities::rootExpiry);
+    registerExpiryGauge("mesh.active-signing-ca.expiry", identities::signerExpiry);
     String datacenter = config.node().datacenter();
     node.server()
         .ifPresent(server -> ServerHealthGauges.register(metrics, server, cluster, datacenter));
@@ -230,17 +231,16 @@ public final class RunningAgent implements Agent {
     }
   }
 
-  /// Without a certificate there is no gauge, because any value could trigger alerts.
-  private void registerCertificateGauge() {
-    if (node.tls().certificateExpiry().isPresent()) {
-      metrics.gauge(
-          "agent.tls.cert.expiry",
-          () -> {
-            Instant now = dependencies.clock().now();
-            return (double)
-                Duration.between(now, node.tls().certificateExpiry().orElse(now)).toSeconds();
-          });
-    }
+  /// Reports the seconds until a certificate expires. Without a certificate the gauge is omitted,
+  /// because any value could trigger alerts.
+  private void registerExpiryGauge(String name, Supplier<Optional<Instant>> expiry) {
+    metrics.gauge(
+        name,
+        () ->
+            expiry
+                .get()
+                .map(end -> (double) Duration.between(dependencies.clock().now(), end).toSeconds())
+                .orElse(Double.NaN));
   }
 
   @Override

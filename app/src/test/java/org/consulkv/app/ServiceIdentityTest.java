@@ -157,6 +157,17 @@ class ServiceIdentityTest {
   }
 
   @Test
+  void aSecondaryDatacenterReportsTheExpiryOfItsRootAndOfItsIntermediate() throws Exception {
+    try (var cluster = new TwoDatacenters("primary_datacenter = \"dc1\" " + TestAgent.TELEMETRY)) {
+      JsonObject _ = get(cluster.west, LEAF + "db");
+      assertThat(cluster.west.metric("mesh_active_root_ca_expiry") / 3600)
+          .isBetween(87_599.0, 87_600.0);
+      assertThat(cluster.west.metric("mesh_active_signing_ca_expiry") / 3600)
+          .isBetween(8759.0, 8760.0);
+    }
+  }
+
+  @Test
   void agentsRefuseALeafEvenIfItsRootIsTheirOwn() throws Exception {
     KeyPair keys = Issuer.newKeys();
     Issuer issuer = Issuer.of("shared", keys);

@@ -82,6 +82,21 @@ class TelemetryTest {
   }
 
   @Test
+  void reportsWhenTheActiveRootExpiresWithoutCreatingIt() throws IOException {
+    try (TestAgent agent = start("")) {
+      assertThat(agent.get("/v1/agent/metrics?format=prometheus")).doesNotContain("ca_expiry");
+      agent.get("/v1/connect/ca/roots");
+      assertThat(agent.metric("mesh_active_root_ca_expiry") / 3600).isBetween(87_599.0, 87_600.0);
+
+      agent.put(
+          "/v1/connect/ca/configuration",
+          quoted("{'Provider':'consul','Config':{'RootCertTTL':'300h','PrivateKeyBits':384}}"));
+      assertThat(agent.metric("mesh_active_root_ca_expiry") / 3600).isBetween(299.0, 300.0);
+      assertThat(agent.metric("mesh_active_signing_ca_expiry") / 3600).isBetween(299.0, 300.0);
+    }
+  }
+
+  @Test
   void countsRegistrationsThatAccessControlRefuses() throws IOException {
     try (TestAgent agent =
         start(

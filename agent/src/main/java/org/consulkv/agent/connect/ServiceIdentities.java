@@ -1,5 +1,6 @@
 package org.consulkv.agent.connect;
 
+import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import org.consulkv.agent.acl.AgentTokens;
@@ -17,7 +18,9 @@ import org.consulkv.server.configentry.ConfigReplicator;
 import org.consulkv.server.connect.CaClient;
 import org.consulkv.server.connect.CaMaintenance;
 import org.consulkv.server.connect.CaMaintenance.Creation;
+import org.consulkv.server.connect.PublicCertificate;
 import org.consulkv.server.connect.ServiceAuthority;
+import org.consulkv.state.connect.ServiceCa;
 import org.jspecify.annotations.Nullable;
 
 /// Assembles the parts of an agent that issue certificates to services and replicate intentions.
@@ -131,6 +134,20 @@ public final class ServiceIdentities implements AutoCloseable {
       throw new IllegalStateException("a client agent has no certificate authority");
     }
     return authority;
+  }
+
+  /// When the active root expires. Empty on a client agent, and before the authority exists.
+  public Optional<Instant> rootExpiry() {
+    return stored().map(ca -> PublicCertificate.of(ca.activeRoot()).notAfter());
+  }
+
+  /// Like [#rootExpiry], but of the intermediate certificate in a secondary datacenter.
+  public Optional<Instant> signerExpiry() {
+    return stored().map(ca -> PublicCertificate.of(ca.signer().certificate()).notAfter());
+  }
+
+  private Optional<ServiceCa> stored() {
+    return authority == null ? Optional.empty() : authority.stored();
   }
 
   @Override

@@ -6,9 +6,11 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
@@ -93,7 +95,7 @@ public final class AgentMetrics implements Metrics, AutoCloseable {
       return Optional.empty();
     }
     PrometheusText text = new PrometheusText();
-    shown(gauges).forEach(name -> text.gauge(gaugeName(name), name, value(name)));
+    readGauges().forEach((name, value) -> text.gauge(gaugeName(name), name, value));
     active(counters).forEach(name -> text.counter(fullName(name), name, counters.get(name)));
     active(samples).forEach(name -> text.summary(fullName(name), name, samples.get(name)));
     return Optional.of(text.toString());
@@ -144,9 +146,8 @@ public final class AgentMetrics implements Metrics, AutoCloseable {
 
   private MetricsDump present(boolean reset) {
     List<Gauge> allGauges = new ArrayList<>();
-    for (MeterName name : shown(gauges)) {
-      allGauges.add(new Gauge(gaugeName(name), value(name), name.labels()));
-    }
+    readGauges()
+        .forEach((name, value) -> allGauges.add(new Gauge(gaugeName(name), value, name.labels())));
     return new MetricsDump(
         TIMESTAMP.format(started.atZone(ZoneOffset.UTC)),
         allGauges,
@@ -169,9 +170,16 @@ public final class AgentMetrics implements Metrics, AutoCloseable {
     return all;
   }
 
-  private double value(MeterName name) {
-    DoubleSupplier supplier = gauges.get(name);
-    return supplier == null ? 0 : supplier.getAsDouble();
+  /// The gauges that pass the filters and have a value, sorted.
+  private Map<MeterName, Double> readGauges() {
+    Map<MeterName, Double> values = new LinkedHashMap<>();
+    for (MeterName name : shown(gauges)) {
+      double value = Objects.requireNonNull(gauges.get(name)).getAsDouble();
+      if (!Double.isNaN(value)) {
+        values.put(name, value);
+      }
+    }
+    return values;
   }
 
   /// The names that pass the filters, sorted.

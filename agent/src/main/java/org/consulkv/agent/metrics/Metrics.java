@@ -14,7 +14,8 @@ public interface Metrics {
   /// The sample of that name (without prefix, as `kvs.apply`) and labels (name, value, name, …).
   Sample sample(String name, String... labels);
 
-  /// Registers a gauge whose value is read whenever metrics are read.
+  /// Registers a gauge whose value is read whenever metrics are read. The gauge is omitted while
+  /// its value is NaN.
   void gauge(String name, DoubleSupplier value, String... labels);
 
   MetricsDump dump();

@@ -31,6 +31,16 @@ class AgentMetricsTest {
   }
 
   @Test
+  void omitsAGaugeWhileItHasNoValue() {
+    AgentMetrics meters = meters(TelemetryConfig.DEFAULT);
+    double[] value = {Double.NaN};
+    meters.gauge("expiry", () -> value[0]);
+    assertThat(meters.dump().gauges()).isEmpty();
+    value[0] = -1;
+    assertThat(meters.dump().gauges()).extracting(MetricsDump.Gauge::value).containsExactly(-1.0);
+  }
+
+  @Test
   void dropsHistoryThatIsOlderThanAnHour() {
     AgentMetrics meters = meters(TelemetryConfig.DEFAULT);
     meters.counter("raft.apply").add(30);
