@@ -74,15 +74,25 @@ public final class KeyPairs {
 
   /// Parses a private key in PEM (PKCS #8, PKCS #1 or SEC 1) and computes its public key.
   ///
-  /// @throws InvalidKeyException if the key is malformed or [unsupported][#requireSupported]
+  /// @throws InvalidKeyException if the key is malformed, corrupt or
+  ///   [unsupported][#requireSupported]
   public static KeyPair parse(String pem) throws GeneralSecurityException {
-    return Parser.parse(pem);
+    KeyPair keys = Parser.parse(pem);
+    // An authority whose key cannot sign could not cross-sign its replacement either.
+    if (!new SigningKey(keys.getPrivate()).signsFor(keys.getPublic())) {
+      throw new InvalidKeyException("corrupt private key: it cannot create a valid signature");
+    }
+    return keys;
   }
 
   /// Refuses all keys except RSA and those on the named curves P-256, P-384 and P-521. The JDK
   /// parses keys on other curves, but cannot compute their signatures.
   public static void requireSupported(PublicKey key) throws InvalidKeyException {
-    Parser.requireSupported(SubjectPublicKeyInfo.getInstance(key.getEncoded()).getAlgorithm());
+    try {
+      Parser.requireSupported(SubjectPublicKeyInfo.getInstance(key.getEncoded()).getAlgorithm());
+    } catch (IllegalArgumentException e) {
+      throw new InvalidKeyException("malformed public key", e);
+    }
   }
 
   /// A separate class, so that the library's parsers are loaded only for a key of the operator.
@@ -107,7 +117,7 @@ public final class KeyPairs {
       }
       if (key.getParameters() == null || !CURVES.contains(key.getParameters())) {
         throw new InvalidKeyException(
-            "unsupported curve; use P-256, P-384 or P-521, by name instead of explicit parameters");
+            "unsupported curve; use the named curve P-256, P-384 or P-521");
       }
     }
 

@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.security.KeyPair;
-import java.security.KeyPairGenerator;
 import org.bouncycastle.asn1.ASN1Encodable;
+import org.bouncycastle.asn1.ASN1Integer;
+import org.bouncycastle.asn1.ASN1Sequence;
+import org.bouncycastle.asn1.DERSequence;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.asn1.sec.ECPrivateKey;
 import org.bouncycastle.asn1.x509.AlgorithmIdentifier;
@@ -18,9 +20,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/// RSA keys are small to save time; callers check the size.
 class KeyPairsTest {
   @ParameterizedTest
-  @CsvSource({"ec, 256", "ec, 384", "ec, 521", "rsa, 2048"})
+  @CsvSource({"ec, 256", "ec, 384", "ec, 521", "rsa, 512"})
   void computesThePublicKeyOfEachSupportedKey(String type, int bits) throws Exception {
     KeyPair keys = KeyPairs.generate(type, bits);
     KeyPairs.requireSupported(keys.getPublic());
@@ -29,9 +32,9 @@ class KeyPairsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"Ed25519", "X25519", "RSASSA-PSS", "DSA"})
-  void refusesOtherTypesAndNamesTheSupportedOnes(String type) throws Exception {
-    KeyPair keys = KeyPairGenerator.getInstance(type).generateKeyPair();
+  @CsvSource({"Ed25519, 255", "X25519, 255", "RSASSA-PSS, 512", "DSA, 512"})
+  void refusesOtherTypesAndNamesTheSupportedOnes(String type, int bits) throws Exception {
+    KeyPair keys = KeyPairs.generate(type, bits);
     String message = "unsupported key type; use ECDSA, or RSA without PSS";
     assertThatThrownBy(() -> KeyPairs.parse(Issuer.pem(keys.getPrivate()))).hasMessage(message);
     assertThatThrownBy(() -> KeyPairs.requireSupported(keys.getPublic())).hasMessage(message);
@@ -47,7 +50,18 @@ class KeyPairsTest {
   @Test
   void refusesASupportedCurveWithExplicitParameters() {
     assertThatThrownBy(() -> KeyPairs.parse(keyOnCurve(ECNamedCurveTable.getByName("P-256"))))
-        .hasMessageEndingWith("instead of explicit parameters");
+        .hasMessageContaining("named curve");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 4, 5, 6, 7, 8}) // the public exponent, the primes and the CRT values
+  void refusesAnRsaKeyWithACorruptNumber(int position) throws Exception {
+    var info = PrivateKeyInfo.getInstance(KeyPairs.generate("rsa", 512).getPrivate().getEncoded());
+    ASN1Encodable[] numbers = ASN1Sequence.getInstance(info.parsePrivateKey()).toArray();
+    numbers[position] =
+        new ASN1Integer(ASN1Integer.getInstance(numbers[position]).getValue().flipBit(3));
+    String pem = Issuer.pem("RSA PRIVATE KEY", new DERSequence(numbers).getEncoded());
+    assertThatThrownBy(() -> KeyPairs.parse(pem)).hasMessageStartingWith("corrupt private key");
   }
 
   private static String keyOnCurve(ASN1Encodable curve) throws IOException {

@@ -2,6 +2,7 @@ package org.consulkv.server.connect;
 
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
+import java.security.NoSuchAlgorithmException;
 import java.security.PublicKey;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -198,13 +199,18 @@ public record CaSettings(Fields fields) {
       require(
           root.getBasicConstraints() >= 0 && (usage == null || usage[keyCertSign]),
           "RootCert is not a CA certificate");
+      require(
+          !root.hasUnsupportedCriticalExtension(),
+          "RootCert has an unknown critical extension, so clients would reject its certificates");
       KeyPairs.requireSupported(root.getPublicKey());
       require(Issuer.hasIssued(root, root), "RootCert is not self-signed");
       return Optional.of(root);
     } catch (CertificateException _) { // its message consists of class names
       throw invalid(
-          "RootCert is not a valid certificate in PEM; an elliptic curve key in it must name its"
-              + " curve and be uncompressed");
+          "RootCert is not a valid certificate in PEM; if it has an elliptic curve key, that must"
+              + " be uncompressed and on a named curve");
+    } catch (NoSuchAlgorithmException _) {
+      throw invalid("RootCert has an unsupported signature algorithm; sign it with SHA-256");
     } catch (GeneralSecurityException e) {
       throw invalid(ROOT_CERT + ": " + e.getMessage());
     }
