@@ -82,7 +82,7 @@ class TelemetryTest {
   }
 
   @Test
-  void reportsWhenTheActiveRootExpiresWithoutCreatingIt() throws IOException {
+  void reportsTheExpiryOfWhicheverRootIsActive() throws IOException {
     try (TestAgent agent = start("")) {
       assertThat(agent.get("/v1/agent/metrics?format=prometheus")).doesNotContain("ca_expiry");
       agent.get("/v1/connect/ca/roots");

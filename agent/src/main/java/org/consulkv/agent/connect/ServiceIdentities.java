@@ -141,7 +141,8 @@ public final class ServiceIdentities implements AutoCloseable {
     return stored().map(ca -> PublicCertificate.of(ca.activeRoot()).notAfter());
   }
 
-  /// Like [#rootExpiry], but of the intermediate certificate in a secondary datacenter.
+  /// Like [#rootExpiry], for the certificate that signs leaves: the root, or the intermediate of a
+  /// secondary datacenter.
   public Optional<Instant> signerExpiry() {
     return stored().map(ca -> PublicCertificate.of(ca.signer().certificate()).notAfter());
   }
