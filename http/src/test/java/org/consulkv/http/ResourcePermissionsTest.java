@@ -157,6 +157,16 @@ class ResourcePermissionsTest {
   }
 
   @Test
+  void refusesToDeleteAnEntryOfADeniedServiceInAnotherCase() {
+    manage("PUT config", "{'Kind':'service-resolver','Name':'shared'}");
+    manage("PUT config", "{'Kind':'service-defaults','Name':'SHARED','Protocol':'http'}");
+    String delete = "DELETE config/service-defaults/SHARED";
+    assertThat(send(token("service:SHARED:write"), delete, "").status()).isEqualTo(403);
+    assertThat(send(token("service:SHARED:write service:shared:write"), delete, "").status())
+        .isEqualTo(200);
+  }
+
+  @Test
   void refusesAnEntryForADeniedServiceInAnotherCase() {
     manage("PUT config", "{'Kind':'service-resolver','Name':'owned'}");
     String entry = "{'Kind':'service-defaults','Name':'OWNED','Protocol':'http'}";

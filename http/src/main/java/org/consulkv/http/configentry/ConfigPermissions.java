@@ -49,15 +49,22 @@ final class ConfigPermissions {
     return targets(entry).allMatch(name -> caller.allows(Resource.SERVICE, Access.READ, name));
   }
 
-  /// Whether the permissions for a write also hold for the stored names of its service and of its
-  /// targets. Their entries are found in any case, and the write would change or reveal them.
-  static boolean mayWriteAsStored(Authorizer caller, StateView state, ConfigEntry entry) {
-    return resource(entry.kind()) != Resource.SERVICE
-        || (ConfigQueries.storedNames(state, WatchSet.NONE, entry.name()).stream()
-                .allMatch(name -> caller.allows(Resource.SERVICE, Access.WRITE, name))
-            && targets(entry)
-                .flatMap(name -> ConfigQueries.storedNames(state, WatchSet.NONE, name).stream())
-                .allMatch(name -> caller.allows(Resource.SERVICE, Access.READ, name)));
+  /// Like [#mayWrite], for the stored spellings of the name. Lookups of entries are
+  /// case-insensitive and rules are not, so a write to `DB` would otherwise change `db`.
+  static boolean mayWriteStoredNames(Authorizer caller, StateView state, String kind, String name) {
+    Stream<String> stored =
+        resource(kind) == Resource.SERVICE
+            ? ConfigQueries.storedNames(state, WatchSet.NONE, name).stream()
+            : ConfigQueries.get(state, WatchSet.NONE, kind, name).value().stream()
+                .map(ConfigEntry::name);
+    return stored.allMatch(spelling -> mayWrite(caller, kind, spelling));
+  }
+
+  /// Like [#mayReadTargets], for the stored spellings of the targets.
+  static boolean mayReadStoredTargets(Authorizer caller, StateView state, ConfigEntry entry) {
+    return targets(entry)
+        .flatMap(name -> ConfigQueries.storedNames(state, WatchSet.NONE, name).stream())
+        .allMatch(name -> caller.allows(Resource.SERVICE, Access.READ, name));
   }
 
   private static Stream<String> targets(ConfigEntry entry) {

@@ -16,9 +16,7 @@ import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;
 import org.consulkv.server.configentry.ConfigEntries;
 import org.consulkv.server.intention.IntentionWrites;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.configentry.ConfigEntry;
-import org.consulkv.state.configentry.ConfigQueries;
 import org.consulkv.state.configentry.ConfigValue.Fields;
 
 /// `/v1/config`.
@@ -69,7 +67,7 @@ public final class ConfigRoutes {
         entry.kind(),
         entry.name(),
         () -> {
-          require(ConfigPermissions.mayWriteAsStored(call.caller(), reading.snapshot(), entry));
+          require(ConfigPermissions.mayReadStoredTargets(call.caller(), reading.snapshot(), entry));
           IntentionWrites.requireMatchingProtocol(reading.snapshot(), entry);
           call.follow(
               entries.put(entry, expectedIndex),
@@ -136,17 +134,14 @@ public final class ConfigRoutes {
                 _ -> call.json(json -> ConfigJson.write(json, Fields.NONE))));
   }
 
-  /// Entries are found without case, but rules are case-sensitive. So a write also needs the
-  /// permission for the name of the entry that it replaces.
+  /// Runs a write if the caller also has permission for the stored spellings of its name.
   private void afterBarrier(ApiCall call, String kind, String name, Runnable write) {
     reading.afterBarrier(
         call,
         ReadOptions.PLAIN,
         () -> {
-          ConfigQueries.get(reading.snapshot(), WatchSet.NONE, kind, name)
-              .value()
-              .ifPresent(stored ->
-                  require(ConfigPermissions.mayWrite(call.caller(), kind, stored.name())));
+          require(
+              ConfigPermissions.mayWriteStoredNames(call.caller(), reading.snapshot(), kind, name));
           write.run();
         });
   }
