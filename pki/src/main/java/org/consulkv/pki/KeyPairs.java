@@ -32,6 +32,7 @@ import org.bouncycastle.crypto.util.PrivateKeyFactory;
 import org.bouncycastle.crypto.util.SubjectPublicKeyInfoFactory;
 import org.bouncycastle.openssl.PEMKeyPair;
 import org.bouncycastle.openssl.PEMParser;
+import org.consulkv.base.pem.PemKey;
 
 /// Generates, parses and encodes elliptic curve and RSA keys.
 public final class KeyPairs {
@@ -78,8 +79,8 @@ public final class KeyPairs {
   ///   [unsupported][#requireSupported]
   public static KeyPair parse(String pem) throws GeneralSecurityException {
     KeyPair keys = Parser.parse(pem);
-    // An authority whose key cannot sign could not cross-sign its replacement either.
-    if (!new SigningKey(keys.getPrivate()).signsFor(keys.getPublic())) {
+    // Detects a corrupt key before it is stored: it could not even cross-sign its replacement.
+    if (!PemKey.matches(keys.getPrivate(), keys.getPublic())) {
       throw new InvalidKeyException("corrupt private key: it cannot create a valid signature");
     }
     return keys;

@@ -4,9 +4,7 @@ import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
 import java.security.Provider;
-import java.security.PublicKey;
 import java.security.Signature;
-import java.security.SignatureException;
 import org.jspecify.annotations.Nullable;
 
 /// The private key of an authority, with the library that computes its signatures.
@@ -44,7 +42,7 @@ final class SigningKey {
 
   /// Signs the SHA-256 hash of the content.
   byte[] sign(byte[] content) throws GeneralSecurityException {
-    String algorithm = algorithm();
+    String algorithm = isRsa() ? "SHA256withRSA" : "SHA256withECDSA";
     Signature signature =
         provider == null
             ? Signature.getInstance(algorithm)
@@ -52,20 +50,5 @@ final class SigningKey {
     signature.initSign(key);
     signature.update(content);
     return signature.sign();
-  }
-
-  /// Whether this key creates signatures that the public key verifies.
-  boolean signsFor(PublicKey publicKey) throws GeneralSecurityException {
-    Signature verifier = Signature.getInstance(algorithm());
-    verifier.initVerify(publicKey);
-    try {
-      return verifier.verify(sign(new byte[0]));
-    } catch (SignatureException _) {
-      return false; // the JDK detects a wrong RSA signature while it signs
-    }
-  }
-
-  private String algorithm() {
-    return isRsa() ? "SHA256withRSA" : "SHA256withECDSA";
   }
 }

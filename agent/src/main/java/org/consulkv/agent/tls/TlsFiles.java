@@ -4,10 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
-import java.security.PublicKey;
-import java.security.Signature;
 import java.security.cert.Certificate;
-import java.security.interfaces.RSAKey;
 import java.util.List;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -45,31 +42,16 @@ public final class TlsFiles {
     }
   }
 
-  /// Detects that only one of the two files was replaced, which would fail every handshake.
+  /// Detects a corrupt key, or that only one of the two files was replaced. Either would fail every
+  /// handshake.
   public static void requireMatchingKey(Path certFile, Path keyFile)
       throws IOException, GeneralSecurityException {
     Certificate certificate = PemStores.certificates(certFile).getFirst();
     PrivateKey key = PemKey.read(keyFile, certificate);
-    if (!matches(key, certificate.getPublicKey())) {
+    if (!PemKey.matches(key, certificate.getPublicKey())) {
       throw new IOException(
           "private key in " + keyFile + " does not match public key in " + certFile);
     }
-  }
-
-  private static boolean matches(PrivateKey key, PublicKey publicKey)
-      throws GeneralSecurityException {
-    if (key instanceof RSAKey rsa && publicKey instanceof RSAKey other) {
-      return rsa.getModulus().equals(other.getModulus());
-    }
-    Signature signature =
-        Signature.getInstance(
-            key.getAlgorithm().equals("EC") ? "SHA256withECDSA" : key.getAlgorithm());
-    signature.initSign(key);
-    signature.update((byte) 0);
-    byte[] signed = signature.sign();
-    signature.initVerify(publicKey);
-    signature.update((byte) 0);
-    return signature.verify(signed);
   }
 
   /// @throws AgentException if the JDK does not support one of the cipher suites

@@ -6,7 +6,11 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
+import java.security.PublicKey;
+import java.security.Signature;
+import java.security.SignatureException;
 import java.security.cert.Certificate;
+import java.security.interfaces.RSAKey;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.Base64;
 
@@ -28,6 +32,38 @@ public final class PemKey {
     } catch (GeneralSecurityException | IllegalArgumentException e) {
       throw new IOException("malformed private key in " + file + ": " + e.getMessage(), e);
     }
+  }
+
+  /// Whether a private key creates signatures that a public key verifies. It does not if it is
+  /// corrupt or belongs to another public key. RSA-PSS keys are compared only by their modulus.
+  ///
+  /// @throws GeneralSecurityException if the JDK cannot sign with this kind of key
+  public static boolean matches(PrivateKey key, PublicKey publicKey)
+      throws GeneralSecurityException {
+    return switch (key.getAlgorithm()) {
+      case "RSA" -> {
+        try {
+          yield signsAndVerifies("SHA256withRSA", key, publicKey);
+        } catch (SignatureException _) {
+          yield false; // the JDK reports a corrupt key, or one of another size, this way
+        }
+      }
+      case "RSASSA-PSS" ->
+          publicKey instanceof RSAKey rsa && rsa.getModulus().equals(((RSAKey) key).getModulus());
+      case "EC" -> signsAndVerifies("SHA256withECDSA", key, publicKey);
+      default -> signsAndVerifies(key.getAlgorithm(), key, publicKey);
+    };
+  }
+
+  private static boolean signsAndVerifies(String algorithm, PrivateKey key, PublicKey publicKey)
+      throws GeneralSecurityException {
+    Signature signature = Signature.getInstance(algorithm);
+    signature.initSign(key);
+    signature.update((byte) 0);
+    byte[] signed = signature.sign();
+    signature.initVerify(publicKey);
+    signature.update((byte) 0);
+    return signature.verify(signed);
   }
 
   private static PrivateKey parse(String pem, Path file, Certificate certificate)

@@ -6,12 +6,16 @@ import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
 import java.security.PrivateKey;
 import java.security.Signature;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Files as `openssl ecparam -genkey` and `openssl req -x509` write them.
 class PemKeyTest {
@@ -73,6 +77,23 @@ class PemKeyTest {
       """;
 
   @TempDir private Path folder = Path.of("");
+
+  @ParameterizedTest
+  @CsvSource({
+    "RSA, 512, 512",
+    "RSA, 512, 768",
+    "RSASSA-PSS, 512, 512",
+    "EC, 256, 256",
+    "Ed25519, 255, 255"
+  })
+  void aKeyMatchesOnlyItsOwnPublicKey(String type, int bits, int otherBits) throws Exception {
+    KeyPairGenerator generator = KeyPairGenerator.getInstance(type);
+    generator.initialize(bits);
+    KeyPair own = generator.generateKeyPair();
+    generator.initialize(otherBits);
+    assertThat(PemKey.matches(own.getPrivate(), own.getPublic())).isTrue();
+    assertThat(PemKey.matches(own.getPrivate(), generator.generateKeyPair().getPublic())).isFalse();
+  }
 
   @Test
   void readsEllipticCurveKeysInTheOlderFormat() throws Exception {
