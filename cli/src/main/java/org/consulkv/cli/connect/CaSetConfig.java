@@ -35,8 +35,12 @@ final class CaSetConfig extends ClientCommand {
           $ consul connect ca set-config -config-file=ca.json
 
       Another PrivateKey, RootCert, PrivateKeyType or PrivateKeyBits rotates the
-      root, and so does omitting RootCert. Agents then renew all certificates.
-      Other changes apply only to new certificates.
+      root. Agents then renew all certificates. Other changes apply only to new
+      certificates.
+
+      To use your own root, set RootCert and PrivateKey to PEM text, not to paths.
+      Omitting RootCert later replaces it with a generated root. Replace it before it
+      expires; servers report the seconds left as mesh.active-root-ca.expiry.
     """;
   }
 
