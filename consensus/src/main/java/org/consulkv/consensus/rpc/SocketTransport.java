@@ -34,7 +34,8 @@ final class SocketTransport {
     return EPOLL ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
   }
 
-  /// Closes a listening channel, and returns when the system refuses connections to it. Blocks.
+  /// Closes a listening channel, and waits up to 5 s until the system refuses connections to it. It
+  /// does not wait for an event loop that is shutting down. Do not call it on that loop.
   static void stopListening(Channel listening) {
     var _ = listening.close().awaitUninterruptibly();
     EventLoop loop = listening.eventLoop();
