@@ -11,6 +11,7 @@ import java.util.stream.Collectors;
 import org.consulkv.agent.cluster.ClusterMembership;
 import org.consulkv.agent.local.LocalCheck;
 import org.consulkv.agent.local.LocalState;
+import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.runtime.LogStatus;
@@ -136,8 +137,7 @@ final class AgentSelfBuilder {
   }
 
   private SortedMap<String, String> raft(LogStatus log) {
-    String state =
-        log.role().name().charAt(0) + log.role().name().substring(1).toLowerCase(Locale.ROOT);
+    String state = log.role().name().charAt(0) + Ascii.lower(log.role().name().substring(1));
     String peers =
         log.peers().stream()
             .map(peer ->
@@ -186,7 +186,7 @@ final class AgentSelfBuilder {
         "max_procs",
         processors,
         "os",
-        System.getProperty("os.name", "").toLowerCase(Locale.ROOT),
+        Ascii.lower(System.getProperty("os.name", "")),
         "version",
         "java" + System.getProperty("java.version", ""));
   }

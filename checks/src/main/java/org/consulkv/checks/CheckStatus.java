@@ -1,7 +1,7 @@
 package org.consulkv.checks;
 
-import java.util.Locale;
 import java.util.Optional;
+import org.consulkv.base.text.Ascii;
 
 /// The status of a check, ordered from good to bad.
 public enum CheckStatus {
@@ -9,7 +9,7 @@ public enum CheckStatus {
   WARNING,
   CRITICAL;
 
-  private final String text = name().toLowerCase(Locale.ROOT);
+  private final String text = Ascii.lower(name());
 
   /// The API's name of the status: `passing`, `warning`, `critical`.
   public String text() {

@@ -5,9 +5,9 @@ import java.net.InetSocketAddress;
 import java.net.NoRouteToHostException;
 import java.net.PortUnreachableException;
 import java.nio.channels.ClosedChannelException;
-import java.util.Locale;
 import javax.net.ssl.SSLException;
 import org.consulkv.base.text.AddressFormat;
+import org.consulkv.base.text.Ascii;
 import org.jspecify.annotations.Nullable;
 
 /// Describes network errors in Go's words, which users know from the output of Consul's checks.
@@ -64,7 +64,7 @@ final class GoErrorMessages {
       return "x509: certificate is not valid for this name: " + message;
     } else if (message.startsWith("NotAfter")) {
       return "x509: certificate has expired or is not yet valid: " + message;
-    } else if (message.toLowerCase(Locale.ROOT).contains("not an ssl/tls record")) {
+    } else if (Ascii.lower(message).contains("not an ssl/tls record")) {
       return "tls: first record does not look like a TLS handshake";
     }
     return "tls: " + message;

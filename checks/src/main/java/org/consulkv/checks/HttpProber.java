@@ -1,10 +1,10 @@
 package org.consulkv.checks;
 
 import java.time.Duration;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.consulkv.base.text.Ascii;
 import org.jspecify.annotations.Nullable;
 
 /// Sends an HTTP request: 2xx is passing, 429 is a warning, anything else is critical. Only the
@@ -44,7 +44,7 @@ final class HttpProber implements Prober {
   }
 
   private CheckResult failure(String reason) {
-    String verb = method.substring(0, 1) + method.substring(1).toLowerCase(Locale.ROOT);
+    String verb = method.substring(0, 1) + Ascii.lower(method.substring(1));
     return CheckResult.critical(
         verb + " \"" + HttpTarget.withoutPassword(probe.url()) + "\": " + reason);
   }

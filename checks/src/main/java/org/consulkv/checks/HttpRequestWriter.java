@@ -8,8 +8,8 @@ import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpHeaders;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
-import java.util.Locale;
 import java.util.Set;
+import org.consulkv.base.text.Ascii;
 
 /// Writes the request of an HTTP check. The target is sent as defined, even with characters that
 /// HTTP libraries refuse to send.
@@ -56,7 +56,7 @@ final class HttpRequestWriter {
     probe
         .header()
         .forEach((name, values) -> {
-          if (isOrigin || !CREDENTIALS.contains(name.toLowerCase(Locale.ROOT))) {
+          if (isOrigin || !CREDENTIALS.contains(Ascii.lower(name))) {
             headers.set(name, values);
           }
         });

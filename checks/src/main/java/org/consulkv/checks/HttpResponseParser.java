@@ -3,10 +3,10 @@ package org.consulkv.checks;
 import io.netty.buffer.ByteBuf;
 import io.netty.util.ByteProcessor;
 import java.nio.charset.StandardCharsets;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.consulkv.base.text.Ascii;
 
 /// Parses the response to a health check. The status line must be valid; any error after it only
 /// shortens the body, because a check tests whether a service answers and not whether the answer is
@@ -126,11 +126,11 @@ final class HttpResponseParser {
       return;
     }
     int colon = text.indexOf(':');
-    String name = colon < 0 ? "" : text.substring(0, colon).strip().toLowerCase(Locale.ROOT);
+    String name = colon < 0 ? "" : Ascii.lower(text.substring(0, colon).strip());
     String value = text.substring(colon + 1).strip();
     switch (name) {
       case "location" -> location = location.or(() -> Optional.of(utf8(value)));
-      case "transfer-encoding" -> chunked |= value.toLowerCase(Locale.ROOT).endsWith("chunked");
+      case "transfer-encoding" -> chunked |= Ascii.lower(value).endsWith("chunked");
       case "content-length" -> left = number(value, 10).orElse(left);
       default -> {}
     }

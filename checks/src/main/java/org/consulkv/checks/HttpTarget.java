@@ -5,7 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HexFormat;
-import java.util.Locale;
+import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.HostPort;
 
 /// The URL of an HTTP check, parsed as leniently as by Go's clients: characters that are invalid in
@@ -125,7 +125,7 @@ record HttpTarget(
   private static String schemeOf(String url) {
     int colon = url.indexOf(':');
     String scheme = colon < 0 ? "" : url.substring(0, colon);
-    return scheme.matches("[A-Za-z][A-Za-z0-9+.-]*") ? scheme.toLowerCase(Locale.ROOT) : "";
+    return scheme.matches("[A-Za-z][A-Za-z0-9+.-]*") ? Ascii.lower(scheme) : "";
   }
 
   private static HostPort hostPort(String host, boolean tls) throws MalformedUrlException {

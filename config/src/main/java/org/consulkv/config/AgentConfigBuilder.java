@@ -6,9 +6,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.consulkv.base.text.Ascii;
 import org.consulkv.config.AgentConfig.LeaveConfig;
 import org.consulkv.config.AgentConfig.ProcessConfig;
 import org.consulkv.config.AgentConfig.QueryConfig;
@@ -254,7 +254,7 @@ final class AgentConfigBuilder {
         values.duration("log_rotate_duration", defaults.rotateDuration()),
         values.integer("log_rotate_max_files", defaults.rotateMaxFiles()),
         values.flag("enable_syslog", defaults.syslog()),
-        values.text("syslog_facility", defaults.syslogFacility()).toUpperCase(Locale.ROOT));
+        Ascii.upper(values.text("syslog_facility", defaults.syslogFacility())));
   }
 
   private TelemetryConfig telemetry() {

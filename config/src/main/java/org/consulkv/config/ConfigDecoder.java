@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.config.KeySpec.Kind;
 import org.consulkv.config.Settings.Setting;
@@ -77,7 +78,7 @@ final class ConfigDecoder {
   /// Key names are not case-sensitive. The one key that contains a dot has an underscore in the
   /// schema.
   private static String normalizedName(String name) {
-    return name.equals("disable_compat_1.9") ? "disable_compat_1_9" : name.toLowerCase(Locale.ROOT);
+    return name.equals("disable_compat_1.9") ? "disable_compat_1_9" : Ascii.lower(name);
   }
 
   private void value(String path, KeySpec spec, SyntaxNode node, Settings into) {

@@ -4,9 +4,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.config.ConfigInput.FlagValue;
 import org.consulkv.config.KeySpec.Kind;
@@ -107,7 +107,7 @@ public final class ConfigFlags {
 
   /// @throws ConfigException if the value is not a boolean
   public static boolean bool(FlagValue flag) {
-    return switch (flag.value().toLowerCase(Locale.ROOT)) {
+    return switch (Ascii.lower(flag.value())) {
       case "true", "1", "t" -> true;
       case "false", "0", "f" -> false;
       default -> throw invalid(flag, "parse error");

@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import org.consulkv.base.text.Ascii;
+import org.consulkv.base.text.FoldedName;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.config.address.IpAddresses;
 
@@ -60,8 +62,7 @@ final class DnsConfigBuilder {
     Optional<String> domain =
         values.text("alt_domain").map(text -> text.endsWith(".") ? text : text + ".");
     List<String> taken = List.of("service", "connect", "node", "query", "addr", datacenter);
-    if (domain.isPresent()
-        && taken.contains(domain.get().split("\\.", -1)[0].toLowerCase(Locale.ROOT))) {
+    if (domain.isPresent() && taken.contains(Ascii.lower(domain.get().split("\\.", -1)[0]))) {
       throw new ConfigException(
           "alt_domain cannot start with {service,connect,node,query,addr," + datacenter + "}");
     }
@@ -112,7 +113,7 @@ final class DnsConfigBuilder {
         .map("dns_config.service_ttl", Map.of())
         .forEach((service, ttl) -> {
           try {
-            ttls.put(service.toLowerCase(Locale.ROOT), GoDuration.parse(ttl));
+            ttls.put(FoldedName.fold(service), GoDuration.parse(ttl));
           } catch (IllegalArgumentException e) {
             throw new ConfigException(
                 String.format(

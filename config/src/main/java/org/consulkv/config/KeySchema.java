@@ -8,11 +8,11 @@ import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.util.HashMap;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.consulkv.base.text.Ascii;
 import org.consulkv.config.KeySpec.Kind;
 import org.consulkv.config.KeySpec.State;
 import org.consulkv.runtime.Invariant;
@@ -73,9 +73,9 @@ final class KeySchema {
     String[] state = line.substring(kindEnd + 1).split(":", 2);
     return new KeySpec(
         name,
-        Kind.valueOf(kind.toUpperCase(Locale.ROOT)),
+        Kind.valueOf(Ascii.upper(kind)),
         block,
-        State.valueOf(state[0].toUpperCase(Locale.ROOT)),
+        State.valueOf(Ascii.upper(state[0])),
         state.length == 2 ? state[1] : null);
   }
 

@@ -1,7 +1,7 @@
 package org.consulkv.config;
 
-import java.util.Locale;
 import java.util.Optional;
+import org.consulkv.base.text.Ascii;
 
 /// The severity of log messages, lowest first.
 public enum LogLevel {
@@ -13,7 +13,7 @@ public enum LogLevel {
 
   /// Parses a configured level, in any case; `err` is accepted for `error`.
   public static Optional<LogLevel> parse(String text) {
-    return switch (text.toUpperCase(Locale.ROOT)) {
+    return switch (Ascii.upper(text)) {
       case "TRACE" -> Optional.of(TRACE);
       case "DEBUG" -> Optional.of(DEBUG);
       case "INFO" -> Optional.of(INFO);

@@ -4,6 +4,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import org.consulkv.base.text.Ascii;
 
 final class NodeConfigBuilder {
   private static final Pattern DATACENTER = Pattern.compile("[a-z0-9_-]+");
@@ -41,7 +42,7 @@ final class NodeConfigBuilder {
   }
 
   private String datacenter(String key, String defaultValue) {
-    String name = values.text(key).orElse(defaultValue).toLowerCase(Locale.ROOT);
+    String name = Ascii.lower(values.text(key).orElse(defaultValue));
     if (!DATACENTER.matcher(name).matches()) {
       throw new ConfigException(
           key
@@ -53,7 +54,7 @@ final class NodeConfigBuilder {
   }
 
   private Optional<String> id() {
-    Optional<String> id = values.text("node_id").map(text -> text.toLowerCase(Locale.ROOT));
+    Optional<String> id = values.text("node_id").map(Ascii::lower);
     id.ifPresent(text -> {
       if (!UUID.matcher(text).matches()) {
         throw new ConfigException("node_id is not a UUID: \"" + text + '"');

@@ -1,8 +1,8 @@
 package org.consulkv.config;
 
 import java.util.List;
-import java.util.Locale;
 import java.util.stream.Stream;
+import org.consulkv.base.text.Ascii;
 import org.consulkv.config.TlsConfig.RpcTlsConfig;
 
 /// Builds the TLS settings of HTTPS (`tls.https`) and of connections between agents
@@ -100,7 +100,7 @@ final class TlsConfigBuilder {
   }
 
   private static List<String> protocols(String least) {
-    return switch (least.toLowerCase(Locale.ROOT)) {
+    return switch (Ascii.lower(least)) {
       case "", "tls_auto", "tlsv1_2", "tls12" -> TlsConfig.DEFAULT.protocols();
       case "tlsv1_3", "tls13" -> List.of("TLSv1.3");
       case "tlsv1_0", "tls10" -> List.of("TLSv1", "TLSv1.1", "TLSv1.2", "TLSv1.3");

@@ -3,6 +3,7 @@ package org.consulkv.config;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import org.consulkv.base.text.Ascii;
 import org.consulkv.config.KeySpec.State;
 import org.consulkv.config.Settings.Setting;
 
@@ -58,7 +59,7 @@ final class UnsupportedProtection {
   private static boolean asksForSomething(Object value) {
     return switch (value) {
       case Boolean flag -> flag;
-      case String text -> !NEUTRAL.contains(text.toLowerCase(Locale.ROOT));
+      case String text -> !NEUTRAL.contains(Ascii.lower(text));
       case Map<?, ?> block -> isEnabled(block);
       case List<?> blocks -> blocks.stream().anyMatch(UnsupportedProtection::asksForSomething);
       default -> true;

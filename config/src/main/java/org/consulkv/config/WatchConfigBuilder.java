@@ -4,9 +4,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.config.WatchConfig.Handler;
 import org.jspecify.annotations.Nullable;
@@ -111,8 +111,7 @@ final class WatchConfigBuilder {
   private static Handler http(ConfigBlock block) {
     Map<String, Object> fields = new HashMap<>();
     if (block.any("http_handler_config") instanceof Map<?, ?> map) {
-      map.forEach(
-          (name, value) -> fields.put(String.valueOf(name).toLowerCase(Locale.ROOT), value));
+      map.forEach((name, value) -> fields.put(Ascii.lower(String.valueOf(name)), value));
     }
     String path = text(fields, "path", "");
     if (!path.startsWith("http://") && !path.startsWith("https://")) {

@@ -10,6 +10,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.consulkv.base.text.AddressFormat;
+import org.consulkv.base.text.Ascii;
 import org.consulkv.http.access.Permission;
 import org.consulkv.http.audit.AuditedExchange;
 import org.consulkv.http.forward.RequestOrigin;
@@ -390,7 +391,7 @@ public final class ApiCall implements RequestHandler {
       return given;
     }
     String authorization = header(HttpHeaderNames.AUTHORIZATION);
-    return authorization.regionMatches(true, 0, "Bearer ", 0, 7)
+    return Ascii.startsWith(authorization, "Bearer ")
         ? authorization.substring(7).strip().split("\\s+", 2)[0]
         : "";
   }

@@ -158,12 +158,12 @@ class ConnectRoutesTest {
             service_prefix "" { policy = "write" intentions = "write" }
             service "vault" { policy = "deny" }
             """);
-    for (String destination : List.of("*", "default/vault")) {
+    for (String destination : List.of("*", "default/vault", "VAULT")) {
       assertThat(send("PUT", exact("b", destination), token, ALLOW).status()).isEqualTo(403);
     }
     assertThat(send("DELETE", "/v1/config/service-intentions/*", token, "").status())
         .isEqualTo(403);
-    assertThat(send("PUT", exact("b", "VAULT"), token, ALLOW).text()).contains("only in case");
+
     assertThat(send("PUT", exact("b", "va*"), token, ALLOW).text()).contains("partial values");
     String entry =
         "{'Kind':'service-intentions','Name':'VAULT','Sources':[{'Name':'b','Action':'allow'}]}";
@@ -295,7 +295,7 @@ class ConnectRoutesTest {
     assertThat(send("GET", leaf + "own", token, "").header("X-Cache")).isEqualTo("MISS");
     assertThat(send("GET", leaf + "own", token, "").header("X-Cache")).isEqualTo("HIT");
     assertThat(send("GET", leaf + "own", "", "").status()).isEqualTo(403);
-    assertThat(send("GET", leaf + "OWN", token, "").status()).isEqualTo(403);
+    assertThat(send("GET", leaf + "other", token, "").status()).isEqualTo(403);
   }
 
   @Test

@@ -90,12 +90,12 @@ class ResourcePermissionsTest {
           """
           catalog/connect/db | node:n:read service:px:read | service:db:read | px
           health/connect/db | node:n:read service:px:read | service:db:read | px
-          catalog/connect/DB | node:n:read service:px:read service:DB:read | service:db:read | px
-          health/connect/DB | node:n:read service:px:read service:DB:read | service:db:read | px
-          query/upper/execute | node:n:read service:px:read service:DB:read | service:db:read | px
+          catalog/connect/DB | node:n:read service:px:read | service:db:read | px
+          health/connect/DB | node:n:read service:px:read | service:db:read | px
+          query/upper/execute | node:n:read service:px:read | service:db:read | px
           health/ingress/web | node:g:read service:gw:read | service:web:read | gw
-          health/ingress/WEB | node:g:read service:gw:read service:WEB:read | service:web:read | gw
-          catalog/gateway-services/GW | service:GW:read service:web:read | service:gw:read | web
+          health/ingress/WEB | node:g:read service:gw:read | service:web:read | gw
+          catalog/gateway-services/GW | service:web:read | service:gw:read | web
           kv/?keys&separator=/ | key:top/:read | key:top/sub/key:read | top/
           kv/top/?keys&separator=/ | key:other:read | key:top/sub/key:READ | top/sub/
           internal/ui/nodes?filter=Services.Service==px | node:n:read | service:px:read | 10.0.0.1
@@ -120,13 +120,13 @@ class ResourcePermissionsTest {
     "internal/ui/gateway-services-nodes/%s, gw",
     "internal/ui/gateway-intentions/%s, gw"
   })
-  void requiresPermissionForTheStoredNameOfAnEntry(String path, String stored) {
+  void appliesARuleToEverySpellingOfAnEntry(String path, String stored) {
     String requested = stored.toUpperCase(Locale.ROOT);
-    String rule = "service:" + requested + ":read";
     String request = "GET " + path.formatted(requested);
-    assertThat(send(token(rule + " service:" + stored + ":read"), request, "").status())
-        .isEqualTo(200);
-    assertThat(send(token(rule), request, "").status()).isEqualTo(403);
+    String denied = "service:" + requested + ":read service:" + stored + ":deny";
+
+    assertThat(send(token("service:" + stored + ":read"), request, "").status()).isEqualTo(200);
+    assertThat(send(token(denied), request, "").status()).isEqualTo(403);
   }
 
   @ParameterizedTest
@@ -139,43 +139,18 @@ class ResourcePermissionsTest {
           splits | splitter | 'Splits':[{'Weight':100,'Service':'%s'}]
           routes | router | 'Routes':[{'Destination':{'Service':'%s'}}]
           """)
-  void hidesAChainThatRefersToADeniedServiceInAnotherCase(String name, String kind, String target) {
+  void hidesAChainWithTheEntriesOfAServiceThatTheCallerMayNotRead(
+      String name, String kind, String target) {
     String entry = "{'Kind':'service-" + kind + "','Name':'" + name + "'," + target + "}";
     String chain = "GET discovery-chain/" + name;
-    String rules = "service:" + name + ":write service:ROUTED:read";
-    assertThat(send(token(rules), "PUT config", entry.formatted("ROUTED")).status()).isEqualTo(403);
-    assertThat(
-            send(token(rules + " service:routed:read"), "PUT config", entry.formatted("ROUTED"))
-                .status())
-        .isEqualTo(200);
+    String rules = "service:" + name + ":write";
+
+    manage("PUT config", entry.formatted("routed"));
     assertThat(send(token(rules), chain, "").status()).isEqualTo(403);
     assertThat(send(token(rules + " service:routed:read"), chain, "").text()).contains("1m17s");
 
-    // Whoever wrote the stored name was permitted to read that service, and chose to refer to it.
-    manage("PUT config", entry.formatted("routed"));
-    assertThat(send(token(rules), chain, "").text()).contains("1m17s");
-  }
-
-  @Test
-  void refusesToDeleteAnEntryOfADeniedServiceInAnotherCase() {
-    manage("PUT config", "{'Kind':'service-resolver','Name':'shared'}");
-    manage("PUT config", "{'Kind':'service-defaults','Name':'SHARED','Protocol':'http'}");
-    String delete = "DELETE config/service-defaults/SHARED";
-    assertThat(send(token("service:SHARED:write"), delete, "").status()).isEqualTo(403);
-    assertThat(send(token("service:SHARED:write service:shared:write"), delete, "").status())
-        .isEqualTo(200);
-  }
-
-  @Test
-  void refusesAnEntryForADeniedServiceInAnotherCase() {
-    manage("PUT config", "{'Kind':'service-resolver','Name':'owned'}");
-    String entry = "{'Kind':'service-defaults','Name':'OWNED','Protocol':'http'}";
-    assertThat(send(token("service:OWNED:write service:owned:read"), "PUT config", entry).status())
-        .isEqualTo(403);
-    assertThat(send(token("service:owned:read"), "GET discovery-chain/owned", "").status())
-        .isEqualTo(200);
-    assertThat(send(token("service:OWNED:write service:owned:write"), "PUT config", entry).status())
-        .isEqualTo(200);
+    manage("PUT config", entry.formatted("without-entries"));
+    assertThat(send(token(rules), chain, "").status()).isEqualTo(200);
   }
 
   @ParameterizedTest

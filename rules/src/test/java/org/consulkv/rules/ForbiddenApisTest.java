@@ -51,6 +51,16 @@ class ForbiddenApisTest {
     assertThat(violations(others, "renames.txt")).isEmpty();
   }
 
+  /// Lookups and ACL rules must agree on which spellings are one name.
+  @Test
+  void modulesThatHandleNamesDoNotUseTheCaseTablesOfTheJdk() throws Exception {
+    List<Path> modules =
+        Stream.of("state", "server", "gossip", "checks", "config", "agent", "http", "dns")
+            .map(Repository::module)
+            .toList();
+    assertThat(violations(modules, "case.txt")).isEmpty();
+  }
+
   private static List<String> violations(List<Path> modules, String list, String... bundled)
       throws IOException, ParseException {
     var found = new ArrayList<String>();

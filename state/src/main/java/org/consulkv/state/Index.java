@@ -1,8 +1,8 @@
 package org.consulkv.state;
 
-import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
+import org.consulkv.base.text.FoldedName;
 import org.consulkv.runtime.Bytes;
 import org.jspecify.annotations.Nullable;
 
@@ -55,14 +55,24 @@ public final class Index<T, K> {
     return new Index<>(name, true, keyOf, encode);
   }
 
-  /// Encodes names as a key. Case is ignored. Each name ends with a zero byte, so that no key is a
-  /// prefix of another.
+  /// Encodes names as a key, by their [FoldedName]. Each name ends with a zero byte and contains
+  /// none, so no key is a prefix of another with as many parts. Keys sort like their names.
   public static Bytes nameKey(String... parts) {
     StringBuilder joined = new StringBuilder();
     for (String part : parts) {
-      joined.append(part.toLowerCase(Locale.ROOT)).append('\0');
+      joined.append(escaped(part)).append('\0');
     }
     return Bytes.utf8(joined.toString());
+  }
+
+  /// The prefix of the keys of all names that start with this text.
+  public static Bytes namePrefix(String start) {
+    return Bytes.utf8(escaped(start));
+  }
+
+  /// Stored names have no control characters, but those in lookups may.
+  private static String escaped(String name) {
+    return FoldedName.fold(name).replace("\1", "\1\2").replace("\0", "\1\1");
   }
 
   /// Encodes a number so that the order of the bytes is that of the numbers.

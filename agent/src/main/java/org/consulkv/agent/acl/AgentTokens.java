@@ -8,12 +8,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.consulkv.agent.AgentException;
 import org.consulkv.base.file.DurableFiles;
+import org.consulkv.base.text.Ascii;
 import org.consulkv.config.AclConfig;
 import org.consulkv.config.AclTokensConfig;
 import org.consulkv.config.AgentConfig;
@@ -61,7 +61,7 @@ public final class AgentTokens {
     }
 
     private String word() {
-      return name().toLowerCase(Locale.ROOT);
+      return Ascii.lower(name());
     }
   }
 

@@ -4,10 +4,10 @@ import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import org.consulkv.agent.AgentException;
+import org.consulkv.base.text.Ascii;
 import org.consulkv.gossip.net.GossipPool;
 import org.consulkv.gossip.swim.Address;
 
@@ -77,7 +77,7 @@ final class JoinAttempt {
   }
 
   private static String describe(Address address, String message) {
-    String text = message.toLowerCase(Locale.ROOT);
+    String text = Ascii.lower(message);
     if (text.contains("refused:") || text.contains("connection refused")) {
       return "dial tcp " + address + ": connect: connection refused";
     } else if (text.contains("timed out")) {

@@ -3,7 +3,6 @@ package org.consulkv.agent.cluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -19,6 +18,7 @@ import org.consulkv.agent.Member;
 import org.consulkv.agent.lifecycle.DataDirectory;
 import org.consulkv.agent.lifecycle.ServerPort;
 import org.consulkv.agent.metrics.Metrics;
+import org.consulkv.base.text.Ascii;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.gossip.net.GossipPool;
 import org.consulkv.gossip.net.PoolConfig;
@@ -73,7 +73,7 @@ final class Pool implements AutoCloseable {
     KeyringFile keys = KeyringFile.of(config.gossip().encrypt(), directory, inWan);
     Pool pool =
         start(
-            network.toUpperCase(Locale.ROOT),
+            Ascii.upper(network),
             PoolSettings.of(
                 config,
                 parts.identity().nodeId(),

@@ -5,12 +5,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.regex.Pattern;
 import org.consulkv.agent.AgentException;
 import org.consulkv.base.file.DurableFiles;
+import org.consulkv.base.text.Ascii;
 import org.consulkv.config.NodeConfig;
 import org.consulkv.runtime.RandomSource;
 
@@ -46,7 +46,7 @@ public final class NodeId {
       return Optional.empty();
     }
     try {
-      String id = Files.readString(file).strip().toLowerCase(Locale.ROOT);
+      String id = Ascii.lower(Files.readString(file).strip());
       if (!UUID_FORMAT.matcher(id).matches()) {
         throw new AgentException(
             "the node id in "

@@ -7,6 +7,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.util.Locale;
 import org.consulkv.agent.AgentException;
+import org.consulkv.base.text.Ascii;
 
 /// The port for calls from other agents.
 public final class ServerPort {
@@ -32,7 +33,7 @@ public final class ServerPort {
         Locale.ROOT,
         "listen tcp %s: bind: %s",
         address,
-        inUse ? "address already in use" : message.toLowerCase(java.util.Locale.ROOT));
+        inUse ? "address already in use" : Ascii.lower(message));
   }
 
   private static ServerSocket bind(String host, int port) {

@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.consulkv.agent.local.LocalChangeNotifier.Subscription;
+import org.consulkv.base.text.FoldedName;
 import org.consulkv.checks.AliasSource;
 import org.consulkv.checks.CheckDefinition;
 import org.consulkv.checks.CheckStatus;
@@ -28,7 +29,7 @@ public final class LocalAliasSource implements AliasSource {
   public AliasWatch watch(
       CheckDefinition check, Probe.Alias target, Consumer<Optional<List<Aliased>>> changed) {
     boolean isLocal =
-        target.node().isEmpty() || target.node().equalsIgnoreCase(state.node().name());
+        target.node().isEmpty() || FoldedName.same(target.node(), state.node().name());
     if (!isLocal) {
       return catalog.watch(target, changed);
     }

@@ -16,6 +16,7 @@ import org.consulkv.agent.local.CatalogItem.OfCheck;
 import org.consulkv.agent.local.CatalogItem.OfNode;
 import org.consulkv.agent.local.CatalogItem.OfService;
 import org.consulkv.agent.local.SyncPlan.SyncStep;
+import org.consulkv.base.text.Ascii;
 import org.consulkv.checks.CheckDefinition;
 import org.consulkv.checks.CheckStatus;
 import org.consulkv.runtime.Clock;
@@ -327,6 +328,6 @@ public final class LocalState {
   }
 
   private boolean belongsToOther(Node found) {
-    return !found.id().isEmpty() && !found.id().equalsIgnoreCase(node.id());
+    return !found.id().isEmpty() && !Ascii.same(found.id(), node.id());
   }
 }

@@ -6,6 +6,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.config.LogLevel;
 
@@ -48,7 +49,7 @@ record LogLine(
   /// An object with `@level`, `@message`, `@module`, `@timestamp` and the details, and a line feed.
   String json(ZoneId zone) {
     StringBuilder out = new StringBuilder(240);
-    out.append("{\"@level\":\"").append(level.name().toLowerCase(Locale.ROOT));
+    out.append("{\"@level\":\"").append(Ascii.lower(level.name()));
     field(out.append('"'), "@message", message);
     field(out, "@module", module);
     field(out, "@timestamp", JSON_TIME.format(time.atZone(zone)));

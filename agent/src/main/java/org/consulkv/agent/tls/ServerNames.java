@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.consulkv.base.text.Ascii;
 import org.consulkv.config.NodeConfig;
 import org.consulkv.consensus.rpc.RpcTls;
 
@@ -35,12 +36,11 @@ public final class ServerNames {
             .toList();
     if (names.isEmpty()) {
       return Stream.of(certificate.getSubjectX500Principal().getName().split("(?<!\\\\),", -1))
-          .anyMatch(("CN=" + server)::equalsIgnoreCase);
+          .anyMatch(it -> Ascii.same("CN=" + server, it));
     }
     String wildcard = "*." + server.datacenter() + "." + server.domain();
     return names.stream()
-        .anyMatch(
-            name -> name.equalsIgnoreCase(server.toString()) || name.equalsIgnoreCase(wildcard));
+        .anyMatch(name -> Ascii.same(name, server.toString()) || Ascii.same(name, wildcard));
   }
 
   /// Whether a DNS name would match a server of any datacenter.

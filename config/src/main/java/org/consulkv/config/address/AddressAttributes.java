@@ -3,10 +3,10 @@ package org.consulkv.config.address;
 import java.math.BigInteger;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.consulkv.base.text.AddressFormat;
+import org.consulkv.base.text.Ascii;
 
 /// The attributes (`attr`) and arithmetic (`math`) of an address in a template.
 final class AddressAttributes {
@@ -30,7 +30,7 @@ final class AddressAttributes {
   String attribute(String name) {
     boolean ipv4 = address.isIpv4();
     boolean edges = ipv4 && address.prefixLength() < 31; // network and broadcast address
-    return switch (name.toLowerCase(Locale.ROOT)) {
+    return switch (Ascii.lower(name)) {
       case "address", "host" -> address.text();
       case "binary" -> padded(2, bits);
       case "first_usable" -> text(edges ? first.add(BigInteger.ONE) : first);
@@ -54,7 +54,7 @@ final class AddressAttributes {
   }
 
   private String attributeOfIpVersion(String name) {
-    String lower = name.toLowerCase(Locale.ROOT);
+    String lower = Ascii.lower(name);
     if (address.isIpv4() && lower.equals("broadcast")) {
       return text(last);
     }
@@ -76,7 +76,7 @@ final class AddressAttributes {
     }
     BigInteger number = new BigInteger(operand);
     BigInteger result =
-        switch (operation.toLowerCase(Locale.ROOT)) {
+        switch (Ascii.lower(operation)) {
           case "address" -> value.add(number).mod(BigInteger.ONE.shiftLeft(bits));
           case "network" -> {
             BigInteger start = operand.startsWith("-") ? last : first;

@@ -2,12 +2,12 @@ package org.consulkv.config.address;
 
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
+import org.consulkv.base.text.Ascii;
 
 /// The filters of an address template: `include` and `exclude`.
 final class AddressFilter {
@@ -30,7 +30,7 @@ final class AddressFilter {
 
   /// @throws AddressException if the filter is unknown or its value is invalid
   static Predicate<InterfaceAddress> of(String selector, String value) {
-    return switch (selector.toLowerCase(Locale.ROOT)) {
+    return switch (Ascii.lower(selector)) {
       case "address" -> matching(value, InterfaceAddress::text);
       case "flag", "flags" -> flagged(List.of(value.split("\\|", -1)));
       case "name" -> matching(value, InterfaceAddress::name);

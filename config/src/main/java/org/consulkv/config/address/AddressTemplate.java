@@ -4,11 +4,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.consulkv.base.text.Ascii;
 
 /// Evaluates templates in the syntax of go-sockaddr: `{{ GetPrivateIP }}`, `{{ GetInterfaceIP
 /// "eth0" }}`, or `{{ GetAllInterfaces | include "network" "10.0.0.0/8" | attr "address" }}`.
@@ -214,7 +214,7 @@ public final class AddressTemplate {
     }
 
     private static Comparator<InterfaceAddress> ascending(String key) {
-      return switch (key.toLowerCase(Locale.ROOT)) {
+      return switch (Ascii.lower(key)) {
         case "address" ->
             ascending("type")
                 .thenComparing(

@@ -7,8 +7,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
+import org.consulkv.base.text.Ascii;
+import org.consulkv.base.text.FoldedName;
 import org.consulkv.server.catalog.MeshValidator;
 import org.consulkv.server.hcl.JsonSyntaxParser;
 import org.consulkv.server.hcl.SyntaxException;
@@ -43,7 +44,7 @@ public record ProxyDefaults(Fields global, Map<String, Fields> services) {
       if (entry.kind().equals(PROXY_DEFAULTS)) {
         global = entry.data();
       } else if (entry.kind().equals(SERVICE_DEFAULTS)) {
-        services.put(entry.name().toLowerCase(Locale.ROOT), entry.data());
+        services.put(FoldedName.fold(entry.name()), entry.data());
       }
     }
     return new ProxyDefaults(global, services);
@@ -77,7 +78,7 @@ public record ProxyDefaults(Fields global, Map<String, Fields> services) {
   }
 
   private Fields defaultsOf(String service) {
-    return services.getOrDefault(service.toLowerCase(Locale.ROOT), Fields.NONE);
+    return services.getOrDefault(FoldedName.fold(service), Fields.NONE);
   }
 
   private static void putProtocol(Map<String, @Nullable Object> config, Fields defaults) {
@@ -125,7 +126,7 @@ public record ProxyDefaults(Fields global, Map<String, Fields> services) {
     Fields all = serviceDefaults.object("UpstreamConfig");
     List<Fields> configs = new ArrayList<>(List.of(all.object("Defaults")));
     all.objects("Overrides").stream()
-        .filter(override -> override.text("Name").equalsIgnoreCase(upstream))
+        .filter(override -> FoldedName.same(override.text("Name"), upstream))
         .forEach(configs::add);
     return configs;
   }
@@ -144,7 +145,7 @@ public record ProxyDefaults(Fields global, Map<String, Fields> services) {
   /// Returns `connect_timeout_ms` for `ConnectTimeoutMs` and `envoy_listener_json` for
   /// `EnvoyListenerJSON`.
   private static String snakeCase(String name) {
-    return name.replaceAll("(?<=[a-z])(?=[A-Z])", "_").toLowerCase(Locale.ROOT);
+    return Ascii.lower(name.replaceAll("(?<=[a-z])(?=[A-Z])", "_"));
   }
 
   /// @param own a JSON object whose fields take precedence

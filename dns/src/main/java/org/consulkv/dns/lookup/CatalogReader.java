@@ -56,11 +56,7 @@ final class CatalogReader {
 
   List<Health> connectHealth(String service) {
     List<Health> proxies = readable(CatalogQueries.connectHealth(snapshot, watches, service));
-    return caller.allows(Resource.SERVICE, Access.READ, service)
-        ? proxies.stream()
-            .filter(proxy -> CatalogPermissions.mayReadDestination(caller, proxy.service()))
-            .toList()
-        : List.of();
+    return caller.allows(Resource.SERVICE, Access.READ, service) ? proxies : List.of();
   }
 
   private List<Health> readable(Indexed<List<Health>> found) {

@@ -5,8 +5,8 @@ import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
+import org.consulkv.base.text.FoldedName;
 import org.consulkv.dns.lookup.Answer.Order;
 import org.consulkv.dns.lookup.Answer.RecordGroup;
 import org.consulkv.dns.lookup.ParsedName.Apex;
@@ -180,7 +180,7 @@ public final class Lookup {
 
   private static boolean hasTag(Service service, String tag) {
     return service.tags() != null
-        && service.tags().stream().anyMatch(one -> one.toLowerCase(Locale.ROOT).equals(tag));
+        && service.tags().stream().anyMatch(one -> FoldedName.same(one, tag));
   }
 
   private Answer query(

@@ -4,9 +4,9 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import org.consulkv.base.text.FoldedName;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.config.DnsConfig;
 import org.consulkv.config.NodeConfig;
@@ -94,8 +94,7 @@ public final class Zone {
     List<String> labels = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
       byte[] label = name.getLabel(i);
-      labels.add(
-          new String(label, 1, label.length - 1, StandardCharsets.UTF_8).toLowerCase(Locale.ROOT));
+      labels.add(FoldedName.fold(new String(label, 1, label.length - 1, StandardCharsets.UTF_8)));
     }
     return labels;
   }
@@ -159,7 +158,7 @@ public final class Zone {
   /// The TTL of answers about a service: the one configured for its name, else for the longest
   /// prefix of it.
   long serviceTtl(String service) {
-    String name = service.toLowerCase(Locale.ROOT);
+    String name = FoldedName.fold(service);
     Map<String, Duration> ttls = config.serviceTtls();
     Duration exact = ttls.get(name);
     for (int end = name.length(); exact == null && end >= 0; end--) {

@@ -28,7 +28,7 @@ class ConnectNameTest {
   }
 
   @Test
-  void checksTheStoredDestinationIfItsCaseDiffers() {
+  void appliesARuleToEverySpellingOfTheDestination() {
     Proxy proxy = new Proxy("DB", "", "", 0, "", "", 0, false, "", "", "", List.of());
     catalog.instance(
         Service.of("node1", "px", "px", 80).toBuilder()

@@ -1,8 +1,8 @@
 package org.consulkv.http.access;
 
-import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.consulkv.base.text.Ascii;
 import org.consulkv.http.ApiCall;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;
@@ -79,7 +79,7 @@ public record Permission(Kind kind, String needs, Consumer<ApiCall> check) {
       ErrorKind kind,
       String message) {
     return rule(
-        resource.word() + ":" + access.name().toLowerCase(Locale.ROOT),
+        resource.word() + ":" + Ascii.lower(access.name()),
         call -> {
           if (!call.caller().allows(resource, access, name.apply(call))) {
             throw new ApiException(kind, message);

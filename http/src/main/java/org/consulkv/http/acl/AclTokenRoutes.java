@@ -3,6 +3,7 @@ package org.consulkv.http.acl;
 import static org.consulkv.http.Route.Trait.ERRORS_CARRY_META;
 
 import java.util.Optional;
+import org.consulkv.base.text.Ascii;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.Route;
 import org.consulkv.http.Routes;
@@ -83,7 +84,7 @@ final class AclTokenRoutes {
       return;
     }
     AclId accessor = AclRequests.id(path, failure);
-    if (!asked.accessor().isEmpty() && !asked.accessor().equalsIgnoreCase(path)) {
+    if (!asked.accessor().isEmpty() && !Ascii.same(asked.accessor(), path)) {
       throw AclRequests.badRequest("Token Accessor ID in URL and payload do not match");
     }
     requests.write(call, () -> writes.updateToken(accessor, asked), token -> answer(call, token));

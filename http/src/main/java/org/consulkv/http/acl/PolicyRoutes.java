@@ -3,6 +3,7 @@ package org.consulkv.http.acl;
 import static org.consulkv.http.Route.Trait.ERRORS_CARRY_META;
 
 import java.util.Optional;
+import org.consulkv.base.text.Ascii;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.Routes;
 import org.consulkv.http.access.Permission;
@@ -86,7 +87,7 @@ final class PolicyRoutes {
     String path = AclRequests.required(call, "policy ID");
     NewPolicy asked = policy(call);
     AclId id = AclRequests.id(path, POLICY_LOOKUP);
-    if (!asked.id().isEmpty() && !asked.id().equalsIgnoreCase(path)) {
+    if (!asked.id().isEmpty() && !Ascii.same(asked.id(), path)) {
       throw AclRequests.badRequest("Policy ID in URL and payload do not match");
     }
     requests.write(
@@ -135,7 +136,7 @@ final class PolicyRoutes {
     String path = AclRequests.required(call, "role ID");
     NewRole asked = role(call);
     AclId id = AclRequests.id(path, ROLE_LOOKUP);
-    if (!asked.id().isEmpty() && !asked.id().equalsIgnoreCase(path)) {
+    if (!asked.id().isEmpty() && !Ascii.same(asked.id(), path)) {
       throw AclRequests.badRequest("Role ID in URL and payload do not match");
     }
     requests.write(

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.consulkv.base.text.FoldedName;
 import org.consulkv.http.access.ResultFilter;
 import org.consulkv.http.read.ReadResult;
 import org.consulkv.http.read.ResponseFormat;
@@ -136,7 +137,7 @@ final class TokenReads {
     }
 
     private boolean isFor(Token token) {
-      return token.grants().services().stream().anyMatch(it -> it.name().equals(service));
+      return token.grants().services().stream().anyMatch(it -> FoldedName.same(it.name(), service));
     }
   }
 }

@@ -3,7 +3,6 @@ package org.consulkv.http.agent;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -14,6 +13,7 @@ import org.consulkv.agent.AgentException;
 import org.consulkv.agent.AgentSelf;
 import org.consulkv.agent.Member;
 import org.consulkv.agent.acl.AgentTokens;
+import org.consulkv.base.text.Ascii;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.Routes;
 import org.consulkv.http.access.AccessControl;
@@ -171,7 +171,7 @@ public final class AgentRoutes {
     static boolean isPrometheus(String accept) {
       double text = 0;
       double json = 0;
-      for (String range : accept.toLowerCase(Locale.ROOT).split(",", -1)) {
+      for (String range : Ascii.lower(accept).split(",", -1)) {
         int end = range.indexOf(';');
         String type = (end < 0 ? range : range.substring(0, end)).strip();
         switch (type) {

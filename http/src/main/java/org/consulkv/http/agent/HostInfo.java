@@ -10,8 +10,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.LinkedHashMap;
-import java.util.Locale;
 import java.util.Map;
+import org.consulkv.base.text.Ascii;
 import org.jspecify.annotations.Nullable;
 
 /// Collects the information about the machine that `/v1/agent/host` returns.
@@ -49,7 +49,7 @@ final class HostInfo {
     long uptime = uptimeSeconds();
     host.put("uptime", uptime);
     host.put("bootTime", Instant.now().getEpochSecond() - uptime);
-    host.put("os", System.getProperty("os.name", "").toLowerCase(Locale.ROOT));
+    host.put("os", Ascii.lower(System.getProperty("os.name", "")));
     host.put("kernelVersion", System.getProperty("os.version", ""));
     host.put("kernelArch", System.getProperty("os.arch", ""));
     return host;

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import org.consulkv.agent.local.LocalService;
 import org.consulkv.agent.local.LocalState;
+import org.consulkv.base.text.FoldedName;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.Headers;
 import org.consulkv.http.Routes;
@@ -81,7 +82,7 @@ public final class LocalHealthRoutes {
     List<LocalHealth> all =
         state.services().stream()
             .map(LocalService::service)
-            .filter(service -> service.name().equals(name))
+            .filter(service -> FoldedName.same(service.name(), name))
             .map(service -> LocalHealth.of(state, service))
             .toList();
     LocalHealth.Status worst = LocalHealth.Status.PASSING;

@@ -1,8 +1,8 @@
 package org.consulkv.http.audit;
 
 import java.util.List;
-import java.util.Locale;
 import java.util.stream.Stream;
+import org.consulkv.base.text.Ascii;
 import org.consulkv.state.acl.AclEntry;
 import org.consulkv.state.acl.AuthMethod;
 import org.consulkv.state.acl.BindingRule;
@@ -56,6 +56,6 @@ public final class AuditResources {
   }
 
   private static String verb(Enum<?> verb) {
-    return verb.name().toLowerCase(Locale.ROOT).replace('_', '-');
+    return Ascii.lower(verb.name()).replace('_', '-');
   }
 }

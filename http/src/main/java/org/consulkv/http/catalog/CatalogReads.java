@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.consulkv.base.text.FoldedName;
 import org.consulkv.http.filter.Filter;
 import org.consulkv.http.read.ReadResult;
 import org.consulkv.http.read.ResponseFormat;
@@ -148,6 +149,6 @@ final class CatalogReads {
   /// Whether the service has all tags; their case is ignored.
   static boolean tagged(Service service, List<String> tags) {
     List<String> own = service.tags() == null ? List.of() : service.tags();
-    return tags.stream().allMatch(tag -> own.stream().anyMatch(tag::equalsIgnoreCase));
+    return tags.stream().allMatch(tag -> own.stream().anyMatch(it -> FoldedName.same(tag, it)));
   }
 }

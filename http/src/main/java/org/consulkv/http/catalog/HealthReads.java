@@ -5,9 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.consulkv.http.Headers;
@@ -30,8 +28,6 @@ final class HealthReads {
       ResponseFormat.list((json, check) -> CatalogJson.check(json, check, true));
   private static final ResponseFormat<List<Health>> INSTANCES =
       ResponseFormat.list(InstanceJson::health);
-  private static final ResponseFormat<List<IngressInstance>> INGRESS_INSTANCES =
-      ResponseFormat.list((json, instance) -> InstanceJson.health(json, instance.gateway()));
 
   private HealthReads() {}
 
@@ -157,32 +153,6 @@ final class HealthReads {
 
     private static boolean passes(Health health) {
       return health.checks().stream().allMatch(check -> check.status().equals(Check.PASSING));
-    }
-  }
-
-  /// An instance of an ingress gateway.
-  ///
-  /// @param destinations the stored names of the requested service
-  record IngressInstance(Health gateway, List<String> destinations) {}
-
-  /// Adds to the instances of ingress gateways what their authorization needs.
-  record IngressInstances(Instances query)
-      implements BlockingQuery<ReadResult<List<IngressInstance>>> {
-    @Override
-    public Indexed<ReadResult<List<IngressInstance>>> evaluate(
-        Snapshot snapshot, WatchSet watches) {
-      Indexed<ReadResult<List<Health>>> found = query.evaluate(snapshot, watches);
-      Map<String, List<String>> byGateway = new HashMap<>();
-      List<IngressInstance> instances = new ArrayList<>();
-      for (Health gateway : found.value().value()) {
-        List<String> destinations =
-            byGateway.computeIfAbsent(
-                gateway.service().name(),
-                name -> GatewayQueries.storedNames(snapshot, watches, name, query.service()));
-        instances.add(new IngressInstance(gateway, destinations));
-      }
-      return new Indexed<>(
-          found.index(), new ReadResult<>(instances, INGRESS_INSTANCES, query.pretty()));
     }
   }
 

@@ -60,7 +60,7 @@ public final class MeshRoutes {
         call,
         reading.cached(call, options, query),
         query,
-        ReadableResults.proxiesOf(name, ReadableResults.PROXY_INSTANCES));
+        ReadableResults.proxiesOf(name, ReadableResults.INSTANCES));
   }
 
   private void gatewayServices(ApiCall call) {
@@ -91,16 +91,10 @@ public final class MeshRoutes {
             ListOptions.of(call, CatalogSelectors.HEALTH),
             WanAddresses.of(call),
             call.pretty());
-    ReadOptions cached = reading.cached(call, options, query);
-    if (target == Target.INGRESS) {
-      reading.answer(
-          call,
-          cached,
-          new HealthReads.IngressInstances(query),
-          ReadableResults.proxiesOf(name, ReadableResults.INGRESS_HEALTH));
-    } else {
-      reading.answer(
-          call, cached, query, ReadableResults.proxiesOf(name, ReadableResults.PROXY_HEALTH));
-    }
+    reading.answer(
+        call,
+        reading.cached(call, options, query),
+        query,
+        ReadableResults.proxiesOf(name, ReadableResults.HEALTH));
   }
 }

@@ -33,32 +33,6 @@ final class ReadableResults {
   static final ResultFilter<List<Health>> HEALTH =
       ResultFilter.each(CatalogPermissions::mayRead, Resource.NODE, Resource.SERVICE);
 
-  static final ResultFilter<List<Instance>> PROXY_INSTANCES =
-      ResultFilter.each(
-          (caller, proxy) ->
-              CatalogPermissions.mayRead(caller, proxy)
-                  && CatalogPermissions.mayReadDestination(caller, proxy.service()),
-          Resource.NODE,
-          Resource.SERVICE);
-
-  static final ResultFilter<List<Health>> PROXY_HEALTH =
-      ResultFilter.each(
-          (caller, proxy) ->
-              CatalogPermissions.mayRead(caller, proxy)
-                  && CatalogPermissions.mayReadDestination(caller, proxy.service()),
-          Resource.NODE,
-          Resource.SERVICE);
-
-  /// Lookups ignore case and rules do not, so the stored name of the destination counts.
-  static final ResultFilter<List<HealthReads.IngressInstance>> INGRESS_HEALTH =
-      ResultFilter.each(
-          (caller, instance) ->
-              CatalogPermissions.mayRead(caller, instance.gateway())
-                  && instance.destinations().stream()
-                      .anyMatch(name -> caller.allows(Resource.SERVICE, Access.READ, name)),
-          Resource.NODE,
-          Resource.SERVICE);
-
   /// A node that the caller may not read is returned as if it did not exist.
   static final ResultFilter<Optional<NodeServices>> NODE =
       ResultFilter.of(ReadableResults::node, Resource.NODE, Resource.SERVICE);
@@ -74,8 +48,7 @@ final class ReadableResults {
                       caller,
                       all,
                       (authorizer, one) ->
-                          authorizer.allows(Resource.SERVICE, Access.READ, one.gateway())
-                              && authorizer.allows(Resource.SERVICE, Access.READ, one.service()))),
+                          authorizer.allows(Resource.SERVICE, Access.READ, one.service()))),
           Resource.SERVICE);
 
   private ReadableResults() {}

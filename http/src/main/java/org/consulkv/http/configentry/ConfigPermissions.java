@@ -8,10 +8,7 @@ import org.consulkv.server.acl.Access;
 import org.consulkv.server.acl.Authorizer;
 import org.consulkv.server.acl.Resource;
 import org.consulkv.server.intention.Intention;
-import org.consulkv.state.StateView;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.configentry.ConfigEntry;
-import org.consulkv.state.configentry.ConfigQueries;
 import org.consulkv.state.configentry.ConfigValue.Fields;
 
 /// Permissions for configuration entries: for the service if an entry concerns one service, for the
@@ -47,24 +44,6 @@ final class ConfigPermissions {
   /// requests.
   static boolean mayReadTargets(Authorizer caller, ConfigEntry entry) {
     return targets(entry).allMatch(name -> caller.allows(Resource.SERVICE, Access.READ, name));
-  }
-
-  /// Like [#mayWrite], for the stored spellings of the name. Lookups of entries are
-  /// case-insensitive and rules are not, so a write to `DB` would otherwise change `db`.
-  static boolean mayWriteStoredNames(Authorizer caller, StateView state, String kind, String name) {
-    Stream<String> stored =
-        resource(kind) == Resource.SERVICE
-            ? ConfigQueries.storedNames(state, WatchSet.NONE, name).stream()
-            : ConfigQueries.get(state, WatchSet.NONE, kind, name).value().stream()
-                .map(ConfigEntry::name);
-    return stored.allMatch(spelling -> mayWrite(caller, kind, spelling));
-  }
-
-  /// Like [#mayReadTargets], for the stored spellings of the targets.
-  static boolean mayReadStoredTargets(Authorizer caller, StateView state, ConfigEntry entry) {
-    return targets(entry)
-        .flatMap(name -> ConfigQueries.storedNames(state, WatchSet.NONE, name).stream())
-        .allMatch(name -> caller.allows(Resource.SERVICE, Access.READ, name));
   }
 
   private static Stream<String> targets(ConfigEntry entry) {

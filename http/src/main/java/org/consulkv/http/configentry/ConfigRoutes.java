@@ -1,7 +1,6 @@
 package org.consulkv.http.configentry;
 
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalLong;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.GoNumberParser;
@@ -21,16 +20,6 @@ import org.consulkv.state.configentry.ConfigValue.Fields;
 
 /// `/v1/config`.
 public final class ConfigRoutes {
-  /// The stored name may differ in case from the requested one.
-  private static final ResultFilter<Optional<ConfigEntry>> READABLE_ENTRY =
-      new ResultFilter<>(
-          ConfigPermissions.READABLE.passesAll(),
-          (caller, found) -> {
-            found.ifPresent(
-                entry -> require(ConfigPermissions.mayRead(caller, entry.kind(), entry.name())));
-            return found;
-          });
-
   private final ReadHandler reading;
   private final ConfigEntries entries;
   private final RequestRouting routing;
@@ -62,12 +51,10 @@ public final class ConfigRoutes {
     call.auditResources(() -> List.of(entry.kind() + ":" + entry.name()));
     require(ConfigPermissions.mayWrite(call.caller(), entry.kind(), entry.name()));
     require(ConfigPermissions.mayReadTargets(call.caller(), entry));
-    afterBarrier(
+    reading.afterBarrier(
         call,
-        entry.kind(),
-        entry.name(),
+        ReadOptions.PLAIN,
         () -> {
-          require(ConfigPermissions.mayReadStoredTargets(call.caller(), reading.snapshot(), entry));
           IntentionWrites.requireMatchingProtocol(reading.snapshot(), entry);
           call.follow(
               entries.put(entry, expectedIndex),
@@ -109,7 +96,8 @@ public final class ConfigRoutes {
       reading.answer(
           call, options, new ConfigReads.OfKind(kind, call.pretty()), ConfigPermissions.READABLE);
     } else {
-      reading.answer(call, options, new ConfigReads.One(kind, name, call.pretty()), READABLE_ENTRY);
+      reading.answer(
+          call, options, new ConfigReads.One(kind, name, call.pretty()), ResultFilter.none());
     }
   }
 
@@ -122,27 +110,9 @@ public final class ConfigRoutes {
     String kind = path.substring(0, slash);
     ConfigEntries.requireKind(kind, ErrorKind.BAD_REQUEST);
     routing.require(call);
-    require(ConfigPermissions.mayWrite(call.caller(), kind, path.substring(slash + 1)));
     String name = path.substring(slash + 1);
-    afterBarrier(
-        call,
-        kind,
-        name,
-        () ->
-            call.follow(
-                entries.delete(kind, name),
-                _ -> call.json(json -> ConfigJson.write(json, Fields.NONE))));
-  }
-
-  /// Runs a write if the caller also has permission for the stored spellings of its name.
-  private void afterBarrier(ApiCall call, String kind, String name, Runnable write) {
-    reading.afterBarrier(
-        call,
-        ReadOptions.PLAIN,
-        () -> {
-          require(
-              ConfigPermissions.mayWriteStoredNames(call.caller(), reading.snapshot(), kind, name));
-          write.run();
-        });
+    require(ConfigPermissions.mayWrite(call.caller(), kind, name));
+    call.follow(
+        entries.delete(kind, name), _ -> call.json(json -> ConfigJson.write(json, Fields.NONE)));
   }
 }

@@ -7,6 +7,7 @@ import java.net.URISyntaxException;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.RequestRouting;
@@ -131,7 +132,7 @@ public final class AuthorizeRoutes {
         intention.destination(),
         intention.precedence(),
         permissions == 0
-            ? "Action: " + intention.action().toUpperCase(Locale.ROOT)
+            ? "Action: " + Ascii.upper(intention.action())
             : "Permissions: " + permissions);
   }
 

@@ -4,8 +4,8 @@ import static org.consulkv.http.connect.ConnectRequests.guarded;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
+import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.Route;
@@ -44,7 +44,7 @@ public final class DiscoveryChainRoutes {
   private static final ResultFilter<Compiled> READABLE =
       ResultFilter.of(
           (caller, compiled) -> {
-            ResultFilter.requireServices(caller, compiled.otherSpellings());
+            ResultFilter.requireServices(caller, compiled.configured());
             return compiled;
           },
           Resource.SERVICE);
@@ -112,7 +112,7 @@ public final class DiscoveryChainRoutes {
     if (!List.of("", "none", "local", "remote").contains(mode)) {
       throw ApiCall.badRequest("Invalid OverrideMeshGateway.Mode parameter");
     }
-    String protocol = text(body, "OverrideProtocol").toLowerCase(Locale.ROOT);
+    String protocol = Ascii.lower(text(body, "OverrideProtocol"));
     if (!List.of("", "tcp", "http", "http2", "grpc").contains(protocol)) {
       throw ApiCall.badRequest("Invalid OverrideProtocol parameter");
     }
@@ -142,7 +142,7 @@ public final class DiscoveryChainRoutes {
   /// Names are compared without case and underscores.
   private static ConfigValue field(Fields object, String name) {
     return object.fields().entrySet().stream()
-        .filter(field -> field.getKey().replace("_", "").equalsIgnoreCase(name))
+        .filter(field -> Ascii.same(field.getKey().replace("_", ""), name))
         .map(Map.Entry::getValue)
         .findFirst()
         .orElseGet(Absent::new);

@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.configentry.ConfigJson;
@@ -88,7 +89,7 @@ record IntentionBody(String id, String destination, Fields source) {
     }
     if (!json.objects("Permissions", "structs.IntentionPermission").isEmpty()) {
       for (var field : ConfigJson.read(bytes).fields().entrySet()) {
-        if (field.getKey().equalsIgnoreCase("Permissions")) {
+        if (Ascii.same(field.getKey(), "Permissions")) {
           source = source.with("Permissions", field.getValue());
         }
       }

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import org.consulkv.base.text.FoldedName;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.RequestRouting;
 import org.consulkv.http.Route;
@@ -172,7 +173,7 @@ public final class IntentionRoutes {
     requireWrite(call, before.destination());
     IntentionBody body = IntentionBody.legacy(call);
     require(
-        body.destination().equals(before.destination()),
+        FoldedName.same(body.destination(), before.destination()),
         "DestinationName of an existing intention cannot be changed");
     call.follow(writes.update(before, body.source()), _ -> sendId(call, before.id()));
   }

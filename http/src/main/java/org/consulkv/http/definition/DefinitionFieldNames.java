@@ -1,8 +1,8 @@
 package org.consulkv.http.definition;
 
 import java.util.List;
-import java.util.Locale;
 import java.util.stream.Stream;
+import org.consulkv.base.text.Ascii;
 
 /// The fields that definitions in request bodies may have. Names are not case-sensitive. Some may
 /// also be spelled as in configuration files.
@@ -139,8 +139,7 @@ final class DefinitionFieldNames {
   /// The names, and their spelling in configuration files.
   private static List<String> withSnakeCase(String... names) {
     return Stream.of(names)
-        .flatMap(name ->
-            Stream.of(name, name.replaceAll("(?<=[a-z])(?=[A-Z])", "_").toLowerCase(Locale.ROOT)))
+        .flatMap(name -> Stream.of(name, Ascii.lower(name.replaceAll("(?<=[a-z])(?=[A-Z])", "_"))))
         .distinct()
         .toList();
   }

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -18,6 +17,7 @@ import org.consulkv.agent.cache.Fetcher;
 import org.consulkv.agent.cache.Fetcher.FetchResult;
 import org.consulkv.agent.router.RoutedCall;
 import org.consulkv.agent.router.Router;
+import org.consulkv.base.text.Ascii;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.Headers;
 import org.consulkv.http.Route;
@@ -177,7 +177,7 @@ final class CachingForwarder {
     StringBuilder lines = new StringBuilder(answer.lines().length());
     long index = 0;
     for (String line : new String(answer.lines().shared(), ISO_8859_1).split(LINE_END, -1)) {
-      String lower = line.toLowerCase(Locale.ROOT);
+      String lower = Ascii.lower(line);
       if (lower.startsWith(INDEX)) {
         index = Long.parseLong(line.substring(INDEX.length()).strip());
       }

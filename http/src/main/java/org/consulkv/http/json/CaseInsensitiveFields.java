@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.consulkv.base.text.Ascii;
 import org.jspecify.annotations.Nullable;
 
 /// The fields of a JSON object. Of names that differ only in case, the last one counts.
@@ -21,13 +22,13 @@ final class CaseInsensitiveFields {
   CaseInsensitiveFields(JsonNode object) {
     names = new String[object.size()];
     values = new JsonNode[names.length];
-    index = names.length > MAX_UNINDEXED ? new TreeMap<>(String.CASE_INSENSITIVE_ORDER) : null;
+    index = names.length > MAX_UNINDEXED ? new TreeMap<>() : null;
     int count = 0;
     for (Map.Entry<String, JsonNode> field : object.properties()) {
       names[count] = field.getKey();
       values[count++] = field.getValue();
       if (index != null) {
-        index.put(field.getKey(), field.getValue());
+        index.put(Ascii.lower(field.getKey()), field.getValue());
       }
     }
   }
@@ -39,10 +40,10 @@ final class CaseInsensitiveFields {
 
   @Nullable JsonNode get(String name) {
     if (index != null) {
-      return index.get(name);
+      return index.get(Ascii.lower(name));
     }
     for (int i = names.length - 1; i >= 0; i--) {
-      if (name.equalsIgnoreCase(names[i])) {
+      if (Ascii.same(name, names[i])) {
         return values[i];
       }
     }

@@ -6,9 +6,9 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
+import org.consulkv.base.text.Ascii;
 import org.consulkv.runtime.Bytes;
 import org.jspecify.annotations.Nullable;
 
@@ -56,7 +56,7 @@ public final class JsonObject {
   public JsonObject onlyKnows(Collection<String> known) throws JsonDecodeException {
     for (String name : fields.names()) {
       if (!known.contains(name)
-          && known.stream().noneMatch(name::equalsIgnoreCase)
+          && known.stream().noneMatch(it -> Ascii.same(name, it))
           && !isEmptyEnterpriseField(name)) {
         throw new JsonDecodeException("json: unknown field \"" + name + "\"");
       }
@@ -66,7 +66,7 @@ public final class JsonObject {
 
   private boolean isEmptyEnterpriseField(String name) {
     JsonNode node = value(name);
-    return ENTERPRISE_FIELDS.stream().anyMatch(name::equalsIgnoreCase)
+    return ENTERPRISE_FIELDS.stream().anyMatch(it -> Ascii.same(name, it))
         && (node == null || (node.isTextual() && node.textValue().isEmpty()));
   }
 
@@ -372,7 +372,7 @@ public final class JsonObject {
   private static String kind(JsonNode node) {
     return switch (node.getNodeType()) {
       case BOOLEAN -> "bool";
-      default -> node.getNodeType().name().toLowerCase(Locale.ROOT);
+      default -> Ascii.lower(node.getNodeType().name());
     };
   }
 }

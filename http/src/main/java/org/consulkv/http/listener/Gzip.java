@@ -4,8 +4,8 @@ import io.netty.buffer.ByteBuf;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.Locale;
 import java.util.zip.GZIPOutputStream;
+import org.consulkv.base.text.Ascii;
 import org.jspecify.annotations.Nullable;
 
 /// Compression of complete responses.
@@ -17,7 +17,7 @@ final class Gzip {
     if (acceptEncoding == null) {
       return false;
     }
-    for (String coding : acceptEncoding.toLowerCase(Locale.ROOT).split(",", 32)) {
+    for (String coding : Ascii.lower(acceptEncoding).split(",", 32)) {
       String[] parts = coding.strip().split(";", 2);
       if (parts[0].strip().equals("gzip")) {
         return parts.length == 1 || !parts[1].replace(" ", "").matches("q=0(\\.0*)?");

@@ -5,11 +5,11 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.consulkv.base.text.Ascii;
 import org.consulkv.http.Route;
 import org.consulkv.http.Routes;
 import org.consulkv.http.access.Permission;
@@ -39,8 +39,7 @@ final class OpenApiDocument {
       Route route = routes.find(path);
       Route.Method method = route == null ? null : route.method(row.words().getFirst());
       if (route != null && method != null) {
-        ObjectNode operation =
-            paths.withObjectProperty(path).putObject(method.name().toLowerCase(Locale.ROOT));
+        ObjectNode operation = paths.withObjectProperty(path).putObject(Ascii.lower(method.name()));
         describe(operation, row, route, method);
       }
     }

@@ -5,9 +5,9 @@ import java.io.IOException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
+import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.http.catalog.CatalogJson;
 import org.consulkv.http.json.Json;
@@ -131,7 +131,7 @@ final class AutopilotJson {
   }
 
   private static String status(ServerHealth server) {
-    return server.status().name().toLowerCase(Locale.ROOT);
+    return Ascii.lower(server.status().name());
   }
 
   private static String time(Instant at) {

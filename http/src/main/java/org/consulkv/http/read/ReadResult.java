@@ -6,7 +6,6 @@ import io.netty.buffer.ByteBufOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.consulkv.http.listener.HttpLimits;
 import org.consulkv.http.listener.Response;
@@ -48,11 +47,6 @@ public final class ReadResult<T> {
   ReadResult<T> filter(UnaryOperator<T> filter, boolean reportsRemoval) {
     T readable = filter.apply(value);
     return readable == value ? this : new ReadResult<>(readable, format, pretty, reportsRemoval);
-  }
-
-  /// Returns the same response with a value that also holds what a filter needs.
-  public <W> ReadResult<W> wrap(Function<T, W> wrapper, Function<W, T> unwrap) {
-    return new ReadResult<>(wrapper.apply(value), format.ofPart(unwrap), pretty, filtered);
   }
 
   /// Whether anything was removed that the caller may not read.

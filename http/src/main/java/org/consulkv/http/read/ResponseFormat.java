@@ -4,7 +4,6 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.consulkv.http.Headers;
@@ -34,37 +33,6 @@ public interface ResponseFormat<T> {
   long expectedBytes(T value);
 
   void write(T value, boolean pretty, OutputStream out) throws IOException;
-
-  /// Returns a format for a wrapper type that encodes only the wrapped value.
-  default <W> ResponseFormat<W> ofPart(Function<W, T> part) {
-    ResponseFormat<T> format = this;
-    return new ResponseFormat<>() {
-      @Override
-      public int status(W value) {
-        return format.status(part.apply(value));
-      }
-
-      @Override
-      public boolean hasBody(W value) {
-        return format.hasBody(part.apply(value));
-      }
-
-      @Override
-      public byte[] headers() {
-        return format.headers();
-      }
-
-      @Override
-      public long expectedBytes(W value) {
-        return format.expectedBytes(part.apply(value));
-      }
-
-      @Override
-      public void write(W value, boolean pretty, OutputStream out) throws IOException {
-        format.write(part.apply(value), pretty, out);
-      }
-    };
-  }
 
   /// Writes a value as JSON.
   interface JsonWriter<T> {

@@ -63,7 +63,7 @@ final class PercentEncoding {
   }
 
   private static char hex(int digit) {
-    return Character.toUpperCase(Character.forDigit(digit & 15, 16));
+    return "0123456789ABCDEF".charAt(digit & 15);
   }
 
   private static boolean isPlain(char c) {

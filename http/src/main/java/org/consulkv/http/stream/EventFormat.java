@@ -2,10 +2,10 @@ package org.consulkv.http.stream;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.consulkv.base.text.Ascii;
 import org.consulkv.http.json.Json;
 
 /// How the events of a stream are framed. In both formats, an event is a JSON object on one line.
@@ -26,7 +26,7 @@ enum EventFormat {
     if (header.indexOf('-') < 0) {
       return Optional.empty(); // spares ordinary reads the parsing
     }
-    String[] ranges = header.toLowerCase(Locale.ROOT).split(",", -1);
+    String[] ranges = Ascii.lower(header).split(",", -1);
     double best = quality(ranges, "application/json");
     EventFormat preferred = null;
     for (EventFormat format : values()) {

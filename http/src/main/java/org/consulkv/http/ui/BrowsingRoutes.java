@@ -1,6 +1,6 @@
 package org.consulkv.http.ui;
 
-import java.util.Locale;
+import org.consulkv.base.text.FoldedName;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.Routes;
 import org.consulkv.http.access.Permission;
@@ -43,7 +43,7 @@ public final class BrowsingRoutes {
     if (!offset.matches("[0-9]{1,18}")) {
       throw ApiCall.badRequest("Invalid offset: must be a number that is not negative");
     }
-    String search = query.first("search").toLowerCase(Locale.ROOT);
+    String search = FoldedName.fold(query.first("search"));
     if (search.length() > MAX_SEARCH_CHARS) {
       throw ApiCall.badRequest("Invalid search: longer than " + MAX_SEARCH_CHARS + " characters");
     }

@@ -2,8 +2,8 @@ package org.consulkv.http.ui;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.util.Locale;
 import java.util.function.UnaryOperator;
+import org.consulkv.base.text.Ascii;
 import org.consulkv.http.listener.Response;
 
 /// Responses with a file. Browsers revalidate it at every use, so an upgrade takes effect at once.
@@ -27,7 +27,7 @@ final class FileResponses {
   }
 
   private static String contentType(String name) {
-    return switch (name.substring(name.lastIndexOf('.') + 1).toLowerCase(Locale.ROOT)) {
+    return switch (Ascii.lower(name.substring(name.lastIndexOf('.') + 1))) {
       case "html" -> "text/html; charset=utf-8";
       case "js", "mjs" -> "text/javascript; charset=utf-8";
       case "css" -> "text/css; charset=utf-8";

@@ -2,7 +2,7 @@ package org.consulkv.http.ui;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
-import java.util.Locale;
+import org.consulkv.base.text.FoldedName;
 import org.consulkv.http.read.ReadResult;
 import org.consulkv.runtime.Bytes;
 import org.consulkv.server.blocking.BlockingQuery;
@@ -73,7 +73,7 @@ record FolderPage(Key prefix, String search, boolean inValues, long offset)
   }
 
   private int find(Bytes text) {
-    return text.toUtf8().toLowerCase(Locale.ROOT).indexOf(search);
+    return FoldedName.fold(text.toUtf8()).indexOf(search);
   }
 
   private int nextSlash(Bytes key) {

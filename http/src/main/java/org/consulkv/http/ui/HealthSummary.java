@@ -7,10 +7,10 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import org.consulkv.base.text.FoldedName;
 import org.consulkv.http.read.ReadResult;
 import org.consulkv.server.acl.Authorizer;
 import org.consulkv.server.blocking.BlockingQuery;
@@ -58,7 +58,7 @@ final class HealthSummary {
     }
 
     List<Integer> failuresOf(String serviceId) {
-      return failures.getOrDefault(folded(serviceId), List.of());
+      return failures.getOrDefault(FoldedName.fold(serviceId), List.of());
     }
   }
 
@@ -83,7 +83,7 @@ final class HealthSummary {
         .everything(CatalogTables.NODE_NAME, WatchSet.NONE)
         .forEach(node -> {
           if (CatalogPermissions.mayRead(caller, node)) {
-            nodes.put(folded(node.name()), new NodeRow(node, nodes.size()));
+            nodes.put(FoldedName.fold(node.name()), new NodeRow(node, nodes.size()));
           }
         });
     state
@@ -103,23 +103,24 @@ final class HealthSummary {
   }
 
   private void add(Check check) {
-    NodeRow node = nodes.get(folded(check.node()));
+    NodeRow node = nodes.get(FoldedName.fold(check.node()));
     if (node != null) {
       node.failures
-          .computeIfAbsent(folded(check.serviceId()), _ -> new ArrayList<>())
+          .computeIfAbsent(FoldedName.fold(check.serviceId()), _ -> new ArrayList<>())
           .add(failing.size());
       failing.add(check);
     }
   }
 
   private void add(Service instance) {
-    NodeRow node = nodes.get(folded(instance.node()));
+    NodeRow node = nodes.get(FoldedName.fold(instance.node()));
     if (node == null) {
       return; // the caller may not read the node
     }
     node.instances++;
     ServiceRow row =
-        services.computeIfAbsent(folded(instance.name()), _ -> new ServiceRow(instance.name()));
+        services.computeIfAbsent(
+            FoldedName.fold(instance.name()), _ -> new ServiceRow(instance.name()));
     row.nodes.add(node.position);
     if (instance.tags() != null) {
       row.tags.addAll(instance.tags());
@@ -204,10 +205,5 @@ final class HealthSummary {
       json.writeNumber(position);
     }
     json.writeEndArray();
-  }
-
-  /// The catalog compares names without case.
-  private static String folded(String name) {
-    return name.toLowerCase(Locale.ROOT);
   }
 }

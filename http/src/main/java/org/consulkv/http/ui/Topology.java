@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.consulkv.base.text.FoldedName;
 import org.consulkv.http.access.ResultFilter;
 import org.consulkv.http.read.ReadResult;
 import org.consulkv.http.read.ResponseFormat;
@@ -97,7 +98,7 @@ record Topology(
 
     /// The services of this datacenter that each service calls.
     private Map<String, Set<String>> calls(Snapshot snapshot, WatchSet watches) {
-      Map<String, Set<String>> calls = new TreeMap<>();
+      Map<String, Set<String>> calls = new TreeMap<>(FoldedName.ORDER);
       for (Service instance :
           snapshot.everything(CatalogTables.SERVICE_ID, WatchSet.NONE).toList()) {
         if (!instance.kind().equals(Service.PROXY)) {
@@ -108,7 +109,8 @@ record Topology(
           if (!upstream.destinationType().equals("prepared_query")
               && List.of("", datacenter).contains(upstream.datacenter())) {
             calls
-                .computeIfAbsent(proxy.destinationServiceName(), _ -> new TreeSet<>())
+                .computeIfAbsent(
+                    proxy.destinationServiceName(), _ -> new TreeSet<>(FoldedName.ORDER))
                 .add(upstream.destinationName());
           }
         }
@@ -116,7 +118,7 @@ record Topology(
       for (ConfigEntry gateway :
           ConfigQueries.list(snapshot, watches, ConfigEntry.INGRESS_GATEWAY).value()) {
         calls
-            .computeIfAbsent(gateway.name(), _ -> new TreeSet<>())
+            .computeIfAbsent(gateway.name(), _ -> new TreeSet<>(FoldedName.ORDER))
             .addAll(TopologyRoutes.servicesOf(snapshot, watches, gateway.name()).value());
       }
       return calls;

@@ -11,7 +11,6 @@ import org.consulkv.http.connect.IntentionReads;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadResult;
 import org.consulkv.http.read.ResponseFormat;
-import org.consulkv.http.ui.StoredNameCheck.Result;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;
 import org.consulkv.server.acl.Access;
@@ -29,13 +28,6 @@ import org.consulkv.state.configentry.GatewayService;
 
 /// The summaries of `/v1/internal/ui` about connections between services, and about gateways.
 public final class TopologyRoutes {
-  private static final ResultFilter<Result<Topology>> TOPOLOGY =
-      StoredNameCheck.readable(Topology.READABLE);
-  private static final ResultFilter<Result<List<ServiceInstances>>> SERVICES =
-      StoredNameCheck.readable(ServiceInstances.READABLE);
-  private static final ResultFilter<Result<List<Intention>>> INTENTIONS =
-      StoredNameCheck.readable(IntentionReads.READABLE);
-
   private final ReadHandler reading;
   private final String datacenter;
 
@@ -71,21 +63,24 @@ public final class TopologyRoutes {
         call,
         new Topology.Query(
             service, datacenter, AuthorizeRoutes.allowsByDefault(call), call.pretty()),
-        TOPOLOGY);
+        Topology.READABLE);
   }
 
   private void gatewayServices(ApiCall call) {
-    answer(call, new GatewayServices(name(call, "gateway"), datacenter, call.pretty()), SERVICES);
+    answer(
+        call,
+        new GatewayServices(name(call, "gateway"), datacenter, call.pretty()),
+        ServiceInstances.READABLE);
   }
 
   private void gatewayIntentions(ApiCall call) {
-    answer(call, new GatewayIntentions(name(call, "gateway"), call.pretty()), INTENTIONS);
+    answer(
+        call, new GatewayIntentions(name(call, "gateway"), call.pretty()), IntentionReads.READABLE);
   }
 
   private <T> void answer(
-      ApiCall call, BlockingQuery<ReadResult<T>> query, ResultFilter<Result<T>> filter) {
-    reading.answer(
-        call, reading.options(call), new StoredNameCheck<>(call.restText(), query), filter);
+      ApiCall call, BlockingQuery<ReadResult<T>> query, ResultFilter<T> filter) {
+    reading.answer(call, reading.options(call), query, filter);
   }
 
   private static String name(ApiCall call, String what) {

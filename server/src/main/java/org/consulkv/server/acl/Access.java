@@ -1,7 +1,7 @@
 package org.consulkv.server.acl;
 
-import java.util.Locale;
 import java.util.Optional;
+import org.consulkv.base.text.Ascii;
 
 /// What a rule grants, from least to most: each level includes those before it.
 public enum Access {
@@ -25,7 +25,7 @@ public enum Access {
 
   /// Its name in the language of rules.
   public String word() {
-    return name().toLowerCase(Locale.ROOT);
+    return Ascii.lower(name());
   }
 
   boolean includes(Access asked) {

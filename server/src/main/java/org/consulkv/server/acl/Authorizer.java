@@ -16,14 +16,15 @@ import org.consulkv.runtime.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /// What a caller may do: the rules of all its policies, compiled once. The rule for the very name
-/// decides, else the one with the longest prefix of it, else the default policy.
+/// decides, else the one with the longest prefix of it, else the default policy. Names are compared
+/// as lookups compare them, so callers pass any spelling; see [NameRules].
 ///
 /// Authorizers with the same rules are equal, so that blocking queries of callers with equal
 /// permissions share one evaluation.
 ///
 /// Threading: immutable, so thread-safe.
 public final class Authorizer {
-  private static final NameRules NO_RULES = new NameRules(List.of());
+  private static final NameRules NO_RULES = new NameRules(Resource.KEY, List.of());
 
   /// Allows everything: for servers without access control.
   public static final Authorizer UNRESTRICTED =
@@ -54,13 +55,13 @@ public final class Authorizer {
         single.put(rule.resource(), rule.access());
       }
     }
-    byResource.forEach((resource, own) -> named.put(resource, new NameRules(own)));
+    byResource.forEach((resource, own) -> named.put(resource, new NameRules(resource, own)));
   }
 
   /// Compiles rules.
   ///
   /// @param rules of several policies; those for the same name are merged: deny wins over write,
-  ///   write over list, list over read
+  ///   write over list, list over read. Between different spellings, the stricter rule wins.
   /// @param allowByDefault what holds without a rule (`acl.default_policy`); access control itself
   ///   always needs one
   public static Authorizer of(Collection<Rule> rules, boolean allowByDefault) {
@@ -136,8 +137,7 @@ public final class Authorizer {
   /// Whether the caller may access a resource with names under at least one name.
   public boolean allowsAny(Resource resource, Access access) {
     return (rules(resource).least() == null && decide(null, access))
-        || rules.stream()
-            .anyMatch(rule -> rule.resource() == resource && rule.access().includes(access));
+        || rules(resource).grants(access);
   }
 
   /// A hash of the rules for keys, which is the same on all servers.

@@ -1,18 +1,25 @@
 package org.consulkv.server.acl;
 
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.consulkv.base.text.FoldedName;
 import org.consulkv.runtime.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /// The rules of one resource, in the order of their names as bytes. A question is a binary search
-/// and allocates nothing, unless the name is a text with other characters than ASCII.
+/// and allocates nothing, unless the name is a text with other characters than lowercase ASCII.
+///
+/// If the resource [folds names][Resource#foldsNames], so do rules and questions. Of rules for
+/// different spellings of one name, the one that grants least counts.
 ///
 /// Threading: immutable, so thread-safe.
 final class NameRules {
   private static final int NONE = -1;
 
+  private final boolean folds;
   private final Bytes[] names;
   private final @Nullable Access[] exact;
   private final @Nullable Access[] prefix;
@@ -24,13 +31,15 @@ final class NameRules {
   private final @Nullable Access least;
 
   /// @param rules of one resource, with at most one for each target
-  NameRules(Collection<Rule> rules) {
+  NameRules(Resource resource, Collection<Rule> rules) {
+    folds = resource.foldsNames();
     Map<Bytes, @Nullable Access[]> byName = new TreeMap<>();
     for (Rule rule : rules) {
-      byName
-              .computeIfAbsent(Bytes.utf8(rule.name()), _ -> new @Nullable Access[2])[
-              rule.prefix() ? 1 : 0] =
-          rule.access();
+      @Nullable Access[] both =
+          byName.computeIfAbsent(Bytes.utf8(folded(rule.name())), _ -> new @Nullable Access[2]);
+      int kind = rule.prefix() ? 1 : 0;
+      Access other = both[kind];
+      both[kind] = other != null && other.compareTo(rule.access()) < 0 ? other : rule.access();
     }
     names = byName.keySet().toArray(new Bytes[0]);
     exact = new @Nullable Access[names.length];
@@ -43,6 +52,14 @@ final class NameRules {
       parents[i] = i == 0 ? NONE : nearest(i - 1, names[i]);
     }
     least = least(rules);
+  }
+
+  private String folded(String name) {
+    return folds ? FoldedName.fold(name) : name;
+  }
+
+  private Bytes folded(Bytes name) {
+    return folds ? Bytes.utf8(folded(name.toUtf8())) : name;
   }
 
   private @Nullable Access least(Collection<Rule> rules) {
@@ -60,11 +77,12 @@ final class NameRules {
   /// What the rules grant for a name: the exact rule, else the one with the longest prefix; null if
   /// there is none.
   @Nullable Access find(Bytes name) {
-    return search(name);
+    return search(folded(name));
   }
 
   /// The same for a text.
-  @Nullable Access find(String name) {
+  @Nullable Access find(String spelling) {
+    String name = folded(spelling);
     for (int i = 0; i < name.length(); i++) {
       if (name.charAt(i) >= 0x80) {
         return search(Bytes.utf8(name));
@@ -73,10 +91,17 @@ final class NameRules {
     return search(name);
   }
 
-  /// Whether every name that starts with `start` is granted this access.
+  /// Whether any rule grants this access.
+  boolean grants(Access asked) {
+    return Stream.concat(Arrays.stream(exact), Arrays.stream(prefix))
+        .anyMatch(granted -> granted != null && granted.includes(asked));
+  }
+
+  /// Whether every name that starts with `spelling` is granted this access.
   ///
   /// @param byDefault whether names without a rule are
-  boolean allowsUnder(Bytes start, Access asked, boolean byDefault) {
+  boolean allowsUnder(Bytes spelling, Access asked, boolean byDefault) {
+    Bytes start = folded(spelling);
     int last = floor(start);
     int covering = nearest(last, start);
     Access granted = covering == NONE ? null : prefix[covering];

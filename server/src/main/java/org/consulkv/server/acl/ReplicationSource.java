@@ -2,10 +2,10 @@ package org.consulkv.server.acl;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import org.consulkv.base.text.Ascii;
 import org.consulkv.runtime.Clock;
 import org.consulkv.runtime.Timers;
 import org.consulkv.server.ApiException;
@@ -70,8 +70,7 @@ public final class ReplicationSource implements PrimaryDatacenter {
     if (!server.aclResolver().resolve(state, secret).authorizer().allows(Resource.ACL, access)) {
       throw new ApiException(
           ErrorKind.FORBIDDEN,
-          "Permission denied: the replication token lacks acl:"
-              + access.name().toLowerCase(Locale.ROOT));
+          "Permission denied: the replication token lacks acl:" + Ascii.lower(access.name()));
     }
   }
 

@@ -4,6 +4,7 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.consulkv.base.text.FoldedName;
 import org.jspecify.annotations.Nullable;
 
 /// What rules protect.
@@ -46,6 +47,12 @@ public enum Resource {
   /// Whether rules and questions name one of several; otherwise there is only one.
   public boolean isNamed() {
     return named;
+  }
+
+  /// Whether all spellings of a [FoldedName] are one resource. Keys and events are found by their
+  /// exact bytes, so their rules are exact, too.
+  boolean foldsNames() {
+    return named && this != KEY && this != EVENT;
   }
 
   /// The resource with this name in the API; null if there is none.

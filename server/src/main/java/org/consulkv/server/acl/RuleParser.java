@@ -3,8 +3,8 @@ package org.consulkv.server.acl;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
+import org.consulkv.base.text.Ascii;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;
 import org.consulkv.server.hcl.HclParser;
@@ -104,7 +104,7 @@ public final class RuleParser {
       throw new ApiException(ErrorKind.REFUSED, UNREADABLE + e.getMessage(), e);
     }
     for (SyntaxNode.Field entry : tree.entries()) {
-      String word = entry.name().toLowerCase(Locale.ROOT);
+      String word = Ascii.lower(entry.name());
       boolean prefix = word.endsWith(PREFIX);
       Resource resource =
           Resource.find(prefix ? word.substring(0, word.length() - PREFIX.length()) : word);
@@ -170,7 +170,7 @@ public final class RuleParser {
       case SyntaxNode.Fields settings -> {
         String policy = text(settings, "policy");
         Access access =
-            Access.parse(policy == null ? "" : policy.toLowerCase(Locale.ROOT))
+            Access.parse(policy == null ? "" : Ascii.lower(policy))
                 .filter(level -> level != Access.LIST || resource == Resource.KEY)
                 .orElseThrow(() -> invalidRule(resource, word, name, policy == null ? "" : policy));
         rules.add(new Rule(resource, name, prefix, access));
@@ -192,7 +192,7 @@ public final class RuleParser {
     if (given == null || given.isEmpty()) {
       return impliedIntentions(service);
     }
-    return Access.parse(given.toLowerCase(Locale.ROOT))
+    return Access.parse(Ascii.lower(given))
         .filter(access -> access != Access.LIST)
         .orElseThrow(() -> invalid("service intentions", given));
   }
@@ -201,7 +201,7 @@ public final class RuleParser {
   private static @Nullable String text(SyntaxNode.Fields settings, String name) {
     String found = null;
     for (SyntaxNode.Field setting : settings.entries()) {
-      if (setting.name().equalsIgnoreCase(name)) {
+      if (Ascii.same(setting.name(), name)) {
         if (!(setting.value() instanceof SyntaxNode.Text text)) {
           throw unreadable(setting.value(), name + " must be a string");
         }

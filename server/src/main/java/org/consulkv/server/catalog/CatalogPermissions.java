@@ -2,6 +2,7 @@ package org.consulkv.server.catalog;
 
 import java.util.Objects;
 import java.util.Optional;
+import org.consulkv.base.text.FoldedName;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;
 import org.consulkv.server.acl.Access;
@@ -51,14 +52,6 @@ public final class CatalogPermissions {
             || caller.allows(Resource.SERVICE, Access.READ, check.serviceName()));
   }
 
-  /// Whether the caller may read the destination of a proxy; true for other services. Lookups
-  /// ignore case and rules do not, so checking only the requested name is not enough.
-  public static boolean mayReadDestination(Authorizer caller, Service service) {
-    return proxiedBy(service)
-        .map(name -> caller.allows(Resource.SERVICE, Access.READ, name))
-        .orElse(true);
-  }
-
   /// Whether a change may be made: who writes a service needs no permission for its node as long as
   /// the node stays as it is, and who writes a node may also remove what is on it.
   ///
@@ -90,7 +83,7 @@ public final class CatalogPermissions {
           boolean ofNewService =
               asked
                   .service()
-                  .filter(service -> idOf(service).equals(check.serviceId()))
+                  .filter(service -> FoldedName.same(idOf(service), check.serviceId()))
                   .isPresent();
           return ofNewService
               ? mayReplaceCheck(caller, state, node.name(), check.id())
@@ -108,7 +101,7 @@ public final class CatalogPermissions {
   }
 
   private static boolean mayDeregister(Authorizer caller, StateView state, Deregister asked) {
-    if (mayWriteNode(caller, state, asked.node())) {
+    if (mayWriteNode(caller, asked.node())) {
       return true;
     }
     if (!asked.serviceId().isEmpty()) {
@@ -127,15 +120,6 @@ public final class CatalogPermissions {
     return caller.allows(Resource.NODE, Access.WRITE, node);
   }
 
-  /// The catalog ignores the case of names and rules do not, so the stored name counts, too.
-  private static boolean mayWriteNode(Authorizer caller, StateView state, String node) {
-    return mayWriteNode(caller, node)
-        && state
-            .first(CatalogTables.NODE_NAME, node, WatchSet.NONE)
-            .map(known -> mayWriteNode(caller, known.name()))
-            .orElse(true);
-  }
-
   private static boolean mayWriteService(Authorizer caller, String name) {
     return caller.allows(Resource.SERVICE, Access.WRITE, name);
   }
@@ -147,7 +131,7 @@ public final class CatalogPermissions {
         node.id().isEmpty()
             ? null
             : state.all(CatalogTables.NODE_ID, node.id(), WatchSet.NONE).next();
-    return mayWriteNode(caller, state, node.name())
+    return mayWriteNode(caller, node.name())
         && (sameId == null || mayWriteNode(caller, sameId.name()));
   }
 
@@ -156,7 +140,7 @@ public final class CatalogPermissions {
   public static boolean mayWrite(Authorizer caller, StateView state, String node, Service service) {
     Optional<String> known = serviceName(state, node, idOf(service));
     if (service.name().isEmpty() && known.isEmpty()) {
-      return mayWriteNode(caller, state, node);
+      return mayWriteNode(caller, node);
     }
     return (service.name().isEmpty() || mayWriteService(caller, service.name()))
         && proxiedBy(service).map(name -> mayWriteService(caller, name)).orElse(true)
@@ -177,7 +161,7 @@ public final class CatalogPermissions {
   /// Whether a check may be written, and one with the same id that it replaces: a caller who may
   /// write the service that a check is about, or else the node.
   public static boolean mayWrite(Authorizer caller, StateView state, String node, Check check) {
-    return mayWriteCheck(caller, state, node, serviceName(state, node, check.serviceId()))
+    return mayWriteCheck(caller, node, serviceName(state, node, check.serviceId()))
         && mayReplaceCheck(caller, state, node, check.id());
   }
 
@@ -186,18 +170,14 @@ public final class CatalogPermissions {
     return check(state, node, id)
         .map(known ->
             mayWriteCheck(
-                caller,
-                state,
-                node,
-                Optional.of(known.serviceName()).filter(name -> !name.isEmpty())))
+                caller, node, Optional.of(known.serviceName()).filter(name -> !name.isEmpty())))
         .orElse(true);
   }
 
-  private static boolean mayWriteCheck(
-      Authorizer caller, StateView state, String node, Optional<String> service) {
+  private static boolean mayWriteCheck(Authorizer caller, String node, Optional<String> service) {
     return service
         .map(name -> mayWriteService(caller, name))
-        .orElseGet(() -> mayWriteNode(caller, state, node));
+        .orElseGet(() -> mayWriteNode(caller, node));
   }
 
   /// Ids are compared as the state does, without case.

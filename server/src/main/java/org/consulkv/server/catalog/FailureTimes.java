@@ -2,9 +2,9 @@ package org.consulkv.server.catalog;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.consulkv.base.text.FoldedName;
 import org.consulkv.runtime.Clock;
 import org.consulkv.state.Change;
 import org.consulkv.state.catalog.Check;
@@ -24,9 +24,9 @@ public final class FailureTimes {
   /// @param exact false if the check may have entered its status earlier
   public record Since(Instant time, boolean exact) {}
 
-  private record CheckId(String node, String id) {
+  private record CheckId(FoldedName node, FoldedName id) {
     CheckId(Check check) {
-      this(check.node().toLowerCase(Locale.ROOT), check.id().toLowerCase(Locale.ROOT));
+      this(FoldedName.of(check.node()), FoldedName.of(check.id()));
     }
   }
 

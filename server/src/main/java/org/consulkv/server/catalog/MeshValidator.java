@@ -3,9 +3,9 @@ package org.consulkv.server.catalog;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import org.consulkv.base.text.Ascii;
 import org.consulkv.state.catalog.Proxy;
 import org.consulkv.state.catalog.Proxy.Upstream;
 import org.consulkv.state.catalog.Service;
@@ -47,7 +47,7 @@ public final class MeshValidator {
 
   /// Unknown kinds are accepted, as in Consul, unless they only look like a proxy or gateway.
   private static void addKindErrors(String kind, List<String> errors) {
-    String lower = kind.toLowerCase(Locale.ROOT);
+    String lower = Ascii.lower(kind);
     if (lower.equals(Service.PROXY) || GATEWAYS.contains(lower)) {
       errors.add("Kind must be lowercase: \"" + lower + "\"");
     }

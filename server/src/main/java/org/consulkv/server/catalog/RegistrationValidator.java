@@ -4,6 +4,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import org.consulkv.base.text.Ascii;
+import org.consulkv.base.text.FoldedName;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;
 import org.consulkv.state.catalog.CatalogCommand.Register;
@@ -30,7 +32,7 @@ public final class RegistrationValidator {
   }
 
   private static void requireSameNode(Check check, Node node) {
-    if (!check.node().equalsIgnoreCase(node.name())) {
+    if (!FoldedName.same(check.node(), node.name())) {
       throw refused(
           "check node \"" + check.node() + "\" does not match node \"" + node.name() + "\"");
     }
@@ -58,7 +60,7 @@ public final class RegistrationValidator {
       throw refused("Bad node ID: uuid string is wrong length");
     }
     try {
-      if (UUID.fromString(id).toString().equalsIgnoreCase(id)) {
+      if (Ascii.same(UUID.fromString(id).toString(), id)) {
         return;
       }
     } catch (IllegalArgumentException e) {

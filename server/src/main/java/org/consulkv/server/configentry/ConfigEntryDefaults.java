@@ -3,8 +3,8 @@ package org.consulkv.server.configentry;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.UnaryOperator;
+import org.consulkv.base.text.Ascii;
 import org.consulkv.state.configentry.ConfigEntry;
 import org.consulkv.state.configentry.ConfigValue.Fields;
 import org.consulkv.state.configentry.ConfigValue.Items;
@@ -31,9 +31,7 @@ final class ConfigEntryDefaults {
     Fields match = route.object("Match");
     Fields http = match.object("HTTP");
     List<Text> methods =
-        http.texts("Methods").stream()
-            .map(method -> new Text(method.toUpperCase(Locale.ROOT)))
-            .toList();
+        http.texts("Methods").stream().map(method -> new Text(Ascii.upper(method))).toList();
     return methods.isEmpty()
         ? route
         : route.with(

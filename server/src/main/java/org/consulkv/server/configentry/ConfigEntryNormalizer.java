@@ -5,9 +5,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.server.configentry.FieldType.Field;
 import org.consulkv.server.configentry.FieldType.ListOf;
@@ -100,7 +100,7 @@ final class ConfigEntryNormalizer {
   }
 
   private static String plain(String name) {
-    return name.replace("_", "").toLowerCase(Locale.ROOT);
+    return Ascii.lower(name.replace("_", ""));
   }
 
   /// The value in the type; null if it cannot be converted, which is reported.
@@ -154,9 +154,7 @@ final class ConfigEntryNormalizer {
       }
       case WORD -> {
         String text = text(value);
-        yield text == null
-            ? mismatch(path, "string", value)
-            : new Text(text.toLowerCase(Locale.ROOT));
+        yield text == null ? mismatch(path, "string", value) : new Text(Ascii.lower(text));
       }
       case INTEGER, DECIMAL -> {
         Double number = number(value);

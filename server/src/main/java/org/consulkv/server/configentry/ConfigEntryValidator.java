@@ -10,8 +10,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.consulkv.base.text.FoldedName;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;
@@ -191,7 +193,7 @@ final class ConfigEntryValidator {
   }
 
   private static void terminating(List<Fields> services) {
-    Set<String> names = new HashSet<>();
+    Set<String> names = new TreeSet<>(FoldedName.ORDER);
     for (Fields service : services) {
       String name = service.text("Name");
       require(!name.isEmpty(), "Service name cannot be blank.");
@@ -212,7 +214,7 @@ final class ConfigEntryValidator {
   private static void intentions(String destination, List<Fields> sources) {
     requireWholeWildcard("Name", destination);
     require(!sources.isEmpty(), "At least one source is required");
-    Set<String> names = new HashSet<>();
+    Set<String> names = new TreeSet<>(FoldedName.ORDER);
     for (int i = 0; i < sources.size(); i++) {
       Fields source = sources.get(i);
       String where = "Sources[" + i + "]";

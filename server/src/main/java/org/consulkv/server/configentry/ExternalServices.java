@@ -4,6 +4,7 @@ import static org.consulkv.state.configentry.ConfigEntry.SERVICE_DEFAULTS;
 import static org.consulkv.state.configentry.ConfigEntry.SERVICE_RESOLVER;
 
 import java.util.Optional;
+import org.consulkv.base.text.FoldedName;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.state.StateView;
 import org.consulkv.state.WatchSet;
@@ -41,7 +42,7 @@ final class ExternalServices {
     if (!redirect.fields().isEmpty()) {
       // After a redirect to another service, only that service's entries apply.
       String target = redirect.text("Service");
-      return target.isEmpty() || target.equalsIgnoreCase(service)
+      return target.isEmpty() || FoldedName.same(target, service)
           ? Optional.of("redirects")
           : Optional.empty();
     }

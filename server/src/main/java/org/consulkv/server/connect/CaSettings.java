@@ -10,10 +10,10 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.base.time.Durations;
@@ -75,7 +75,7 @@ public record CaSettings(Fields fields) {
     for (var field : given.fields().entrySet()) {
       String name =
           NAMES.stream()
-              .filter(field.getKey().replace("_", "")::equalsIgnoreCase)
+              .filter(it -> Ascii.same(field.getKey().replace("_", ""), it))
               .findFirst()
               .orElseThrow(() -> invalid("unknown field " + Quoting.go(field.getKey())));
       require(seen.add(name), name + " is given more than once");
@@ -136,7 +136,7 @@ public record CaSettings(Fields fields) {
   }
 
   String keyType() {
-    return fields.has(KEY_TYPE) ? text(KEY_TYPE).toLowerCase(Locale.ROOT) : "ec";
+    return fields.has(KEY_TYPE) ? Ascii.lower(text(KEY_TYPE)) : "ec";
   }
 
   int keyBits() {
@@ -156,7 +156,7 @@ public record CaSettings(Fields fields) {
 
   /// The first label of the trust domain; empty for a random one.
   String clusterId() {
-    return text(CLUSTER_ID).toLowerCase(Locale.ROOT);
+    return Ascii.lower(text(CLUSTER_ID));
   }
 
   public boolean hasKey() {

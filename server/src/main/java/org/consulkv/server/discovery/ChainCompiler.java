@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import org.consulkv.base.text.FoldedName;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.server.ApiException;
@@ -46,7 +47,7 @@ public final class ChainCompiler {
   private final String trustDomain;
   private final Map<String, Fields> nodes = new TreeMap<>();
   private final Map<String, ConfigValue> targets = new TreeMap<>();
-  private final Set<String> otherSpellings = new LinkedHashSet<>();
+  private final Set<String> configuredServices = new LinkedHashSet<>();
   private int steps;
 
   // The overrides that have changed something.
@@ -58,9 +59,9 @@ public final class ChainCompiler {
   public record Request(
       String service, String datacenter, String clientDatacenter, ChainOverrides overrides) {}
 
-  /// @param otherSpellings the stored names of entries that the request or another entry names in
-  ///   another case. The caller must check that the reader has `service:read` for them.
-  public record Compiled(Fields chain, List<String> otherSpellings) {}
+  /// @param configured the services whose entries the chain includes. Its reader needs
+  ///   `service:read` for them.
+  public record Compiled(Fields chain, List<String> configured) {}
 
   private record Target(String service, String subset, String datacenter) {
     String id() {
@@ -69,7 +70,8 @@ public final class ChainCompiler {
 
     /// Replaces what a route, split, redirect or failover names. A subset belongs to its service.
     Target with(Fields reference) {
-      String other = orElse(reference.text("Service"), service);
+      String named = orElse(reference.text("Service"), service);
+      String other = FoldedName.same(named, service) ? service : named;
       return new Target(
           other,
           orElse(reference.text("ServiceSubset"), other.equals(service) ? subset : ""),
@@ -92,12 +94,11 @@ public final class ChainCompiler {
       StateView view, WatchSet watches, Request request, String trustDomain) {
     var compiler = new ChainCompiler(view, watches, request, trustDomain);
     Fields chain = compiler.chain();
-    return new Compiled(chain, List.copyOf(compiler.otherSpellings));
+    return new Compiled(chain, List.copyOf(compiler.configuredServices));
   }
 
   private Fields chain() {
-    // The protocol comes from this entry, so record its stored name even after a redirect.
-    Fields _ = entry(ConfigEntry.SERVICE_DEFAULTS, request.service());
+
     String configured = ConfigQueries.protocol(view, watches, request.service());
     String protocol = orElse(request.overrides().protocol(), configured);
     Target own = new Target(request.service(), "", request.datacenter());
@@ -180,7 +181,7 @@ public final class ChainCompiler {
             new Share(
                 next,
                 share.weight() * split.number("Weight") / 100,
-                !next.service().equalsIgnoreCase(share.target().service())));
+                !FoldedName.same(next.service(), share.target().service())));
       }
     }
     return flat;
@@ -307,10 +308,9 @@ public final class ChainCompiler {
 
   private Fields entry(String kind, String name) {
     Optional<ConfigEntry> found = ConfigQueries.get(view, watches, kind, name).value();
-    found
-        .map(ConfigEntry::name)
-        .filter(stored -> !stored.equals(name))
-        .ifPresent(otherSpellings::add);
+    if (found.isPresent() && !kind.equals(ConfigEntry.PROXY_DEFAULTS)) {
+      configuredServices.add(name);
+    }
     return found.map(ConfigEntry::data).orElse(Fields.NONE);
   }
 

@@ -6,13 +6,14 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.consulkv.base.text.FoldedName;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.WatchSet;
 import org.consulkv.state.configentry.ConfigEntry;
 import org.consulkv.state.configentry.ConfigQueries;
 
-/// Queries on intentions. Lists have the highest precedence first. Names are case-sensitive, as
-/// those in ACL rules are.
+/// Queries on intentions. Lists have the highest precedence first. Names are compared by their
+/// [FoldedName].
 public final class IntentionQueries {
   private static final Comparator<Intention> ORDER =
       Comparator.comparingInt(Intention::precedence)
@@ -38,7 +39,7 @@ public final class IntentionQueries {
   public static Optional<Intention> exact(
       Snapshot snapshot, WatchSet watches, String source, String destination) {
     return stored(snapshot, watches, destination)
-        .filter(each -> each.source().equals(source))
+        .filter(each -> FoldedName.same(each.source(), source))
         .findFirst();
   }
 
@@ -65,12 +66,12 @@ public final class IntentionQueries {
   }
 
   private static boolean appliesTo(Intention intention, String source) {
-    return intention.source().equals(source) || intention.source().equals(Intention.WILDCARD);
+    return FoldedName.same(intention.source(), source)
+        || intention.source().equals(Intention.WILDCARD);
   }
 
   private static Stream<Intention> stored(Snapshot snapshot, WatchSet watches, String destination) {
     return ConfigQueries.get(snapshot, watches, SERVICE_INTENTIONS, destination).value().stream()
-        .filter(entry -> entry.name().equals(destination))
         .flatMap(IntentionQueries::sources);
   }
 

@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.consulkv.base.text.FoldedName;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.runtime.Clock;
 import org.consulkv.server.ApiException;
@@ -90,7 +91,8 @@ public final class IntentionWrites {
   /// An intention that does not exist counts as deleted.
   public CompletableFuture<Void> delete(String destination, String source) {
     return change(
-        destination, sources -> sources.removeIf(each -> each.text("Name").equals(source)));
+        destination,
+        sources -> sources.removeIf(each -> FoldedName.same(each.text("Name"), source)));
   }
 
   public CompletableFuture<Void> deleteById(String destination, String id) {
@@ -106,7 +108,10 @@ public final class IntentionWrites {
   }
 
   private static int indexOf(List<Fields> sources, String field, String value) {
-    return sources.stream().map(source -> source.text(field)).toList().indexOf(value);
+    return sources.stream()
+        .map(source -> FoldedName.of(source.text(field)))
+        .toList()
+        .indexOf(FoldedName.of(value));
   }
 
   /// @throws ApiException if the entry has intentions with permissions for a service without HTTP
@@ -161,11 +166,7 @@ public final class IntentionWrites {
         ConfigQueries.get(server.reads().snapshot(), WatchSet.NONE, SERVICE_INTENTIONS, destination)
             .value()
             .orElseGet(() -> ConfigEntry.of(SERVICE_INTENTIONS, destination, empty));
-    // Entries are found without case, but the caller's permission is for this spelling only.
-    if (!before.name().equals(destination)) {
-      throw new ApiException(
-          ErrorKind.REFUSED, "DestinationName differs only in case from an existing destination");
-    }
+
     List<Fields> stored = before.data().objects("Sources");
     List<Fields> sources = new ArrayList<>(stored);
     edit.accept(sources);
@@ -176,7 +177,7 @@ public final class IntentionWrites {
     ConfigEntry after =
         sources.size() < stored.size()
             ? ConfigEntry.of(
-                SERVICE_INTENTIONS, destination, withSources(before.data(), sources.stream()))
+                SERVICE_INTENTIONS, before.name(), withSources(before.data(), sources.stream()))
             : validated(before, sources);
     return server.configEntries().put(after, OptionalLong.of(before.modifyIndex()));
   }

@@ -4,9 +4,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import org.consulkv.base.text.FoldedName;
 import org.consulkv.state.StateView;
 import org.consulkv.state.WatchSet;
 import org.consulkv.state.catalog.CatalogCommand;
@@ -40,7 +40,7 @@ final class AbsentNodes {
     Map<String, Long> absent = new HashMap<>();
     List<CatalogCommand> changes = new ArrayList<>();
     for (Node node : view.everything(CatalogTables.NODE_NAME, WatchSet.NONE).toList()) {
-      String name = node.name().toLowerCase(Locale.ROOT);
+      String name = FoldedName.fold(node.name());
       if (present.contains(name) || !MemberRegistration.isAgent(view, node)) {
         continue;
       }

@@ -3,10 +3,10 @@ package org.consulkv.server.membership;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.consulkv.base.text.FoldedName;
 import org.consulkv.state.StateView;
 import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.Node;
@@ -38,7 +38,7 @@ final class DepartedNodes {
   }
 
   List<CatalogCommand> changes(StateView view, ClusterMember departed, long nowNanos) {
-    String name = departed.name().toLowerCase(Locale.ROOT);
+    String name = FoldedName.fold(departed.name());
     Optional<Node> row =
         MemberRegistration.row(view, name).filter(node -> MemberRegistration.isAgent(view, node));
     Optional<Long> since = sinceNanos.get(name);

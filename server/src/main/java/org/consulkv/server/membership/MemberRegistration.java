@@ -3,6 +3,7 @@ package org.consulkv.server.membership;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.consulkv.base.text.Ascii;
 import org.consulkv.server.membership.ClusterMember.ServerPart;
 import org.consulkv.state.StateView;
 import org.consulkv.state.WatchSet;
@@ -77,7 +78,7 @@ final class MemberRegistration {
 
   /// Whether the entry belongs to another machine with the same name.
   static boolean belongsToOther(Node row, ClusterMember member) {
-    return !row.id().isEmpty() && !member.id().isEmpty() && !row.id().equalsIgnoreCase(member.id());
+    return !row.id().isEmpty() && !member.id().isEmpty() && !Ascii.same(row.id(), member.id());
   }
 
   /// Returns the commands that make the node's health critical; none if it is already.

@@ -6,9 +6,9 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import org.consulkv.base.text.FoldedName;
 import org.consulkv.server.membership.ClusterMember.Status;
 import org.consulkv.state.StateView;
 import org.consulkv.state.WatchSet;
@@ -72,7 +72,7 @@ final class MembershipPolicy {
       if (member.status() == Status.FAILED) {
         MemberRegistration.row(view, name)
             .ifPresent(node -> changes.addAll(MemberRegistration.unreachable(view, node)));
-      } else if (isGone(member) && !name.equals(self.toLowerCase(Locale.ROOT))) {
+      } else if (isGone(member) && !name.equals(FoldedName.fold(self))) {
         // This server's own node is removed by the next leader.
         departed.add(name);
         changes.addAll(departedNodes.changes(view, member, nowNanos));
@@ -101,7 +101,7 @@ final class MembershipPolicy {
     Map<String, ClusterMember> byName = new LinkedHashMap<>();
     for (ClusterMember member : members) {
       byName.merge(
-          member.name().toLowerCase(Locale.ROOT),
+          FoldedName.fold(member.name()),
           member,
           (one, other) -> other.status().compareTo(one.status()) < 0 ? other : one);
     }
@@ -114,17 +114,17 @@ final class MembershipPolicy {
       ClusterMember member,
       Map<String, ClusterMember> byName,
       Map<String, String> owners) {
-    String id = member.id().toLowerCase(Locale.ROOT);
+    String id = FoldedName.fold(member.id());
     if (id.isEmpty()) {
       return true;
     }
-    String name = member.name().toLowerCase(Locale.ROOT);
+    String name = FoldedName.fold(member.name());
     Node holder = view.all(CatalogTables.NODE_ID, id, WatchSet.NONE).next();
-    String owner = holder == null ? name : holder.name().toLowerCase(Locale.ROOT);
+    String owner = holder == null ? name : FoldedName.fold(holder.name());
     ClusterMember other = byName.get(owner);
     boolean disputed =
         other != null
-            && other.id().equalsIgnoreCase(id)
+            && FoldedName.same(other.id(), id)
             && (other.status() == Status.ALIVE || other.status() == Status.LEAVING);
     return owners.computeIfAbsent(id, _ -> disputed ? owner : name).equals(name);
   }

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import org.consulkv.base.text.FoldedName;
 import org.consulkv.runtime.Clock;
 import org.consulkv.runtime.Timers;
 import org.consulkv.runtime.Timers.Scheduled;
@@ -114,7 +115,7 @@ public final class Reconciler {
       return true;
     }
     Object row = change.after() == null ? change.before() : change.after();
-    return row instanceof Check check && check.id().equals(Check.SERF_HEALTH);
+    return row instanceof Check check && FoldedName.same(check.id(), Check.SERF_HEALTH);
   }
 
   private void round() {

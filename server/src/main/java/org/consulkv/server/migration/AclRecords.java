@@ -2,8 +2,8 @@ package org.consulkv.server.migration;
 
 import java.time.Instant;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
+import org.consulkv.base.text.Ascii;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.acl.ConsulHash;
 import org.consulkv.server.acl.RuleParser;
@@ -131,8 +131,7 @@ final class AclRecords {
     String what = "rules of policy " + policy.name();
     try {
       for (String name : RuleParser.ignoredNames(policy.rules())) {
-        if (SCOPES.contains(name.toLowerCase(Locale.ROOT))
-            && !policy.id().equals(Policy.GLOBAL_MANAGEMENT)) {
+        if (SCOPES.contains(Ascii.lower(name)) && !policy.id().equals(Policy.GLOBAL_MANAGEMENT)) {
           report.omitProtection(what, name + " has no effect");
         } else {
           report.omit(what, name + " has no effect");

@@ -6,13 +6,13 @@ import java.io.OutputStream;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import org.consulkv.base.text.FoldedName;
 import org.consulkv.runtime.Bytes;
 import org.consulkv.runtime.msgpack.MalformedException;
 import org.consulkv.runtime.msgpack.MsgMap;
@@ -71,7 +71,7 @@ public final class ConsulImport {
   /// @param state its present state
   /// @param following whether it runs beside the old cluster instead of replacing it. Then sessions
   ///   and the membership of the old cluster are omitted.
-  /// @param members names of the nodes that keep their present catalog entries, in lower case
+  /// @param members names of the nodes that keep their present catalog entries, folded
   public record Target(Snapshot state, boolean following, Set<String> members) {
     public Target {
       members = Set.copyOf(members);
@@ -188,7 +188,7 @@ public final class ConsulImport {
           read(in -> {
             ConfigEntry entry = ConfigRecords.intention(in);
             intentions.merge(
-                lowerCase(entry.data().text("Namespace") + "/" + entry.name()),
+                FoldedName.fold(entry.data().text("Namespace") + "/" + entry.name()),
                 entry,
                 ConfigRecords::merge);
           });
@@ -244,11 +244,7 @@ public final class ConsulImport {
   }
 
   private void raise(String name, long index) {
-    indexes.merge(lowerCase(name), Math.min(index, newIndex), Math::max);
-  }
-
-  private static String lowerCase(String name) {
-    return name.toLowerCase(Locale.ROOT);
+    indexes.merge(FoldedName.fold(name), Math.min(index, newIndex), Math::max);
   }
 
   private void registration(RecordFields in) throws IOException {
@@ -260,7 +256,7 @@ public final class ConsulImport {
       report.omit("registrations of agents of the new cluster", "they register themselves");
       return;
     }
-    if (nodes.add(lowerCase(node.name()))) {
+    if (nodes.add(FoldedName.fold(node.name()))) {
       // Older releases do not save the indexes of nodes.
       include(
           "nodes",
@@ -271,7 +267,7 @@ public final class ConsulImport {
       service(service);
     }
     if (check != null) {
-      if (!check.node().equalsIgnoreCase(node.name())) {
+      if (!FoldedName.same(check.node(), node.name())) {
         throw in.invalid("Check.Node", "names another node");
       }
       check(check);
@@ -279,7 +275,7 @@ public final class ConsulImport {
   }
 
   private boolean isMember(String node) {
-    return target.members().contains(lowerCase(node));
+    return target.members().contains(FoldedName.fold(node));
   }
 
   private void service(Service service) throws IOException {
@@ -311,7 +307,7 @@ public final class ConsulImport {
     }
     for (Object value : batch) {
       NodeCoordinate row = CatalogRecords.coordinate(RecordFields.of(value), lastIndex);
-      if (nodes.contains(lowerCase(row.node())) && row.coordinate().isValid()) {
+      if (nodes.contains(FoldedName.fold(row.node())) && row.coordinate().isValid()) {
         include("coordinates", CoordinateTable.TABLE, row);
       } else {
         report.omit("coordinates", "they are invalid, or their node is not taken over");
@@ -461,7 +457,7 @@ public final class ConsulImport {
       out.row(
           CatalogTables.SERVICE_CHANGES,
           new CatalogTables.ServiceChange(
-              name, indexes.getOrDefault(lowerCase(IndexNames.service(name)), lastIndex)));
+              name, indexes.getOrDefault(FoldedName.fold(IndexNames.service(name)), lastIndex)));
     }
     Long bootstrap = indexes.get(IndexNames.BOOTSTRAP);
     if (bootstrap != null) {

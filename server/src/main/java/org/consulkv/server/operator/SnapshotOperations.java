@@ -5,13 +5,13 @@ import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.consulkv.base.text.FoldedName;
 import org.consulkv.runtime.Bytes;
 import org.consulkv.runtime.Clock;
 import org.consulkv.runtime.LogStatus;
@@ -129,7 +129,7 @@ public final class SnapshotOperations {
     Set<String> members =
         pool.members().stream()
             .filter(ClusterMember::isAlive)
-            .map(member -> member.name().toLowerCase(Locale.ROOT))
+            .map(member -> FoldedName.fold(member.name()))
             .collect(Collectors.toSet());
     return replaceState(
         archive,

@@ -2,6 +2,7 @@ package org.consulkv.server.query;
 
 import java.util.List;
 import java.util.Map;
+import org.consulkv.base.text.FoldedName;
 import org.consulkv.state.catalog.CatalogQueries.Health;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.query.PreparedQuery.ServiceQuery;
@@ -25,7 +26,7 @@ final class InstanceMatcher {
           target.onlyPassing()
               ? !check.status().equals(Check.PASSING)
               : check.status().equals(Check.CRITICAL);
-      if (fails && !ignored.contains(check.id())) {
+      if (fails && ignored.stream().noneMatch(id -> FoldedName.same(id, check.id()))) {
         return false;
       }
     }
@@ -46,7 +47,7 @@ final class InstanceMatcher {
     for (String tag : required == null ? List.<String>of() : required) {
       boolean unwanted = tag.startsWith("!");
       String name = unwanted ? tag.substring(1) : tag;
-      if (tags.stream().anyMatch(name::equalsIgnoreCase) == unwanted) {
+      if (tags.stream().anyMatch(it -> FoldedName.same(name, it)) == unwanted) {
         return false;
       }
     }

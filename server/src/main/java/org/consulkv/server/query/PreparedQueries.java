@@ -187,7 +187,6 @@ public final class PreparedQueries {
     boolean mayList = !connect || caller.allows(Resource.SERVICE, Access.READ, service);
     for (Health instance : found.value()) {
       if (mayList
-          && (!connect || CatalogPermissions.mayReadDestination(caller, instance.service()))
           && InstanceMatcher.wants(query.service(), instance)
           && CatalogPermissions.mayRead(caller, instance)) {
         wanted.add(instance);

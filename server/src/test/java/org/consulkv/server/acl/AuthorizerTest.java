@@ -47,6 +47,38 @@ class AuthorizerTest {
   }
 
   @Test
+  void appliesARuleToAllSpellingsExceptForKeysAndEvents() {
+    for (Resource resource : Stream.of(Resource.values()).filter(Resource::isNamed).toList()) {
+      Authorizer authorizer =
+          Authorizer.of(
+              List.of(
+                  Rule.exact(resource, "Disk", Access.DENY),
+                  Rule.prefix(resource, "ΟΣ", Access.DENY)),
+              true);
+      boolean exact = resource == Resource.KEY || resource == Resource.EVENT;
+
+      for (String name : List.of("disk", "DISK", "dıſ\u212A", "ος", "οσα")) {
+        assertThat(authorizer.allows(resource, Access.READ, name)).as(name).isEqualTo(exact);
+        assertThat(authorizer.allows(resource, Access.READ, Bytes.utf8(name))).isEqualTo(exact);
+      }
+      assertThat(authorizer.allowsUnder(resource, Access.READ, Bytes.utf8("dI"))).isEqualTo(exact);
+    }
+  }
+
+  @Test
+  void takesTheStricterOfRulesForTwoSpellings() {
+    String write = "service \"DB\" { policy = \"write\" } service \"DB\" { policy = \"read\" }";
+    Authorizer reads = denying(write + "service \"db\" { policy = \"read\" }");
+    Authorizer denies = denying(write + "service \"db\" { policy = \"deny\" }");
+
+    assertThat(denying(write).allows(Resource.SERVICE, Access.WRITE, "db")).isTrue();
+    assertThat(reads.allows(Resource.SERVICE, Access.READ, "DB")).isTrue();
+    assertThat(reads.allows(Resource.SERVICE, Access.WRITE, "DB")).isFalse();
+    assertThat(denies.allows(Resource.SERVICE, Access.READ, "DB")).isFalse();
+    assertThat(denies.allowsAny(Resource.INTENTION, Access.READ)).isFalse();
+  }
+
+  @Test
   void asksForListSeparatelyFromRead() {
     assertThat(
             denying("key_prefix \"\" { policy = \"read\" }").allows(Resource.KEY, Access.LIST, "a"))

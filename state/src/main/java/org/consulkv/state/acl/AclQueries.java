@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.consulkv.base.text.FoldedName;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.StateView;
 import org.consulkv.state.Table;
@@ -34,7 +35,7 @@ public final class AclQueries {
     boolean matches(Token token) {
       return policy.map(id -> token.grants().policies().contains(id)).orElse(true)
           && role.map(id -> token.roles().contains(id)).orElse(true)
-          && (authMethod.isEmpty() || token.authMethod().equalsIgnoreCase(authMethod));
+          && (authMethod.isEmpty() || FoldedName.same(token.authMethod(), authMethod));
     }
   }
 

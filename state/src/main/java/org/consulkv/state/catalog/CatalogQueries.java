@@ -2,13 +2,11 @@ package org.consulkv.state.catalog;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.consulkv.runtime.Bytes;
 import org.consulkv.runtime.Invariant;
 import org.consulkv.state.Index;
 import org.consulkv.state.Indexed;
@@ -54,8 +52,9 @@ public final class CatalogQueries {
     if (start.length() < MIN_ID_PREFIX) {
       return Optional.empty();
     }
-    Bytes lowerCase = Bytes.utf8(start.toLowerCase(Locale.ROOT));
-    List<Node> found = view.prefix(CatalogTables.NODE_ID, lowerCase, watches).toList();
+
+    List<Node> found =
+        view.prefix(CatalogTables.NODE_ID, Index.namePrefix(start), watches).toList();
     return found.size() == 1 ? Optional.of(found.getFirst()) : Optional.empty();
   }
 

@@ -1,6 +1,7 @@
 package org.consulkv.state.catalog;
 
 import java.util.List;
+import org.consulkv.base.text.FoldedName;
 import org.consulkv.state.Index;
 import org.consulkv.state.StateView;
 import org.consulkv.state.Transaction;
@@ -69,7 +70,7 @@ final class CheckApply {
     // A renamed service keeps its checks, which still have its old name.
     txn.first(CatalogTables.SERVICE_ID, new NodeScopedId(check.node(), check.serviceId()))
         .map(Service::name)
-        .filter(name -> !name.equalsIgnoreCase(check.serviceName()))
+        .filter(name -> !FoldedName.same(name, check.serviceName()))
         .ifPresent(name -> ServiceApply.markChanged(txn, name));
   }
 

@@ -1,6 +1,7 @@
 package org.consulkv.state.catalog;
 
 import java.util.Optional;
+import org.consulkv.base.text.FoldedName;
 import org.consulkv.state.Transaction;
 import org.consulkv.state.WatchSet;
 import org.consulkv.state.catalog.CatalogTables.NodeScopedId;
@@ -29,7 +30,7 @@ final class NodeApply {
       throw new CatalogConflict(nameConflict(node, sameName));
     }
     Node old = sameName == null ? sameId : sameName;
-    if (sameId != null && !sameId.name().equalsIgnoreCase(node.name())) {
+    if (sameId != null && !FoldedName.same(sameId.name(), node.name())) {
       remove(txn, sameId);
     }
     write(txn, node, old);
@@ -65,7 +66,7 @@ final class NodeApply {
   }
 
   private static boolean hasOtherId(Node old, Node node) {
-    return !old.id().isEmpty() && !node.id().isEmpty() && !old.id().equals(node.id());
+    return !old.id().isEmpty() && !node.id().isEmpty() && !FoldedName.same(old.id(), node.id());
   }
 
   private static boolean isAlive(Transaction txn, Node node) {

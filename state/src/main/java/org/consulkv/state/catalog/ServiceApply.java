@@ -1,6 +1,7 @@
 package org.consulkv.state.catalog;
 
 import java.util.List;
+import org.consulkv.base.text.FoldedName;
 import org.consulkv.state.Index;
 import org.consulkv.state.StateView;
 import org.consulkv.state.Transaction;
@@ -32,7 +33,7 @@ final class ServiceApply {
       return;
     } else {
       txn.put(CatalogTables.SERVICES, service.withIndexes(old.createIndex(), index));
-      if (!old.name().equalsIgnoreCase(service.name())) {
+      if (!FoldedName.same(old.name(), service.name())) {
         markChanged(txn, old.name());
       }
     }

@@ -6,6 +6,7 @@ import static org.consulkv.state.configentry.ConfigEntry.SERVICE_DEFAULTS;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.consulkv.base.text.FoldedName;
 import org.consulkv.state.Index;
 import org.consulkv.state.StateView;
 import org.consulkv.state.WatchSet;
@@ -29,7 +30,7 @@ record ConfigLookup(
 
   /// Returns null if there is no such entry.
   @Nullable Fields data(String kind, String name) {
-    if (changed != null && kind.equals(changed.kind()) && name.equalsIgnoreCase(changed.name())) {
+    if (changed != null && kind.equals(changed.kind()) && FoldedName.same(name, changed.name())) {
       return after == null ? null : after.data();
     }
     return view.first(ConfigTable.ID, new ConfigEntry.Key(kind, name), watches)
@@ -44,7 +45,7 @@ record ConfigLookup(
     for (ConfigEntry entry = entries.next(); entry != null; entry = entries.next()) {
       if (changed == null
           || !kind.equals(changed.kind())
-          || !entry.name().equalsIgnoreCase(changed.name())) {
+          || !FoldedName.same(entry.name(), changed.name())) {
         all.add(entry);
       }
     }

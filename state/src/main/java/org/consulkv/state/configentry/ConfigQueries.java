@@ -2,7 +2,6 @@ package org.consulkv.state.configentry;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.consulkv.state.Index;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.StateView;
@@ -18,21 +17,6 @@ public final class ConfigQueries {
     return view.indexed(
         view.lastIndex(ConfigTable.TABLE),
         view.first(ConfigTable.ID, new ConfigEntry.Key(kind, name), watches));
-  }
-
-  /// The names under which the routing and gateway entries of a service are stored. Their case may
-  /// differ from that of `service`.
-  public static List<String> storedNames(StateView view, WatchSet watches, String service) {
-    return Stream.of(
-            ConfigEntry.SERVICE_DEFAULTS,
-            ConfigEntry.SERVICE_ROUTER,
-            ConfigEntry.SERVICE_SPLITTER,
-            ConfigEntry.SERVICE_RESOLVER,
-            ConfigEntry.INGRESS_GATEWAY,
-            ConfigEntry.TERMINATING_GATEWAY)
-        .flatMap(kind -> get(view, watches, kind, service).value().stream())
-        .map(ConfigEntry::name)
-        .toList();
   }
 
   /// The protocol of a service according to its defaults and those of all proxies.

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.consulkv.base.text.FoldedName;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.StateView;
 import org.consulkv.state.WatchSet;
@@ -41,7 +42,7 @@ public final class GatewayQueries {
             .flatMap(kind -> entries.all(kind).stream())
             .toList();
     Optional<ConfigEntry> entry =
-        gateways.stream().filter(one -> one.name().equalsIgnoreCase(gateway)).findFirst();
+        gateways.stream().filter(one -> FoldedName.same(one.name(), gateway)).findFirst();
     if (entry.isEmpty()) {
       return view.indexed(view.lastIndex(ConfigTable.TABLE), Optional.empty());
     }
@@ -62,7 +63,8 @@ public final class GatewayQueries {
     long index = view.lastIndex(CatalogTables.SERVICES);
     List<Health> instances = new ArrayList<>();
     for (ConfigEntry gateway : entries.all(INGRESS_GATEWAY)) {
-      if (!storedNames(entries, gateway, service).isEmpty()) {
+      if (servicesOf(entries, gateway).stream()
+          .anyMatch(it -> FoldedName.same(it.service(), service))) {
         Indexed<List<Health>> found = CatalogQueries.health(view, watches, gateway.name());
         index = Math.max(index, Math.max(found.index(), gateway.modifyIndex()));
         found.value().stream()
@@ -71,24 +73,6 @@ public final class GatewayQueries {
       }
     }
     return view.indexed(index, instances);
-  }
-
-  /// The names by which an ingress gateway routes to a service. Their case may differ from that of
-  /// `service`.
-  public static List<String> storedNames(
-      StateView view, WatchSet watches, String gateway, String service) {
-    ConfigLookup entries = ConfigLookup.of(view, watches);
-    return view.first(ConfigTable.ID, new ConfigEntry.Key(INGRESS_GATEWAY, gateway), watches)
-        .map(entry -> storedNames(entries, entry, service))
-        .orElse(List.of());
-  }
-
-  private static List<String> storedNames(
-      ConfigLookup entries, ConfigEntry gateway, String service) {
-    return servicesOf(entries, gateway).stream()
-        .map(GatewayService::service)
-        .filter(service::equalsIgnoreCase)
-        .toList();
   }
 
   private static boolean hasWildcard(ConfigEntry gateway) {
@@ -141,11 +125,11 @@ public final class GatewayQueries {
   }
 
   private static Set<String> catalogServices(ConfigLookup entries) {
-    Set<String> names = new TreeSet<>();
+    Set<String> names = new TreeSet<>(FoldedName.ORDER);
     TreeScan<Service> all =
         entries.view().everything(CatalogTables.SERVICE_NAME, entries.watches());
     for (Service service = all.next(); service != null; service = all.next()) {
-      if (service.kind().isEmpty() && !service.name().equals(CONSUL)) {
+      if (service.kind().isEmpty() && !FoldedName.same(service.name(), CONSUL)) {
         names.add(service.name());
       }
     }

@@ -7,8 +7,6 @@ import static org.consulkv.state.configentry.ConfigEntry.SERVICE_SPLITTER;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
@@ -16,6 +14,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.consulkv.base.text.FoldedName;
 import org.consulkv.state.configentry.ConfigValue.Fields;
 import org.jspecify.annotations.Nullable;
 
@@ -98,7 +99,7 @@ record ServiceChainValidator(ConfigLookup entries) {
 
   /// The services to visit, each once.
   private static final class VisitQueue {
-    private final Set<String> known = new HashSet<>();
+    private final Set<String> known = new TreeSet<>(FoldedName.ORDER);
     private final Queue<String> open = new ArrayDeque<>();
 
     void add(String service) {
@@ -115,16 +116,16 @@ record ServiceChainValidator(ConfigLookup entries) {
   /// A split to another service without a subset is split again by that service's splitter. No such
   /// chain may lead back to its start.
   private String splitError(String service) {
-    Map<String, String> cameFrom = new HashMap<>();
+    Map<String, String> cameFrom = new TreeMap<>(FoldedName.ORDER);
     Queue<String> open = new ArrayDeque<>(List.of(service));
     for (String at = open.poll(); at != null; at = open.poll()) {
       Fields splitter = entries.data(SERVICE_SPLITTER, at);
       for (Fields split : splitter == null ? List.<Fields>of() : splitter.objects("Splits")) {
         String next = split.text("Service");
-        if (next.isEmpty() || next.equalsIgnoreCase(at) || split.has("ServiceSubset")) {
+        if (next.isEmpty() || FoldedName.same(next, at) || split.has("ServiceSubset")) {
           continue;
         }
-        if (next.equalsIgnoreCase(service)) {
+        if (FoldedName.same(next, service)) {
           return "detected circular reference: [" + path(cameFrom, service, at) + "]";
         }
         if (cameFrom.putIfAbsent(next, at) == null) {
@@ -156,7 +157,10 @@ record ServiceChainValidator(ConfigLookup entries) {
         return "";
       }
       String next =
-          redirect.text("Service").isEmpty() ? target.service() : redirect.text("Service");
+          redirect.text("Service").isEmpty()
+                  || FoldedName.same(redirect.text("Service"), target.service())
+              ? target.service()
+              : redirect.text("Service");
       String datacenter = redirect.text("Datacenter");
       Target redirected =
           new Target(

@@ -30,8 +30,10 @@ public final class QueryQueries {
     PreparedQuery found = view.all(QueryTable.NAME, name, WatchSet.NONE).next();
     int length = Math.min(name.length(), MAX_PREFIX_LENGTH);
     while (found == null && length >= 0) {
-      String prefix = name.substring(0, length);
-      found = view.all(QueryTable.TEMPLATE, prefix, WatchSet.NONE).next();
+      boolean splitsPair = length > 0 && Character.charCount(name.codePointAt(length - 1)) == 2;
+      if (!splitsPair) {
+        found = view.all(QueryTable.TEMPLATE, name.substring(0, length), WatchSet.NONE).next();
+      }
       length--;
     }
     return Optional.ofNullable(found);

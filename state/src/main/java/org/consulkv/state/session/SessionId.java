@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.UUID;
+import org.consulkv.base.text.Ascii;
 import org.consulkv.runtime.Bytes;
 import org.consulkv.state.Transaction;
 
@@ -36,7 +37,7 @@ public record SessionId(UUID value) {
   /// Like [#parse(String)], for commands. In version 1 the hyphens must be at the positions of a
   /// UUID.
   public static Optional<SessionId> parse(Transaction txn, String text) {
-    return parse(text).filter(id -> txn.version() > 1 || id.text().equalsIgnoreCase(text));
+    return parse(text).filter(id -> txn.version() > 1 || Ascii.same(id.text(), text));
   }
 
   /// The id as 16 bytes.
