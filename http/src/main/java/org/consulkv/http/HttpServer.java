@@ -61,7 +61,6 @@ import org.consulkv.http.read.WaitTimes;
 import org.consulkv.http.session.SessionRoutes;
 import org.consulkv.http.snapshot.SnapshotRoutes;
 import org.consulkv.http.status.StatusRoutes;
-import org.consulkv.http.stream.ChangeFeeds;
 import org.consulkv.http.txn.TxnRoutes;
 import org.consulkv.http.ui.BrowsingRoutes;
 import org.consulkv.http.ui.RuleRoutes;
@@ -202,7 +201,7 @@ public final class HttpServer implements AutoCloseable {
             config.maxWait(),
             agent.metrics().counter("rpc.query"));
     agent.metrics().gauge("rpc.queries_blocking", () -> server.blockingQueries().parked());
-    var kv = new KvRoutes(reading, server.kv(), routing, new ChangeFeeds(reading, routing, server));
+    var kv = new KvRoutes(reading, server, routing);
     Supplier<Routes> kvAndStatus =
         () -> {
           Routes routes = new Routes();

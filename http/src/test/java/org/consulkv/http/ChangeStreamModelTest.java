@@ -226,8 +226,8 @@ class ChangeStreamModelTest {
         String id = event.path("ID").asText();
         switch (event.path("Type").asText()) {
           case "reset" -> reset();
-          case "sync" -> sync(upTo(Long.parseLong(id), all));
-          case "heartbeat" -> assertThat(upTo(Long.parseLong(id), all)).hasSize(seen);
+          case "sync" -> sync(upTo(indexOf(id), all));
+          case "heartbeat" -> assertThat(upTo(indexOf(id), all)).hasSize(seen);
           case "put" -> mirror.put(event.path("Key").asText(), valueOf(event));
           case "delete" -> mirror.remove(event.path("Key").asText());
           default -> throw new AssertionError(event);
@@ -239,10 +239,12 @@ class ChangeStreamModelTest {
       }
     }
 
+    private static long indexOf(String id) {
+      return Long.parseLong(id.split("[.-]", 2)[0]);
+    }
+
     private void reset() {
-      assertThat(Long.parseLong(lastId.split("\\.", 2)[0]))
-          .as("position at a reset")
-          .isLessThanOrEqualTo(retainedAfter);
+      assertThat(indexOf(lastId)).as("position at a reset").isLessThanOrEqualTo(retainedAfter);
       mirror.clear();
     }
 

@@ -61,7 +61,7 @@ class EventStreamTest {
     JsonNode event = stream.next("result");
     RawClient.Answer read = API.send("", "GET", "/v1/kv/one", "");
     assertThat(event.path("Result")).isEqualTo(StreamClient.JSON.readTree(read.text()));
-    assertThat(event.path("ID").asText()).isEqualTo(read.header("x-consul-index"));
+    assertThat(event.path("Index").asText()).isEqualTo(read.header("x-consul-index"));
   }
 
   @Test
@@ -78,7 +78,7 @@ class EventStreamTest {
 
     assertThat(stream.head.header("content-type")).isEqualTo("text/event-stream");
     assertThat(stream.line()).isEqualTo("event: put");
-    assertThat(stream.line()).isEqualTo("id: " + API.index());
+    assertThat(stream.line()).startsWith("id: " + API.index() + "-");
     assertThat(stream.line())
         .startsWith("data: {\"Type\":\"put\"")
         .contains("\"PrevIndex\":" + first, "\"Flags\":18446744073709551615", "\"Value\":\"Mg==\"");

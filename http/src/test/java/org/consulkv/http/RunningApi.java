@@ -19,8 +19,10 @@ import org.consulkv.config.ListenAddress;
 import org.consulkv.consensus.InMemoryLog;
 import org.consulkv.http.listener.RawClient;
 import org.consulkv.runtime.SystemClock;
+import org.consulkv.runtime.SystemHeap;
 import org.consulkv.runtime.SystemRandomSource;
 import org.consulkv.runtime.SystemTimers;
+import org.consulkv.server.ClusterContext;
 import org.consulkv.server.Server;
 import org.consulkv.server.ServerConfig;
 import org.consulkv.server.acl.AclSettings;
@@ -78,6 +80,22 @@ final class RunningApi implements AutoCloseable {
 
   RunningApi(
       TestNetwork network, String name, String datacenter, AclSettings acl, String... settings) {
+    this("", network, name, datacenter, acl, settings);
+  }
+
+  /// The only server of a cluster with this identity.
+  static RunningApi ofCluster(String identity) {
+    return new RunningApi(identity, new TestNetwork(), "node1", "dc1", AclSettings.DISABLED);
+  }
+
+  private RunningApi(
+      String cluster,
+      TestNetwork network,
+      String name,
+      String datacenter,
+      AclSettings acl,
+      String... settings) {
+    ServerConfig serverConfig = ServerConfig.of(name, NODE_ID, datacenter, "127.0.0.1", acl);
     server =
         Server.start(
             log,
@@ -85,7 +103,9 @@ final class RunningApi implements AutoCloseable {
             new SystemClock(),
             timers,
             new SystemRandomSource(),
-            ServerConfig.of(name, NODE_ID, datacenter, "127.0.0.1", acl));
+            new SystemHeap(),
+            serverConfig,
+            ClusterContext.of(ClusterContext.none(serverConfig).pool(), cluster));
     AgentConfig config = config(name, datacenter, settings);
     Leadership own =
         new Leadership() {

@@ -12,7 +12,8 @@ import org.consulkv.state.autopilot.AutopilotConfig;
 /// @param pool the members of this datacenter
 /// @param membership reads and changes the members of the Raft group
 /// @param calls calls to other servers
-/// @param cluster the cluster identity; empty if there is none
+/// @param cluster the cluster identity: an id, then a slash and another id for each recovery; empty
+///   if there is none
 /// @param autopilot autopilot's configuration for a new cluster
 /// @param heartbeat interval of the leader's heartbeats to its followers
 public record ClusterContext(
@@ -31,11 +32,16 @@ public record ClusterContext(
 
   /// A server that sees other agents but cannot call them or change the Raft group.
   public static ClusterContext of(ClusterMembers pool) {
+    return of(pool, "");
+  }
+
+  /// The same with a cluster identity.
+  public static ClusterContext of(ClusterMembers pool, String cluster) {
     return new ClusterContext(
         pool,
         LogMembership.fixed("this server has no cluster"),
         ServerClient.none(),
-        () -> "",
+        () -> cluster,
         AutopilotConfig.DEFAULT,
         Duration.ZERO,
         ServerObserver.NONE);

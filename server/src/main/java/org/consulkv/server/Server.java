@@ -37,6 +37,7 @@ import org.consulkv.server.session.EndedSessions;
 import org.consulkv.server.session.Sessions;
 import org.consulkv.server.txn.Transactions;
 import org.consulkv.state.Outcome;
+import org.consulkv.state.Snapshot;
 import org.consulkv.state.Store;
 import org.consulkv.state.kv.KvCommand;
 import org.consulkv.state.kv.KvQueries;
@@ -75,6 +76,7 @@ public final class Server implements AutoCloseable {
   private final Autopilot autopilot;
   private final RaftOperations raft;
   private final LeaderDuties duties;
+  private final Supplier<String> cluster;
 
   private Server(
       ReplicatedLog<Outcome> log,
@@ -88,6 +90,7 @@ public final class Server implements AutoCloseable {
     this.log = log;
     this.store = store;
     this.config = config;
+    cluster = context.cluster();
     var leaderWait =
         new LeaderRetry(clock, timers, randomSource, config.holdTimeout(), config.limits().held());
     lockDelays = new LockDelays(clock, config.limits().lockDelays());
@@ -322,6 +325,11 @@ public final class Server implements AutoCloseable {
 
   public Store store() {
     return store;
+  }
+
+  /// The timeline of a state of this server.
+  public Timeline timeline(Snapshot snapshot) {
+    return Timeline.of(cluster.get(), snapshot);
   }
 
   public LogStatus status() {

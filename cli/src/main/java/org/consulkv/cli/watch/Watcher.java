@@ -64,15 +64,16 @@ public final class Watcher {
     boolean wentBack =
         query.isOrdered() && Long.compareUnsigned(parse(current), parse(previous)) < 0;
     cursor = wentBack ? "" : current;
-    if (current.equals(previous) && !previous.isEmpty()) {
-      return true;
-    }
     if (query.isEvents()) {
+      if (current.equals(previous) && !previous.isEmpty()) {
+        return true;
+      }
       List<?> unseen = UnseenEvents.after(previous, value);
       boolean first = !started;
       started = true;
       return (unseen.isEmpty() && !first) || handler.handle(current, unseen);
     }
+    // Also with an unchanged index, which has another result in another cluster.
     String text = JsonWriter.compact(value);
     if (text.equals(last)) {
       return true;

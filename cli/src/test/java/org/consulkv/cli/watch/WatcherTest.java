@@ -82,6 +82,16 @@ class WatcherTest {
   }
 
   @Test
+  void reportsAnotherResultWithTheSameIndex() throws InterruptedException {
+    agent
+        .on("GET /v1/kv/w", 200, W1, "X-Consul-Index: 5")
+        .on("GET /v1/kv/w?index=5", 200, W2, "X-Consul-Index: 5")
+        .on("GET /v1/kv/w?index=5", 200, W2, "X-Consul-Index: 6");
+    watch(2);
+    assertThat(seen).containsExactly("5 MQ==", "5 Mg==");
+  }
+
+  @Test
   void startsOverWhenTheIndexDecreases() throws InterruptedException {
     agent
         .on("GET /v1/kv/w", 200, W1, "X-Consul-Index: 9")

@@ -102,8 +102,9 @@ final class StreamWatcher implements Runnable {
       }
       case "delete" -> mirror.remove(entry.key());
       case "sync", "heartbeat" -> {
-        require(event.path("ID").asLong() >= completeIndex && nextPosition == 0, event);
-        completeIndex = event.path("ID").asLong();
+        long index = Long.parseLong(event.path("ID").asText().split("-", 2)[0]);
+        require(index >= completeIndex && nextPosition == 0, event);
+        completeIndex = index;
       }
       default -> require(event.path("Status").asInt() >= 500, event);
     }

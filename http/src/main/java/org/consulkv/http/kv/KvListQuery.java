@@ -2,11 +2,13 @@ package org.consulkv.http.kv;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.consulkv.http.read.ReadResult;
 import org.consulkv.http.read.SelfFilteringQuery;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;
+import org.consulkv.server.Timeline;
 import org.consulkv.server.acl.Access;
 import org.consulkv.server.acl.Authorizer;
 import org.consulkv.server.acl.Resource;
@@ -26,11 +28,15 @@ import org.jspecify.annotations.Nullable;
 
 /// A page or a count of the keys with a prefix. It does not visit keys before the cursor, after the
 /// first result of the next page, or below the depth.
-record KvListQuery(KvListOptions options, boolean pretty, Authorizer caller)
+record KvListQuery(
+    KvListOptions options,
+    boolean pretty,
+    Authorizer caller,
+    Function<Snapshot, Timeline> timelines)
     implements SelfFilteringQuery<KvPage> {
   @Override
   public KvListQuery forCaller(Authorizer other) {
-    return new KvListQuery(options, pretty, other);
+    return new KvListQuery(options, pretty, other, timelines);
   }
 
   @Override
@@ -52,14 +58,17 @@ record KvListQuery(KvListOptions options, boolean pretty, Authorizer caller)
   private long indexIn(Snapshot snapshot) {
     HistoryPoint at = options.at();
     ListCursor cursor = options.cursor();
+    if (cursor != null && cursor.timeline() != timelines.apply(snapshot).id()) {
+      throw new ApiException(
+          ErrorKind.GONE,
+          "The cursor is from another cluster, or from before a restore or recovery:"
+              + " start with the first page");
+    }
     if (at == null) {
       return snapshot.index();
     }
     if (cursor == null) {
       return HistoryQueries.indexOf(snapshot, at);
-    }
-    if (at.equals(HistoryPoint.NOW) && cursor.index() < snapshot.restoreIndex()) {
-      throw new ApiException(ErrorKind.GONE, "A snapshot was restored after the first page");
     }
     return HistoryQueries.indexOf(snapshot, HistoryPoint.ofIndex(cursor.index()));
   }
@@ -101,7 +110,10 @@ record KvListQuery(KvListOptions options, boolean pretty, Authorizer caller)
       ListCursor more =
           next == null
               ? null
-              : new ListCursor(options.at() == null ? 0 : index, nameOf(entries.getLast().key()));
+              : new ListCursor(
+                  timelines.apply(snapshot).id(),
+                  options.at() == null ? 0 : index,
+                  nameOf(entries.getLast().key()));
       return new ReadResult<>(page(entries), new KvPage.Format(more), pretty, mayHideKeys());
     }
 

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.GoNumberParser;
 import org.consulkv.http.Headers;
@@ -20,9 +21,12 @@ import org.consulkv.http.stream.ChangeFeeds;
 import org.consulkv.runtime.Bytes;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;
+import org.consulkv.server.Server;
+import org.consulkv.server.Timeline;
 import org.consulkv.server.acl.Access;
 import org.consulkv.server.acl.Resource;
 import org.consulkv.server.kv.KvWrites;
+import org.consulkv.state.Snapshot;
 import org.consulkv.state.history.HistoryPoint;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvCommand;
@@ -40,12 +44,13 @@ public final class KvRoutes {
   private final KvWrites writes;
   private final ChangeFeeds changes;
   private final RequestRouting routing;
+  private final Function<Snapshot, Timeline> timelines;
 
-  public KvRoutes(
-      ReadHandler reading, KvWrites writes, RequestRouting routing, ChangeFeeds changes) {
-    this.changes = changes;
+  public KvRoutes(ReadHandler reading, Server server, RequestRouting routing) {
+    changes = new ChangeFeeds(reading, routing, server);
+    timelines = server::timeline;
     this.reading = reading;
-    this.writes = writes;
+    writes = server.kv();
     this.routing = routing;
   }
 
@@ -121,7 +126,10 @@ public final class KvRoutes {
     } else if ((query.has("keys") || query.has("recurse")) && KvListOptions.areUsedBy(query)) {
       KvListOptions list = KvListOptions.parse(key, query, separator(query));
       reading.answer(
-          call, options, new KvListQuery(list, pretty, call.caller()), ResultFilter.none());
+          call,
+          options,
+          new KvListQuery(list, pretty, call.caller(), timelines),
+          ResultFilter.none());
     } else if (query.has("keys")) {
       reading.answer(
           call,

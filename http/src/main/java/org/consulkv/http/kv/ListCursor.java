@@ -10,13 +10,20 @@ import org.consulkv.state.kv.Key;
 /// Where a list continues. It needs no state on a server, and contains only what the client has
 /// seen.
 ///
+/// @param timeline the id of the timeline of the first page
 /// @param index the index of the state that all pages show; 0 for the current state
 /// @param last the last key or folder of the previous page
-record ListCursor(long index, Key last) {
+record ListCursor(long timeline, long index, Key last) {
+  private static final int HEAD_BYTES = 2 * Long.BYTES;
+
   String encode() {
     return Base64.getUrlEncoder()
         .withoutPadding()
-        .encodeToString(Index.numberKey(index).concat(last.encoded()).shared());
+        .encodeToString(
+            Index.numberKey(timeline)
+                .concat(Index.numberKey(index))
+                .concat(last.encoded())
+                .shared());
   }
 
   static ListCursor parse(String text, Key prefix) {
@@ -26,15 +33,17 @@ record ListCursor(long index, Key last) {
     } catch (IllegalArgumentException e) {
       throw invalid(text);
     }
-    if (bytes.length() <= Long.BYTES) {
+    if (bytes.length() <= HEAD_BYTES) {
       throw invalid(text);
     }
-    long index = ByteBuffer.wrap(bytes.shared()).getLong();
-    Bytes last = bytes.slice(Long.BYTES, bytes.length());
+    ByteBuffer head = ByteBuffer.wrap(bytes.shared());
+    long timeline = head.getLong();
+    long index = head.getLong();
+    Bytes last = bytes.slice(HEAD_BYTES, bytes.length());
     if (index < 0 || !last.startsWith(prefix.encoded())) {
       throw invalid(text);
     }
-    return new ListCursor(index, new Key(last));
+    return new ListCursor(timeline, index, new Key(last));
   }
 
   private static ApiException invalid(String text) {

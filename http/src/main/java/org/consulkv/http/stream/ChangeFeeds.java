@@ -42,7 +42,7 @@ public final class ChangeFeeds {
     reading.afterBarrier(
         call,
         isBehind ? ReadOptions.PLAIN : options,
-        () -> new ChangePoll(this, server, call, after).start(waitNanos));
+        () -> new ChangePoll(this, server, call, after, !options.blocks()).start(waitNanos));
   }
 
   /// Adds a poll that has all changes up to the snapshot to the feed of its view.

@@ -7,19 +7,17 @@ import org.consulkv.http.ApiCall;
 import org.consulkv.http.GoNumberParser;
 import org.consulkv.state.kv.KvChange;
 
-/// The id of an event in a stream of changes: `INDEX[.POSITION][-PERMISSIONS]`.
+/// The id of an event in a stream of changes: `INDEX[.POSITION]-SCOPE`, or the index of an ordinary
+/// read.
 ///
 /// @param position the last change of the group that the client has, or [#WHOLE_GROUP]
-/// @param permissions identifies which keys the client could read: empty for all, or a hash of its
-///   rules, or [#ANY_PERMISSIONS]
-record ChangeId(long index, int position, String permissions) {
+/// @param scope a hash of the timeline and of the keys that the client could read; empty for the
+///   index of an ordinary read
+record ChangeId(long index, int position, String scope) {
   static final int WHOLE_GROUP = -1;
 
-  /// The client has the result of an ordinary read, presumably with its current permissions.
-  private static final String ANY_PERMISSIONS = "any";
-
   private static final Pattern SYNTAX =
-      Pattern.compile("(\\d{1,20})(?:\\.(\\d{1,9}))?(?:-([0-9a-f]{16}|any))?");
+      Pattern.compile("(\\d{1,20})(?:(?:\\.(\\d{1,9}))?-([0-9a-f]{16}))?");
 
   /// @param source the parameter or header, for the error message
   /// @throws org.consulkv.server.ApiException if the text is malformed
@@ -35,16 +33,8 @@ record ChangeId(long index, int position, String permissions) {
         Objects.requireNonNullElse(parts.group(3), ""));
   }
 
-  /// Parses `?index`, which is empty, an id, or the index of an ordinary read.
-  static ChangeId ofIndexParameter(String text) {
-    ChangeId id = parse(text.isEmpty() ? "0" : text, "index");
-    return id.position == WHOLE_GROUP && id.permissions.isEmpty()
-        ? new ChangeId(id.index, WHOLE_GROUP, ANY_PERMISSIONS)
-        : id;
-  }
-
-  boolean wasReadWith(String currentPermissions) {
-    return permissions.equals(ANY_PERMISSIONS) || permissions.equals(currentPermissions);
+  boolean isPlainIndex() {
+    return scope.isEmpty();
   }
 
   /// The index up to which the client has all changes.
@@ -60,6 +50,6 @@ record ChangeId(long index, int position, String permissions) {
   String text() {
     return index
         + (position == WHOLE_GROUP ? "" : "." + position)
-        + (permissions.isEmpty() ? "" : "-" + permissions);
+        + (scope.isEmpty() ? "" : "-" + scope);
   }
 }

@@ -15,12 +15,14 @@ import org.consulkv.http.read.ReadHandler;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.Server;
 import org.consulkv.server.acl.Authorizer;
+import org.consulkv.server.acl.ResolvedToken;
 import org.consulkv.server.blocking.BlockingQuery;
 import org.consulkv.server.blocking.ParkedQuery;
 import org.consulkv.server.blocking.Waiter;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.WatchSet;
+import org.consulkv.state.history.HistoryQueries;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvChange;
 import org.consulkv.state.radix.Watch;
@@ -45,6 +47,7 @@ final class ChangePoll implements PendingResponse, Waiter<Boolean> {
   private final ApiCall call;
   private final Authorizer caller;
   private final boolean checksToken;
+  private final boolean isFirst;
   private final ChangeView view;
   private final @Nullable ChangeStream localStream;
   private ChangeId after;
@@ -65,16 +68,22 @@ final class ChangePoll implements PendingResponse, Waiter<Boolean> {
     }
   }
 
-  ChangePoll(ChangeFeeds feeds, Server server, ApiCall call, ChangeId after) {
+  /// @param isFirst whether the poll begins a stream, or resumes it after a failure
+  ChangePoll(ChangeFeeds feeds, Server server, ApiCall call, ChangeId after, boolean isFirst) {
     this.feeds = feeds;
     this.server = server;
     this.call = call;
     this.after = after;
+    this.isFirst = isFirst;
     caller = call.caller();
     checksToken = call.resolvedToken().isPresent();
     boolean isSse = call.query().first(FORMAT).equals(EventFormat.SSE.name());
     view =
-        ChangeView.of(new Key(call.rest()), caller, isSse ? EventFormat.SSE : EventFormat.NDJSON);
+        ChangeView.of(
+            new Key(call.rest()),
+            caller,
+            isSse ? EventFormat.SSE : EventFormat.NDJSON,
+            server.timeline(server.store().snapshot()));
     localStream =
         call.exchange() instanceof PollExchange poll && poll.owner() instanceof ChangeStream stream
             ? stream
@@ -85,9 +94,13 @@ final class ChangePoll implements PendingResponse, Waiter<Boolean> {
   void start(long waitNanos) {
     Snapshot snapshot = server.store().snapshot();
     call.authorize(); // after taking the snapshot, so that it has no write from after a revocation
-    ChangeView current = ChangeView.of(view.prefix(), call.caller(), view.format());
+    ChangeView current =
+        ChangeView.of(view.prefix(), call.caller(), view.format(), server.timeline(snapshot));
     List<KvChange> changes =
-        current.changesAfter(after, snapshot, server.store().changes()).orElse(null);
+        current
+            .changesAfter(after, snapshot, server.store().changes())
+            .filter(missed -> mayReplay(missed, snapshot))
+            .orElse(null);
     ChangeId end = current.idAt(snapshot.index());
     if (changes == null) {
       boolean isLong = current.resetExceeds(HttpLimits.WHOLE_ANSWER_BYTES, snapshot);
@@ -101,6 +114,27 @@ final class ChangePoll implements PendingResponse, Waiter<Boolean> {
       after = end;
       await(snapshot, waitNanos);
     }
+  }
+
+  /// Whether the client may receive the changes after its position. IDs can be forged, so this
+  /// relies on the token alone. A running stream continues if it has missed no change from before
+  /// the token's, so that editing a policy does not reset all streams that depend on it.
+  private boolean mayReplay(List<KvChange> missed, Snapshot snapshot) {
+    long start = call.resolvedToken().map(token -> replayStart(token, snapshot)).orElse(0L);
+    return isFirst
+        ? after.completeIndex() >= start
+        : missed.isEmpty() || missed.getFirst().index() > start;
+  }
+
+  /// Former values are readable only through the history, or by a token that could read them when
+  /// they were current. A plain index does not say with which permissions the client has read.
+  private long replayStart(ResolvedToken token, Snapshot snapshot) {
+    if (after.isPlainIndex() && !token.isAsCreated()) {
+      return token.changeIndex();
+    }
+    return HistoryQueries.status(snapshot, WatchSet.NONE)
+        .map(history -> Math.min(history.startIndex(), token.changeIndex()))
+        .orElse(token.changeIndex());
   }
 
   private void await(Snapshot snapshot, long waitNanos) {

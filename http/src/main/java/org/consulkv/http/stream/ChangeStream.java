@@ -20,9 +20,10 @@ final class ChangeStream extends EventStream {
   ChangeStream(ApiCall call, EventFormat format) {
     super(call, format);
     String header = call.header(LAST_EVENT_ID);
+    String index = call.query().first("index");
     position =
         header.isEmpty()
-            ? ChangeId.ofIndexParameter(call.query().first("index")).text()
+            ? ChangeId.parse(index.isEmpty() ? "0" : index, "index").text()
             : ChangeId.parse(header, LAST_EVENT_ID).text();
   }
 

@@ -2,11 +2,13 @@ package org.consulkv.http.stream;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import org.consulkv.http.json.Json;
 import org.consulkv.http.kv.KvJson;
 import org.consulkv.runtime.Bytes;
+import org.consulkv.server.Timeline;
 import org.consulkv.server.acl.Access;
 import org.consulkv.server.acl.Authorizer;
 import org.consulkv.server.acl.Resource;
@@ -23,34 +25,39 @@ import org.jspecify.annotations.Nullable;
 /// What a stream of changes shows, and how. Streams with equal views get the same bytes.
 ///
 /// @param restriction the caller's permissions; null if it may read the whole prefix
-record ChangeView(Key prefix, @Nullable Authorizer restriction, EventFormat format) {
+/// @param scope see [ChangeId#scope]
+record ChangeView(
+    Key prefix,
+    @Nullable Authorizer restriction,
+    EventFormat format,
+    Timeline timeline,
+    String scope) {
   /// The id of a reset and its entries: a client that resumes from it gets another reset.
   private static final String INCOMPLETE = "0";
 
   /// Estimated length of an event without its key and value.
   private static final int EVENT_BYTES = 256;
 
-  static ChangeView of(Key prefix, Authorizer caller, EventFormat format) {
+  static ChangeView of(Key prefix, Authorizer caller, EventFormat format, Timeline timeline) {
     boolean readsAll = caller.allowsUnder(Resource.KEY, Access.READ, prefix.encoded());
-    return new ChangeView(prefix, readsAll ? null : caller, format);
+    long permissions = readsAll ? 0 : HexFormat.fromHexDigitsToLong(caller.keyRulesDigest());
+    String scope = HexFormat.of().toHexDigits(timeline.id() ^ permissions);
+    return new ChangeView(prefix, readsAll ? null : caller, format, timeline, scope);
   }
 
   private boolean shows(Bytes key) {
     return restriction == null || restriction.allows(Resource.KEY, Access.READ, key);
   }
 
-  private String permissions() {
-    return restriction == null ? "" : restriction.keyRulesDigest();
-  }
-
   /// The position after all changes up to the index.
   ChangeId idAt(long index) {
-    return new ChangeId(index, ChangeId.WHOLE_GROUP, permissions());
+    return new ChangeId(index, ChangeId.WHOLE_GROUP, scope);
   }
 
   /// The changes from a position up to the snapshot; empty if the client needs a reset.
   Optional<List<KvChange>> changesAfter(ChangeId id, Snapshot snapshot, ChangeLog log) {
-    if (!id.wasReadWith(permissions()) || id.index() > snapshot.index()) {
+    boolean inScope = id.isPlainIndex() ? timeline.isOriginal() : id.scope().equals(scope);
+    if (!inScope || id.index() > snapshot.index()) {
       return Optional.empty();
     }
     return KvChange.since(id.completeIndex(), snapshot, log, prefix, this::shows)
@@ -112,7 +119,7 @@ record ChangeView(Key prefix, @Nullable Authorizer restriction, EventFormat form
       format.write(
           json,
           change.entry() == null ? "delete" : "put",
-          new ChangeId(change.index(), position, permissions()).text(),
+          new ChangeId(change.index(), position, scope).text(),
           fields -> writeFields(fields, change));
     }
   }

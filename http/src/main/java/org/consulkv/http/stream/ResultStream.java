@@ -7,16 +7,21 @@ import java.lang.ref.WeakReference;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.GoNumberParser;
 import org.consulkv.http.Headers;
 import org.consulkv.http.Route;
 import org.consulkv.http.listener.Response;
-import org.consulkv.runtime.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /// A stream of whole results. Its polls are the ordinary blocking queries of the endpoint.
+///
+/// An event's id is `INDEX-DIGEST`. The same index has another result in another timeline or with
+/// other permissions, so the digest of the result decides whether a client that resumes has it.
 ///
 /// Threading: confined to the connection's event loop.
 final class ResultStream extends EventStream {
@@ -25,16 +30,22 @@ final class ResultStream extends EventStream {
       Set.of("index", "hash", "wait", "pretty", "stale", "max_stale", "cached");
   private static final byte[] NULL = "null".getBytes(UTF_8);
 
+  private static final Pattern ID = Pattern.compile("(\\d{1,20})-([0-9a-f]{16})");
+
+  /// The id of a long result is sent before its digest is known. No result matches this one.
+  private static final String UNKNOWN_DIGEST = "0".repeat(16);
+
   /// Coalesced queries share a body, which each event loop hashes only once.
   private static final ThreadLocal<@Nullable HashedBody> LAST_HASHED = new ThreadLocal<>();
 
-  private record HashedBody(WeakReference<byte[]> body, Bytes digest) {}
+  private record HashedBody(WeakReference<byte[]> body, String digest) {}
 
   private final boolean byHash;
   private final String clientParameters;
 
-  /// The hash of the result that the client has; null before the first poll has returned.
-  private @Nullable Bytes digest;
+  /// The hash of the result that the client has; null if it has sent a plain index and no poll has
+  /// returned yet.
+  private @Nullable String digest;
 
   /// Whether the next poll, and whether the current one, must not be stale.
   private boolean confirmsNext;
@@ -47,6 +58,11 @@ final class ResultStream extends EventStream {
     clientParameters = call.query().rawWithout(REPLACED);
     String header = call.header(LAST_EVENT_ID);
     position = header.isEmpty() ? call.query().first(cursorName()) : header;
+    Matcher id = ID.matcher(position);
+    if (!byHash && id.matches()) {
+      position = id.group(1);
+      digest = id.group(2);
+    }
     if (!byHash && !position.isEmpty() && !GoNumberParser.isUnsigned(position)) {
       throw ApiCall.badRequest("Invalid " + (header.isEmpty() ? "index" : LAST_EVENT_ID));
     }
@@ -102,11 +118,11 @@ final class ResultStream extends EventStream {
   private void deliverWhole(Response reply, String id) {
     byte[] body = reply.status() == 200 ? reply.takeBody() : NULL;
     reply.release();
-    Bytes current = digestOf(body);
+    String current = digestOf(body);
     if (digest == null ? id.equals(position) : current.equals(digest)) {
-      output().write(format.heartbeat(id));
+      output().write(format.heartbeat(eventId(id, current)));
     } else {
-      output().write(prefix(reply, id), body, suffix());
+      output().write(prefix(reply, id, current), body, suffix());
     }
     advance(id, current);
   }
@@ -116,11 +132,11 @@ final class ResultStream extends EventStream {
     transfer(
         reply,
         out -> {
-          out.write(prefix(reply, id));
+          out.write(prefix(reply, id, UNKNOWN_DIGEST));
           reply.writeBodyTo(new DigestOutputStream(out, hash));
           out.write(suffix());
         },
-        () -> advance(id, Bytes.owning(hash.digest())));
+        () -> advance(id, shortened(hash.digest())));
   }
 
   /// A result with the known index differs if the caller's permissions have changed. A long one
@@ -131,9 +147,9 @@ final class ResultStream extends EventStream {
         reply,
         _ -> reply.writeBodyTo(new DigestOutputStream(OutputStream.nullOutputStream(), hash)),
         () -> {
-          Bytes current = Bytes.owning(hash.digest());
+          String current = shortened(hash.digest());
           if (digest == null || current.equals(digest)) {
-            output().write(format.heartbeat(position));
+            output().write(format.heartbeat(eventId(position, current)));
             advance(position, current);
           } else {
             position = "";
@@ -142,16 +158,21 @@ final class ResultStream extends EventStream {
         });
   }
 
-  private void advance(String id, Bytes current) {
+  private void advance(String id, String current) {
     position = id;
     digest = current;
     proceed();
   }
 
+  private String eventId(String id, String resultDigest) {
+    return byHash ? id : id + "-" + resultDigest;
+  }
+
   /// The event up to the value of its last field, which is the body of the response.
-  private byte[] prefix(Response reply, String id) {
-    StringBuilder event = new StringBuilder(format.prefix("result", id));
-    event.append("{\"Type\":\"result\",\"ID\":\"").append(id).append('"');
+  private byte[] prefix(Response reply, String id, String resultDigest) {
+    String eventId = eventId(id, resultDigest);
+    StringBuilder event = new StringBuilder(format.prefix("result", eventId));
+    event.append("{\"Type\":\"result\",\"ID\":\"").append(eventId).append('"');
     if (!byHash) {
       event.append(",\"Index\":").append(id);
     }
@@ -166,13 +187,17 @@ final class ResultStream extends EventStream {
     return ("}" + format.suffix()).getBytes(UTF_8);
   }
 
-  private static Bytes digestOf(byte[] body) {
+  private static String digestOf(byte[] body) {
     HashedBody last = LAST_HASHED.get();
     if (last == null || !last.body().refersTo(body)) {
-      last = new HashedBody(new WeakReference<>(body), Bytes.owning(sha256().digest(body)));
+      last = new HashedBody(new WeakReference<>(body), shortened(sha256().digest(body)));
       LAST_HASHED.set(last);
     }
     return last.digest();
+  }
+
+  private static String shortened(byte[] hash) {
+    return HexFormat.of().formatHex(hash, 0, Long.BYTES);
   }
 
   private static MessageDigest sha256() {

@@ -112,7 +112,7 @@ public final class AclResolver {
     }
     String asked = orAnonymous(secret);
     if (usesPrimary(snapshot)) {
-      ResolvedToken cached = cached(asked);
+      ResolvedToken cached = cached(snapshot, asked);
       if (cached == null || cached.isExpired(clock)) {
         throw notFound();
       }
@@ -158,7 +158,9 @@ public final class AclResolver {
   /// Completes when [#resolve] knows the token, if it exists: at once, except for the first use of
   /// a token that the primary datacenter resolves. Never fails.
   public CompletableFuture<Void> load(Snapshot snapshot, String secret) {
-    return usesPrimary(snapshot) && cached(orAnonymous(secret)) == null ? reload(secret) : LOADED;
+    return usesPrimary(snapshot) && cached(snapshot, orAnonymous(secret)) == null
+        ? reload(secret)
+        : LOADED;
   }
 
   /// Resolves the token in the primary datacenter, also if it is cached. Never fails.
@@ -167,9 +169,9 @@ public final class AclResolver {
     return cache == null ? LOADED : cache.refresh(orAnonymous(secret));
   }
 
-  private @Nullable ResolvedToken cached(String secret) {
+  private @Nullable ResolvedToken cached(Snapshot snapshot, String secret) {
     PrimaryTokenCache cache = primary;
-    return cache == null ? null : cache.get(secret);
+    return cache == null ? null : cache.get(secret, snapshot.index());
   }
 
   private static String orAnonymous(String secret) {
@@ -209,7 +211,8 @@ public final class AclResolver {
     Authorizer authorizer =
         compiled.authorizers.computeIfAbsent(
             Authorizer.merge(rules), merged -> Authorizer.of(merged, settings.allowByDefault()));
-    return new ResolvedToken(token, authorizer, watches);
+    return new ResolvedToken(token, authorizer, watches)
+        .unchangedSince(token.map(found -> AclQueries.lastChange(snapshot, found)).orElse(0L));
   }
 
   private void add(

@@ -77,12 +77,18 @@ public final class PrimaryTokenCache implements AutoCloseable {
   }
 
   /// The cached token; null if it was not loaded or does not exist.
-  synchronized @Nullable ResolvedToken get(String secret) {
+  ///
+  /// @param index the current index. Those of the primary datacenter mean nothing here, so a token
+  ///   counts as changed when it is first used.
+  synchronized @Nullable ResolvedToken get(String secret, long index) {
     Entry entry = entries.get(secret);
     if (entry == null) {
       return null;
     }
     entry.usedNanos = clock.nanos();
+    if (entry.resolved != null) {
+      entry.resolved = entry.resolved.unchangedSince(index);
+    }
     return entry.resolved;
   }
 

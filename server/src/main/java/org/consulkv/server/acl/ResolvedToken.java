@@ -13,10 +13,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threading: thread-safe; its watch set is complete before it is shared.
 public final class ResolvedToken {
+  private static final long UNKNOWN_INDEX = Long.MAX_VALUE;
+
   private final Optional<Token> token;
   private final Authorizer authorizer;
   private final String accessor;
   private final WatchSet watches;
+  private final long changeIndex;
   private final @Nullable Instant expiration;
 
   /// @param watches everything that was read to find out
@@ -26,6 +29,16 @@ public final class ResolvedToken {
 
   private ResolvedToken(
       Optional<Token> token, Authorizer authorizer, WatchSet watches, String accessor) {
+    this(token, authorizer, watches, accessor, UNKNOWN_INDEX);
+  }
+
+  private ResolvedToken(
+      Optional<Token> token,
+      Authorizer authorizer,
+      WatchSet watches,
+      String accessor,
+      long changeIndex) {
+    this.changeIndex = changeIndex;
     this.accessor = accessor;
     this.token = token;
     this.authorizer = authorizer;
@@ -69,6 +82,24 @@ public final class ResolvedToken {
 
   public Authorizer authorizer() {
     return authorizer;
+  }
+
+  /// An index of this datacenter since which neither the token nor its roles and policies have
+  /// changed. Greater than all indexes if none is known.
+  public long changeIndex() {
+    return changeIndex;
+  }
+
+  /// Sets [#changeIndex] unless it is known already.
+  ResolvedToken unchangedSince(long index) {
+    return changeIndex == UNKNOWN_INDEX
+        ? new ResolvedToken(token, authorizer, watches, accessor, index)
+        : this;
+  }
+
+  /// Whether the token has always had its present permissions.
+  public boolean isAsCreated() {
+    return token.filter(found -> found.createIndex() == changeIndex).isPresent();
   }
 
   boolean isExpired(Clock clock) {

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.List;
+import org.consulkv.runtime.Bytes;
 import org.consulkv.state.acl.Token;
+import org.consulkv.state.kv.Key;
 import org.consulkv.state.radix.Watch;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,6 +21,17 @@ class PrimaryTokenCacheTest {
     assertThat(servers.access(servers.token(READ, "dc2").secret())).isEqualTo("read");
     assertThat(servers.access(servers.token(READ, "dc1").secret())).isEqualTo("deny");
     assertThat(servers.access("")).isEqualTo("deny");
+  }
+
+  @Test
+  void countsATokenAsChangedWhenItIsFirstUsedHere() {
+    String secret = servers.token(READ).secret();
+    servers.secondary.kv().set(Key.of("before"), Bytes.EMPTY, 0).join();
+    long index = servers.secondary.store().snapshot().index();
+    servers.access(secret);
+    servers.secondary.kv().set(Key.of("after"), Bytes.EMPTY, 0).join();
+
+    assertThat(servers.resolved(secret).changeIndex()).isEqualTo(index);
   }
 
   @Test

@@ -152,12 +152,12 @@ export class Live {
 
   /** @param {string} line */
   #acceptEvent(line) {
-    const { Type, ID, Status } = JSON.parse(line);
+    const { Type, Status } = JSON.parse(line);
     if (Type === "heartbeat") this.confirmedAt = Date.now();
     if (Type !== "result") return;
     // The result is the last field. Its text is needed, because flags do not fit into JavaScript's numbers.
     const text = line.slice(line.indexOf(RESULT_FIELD) + RESULT_FIELD.length, -1);
-    this.#accept({ status: Status, index: ID, hasLeader: true, text });
+    this.#accept({ status: Status, index: null, hasLeader: true, text });
     notify();
   }
 
