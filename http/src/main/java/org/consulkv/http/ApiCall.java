@@ -1,6 +1,5 @@
 package org.consulkv.http;
 
-import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -10,7 +9,6 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.consulkv.base.text.AddressFormat;
-import org.consulkv.base.text.Ascii;
 import org.consulkv.http.access.Permission;
 import org.consulkv.http.audit.AuditedExchange;
 import org.consulkv.http.forward.RequestOrigin;
@@ -51,6 +49,7 @@ public final class ApiCall implements RequestHandler {
   private final HttpHeaders headers;
   private @Nullable Exchange exchange;
   private long startNanos;
+  private @Nullable CompletableFuture<Void> largeAdmitted;
 
   /// The caller's token; null while access control is disabled, and until the token is resolved.
   private @Nullable ResolvedToken caller;
@@ -84,7 +83,16 @@ public final class ApiCall implements RequestHandler {
 
   @Override
   public long bodyLimit() {
-    return method == null ? HttpLimits.BODY_BYTES : method.bodyLimit();
+    return method == null ? HttpLimits.SMALL_REQUEST_BYTES : method.bodyLimit();
+  }
+
+  @Override
+  public CompletableFuture<Void> admitLarge() {
+    if (largeAdmitted == null) {
+      var _ = parseQuery(); // for the token; errors are reported when the request is handled
+      largeAdmitted = RequestBudget.admitLarge(this, required().permission());
+    }
+    return largeAdmitted;
   }
 
   @Override
@@ -99,36 +107,46 @@ public final class ApiCall implements RequestHandler {
   public void handle(Exchange its) {
     exchange = its;
     startNanos = System.nanoTime();
-    boolean wellFormed = parseQuery();
+    QueryString.Malformed malformed = parseQuery();
     if (api.audit().isEnabled()) {
       AuditedExchange audited = new AuditedExchange(its, this, api.audit());
       exchange = audited;
-      follow(audited.start(), _ -> dispatch(wellFormed));
+      follow(audited.start(), _ -> dispatch(malformed));
     } else {
-      dispatch(wellFormed);
+      dispatch(malformed);
     }
   }
 
-  private boolean parseQuery() {
+  private QueryString.@Nullable Malformed parseQuery() {
     try {
       query = QueryString.of(target);
-      return true;
+      return null;
     } catch (QueryString.Malformed e) {
-      return false;
+      return e;
     }
   }
 
-  private void dispatch(boolean wellFormed) {
+  private void dispatch(QueryString.@Nullable Malformed malformed) {
     try {
-      if (!wellFormed) {
+      if (malformed instanceof QueryString.TooManyParameters) {
+        throw badRequest("Bad request: " + malformed.getMessage());
+      } else if (malformed != null) {
         send(reply(500));
-      } else if (new RequestAdmission(this, path.text()).isGranted(mayWrite)
-          && !EventStream.opens(this)
-          && !api.routing().forwards(this)) {
-        answerHere();
+      } else if (new RequestAdmission(this, path.text()).isGranted(mayWrite)) {
+        if (RequestBudget.isLarge(this)) {
+          follow(admitLarge(), _ -> execute());
+        } else {
+          execute();
+        }
       }
     } catch (ApiException e) {
       fail(e);
+    }
+  }
+
+  private void execute() {
+    if (!EventStream.opens(this) && !api.routing().forwards(this)) {
+      answerHere();
     }
   }
 
@@ -179,7 +197,7 @@ public final class ApiCall implements RequestHandler {
               ? api.access().refresh(effectiveToken())
               : Optional.empty();
       if (refreshed.isEmpty()) {
-        if (isDenial(e)) {
+        if (ApiErrors.isDenial(e)) {
           auditDenial();
         }
         denied.accept(this, e);
@@ -187,14 +205,6 @@ public final class ApiCall implements RequestHandler {
         follow(refreshed.get().handle((_, _) -> true), _ -> attempt(action, denied, false));
       }
     }
-  }
-
-  /// As in Consul, some endpoints report a denial with status 500.
-  private static boolean isDenial(ApiException error) {
-    String message = String.valueOf(error.getMessage());
-    return error.kind() == ErrorKind.FORBIDDEN
-        || message.startsWith(PERMISSION_DENIED)
-        || message.matches("\\w+ keyring denied.*");
   }
 
   /// Resolves the token with the latest state and checks the permission of the route. Does nothing
@@ -205,6 +215,7 @@ public final class ApiCall implements RequestHandler {
     Permission permission = required().permission();
     if (api.access().isEnabled() && permission.kind() != Permission.Kind.OPEN) {
       caller = api.access().resolve(effectiveToken());
+      RequestBudget.authorize(this, caller);
       permission.check().accept(this);
     }
   }
@@ -384,37 +395,22 @@ public final class ApiCall implements RequestHandler {
   /// none.
   public String token() {
     String given = query.first("token");
-    if (given.isEmpty()) {
-      given = header(Headers.TOKEN);
-    }
-    if (!given.isEmpty()) {
-      return given;
-    }
-    String authorization = header(HttpHeaderNames.AUTHORIZATION);
-    return Ascii.startsWith(authorization, "Bearer ")
-        ? authorization.substring(7).strip().split("\\s+", 2)[0]
-        : "";
+    return given.isEmpty() ? Headers.token(headers) : given;
   }
 
-  /// The request's body.
+  /// The request's body, to be parsed. The memory for that is reserved until the response is sent.
+  ///
+  /// @throws ApiException as [#rawBody], or if the body exceeds the [RequestBudget]
+  public byte[] body(String limitName) {
+    return RequestBudget.body(this, limitName);
+  }
+
+  /// The request's body, to be stored as it is.
   ///
   /// @param limitName the setting that limits its length
   /// @throws ApiException if the body is longer than the route's limit, or was discarded
-  public byte[] body(String limitName) {
-    long length = exchange().bodyLength();
-    byte[] body = exchange().body();
-    if (length > bodyLimit() || body.length != length) {
-      throw new ApiException(
-          ErrorKind.TOO_LARGE,
-          "Request body("
-              + length
-              + " bytes) too large, max size: "
-              + bodyLimit()
-              + " bytes. See https://www.consul.io/docs/agent/options.html#"
-              + limitName
-              + ".");
-    }
-    return body;
+  public byte[] rawBody(String limitName) {
+    return RequestBudget.rawBody(this, limitName);
   }
 
   /// Whether JSON responses are indented.

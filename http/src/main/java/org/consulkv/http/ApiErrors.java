@@ -56,4 +56,12 @@ public final class ApiErrors {
       case NO_LEADER, STORAGE, UNKNOWN_OUTCOME, REFUSED, INTERNAL -> 500;
     };
   }
+
+  /// As in Consul, some endpoints report a denial with status 500.
+  static boolean isDenial(ApiException error) {
+    String message = String.valueOf(error.getMessage());
+    return error.kind() == ErrorKind.FORBIDDEN
+        || message.startsWith(ApiCall.PERMISSION_DENIED)
+        || message.matches("\\w+ keyring denied.*");
+  }
 }

@@ -2,7 +2,10 @@ package org.consulkv.http;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.util.AsciiString;
+import org.consulkv.base.text.Ascii;
 import org.consulkv.http.listener.Response.HeaderName;
 
 /// Names and lines of the headers in Consul's responses.
@@ -65,5 +68,17 @@ public final class Headers {
 
   private static byte[] lines(String... texts) {
     return (String.join("\r\n", texts) + "\r\n").getBytes(ISO_8859_1);
+  }
+
+  /// The token in `X-Consul-Token`, or else the bearer token; empty if there is none.
+  static String token(HttpHeaders headers) {
+    String given = headers.get(TOKEN, "");
+    if (!given.isEmpty()) {
+      return given;
+    }
+    String authorization = headers.get(HttpHeaderNames.AUTHORIZATION, "");
+    return Ascii.startsWith(authorization, "Bearer ")
+        ? authorization.substring(7).strip().split("\\s+", 2)[0]
+        : "";
   }
 }

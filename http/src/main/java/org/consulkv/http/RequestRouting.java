@@ -99,6 +99,15 @@ public final class RequestRouting {
     return call.scope() == Route.Scope.LEADER && forwarder.retry(call);
   }
 
+  /// Whether the request may be forwarded to another datacenter, which has tokens of its own.
+  boolean leavesDatacenter(ApiCall call) {
+    String requested = requestedDatacenter(call);
+    return call.scope() != Route.Scope.AGENT
+        && !requested.isEmpty()
+        && !requested.equals(datacenter)
+        && (!forwarder.isServer() || forwarder.knows(requested));
+  }
+
   /// Whether this agent is the leader.
   boolean leads() {
     return forwarder.leads();

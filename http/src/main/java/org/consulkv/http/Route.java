@@ -97,7 +97,9 @@ public final class Route {
   ///
   /// @param permission what the caller needs
   public Route on(String method, Permission permission, Endpoint endpoint) {
-    return on(method, permission, endpoint, HttpLimits.BODY_BYTES);
+    boolean isOpen = permission.kind() == Permission.Kind.OPEN;
+    long bodyLimit = isOpen ? HttpLimits.SMALL_REQUEST_BYTES : HttpLimits.BODY_BYTES;
+    return on(method, permission, endpoint, bodyLimit);
   }
 
   /// Adds a method. Any server answers a GET and the leader everything else, unless [#answeredBy]

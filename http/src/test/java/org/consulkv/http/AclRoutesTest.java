@@ -218,7 +218,9 @@ class AclRoutesTest {
 
   @Test
   void translatesOldRules() throws IOException {
-    Answer answer = send("", "POST", "/v1/acl/rules/translate", "key \"a\" { policy = \"read\" }");
+    String rules = "key \"a\" { policy = \"read\" }";
+    assertThat(send("", "POST", "/v1/acl/rules/translate", rules).status()).isEqualTo(403);
+    Answer answer = send(RunningApi.MANAGEMENT, "POST", "/v1/acl/rules/translate", rules);
     assertThat(answer.text()).isEqualTo("key_prefix \"a\" {\n  policy = \"read\"\n}");
   }
 }

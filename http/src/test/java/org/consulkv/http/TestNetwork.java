@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -35,6 +36,7 @@ import org.consulkv.runtime.rpc.RpcMethods.RpcStreamHandler;
 final class TestNetwork implements ServerDirectory, RpcClient {
   private final List<ServerInfo> known = new CopyOnWriteArrayList<>();
   private final Map<InetSocketAddress, RpcMethods> services = new ConcurrentHashMap<>();
+  private final Set<String> calls = ConcurrentHashMap.newKeySet();
   private volatile Duration timeout = Duration.ZERO;
 
   private static InetSocketAddress address(String name) {
@@ -84,6 +86,11 @@ final class TestNetwork implements ServerDirectory, RpcClient {
     };
   }
 
+  /// The methods that were called.
+  Set<String> calls() {
+    return calls;
+  }
+
   /// The timeout of the last call.
   Duration timeout() {
     return timeout;
@@ -93,6 +100,7 @@ final class TestNetwork implements ServerDirectory, RpcClient {
   public CompletableFuture<Bytes> call(
       InetSocketAddress to, String method, Bytes request, Duration timeout) {
     this.timeout = timeout;
+    calls.add(method);
     RpcMethods other = services.get(to);
     if (other == null) {
       return CompletableFuture.failedFuture(

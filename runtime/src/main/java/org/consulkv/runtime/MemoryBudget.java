@@ -109,6 +109,30 @@ public final class MemoryBudget {
       return open;
     }
 
+    /// Sets the memory of a message that was received completely, if that fits into the limit after
+    /// closing incomplete messages, or if it is the only large one.
+    ///
+    /// @return false if it does not fit; the message then keeps its previous memory
+    public boolean reserve(long memoryBytes) {
+      List<Transfer> slow;
+      synchronized (MemoryBudget.this) {
+        long others = 0;
+        if (heldBytes - bytes + memoryBytes > limitBytes) {
+          for (Transfer other : transfers) {
+            others += other.complete && other != this ? other.bytes : 0;
+          }
+        }
+        if (closed || (others > 0 && others + memoryBytes > limitBytes)) {
+          return false;
+        }
+        complete = true;
+        hold(memoryBytes);
+        slow = closeSlowest(clock.nanos());
+      }
+      slow.forEach(transfer -> transfer.close.run());
+      return true;
+    }
+
     /// Marks the message as received completely. It still counts but is not closed any more.
     public void complete() {
       synchronized (MemoryBudget.this) {

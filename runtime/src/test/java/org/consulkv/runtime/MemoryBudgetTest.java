@@ -129,4 +129,16 @@ class MemoryBudgetTest {
     open.forEach(Transfer::end);
     assertThat(budget.heldBytes()).isZero();
   }
+
+  @Test
+  void reservesMemoryAtTheExpenseOfIncompleteMessagesOnly() {
+    begin("incomplete").progress(5 * MB, 5 * MB);
+    Transfer first = begin("first");
+    assertThat(first.reserve(6 * MB)).isTrue();
+    Transfer second = begin("second");
+    assertThat(second.reserve(6 * MB)).isFalse();
+    assertThat(closed).containsExactly("incomplete");
+    first.end();
+    assertThat(second.reserve(20 * MB)).as("the only large message").isTrue();
+  }
 }

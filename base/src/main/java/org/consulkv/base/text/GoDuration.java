@@ -17,6 +17,9 @@ public final class GoDuration {
           "m", 60_000_000_000L,
           "h", 3_600_000_000_000L);
 
+  /// Longer texts are refused, because parsing copies the rest of the text for each unit.
+  private static final int MAX_LENGTH = 1024;
+
   private GoDuration() {}
 
   /// @throws IllegalArgumentException with Go's message, such as `time: missing unit in duration
@@ -30,7 +33,7 @@ public final class GoDuration {
     if (rest.equals("0")) {
       return Duration.ZERO;
     }
-    if (rest.isEmpty()) {
+    if (rest.isEmpty() || rest.length() > MAX_LENGTH) {
       throw invalid(text);
     }
     long nanos = 0;

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// JSON objects with any content, stored as compact text. Equal objects have equal texts, because
 /// names are sorted and whole numbers have no fraction.
 public final class JsonDocument {
-  private static final JsonFactory FACTORY = new JsonFactory();
+  private static final JsonFactory FACTORY = JsonSyntaxParser.newFactory();
 
   private JsonDocument() {}
 

@@ -61,7 +61,7 @@ class ServerUnderAttackTest {
         attack("reads of 50 MB", http, 4, largeRead(), measuredClient, answers);
         attack("expensive patterns", http, 8, patterns(), measuredClient, answers);
         attack("filters of 1 MB", http, 126, longFilter(), measuredClient, answers);
-        attack("unfinished bodies of 8 MB", http, 32, unfinishedBody(), measuredClient, answers);
+        attack("unfinished bodies of 2 MB", http, 128, unfinishedBody(), measuredClient, answers);
         attack("20,000 pipelined requests", http, 100, pipelined(), measuredClient, answers);
         attack("idle connections", node.ports().dns(), 6_000, Bytes.EMPTY, measuredClient, answers);
       }
@@ -121,8 +121,8 @@ class ServerUnderAttackTest {
   private static Bytes unfinishedBody() {
     String head = "PUT /v1/catalog/register HTTP/1.1\r\nHost: x\r\nContent-Length: ";
     return new MessageBuilder()
-        .add(head + 8 * MIB + "\r\n\r\n")
-        .add(Bytes.owning(new byte[8 * MIB - 1]))
+        .add(head + 2 * MIB + "\r\n\r\n")
+        .add(Bytes.owning(new byte[2 * MIB - 1]))
         .toBytes();
   }
 

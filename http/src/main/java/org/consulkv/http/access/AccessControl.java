@@ -115,6 +115,11 @@ public final class AccessControl {
     }
   }
 
+  /// As [TokenSource#confirm].
+  public CompletableFuture<Boolean> confirm(String secret) {
+    return source.confirm(secret);
+  }
+
   /// As [TokenSource#refresh].
   public Optional<CompletableFuture<Void>> refresh(String secret) {
     return source.refresh(secret);

@@ -96,7 +96,7 @@ public final class AclRoutes {
         .answeredBy(Route.Scope.SERVER);
     routes
         .at("/v1/acl/rules/translate")
-        .on("POST", Permission.NONE, this::translate)
+        .on("POST", AclRequests.READ, this::translate)
         .answeredBy(Route.Scope.AGENT);
     routes
         .at("/v1/acl/rules/translate/")
@@ -204,7 +204,7 @@ public final class AclRoutes {
     return new Question(resource, fields.text("Segment"), access, accessWord);
   }
 
-  /// Rewrites rules of Consul before 1.4. Needs no permission: it reads nothing but the request.
+  /// Rewrites rules of Consul before 1.4.
   private void translate(ApiCall call) {
     answer(call, RuleParser.translateLegacy(new String(call.body("http"), UTF_8)));
   }

@@ -192,4 +192,9 @@ public final class AuditedExchange implements Exchange {
   public InputStream bodyStream() {
     return delegate.bodyStream();
   }
+
+  @Override
+  public boolean reserve(long bytes) {
+    return delegate.reserve(bytes);
+  }
 }

@@ -9,6 +9,7 @@ import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.consulkv.base.text.Quoting;
+import org.consulkv.base.text.TextSearch;
 import org.consulkv.http.GoNumberParser;
 import org.consulkv.http.filter.Expression.Match;
 import org.consulkv.runtime.RegexLimits;
@@ -64,7 +65,7 @@ interface Field<T> {
   /// A string.
   record TextField<T>(Function<T, String> text) implements Field<T> {
     /// Limits the work of one match, which cannot be interrupted.
-    private static final long MAX_MATCH_STEPS = 50_000_000;
+    private static final long MAX_MATCH_STEPS = 20_000_000;
 
     @Override
     public Predicate<T> matching(Match match, int depth) {
@@ -73,12 +74,17 @@ interface Field<T> {
       return switch (match.operator()) {
         case EQUAL -> owner -> text.apply(owner).equals(value);
         case NOT_EQUAL -> owner -> !text.apply(owner).equals(value);
-        case IN -> owner -> text.apply(owner).contains(value);
-        case NOT_IN -> owner -> !text.apply(owner).contains(value);
+        case IN -> containing(value);
+        case NOT_IN -> containing(value).negate();
         case MATCHES -> matches(value);
         case NOT_MATCHES -> matches(value).negate();
         default -> throw Field.unsupported(match);
       };
+    }
+
+    private Predicate<T> containing(String value) {
+      var search = new TextSearch(value);
+      return owner -> search.indexIn(text.apply(owner)) >= 0;
     }
 
     /// @param regex a regular expression whose [#cost] was checked
@@ -217,7 +223,7 @@ interface Field<T> {
     @Override
     public Predicate<T> matching(Match match, int depth) {
       if (depth < match.selector().size()) {
-        Predicate<V> inside = inner.matching(match, depth);
+        Predicate<V> inside = TimeLimit.step(inner.matching(match, depth));
         return owner -> {
           List<V> elements = list.apply(owner);
           return elements != null && elements.stream().anyMatch(inside);

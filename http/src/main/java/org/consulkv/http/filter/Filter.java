@@ -1,12 +1,8 @@
 package org.consulkv.http.filter;
 
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
-import java.util.function.UnaryOperator;
 import org.consulkv.http.filter.Expression.And;
 import org.consulkv.http.filter.Expression.Match;
 import org.consulkv.http.filter.Expression.Not;
@@ -20,13 +16,6 @@ import org.consulkv.server.ErrorKind;
 ///
 /// Threading: immutable, so thread-safe.
 public final class Filter<T> implements Predicate<T> {
-  /// Time limit of one evaluation, which may run on an event loop.
-  private static final long MAX_NANOS = Duration.ofSeconds(1).toNanos();
-
-  /// Maximum time that is counted for one value, so that a pause of the process is not mistaken for
-  /// a slow filter.
-  private static final long MAX_NANOS_PER_VALUE = MAX_NANOS / 10;
-
   private final String text;
   private final Selectors<T> selectors;
   private final Predicate<T> predicate;
@@ -51,33 +40,30 @@ public final class Filter<T> implements Predicate<T> {
     try {
       Expression expression = FilterParser.parse(text, selectors.hasOrder());
       requireAffordable(regexCost(expression));
-      return new Filter<>(
-          text, selectors, compile(expression, selectors, UnaryOperator.identity()));
+      return new Filter<>(text, selectors, compile(expression, selectors));
     } catch (FilterException e) {
       throw new ApiException(ErrorKind.REFUSED, errorPrefix + e.getMessage(), e);
     }
   }
 
-  /// @param each wraps each comparison
-  private static <T> Predicate<T> compile(
-      Expression expression, Selectors<T> selectors, UnaryOperator<Predicate<T>> each) {
+  private static <T> Predicate<T> compile(Expression expression, Selectors<T> selectors) {
     return switch (expression) {
       case And(var operands) -> {
-        List<Predicate<T>> all = compileAll(operands, selectors, each);
+        List<Predicate<T>> all = compileAll(operands, selectors);
         yield value -> all.stream().allMatch(one -> one.test(value));
       }
       case Or(var operands) -> {
-        List<Predicate<T>> all = compileAll(operands, selectors, each);
+        List<Predicate<T>> all = compileAll(operands, selectors);
         yield value -> all.stream().anyMatch(one -> one.test(value));
       }
-      case Not(var negated) -> compile(negated, selectors, each).negate();
-      case Match match -> each.apply(selectors.matching(match, 0));
+      case Not(var negated) -> compile(negated, selectors).negate();
+      case Match match -> TimeLimit.step(selectors.matching(match, 0));
     };
   }
 
   private static <T> List<Predicate<T>> compileAll(
-      List<Expression> operands, Selectors<T> selectors, UnaryOperator<Predicate<T>> each) {
-    return operands.stream().map(operand -> compile(operand, selectors, each)).toList();
+      List<Expression> operands, Selectors<T> selectors) {
+    return operands.stream().map(operand -> compile(operand, selectors)).toList();
   }
 
   /// The total cost of the regular expressions.
@@ -97,7 +83,7 @@ public final class Filter<T> implements Predicate<T> {
   }
 
   /// The error for a filter that needs too much memory, stack or time.
-  static ApiException tooLarge(String reason) {
+  public static ApiException tooLarge(String reason) {
     return new ApiException(ErrorKind.BAD_REQUEST, "The filter is too large: " + reason);
   }
 
@@ -108,28 +94,17 @@ public final class Filter<T> implements Predicate<T> {
 
   @Override
   public boolean test(T value) {
-    return predicate.test(value);
+    return withTimeLimit().test(value);
   }
 
-  /// Returns this filter for one evaluation over large values. It throws an [ApiException] when its
+  /// Returns this filter for one evaluation over many values. It throws an [ApiException] when its
   /// comparisons have taken too long together.
   public Predicate<T> withTimeLimit() {
     if (isEmpty()) {
       return predicate;
     }
-    var spentNanos = new AtomicLong();
-    return compile(
-        FilterParser.parse(text, selectors.hasOrder()),
-        selectors,
-        comparison ->
-            value -> {
-              long startNanos = System.nanoTime();
-              boolean holds = comparison.test(value);
-              if (spentNanos.addAndGet(System.nanoTime() - startNanos) > MAX_NANOS) {
-                throw tooLarge("testing the values takes longer than a second");
-              }
-              return holds;
-            });
+    var limit = new TimeLimit(System::nanoTime);
+    return value -> limit.test(predicate, value);
   }
 
   /// Returns the accepted values in their order.
@@ -140,21 +115,8 @@ public final class Filter<T> implements Predicate<T> {
   }
 
   List<T> of(List<T> values, LongSupplier nanoTime) {
-    List<T> passing = new ArrayList<>();
-    long spent = 0;
-    long before = nanoTime.getAsLong();
-    for (T value : values) {
-      if (test(value)) {
-        passing.add(value);
-      }
-      long now = nanoTime.getAsLong();
-      spent += Math.min(now - before, MAX_NANOS_PER_VALUE);
-      before = now;
-      if (spent > MAX_NANOS) {
-        throw tooLarge("testing " + values.size() + " values takes longer than a second");
-      }
-    }
-    return List.copyOf(passing);
+    var limit = new TimeLimit(nanoTime);
+    return values.stream().filter(value -> limit.test(predicate, value)).toList();
   }
 
   @Override

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
+import org.consulkv.base.text.TextSearch;
 import org.consulkv.http.filter.Expression.Match;
 
 /// A JSON document. The type of the selected part decides how it is compared.
@@ -58,10 +59,11 @@ record JsonField<T>(Function<T, JsonNode> document) implements Field<T> {
 
   /// An element of an array, a name in an object, or a part of a string.
   private static Predicate<JsonNode> contains(String value) {
-    Predicate<JsonNode> equal = equalTo(value);
+    Predicate<JsonNode> equal = TimeLimit.step(equalTo(value));
+    var search = new TextSearch(value);
     return node -> {
       if (!node.isArray()) {
-        return node.isTextual() ? node.asText().contains(value) : node.has(value);
+        return node.isTextual() ? search.indexIn(node.asText()) >= 0 : node.has(value);
       }
       for (JsonNode element : node) {
         if (equal.test(element)) {

@@ -12,6 +12,7 @@ import org.consulkv.http.listener.PendingResponse;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.listener.ResponseStream;
 import org.consulkv.runtime.Bytes;
+import org.consulkv.runtime.MemoryBudget;
 import org.consulkv.runtime.rpc.RequestGate;
 import org.consulkv.runtime.rpc.RpcException;
 import org.consulkv.runtime.rpc.RpcException.Reason;
@@ -29,6 +30,7 @@ final class ForwardedExchange implements Exchange {
   private final RequestGate gate;
   private final CompletableFuture<Bytes> answer = new CompletableFuture<>();
   private @Nullable PendingResponse waiting;
+  private MemoryBudget.@Nullable Transfer parsed;
 
   /// @param gate whether this server is stopping
   ForwardedExchange(
@@ -91,6 +93,19 @@ final class ForwardedExchange implements Exchange {
   @Override
   public long bodyLength() {
     return request.bodyLength();
+  }
+
+  @Override
+  public boolean reserve(long bytes) {
+    if (bytes <= MemoryBudget.SMALL_BYTES) {
+      return true;
+    }
+    if (parsed == null) {
+      MemoryBudget.Transfer begun = MemoryBudget.INPUT.begin(() -> {});
+      var _ = answer.whenComplete((_, _) -> begun.end());
+      parsed = begun;
+    }
+    return parsed.reserve(bytes);
   }
 
   @Override

@@ -89,6 +89,11 @@ final class ForwardedStreamExchange implements Exchange {
   }
 
   @Override
+  public boolean reserve(long bytes) {
+    return true; // there is no buffered body
+  }
+
+  @Override
   public InputStream bodyStream() {
     return body;
   }

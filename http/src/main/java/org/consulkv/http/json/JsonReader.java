@@ -17,18 +17,47 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.consulkv.http.listener.HttpLimits;
 import org.consulkv.server.hcl.JsonSyntaxParser;
 
 /// Parses request bodies as Go does: anything after the first JSON value is ignored, and errors
 /// have Go's text.
 public final class JsonReader {
   private static final ObjectMapper MAPPER =
-      new ObjectMapper()
+      new ObjectMapper(JsonSyntaxParser.newFactory())
           .registerModule(
               new SimpleModule().addDeserializer(JsonNode.class, new TreeDeserializer()));
   private static final Pattern CHARACTER = Pattern.compile("\\('(.)' \\(code");
 
+  private static final int MAX_VALUES = 100_000;
+
   private JsonReader() {}
+
+  /// The number of values that a body of this length may have. Only a transaction with a raised
+  /// `limits.txn_max_req_len` can be longer than [HttpLimits#BODY_BYTES].
+  public static long maxValues(int bytes) {
+    return MAX_VALUES + Math.max(0, bytes - HttpLimits.BODY_BYTES) / 8;
+  }
+
+  /// Counts the values in a body without building them. Malformed JSON has at most that many.
+  public static int countValues(byte[] body) {
+    int count = 1;
+    boolean inString = false;
+    for (int i = 0; i < body.length; i++) {
+      byte b = body[i];
+      if (b == '"') {
+        inString = !inString;
+      } else if (inString) {
+        i += b == '\\' ? 1 : 0;
+      } else if (b == ',' || b == '[' || b == '{') {
+        count++;
+      } else if ((b == ']' && i > 0 && body[i - 1] == '[')
+          || (b == '}' && i > 0 && body[i - 1] == '{')) {
+        count--;
+      }
+    }
+    return count;
+  }
 
   /// Moves a repeated field to the end, so that it also overrides spellings in another case.
   private static final class TreeDeserializer extends JsonNodeDeserializer {
@@ -48,6 +77,10 @@ public final class JsonReader {
 
   /// Parses the first value of the body.
   public static JsonNode read(byte[] body) throws JsonDecodeException {
+    long maxValues = maxValues(body.length);
+    if (body.length > maxValues && countValues(body) > maxValues) {
+      throw new JsonDecodeException("json: the body has more than " + maxValues + " values");
+    }
     // Decoded here, because Jackson would detect other encodings and skip a byte order mark.
     String text = new String(body, UTF_8);
     if (text.isBlank()) {

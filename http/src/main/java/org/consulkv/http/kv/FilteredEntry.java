@@ -7,8 +7,10 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import org.consulkv.http.filter.Filter;
 import org.consulkv.http.filter.Selectors;
+import org.consulkv.http.json.JsonReader;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;
+import org.consulkv.server.hcl.JsonSyntaxParser;
 import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.session.SessionId;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// Threading: confined to one thread.
 final class FilteredEntry {
   private static final ObjectMapper MAPPER =
-      new ObjectMapper()
+      new ObjectMapper(JsonSyntaxParser.newFactory())
           .enable(
               DeserializationFeature.FAIL_ON_TRAILING_TOKENS,
               DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS);
@@ -62,6 +64,10 @@ final class FilteredEntry {
   private JsonNode json() {
     if (json == null) {
       try {
+        byte[] value = entry.value().shared();
+        if (JsonReader.countValues(value) > JsonReader.maxValues(0)) {
+          throw Filter.tooLarge("a value has too many JSON values to select from");
+        }
         json = MAPPER.readTree(text());
       } catch (JsonProcessingException | NumberFormatException notJson) {
         json = MissingNode.getInstance();

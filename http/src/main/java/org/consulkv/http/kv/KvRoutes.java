@@ -177,7 +177,7 @@ public final class KvRoutes {
     long flags = query.value("flags").map(GoNumberParser::unsigned).orElse(0L);
     Optional<Long> cas = query.value("cas").map(GoNumberParser::unsigned);
     Duration ttl = KvParameters.ttl(query);
-    Bytes value = Bytes.owning(call.body("kv_max_value_size"));
+    Bytes value = Bytes.owning(call.rawBody("kv_max_value_size"));
     routing.require(call);
     KvCommand.ValueWrite write;
     if (cas.isPresent()) {

@@ -16,6 +16,7 @@ final class BodyBuffer {
   private byte[] bytes = NONE;
   private int buffered;
   private long received;
+  private boolean discarding;
 
   /// @param declared the value of `Content-Length`, or -1
   BodyBuffer(long limit, long declared) {
@@ -26,7 +27,7 @@ final class BodyBuffer {
   void append(ByteBuf content) {
     int n = content.readableBytes();
     received += n;
-    if (received > limit) {
+    if (discarding || tooLong()) {
       discard();
       return;
     }
@@ -47,8 +48,9 @@ final class BodyBuffer {
     return (int) (declared >= needed ? Math.min(declared, doubled) : Math.min(limit, doubled));
   }
 
-  /// Frees the bytes and keeps the length.
+  /// Frees the bytes, also those that arrive later, and keeps the length.
   void discard() {
+    discarding = true;
     bytes = NONE;
     buffered = 0;
   }

@@ -10,6 +10,7 @@ import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import java.net.SocketAddress;
+import java.util.concurrent.CompletableFuture;
 import org.consulkv.runtime.MemoryBudget;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +31,10 @@ final class ClientExchange implements Exchange {
   private @Nullable BodyBuffer body;
   private @Nullable BodyStream stream;
   private @Nullable PendingResponse waiting;
+
+  /// Whether the handler accepts a large body; null while the body is small.
+  private @Nullable CompletableFuture<Void> admission;
+
   private boolean received;
   private boolean started;
 
@@ -76,6 +81,21 @@ final class ClientExchange implements Exchange {
   @Override
   public long bodyLength() {
     return body == null ? 0 : body.length();
+  }
+
+  @Override
+  public boolean reserve(long bytes) {
+    long total = memoryBytes() + bytes;
+    if (total <= MemoryBudget.SMALL_BYTES) {
+      return true;
+    }
+    if (!connection.channel().isActive()) {
+      return false; // nothing would end the reservation
+    }
+    if (memory == null) {
+      memory = connection.beginTransfer();
+    }
+    return memory.reserve(total);
   }
 
   @Override
@@ -219,7 +239,27 @@ final class ClientExchange implements Exchange {
     } else if (body != null && content.isReadable()) {
       int arrived = content.readableBytes();
       body.append(content);
+      if (admission == null && body.length() > HttpLimits.SMALL_REQUEST_BYTES && !body.tooLong()) {
+        admitLarge(body);
+      }
       count(body, arrived);
+    }
+  }
+
+  private void admitLarge(BodyBuffer buffer) {
+    admission = handler.admitLarge();
+    if (admission.isCompletedExceptionally()) {
+      buffer.discard();
+    } else if (!admission.isDone()) {
+      var _ =
+          admission.whenCompleteAsync(
+              (_, refusal) -> {
+                if (refusal != null) {
+                  buffer.discard();
+                }
+                connection.updateReading();
+              },
+              loop());
     }
   }
 
@@ -235,7 +275,7 @@ final class ClientExchange implements Exchange {
   }
 
   boolean hasRoomForBody() {
-    return stream == null || stream.hasRoom();
+    return stream == null ? admission == null || admission.isDone() : stream.hasRoom();
   }
 
   /// Whether to refuse the request without reading its body: the body is too long, and the client

@@ -25,6 +25,12 @@ public interface Exchange {
   /// Length of the whole body, declared or counted.
   long bodyLength();
 
+  /// Counts the memory that parsing the body needs towards the budget for input, until the request
+  /// is answered. Replaces an earlier reservation.
+  ///
+  /// @return false if the budget has no room
+  boolean reserve(long bytes);
+
   /// The body as a stream, if [RequestHandler#streamsBody] returned true. Reading blocks.
   InputStream bodyStream();
 

@@ -20,8 +20,17 @@ public final class HttpLimits {
   /// reused.
   public static final long DISCARDED_BODY_BYTES = 4 << 20;
 
-  /// Largest request body of a route that sets no other limit.
-  public static final long BODY_BYTES = 8 << 20;
+  /// Largest request body of a route that sets no other limit: the size of a command in the log.
+  public static final long BODY_BYTES = 2 << 20;
+
+  /// Largest request of a caller that is not known to have any permission.
+  public static final int SMALL_REQUEST_BYTES = 64 * 1024;
+
+  /// Header fields of one request, including its trailers.
+  public static final int HEADER_FIELDS = 256;
+
+  /// Query parameters of one request.
+  public static final int QUERY_PARAMETERS = 1000;
 
   /// Bytes of a streamed body that are buffered between the event loop and the reader or writer.
   public static final int STREAMED_BYTES = 1 << 20;

@@ -1,10 +1,19 @@
 package org.consulkv.http.listener;
 
+import java.util.concurrent.CompletableFuture;
+
 /// Answers one request.
+
 public interface RequestHandler {
   /// Largest body in bytes that is buffered. A longer body is counted and discarded, and the
   /// request is still handled, so that the error can contain its length.
   long bodyLimit();
+
+  /// Called once, when more than [HttpLimits#SMALL_REQUEST_BYTES] of a body are about to be
+  /// buffered. Reading pauses until the result completes. If it fails, the body is discarded.
+  default CompletableFuture<Void> admitLarge() {
+    return CompletableFuture.completedFuture(null);
+  }
 
   /// Whether to call [#handle] before the body has arrived and provide the body as
   /// [Exchange#bodyStream].

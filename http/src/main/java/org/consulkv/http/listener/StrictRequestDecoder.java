@@ -4,13 +4,17 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpMessage;
+import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpRequestDecoder;
 import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.handler.codec.http.TooLongHttpHeaderException;
+import io.netty.util.AsciiString;
 import java.util.List;
 
 /// Refuses malformed request lines that Netty's decoder would repair, but Go's server and most
 /// proxies refuse: separators other than one space, and control characters before the line or in
-/// its target. A request that is not understood completely must not change anything.
+/// its target. A request that is not understood completely must not change anything. Also limits
+/// the number of header fields, each of which needs more memory than its bytes.
 ///
 /// Threading: the connection's event loop.
 class StrictRequestDecoder extends HttpRequestDecoder {
@@ -22,6 +26,15 @@ class StrictRequestDecoder extends HttpRequestDecoder {
 
   private boolean beginsWithControl;
 
+  /// Header fields of the current request.
+  private int fields;
+
+  /// Lines that were read since the last part of a request was decoded.
+  private int lines;
+
+  /// Whether a request was malformed; all further input is skipped.
+  private boolean failed;
+
   StrictRequestDecoder(HttpDecoderConfig config) {
     super(config);
   }
@@ -32,8 +45,36 @@ class StrictRequestDecoder extends HttpRequestDecoder {
     if (betweenRequests) {
       checkFirstByte(in);
     }
+    int start = in.readerIndex();
     super.decode(context, in, out);
+    if (!out.isEmpty()) {
+      lines = 0;
+      failed |= out.getLast() instanceof HttpObject last && last.decoderResult().isFailure();
+    } else if (!failed) {
+      lines += lineFeeds(in, start);
+    }
+    if (lines > 2 * HttpLimits.HEADER_FIELDS) {
+      // Netty copies a field for each of its continuation lines, and has no hook for them.
+      in.skipBytes(in.readableBytes());
+      ChannelWrites.close(context.channel());
+    }
     betweenRequests |= !out.isEmpty() && out.getLast() instanceof LastHttpContent;
+  }
+
+  private static int lineFeeds(ByteBuf in, int start) {
+    int count = 0;
+    for (int i = start; i < in.readerIndex(); i++) {
+      count += in.getByte(i) == '\n' ? 1 : 0;
+    }
+    return count;
+  }
+
+  @Override
+  protected AsciiString splitHeaderName(byte[] line, int start, int length) {
+    if (++fields > HttpLimits.HEADER_FIELDS) {
+      throw new TooLongHttpHeaderException("too many header fields");
+    }
+    return super.splitHeaderName(line, start, length);
   }
 
   private void checkFirstByte(ByteBuf in) {
@@ -52,6 +93,7 @@ class StrictRequestDecoder extends HttpRequestDecoder {
     if (beginsWithControl) {
       throw malformed("begins with a control character or space");
     }
+    fields = 0;
     return super.createMessage(initialLine);
   }
 

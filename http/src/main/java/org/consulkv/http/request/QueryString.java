@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
+import org.consulkv.http.listener.HttpLimits;
 
 /// The query parameters of a request, in the order in which they were sent.
 ///
@@ -24,9 +25,16 @@ public final class QueryString {
   }
 
   /// Thrown for a query that cannot be decoded.
-  public static final class Malformed extends Exception {
+  public static sealed class Malformed extends Exception {
     Malformed(String message) {
       super(message);
+    }
+  }
+
+  /// Thrown for a query with more than [HttpLimits#QUERY_PARAMETERS].
+  public static final class TooManyParameters extends Malformed {
+    private TooManyParameters() {
+      super("the query has more than " + HttpLimits.QUERY_PARAMETERS + " parameters");
     }
   }
 
@@ -46,11 +54,14 @@ public final class QueryString {
       int end = raw.indexOf('&', start);
       end = end < 0 ? raw.length() : end;
       if (end > start) {
+        if (length == 2 * HttpLimits.QUERY_PARAMETERS) {
+          throw new TooManyParameters();
+        }
         if (length == pairs.length) {
           pairs = Arrays.copyOf(pairs, 2 * length);
         }
-        int equals = raw.indexOf('=', start);
-        boolean bare = equals < 0 || equals > end;
+        int equals = raw.indexOf('=', start, end);
+        boolean bare = equals < 0;
         pairs[length++] = decode(raw.substring(start, bare ? end : equals));
         pairs[length++] = bare ? "" : decode(raw.substring(equals + 1, end));
       }

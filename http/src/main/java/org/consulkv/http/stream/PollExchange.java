@@ -76,6 +76,11 @@ final class PollExchange implements Exchange {
   }
 
   @Override
+  public boolean reserve(long bytes) {
+    return true; // there is no buffered body
+  }
+
+  @Override
   public InputStream bodyStream() {
     return InputStream.nullInputStream();
   }

@@ -3,6 +3,7 @@ package org.consulkv.http.ui;
 import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
 import org.consulkv.base.text.FoldedName;
+import org.consulkv.base.text.TextSearch;
 import org.consulkv.http.read.ReadResult;
 import org.consulkv.runtime.Bytes;
 import org.consulkv.server.blocking.BlockingQuery;
@@ -73,7 +74,7 @@ record FolderPage(Key prefix, String search, boolean inValues, long offset)
   }
 
   private int find(Bytes text) {
-    return FoldedName.fold(text.toUtf8()).indexOf(search);
+    return new TextSearch(search).indexIn(FoldedName.fold(text.toUtf8()));
   }
 
   private int nextSlash(Bytes key) {

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
-import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import org.consulkv.http.ApiCall;
@@ -119,10 +118,8 @@ public final class RuleRoutes {
   }
 
   private static void writeRules(JsonGenerator json, Authorizer authorizer) throws IOException {
-    Comparator<Rule> order =
-        Comparator.comparing(Rule::resource).thenComparing(Rule::name).thenComparing(Rule::prefix);
     json.writeArrayFieldStart("Rules");
-    for (Rule rule : authorizer.rules().stream().sorted(order).toList()) {
+    for (Rule rule : authorizer.rules().stream().sorted().toList()) {
       json.writeStartObject();
       json.writeStringField("Resource", rule.resource().word());
       json.writeStringField("Name", rule.name());

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;
 import org.junit.jupiter.api.Test;
@@ -68,12 +69,24 @@ class FilterLimitsTest {
 
   @Test
   void toleratesAPauseOfTheProcess() {
-    AtomicLong nanos = new AtomicLong();
+    AtomicLong calls = new AtomicLong();
     List<String> values = List.of("a", "a", "b");
+    LongSupplier paused = () -> calls.incrementAndGet() < 2 ? 0 : Duration.ofMinutes(1).toNanos();
+    assertThat(parse("Node == a").of(values, paused)).hasSize(2);
+  }
 
-    assertThat(
-            parse("Node == a").of(values, () -> nanos.addAndGet(Duration.ofMinutes(1).toNanos())))
-        .hasSize(2);
+  @Test
+  void stopsWithinOneValueThatTakesTooLong() {
+    AtomicLong nanos = new AtomicLong();
+    LongSupplier slow = () -> nanos.addAndGet(Duration.ofMillis(2).toNanos());
+    Filter<String> manyComparisons = parse("Node == b or ".repeat(1000) + "Node == b");
+    assertThatThrownBy(() -> manyComparisons.of(List.of("a"), slow))
+        .hasMessageContaining("takes longer");
+    Selectors<List<String>> lists =
+        Selectors.<List<String>>builder().list("All", list -> list, TEXT).build();
+    List<List<String>> longList = List.of(Collections.nCopies(1000, "a"));
+    assertThatThrownBy(() -> Filter.parse("All.Node == b", lists).of(longList, slow))
+        .hasMessageContaining("takes longer");
   }
 
   private static Filter<String> parse(String filter) {

@@ -4,8 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -73,13 +75,11 @@ public final class Authorizer {
     for (Rule rule : rules) {
       granted.merge(rule.target(), rule.access(), Access::merge);
     }
-    return Set.copyOf(
-        granted.entrySet().stream()
-            .map(entry -> {
-              Rule target = entry.getKey();
-              return new Rule(target.resource(), target.name(), target.prefix(), entry.getValue());
-            })
-            .toList());
+    // Not `Set.copyOf`, which needs quadratic time for names with equal hash codes.
+    Set<Rule> merged = new HashSet<>();
+    granted.forEach((target, access) ->
+        merged.add(new Rule(target.resource(), target.name(), target.prefix(), access)));
+    return Collections.unmodifiableSet(merged);
   }
 
   /// The merged rules, in no particular order.

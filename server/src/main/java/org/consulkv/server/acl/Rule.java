@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param name of the resource, or the start of the names it is for; empty if the resource has none
 /// @param prefix whether it is for all names that start with `name`
-public record Rule(Resource resource, String name, boolean prefix, Access access) {
+public record Rule(Resource resource, String name, boolean prefix, Access access)
+    implements Comparable<Rule> {
 
   static Rule exact(Resource resource, String name, Access access) {
     return new Rule(resource, name, false, access);
@@ -36,5 +37,14 @@ public record Rule(Resource resource, String name, boolean prefix, Access access
   @Override
   public int hashCode() {
     return Objects.hash(resource, name, prefix, access);
+  }
+
+  /// Keeps hash tables fast if many names have the same hash code.
+  @Override
+  public int compareTo(Rule other) {
+    int order = resource.compareTo(other.resource);
+    order = order != 0 ? order : name.compareTo(other.name);
+    order = order != 0 ? order : Boolean.compare(prefix, other.prefix);
+    return order != 0 ? order : access.compareTo(other.access);
   }
 }

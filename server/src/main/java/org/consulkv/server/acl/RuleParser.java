@@ -19,12 +19,20 @@ public final class RuleParser {
   private static final String UNREADABLE = "Failed to parse ACL rules: ";
   private static final String PREFIX = "_prefix";
 
+  /// A rule for a name consists of three values.
+  private static final int MAX_VALUES = 100_000;
+
+  /// By how many characters the names of all rules together may be longer than the text. JSON can
+  /// apply one name to a list of rules.
+  private static final int MAX_REPEATED_CHARS = 64 * 1024;
+
   /// Whether rules for a name are for all names that start with it.
   private final boolean legacy;
 
   private final List<Rule> rules = new ArrayList<>();
   private final Map<Resource, Rule> unnamed = new EnumMap<>(Resource.class);
   private final List<String> ignored = new ArrayList<>();
+  private long remainingNameChars;
 
   private RuleParser(boolean legacy) {
     this.legacy = legacy;
@@ -97,9 +105,10 @@ public final class RuleParser {
   }
 
   private List<Rule> read(String text) {
+    remainingNameChars = (long) text.length() + MAX_REPEATED_CHARS;
     SyntaxNode.Fields tree;
     try {
-      tree = HclParser.parse(text);
+      tree = HclParser.parse(text, MAX_VALUES);
     } catch (SyntaxException e) {
       throw new ApiException(ErrorKind.REFUSED, UNREADABLE + e.getMessage(), e);
     }
@@ -168,6 +177,10 @@ public final class RuleParser {
       case SyntaxNode.Items blocks ->
           blocks.values().forEach(block -> readRule(resource, word, prefix, name, block));
       case SyntaxNode.Fields settings -> {
+        remainingNameChars -= name.length();
+        if (remainingNameChars < 0) {
+          throw unreadable(value, "too many rules repeat the name of a " + word + " block");
+        }
         String policy = text(settings, "policy");
         Access access =
             Access.parse(policy == null ? "" : Ascii.lower(policy))

@@ -11,23 +11,36 @@ import org.consulkv.server.hcl.HclToken.Kind;
 /// Threading: confined to one thread.
 public final class HclParser {
   /// Deeper nesting is refused, so that a hostile file cannot exhaust the stack.
-  private static final int MAX_DEPTH = 100;
+  static final int MAX_DEPTH = 100;
+
+  /// Longer numbers are refused, because matching them takes quadratic time.
+  private static final int MAX_NUMBER_LENGTH = 100;
 
   private final HclLexer lexer;
+  private final ValueCount values;
   private HclToken token;
   private int depth;
 
-  private HclParser(String text) throws SyntaxException {
+  private HclParser(String text, ValueCount values) throws SyntaxException {
+    this.values = values;
     this.lexer = new HclLexer(text);
     this.token = lexer.next();
   }
 
   /// @throws SyntaxException with line and column of the first error
   public static SyntaxNode.Fields parse(String text) throws SyntaxException {
+    return parse(text, Integer.MAX_VALUE);
+  }
+
+  /// Parses a text from a request.
+  ///
+  /// @param maxValues the number of values, blocks and labels at which parsing stops
+  public static SyntaxNode.Fields parse(String text, int maxValues) throws SyntaxException {
+    var values = new ValueCount(maxValues);
     String content = text.startsWith("\ufeff") ? text.substring(1) : text;
     return content.stripLeading().startsWith("{")
-        ? JsonSyntaxParser.parse(content)
-        : new HclParser(content).entries(Kind.END);
+        ? JsonSyntaxParser.parse(content, values)
+        : new HclParser(content, values).entries(Kind.END);
   }
 
   private SyntaxNode.Fields entries(Kind end) throws SyntaxException {
@@ -56,11 +69,12 @@ public final class HclParser {
       if (++depth > MAX_DEPTH) { // Each label is one level of the tree.
         throw error("nested too deep");
       }
+      values.add();
       labels.add(advance());
     }
     SyntaxNode value;
     if (token.kind() == Kind.LBRACE) {
-      value = object();
+      value = value();
     } else if (token.kind() == Kind.ASSIGN && labels.isEmpty()) {
       advance();
       value = value();
@@ -85,6 +99,7 @@ public final class HclParser {
   }
 
   private SyntaxNode value() throws SyntaxException {
+    values.add();
     int line = token.line();
     return switch (token.kind()) {
       case STRING -> new SyntaxNode.Text(advance().text(), line);
@@ -130,6 +145,9 @@ public final class HclParser {
   private SyntaxNode number() throws SyntaxException {
     HclToken number = advance();
     String text = number.text();
+    if (text.length() > MAX_NUMBER_LENGTH) {
+      throw SyntaxException.at(number.line(), number.column(), "the number is too long");
+    }
     try {
       return text.matches("-?(0|[1-9][0-9]*|0[xX][0-9a-fA-F]+|0[0-7]+)")
           ? SyntaxNode.Numeric.of(Long.decode(text), number.line())

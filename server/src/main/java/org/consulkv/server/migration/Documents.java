@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.consulkv.runtime.Bytes;
 import org.consulkv.runtime.msgpack.MsgMap;
+import org.consulkv.server.hcl.JsonSyntaxParser;
 import org.consulkv.state.configentry.ConfigValue;
 import org.consulkv.state.configentry.ConfigValue.Absent;
 import org.consulkv.state.configentry.ConfigValue.Fields;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// Converts values with any content between MessagePack, [ConfigValue] and the JSON texts in the
 /// settings of proxies.
 final class Documents {
-  private static final JsonFactory JSON = new JsonFactory();
+  private static final JsonFactory JSON = JsonSyntaxParser.newFactory();
 
   private Documents() {}
 

@@ -1,0 +1,133 @@
+package org.consulkv.http;
+
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.consulkv.http.access.AccessControl;
+import org.consulkv.http.access.Permission;
+import org.consulkv.http.json.JsonReader;
+import org.consulkv.http.listener.HttpLimits;
+import org.consulkv.server.ApiException;
+import org.consulkv.server.ErrorKind;
+import org.consulkv.server.acl.Access;
+import org.consulkv.server.acl.Authorizer;
+import org.consulkv.server.acl.ResolvedToken;
+import org.consulkv.server.acl.Resource;
+import org.consulkv.state.acl.Token;
+
+/// Decides how much input a request may have. A request of more than
+/// [HttpLimits#SMALL_REQUEST_BYTES] or [#SMALL_VALUES] needs a token that grants some permission.
+/// The anonymous token must grant a write, because it often may read the catalog for DNS.
+///
+/// Threading: the request's event loop.
+final class RequestBudget {
+  /// JSON values in the body of a caller without permissions.
+  private static final int SMALL_VALUES = 4096;
+
+  /// The memory of a parsed JSON value and of the object that an endpoint makes of it.
+  private static final int BYTES_PER_VALUE = 128;
+
+  private static final CompletableFuture<Void> GRANTED = CompletableFuture.completedFuture(null);
+
+  private RequestBudget() {}
+
+  static boolean isLarge(ApiCall call) {
+    return call.target().length() + call.exchange().bodyLength() > HttpLimits.SMALL_REQUEST_BYTES;
+  }
+
+  /// Checks the token of a large request before its body is buffered or forwarded. If this agent
+  /// cannot find out what the token allows, the one that executes the request decides in
+  /// [#authorize].
+  ///
+  /// @return fails with an [ApiException] if the caller is known to have no permission
+  static CompletableFuture<Void> admitLarge(ApiCall call, Permission permission) {
+    AccessControl access = call.api().access();
+    String secret = call.effectiveToken();
+    if (!access.isEnabled()
+        || permission.kind() == Permission.Kind.OPEN
+        || (!secret.isEmpty() && call.api().routing().leavesDatacenter(call))
+        || isKnownToHavePermission(access, secret)) {
+      return GRANTED;
+    }
+    return access
+        .refresh(secret)
+        .orElse(GRANTED)
+        .handle((_, failure) -> failure == null)
+        .thenCompose(isCurrent ->
+            isCurrent && !hasPermission(access.resolve(secret))
+                ? access.confirm(secret).thenAccept(RequestBudget::refuseIf)
+                : GRANTED);
+  }
+
+  private static boolean isKnownToHavePermission(AccessControl access, String secret) {
+    try {
+      return hasPermission(access.resolve(secret));
+    } catch (ApiException _) {
+      return false; // reported if the token is still unknown after a refresh
+    }
+  }
+
+  /// @throws ApiException if the request is too large for its caller
+  static void authorize(ApiCall call, ResolvedToken caller) {
+    refuseIf(isLarge(call) && !hasPermission(caller));
+  }
+
+  private static boolean hasPermission(ResolvedToken caller) {
+    Access needed = caller.accessor().equals(Token.ANONYMOUS.text()) ? Access.WRITE : Access.READ;
+    Authorizer rules = caller.authorizer();
+    return Stream.of(Resource.values())
+        .anyMatch(it -> it.isNamed() ? rules.allowsAny(it, needed) : rules.allows(it, needed));
+  }
+
+  private static void refuseIf(boolean exceeded) {
+    if (exceeded) {
+      throw new ApiException(
+          ErrorKind.FORBIDDEN,
+          ApiCall.PERMISSION_DENIED
+              + ": a request of more than "
+              + HttpLimits.SMALL_REQUEST_BYTES
+              + " bytes or "
+              + SMALL_VALUES
+              + " JSON values needs a token with permissions");
+    }
+  }
+
+  /// As [ApiCall#rawBody].
+  static byte[] rawBody(ApiCall call, String limitName) {
+    long length = call.exchange().bodyLength();
+    byte[] body = call.exchange().body();
+    if (length > call.bodyLimit() || body.length != length) {
+      throw new ApiException(
+          ErrorKind.TOO_LARGE,
+          "Request body("
+              + length
+              + " bytes) too large, max size: "
+              + call.bodyLimit()
+              + " bytes. See https://www.consul.io/docs/agent/options.html#"
+              + limitName
+              + ".");
+    }
+    return body;
+  }
+
+  /// As [ApiCall#body].
+  static byte[] body(ApiCall call, String limitName) {
+    byte[] body = rawBody(call, limitName);
+    int values = JsonReader.countValues(body);
+    if (values > SMALL_VALUES && call.api().access().isEnabled()) {
+      Optional<ResolvedToken> caller = call.resolvedToken();
+      if (caller.isEmpty()) {
+        throw new ApiException(
+            ErrorKind.TOO_LARGE, "Request body has more than " + SMALL_VALUES + " JSON values");
+      }
+      refuseIf(!hasPermission(caller.get()));
+    }
+    // The reader refuses a body with too many values before it builds any.
+    long built = values > JsonReader.maxValues(body.length) ? 0 : values;
+    if (!call.exchange().reserve(2L * body.length + built * BYTES_PER_VALUE)) {
+      throw new ApiException(
+          ErrorKind.OVERLOADED, "too many large requests are in progress, try again later");
+    }
+    return body;
+  }
+}
