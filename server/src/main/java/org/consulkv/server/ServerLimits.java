@@ -7,8 +7,7 @@ import org.consulkv.state.history.HistoryRetention;
 ///
 /// @param parked maximum number of waiting blocking queries; more are refused
 /// @param held maximum number of requests that wait for a leader; more are refused
-/// @param lockDelays maximum number of keys with a lock delay; beyond it, the earliest ones end
-///   early
+/// @param lockDelays maximum number of lock delays; beyond it, neighbouring keys share one
 /// @param txnOperations maximum number of operations in a transaction
 /// @param history how much history of keys is kept while this server leads; empty to keep the
 ///   stored settings

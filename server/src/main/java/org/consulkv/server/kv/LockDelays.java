@@ -1,14 +1,19 @@
 package org.consulkv.server.kv;
 
 import java.time.Duration;
-import java.util.HashMap;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
-import java.util.PriorityQueue;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import org.consulkv.runtime.Clock;
 import org.consulkv.state.kv.Key;
+import org.jspecify.annotations.Nullable;
 
 /// Keys that cannot be locked for a time because their session was invalidated. The delay lets a
-/// client that lost its session without noticing stop its work before another one starts.
+/// client that lost its session without noticing stop its work before another one starts. So a
+/// delay never ends early, however many others there are.
 ///
 /// Delays are kept in each server's memory and measured with its monotonic clock. They are not
 /// written to the log, because the clocks of two servers cannot be compared.
@@ -20,13 +25,28 @@ public final class LockDelays {
 
   private final Clock clock;
   private final int limit;
-  private final Map<Key, Long> untilNanos = new HashMap<>();
-  private final PriorityQueue<Delay> order =
-      new PriorityQueue<>((a, b) -> Long.signum(a.untilNanos() - b.untilNanos()));
+  private final TreeMap<Key, Delay> byFirstKey = new TreeMap<>();
+  private final TreeSet<Delay> byEnd = new TreeSet<>();
 
-  private record Delay(Key key, long untilNanos) {}
+  /// Applies to a range of keys, which is one key unless the limit was reached. Ranges are
+  /// disjoint.
+  private record Delay(Key first, Key last, long untilNanos) implements Comparable<Delay> {
+    Delay union(Delay other) {
+      return new Delay(
+          Collections.min(List.of(first, other.first)),
+          Collections.max(List.of(last, other.last)),
+          Collections.max(List.of(this, other)).untilNanos);
+    }
 
-  /// @param limit maximum number of keys; beyond it, the delays that are due first end early
+    @Override
+    public int compareTo(Delay other) {
+      int order = Long.signum(untilNanos - other.untilNanos);
+      return order != 0 ? order : first.compareTo(other.first);
+    }
+  }
+
+  /// @param limit maximum number of delays; beyond it, a key shares the delay of the most similar
+  ///   key, which then also applies to the keys between the two
   public LockDelays(Clock clock, int limit) {
     this.clock = clock;
     this.limit = limit;
@@ -37,34 +57,63 @@ public final class LockDelays {
     if (delay.isZero() || delay.isNegative()) {
       return;
     }
+    removeDue();
     Duration effective = delay.compareTo(MAX_DELAY) > 0 ? MAX_DELAY : delay;
-    long until = clock.nanos() + effective.toNanos();
-    untilNanos.put(key, until);
-    order.add(new Delay(key, until));
-    removeDue(clock.nanos());
+    Delay added = new Delay(key, key, clock.nanos() + effective.toNanos());
+    Delay shared = covering(key);
+    if (shared == null && byEnd.size() >= limit) {
+      shared = nearest(key);
+    }
+    if (shared != null) {
+      remove(shared);
+      added = added.union(shared);
+    }
+    byFirstKey.put(added.first(), added);
+    byEnd.add(added);
   }
 
   /// Whether the key cannot be locked now.
   public synchronized boolean isActive(Key key) {
-    if (untilNanos.isEmpty()) {
-      return false;
-    }
-    removeDue(clock.nanos());
-    return untilNanos.containsKey(key);
+    removeDue();
+    return covering(key) != null;
   }
 
   /// Ends all delays.
   public synchronized void clear() {
-    untilNanos.clear();
-    order.clear();
+    byFirstKey.clear();
+    byEnd.clear();
   }
 
-  private void removeDue(long nowNanos) {
-    Delay first = order.peek();
-    while (first != null && (first.untilNanos() - nowNanos <= 0 || order.size() > limit)) {
-      order.remove();
-      untilNanos.remove(first.key(), first.untilNanos());
-      first = order.peek();
+  private @Nullable Delay covering(Key key) {
+    Delay before = value(byFirstKey.floorEntry(key));
+    return before != null && before.last().compareTo(key) >= 0 ? before : null;
+  }
+
+  private @Nullable Delay nearest(Key key) {
+    Delay before = value(byFirstKey.floorEntry(key));
+    Delay after = value(byFirstKey.ceilingEntry(key));
+    if (before == null || after == null) {
+      return before == null ? after : before;
     }
+    return commonPrefix(key, before.last()) >= commonPrefix(key, after.first()) ? before : after;
+  }
+
+  private static int commonPrefix(Key one, Key other) {
+    return Arrays.mismatch(one.encoded().shared(), other.encoded().shared());
+  }
+
+  private static @Nullable Delay value(Map.@Nullable Entry<Key, Delay> entry) {
+    return entry == null ? null : entry.getValue();
+  }
+
+  private void removeDue() {
+    while (!byEnd.isEmpty() && byEnd.first().untilNanos() - clock.nanos() <= 0) {
+      remove(byEnd.first());
+    }
+  }
+
+  private void remove(Delay delay) {
+    byEnd.remove(delay);
+    byFirstKey.remove(delay.first());
   }
 }

@@ -42,12 +42,20 @@ class LockDelaysTest {
   }
 
   @Test
-  void endTheEarliestOneWhenThereAreTooMany() {
+  void neverEndEarlyWhenThereAreTooMany() {
     delays.start(A, Duration.ofSeconds(1));
-    delays.start(B, Duration.ofSeconds(2));
-    delays.start(Key.of("c"), Duration.ofSeconds(3));
+    for (int i = 0; i < 100; i++) {
+      delays.start(Key.of("many/" + i), Duration.ofSeconds(60));
+    }
+    assertThat(delays.isActive(A)).isTrue();
+    assertThat(delays.isActive(B)).isFalse();
+    assertThat(delays.isActive(Key.of("other"))).isFalse();
+    time.advance(Duration.ofSeconds(59));
     assertThat(delays.isActive(A)).isFalse();
-    assertThat(delays.isActive(B)).isTrue();
-    assertThat(delays.isActive(Key.of("c"))).isTrue();
+    for (int i = 0; i < 100; i++) {
+      assertThat(delays.isActive(Key.of("many/" + i))).isTrue();
+    }
+    time.advance(Duration.ofSeconds(1));
+    assertThat(delays.isActive(Key.of("many/50"))).isFalse();
   }
 }
