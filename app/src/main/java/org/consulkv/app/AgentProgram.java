@@ -65,7 +65,7 @@ final class AgentProgram {
       stdout.print(secure.instructions(config));
       stdout.print(StartupBanner.of(config, identity.nodeId()));
       stdout.flush();
-      AgentShutdown shutdown = AgentShutdown.watch(SystemdNotifier.of(System.getenv()));
+      AgentShutdown shutdown = AgentShutdown.watch(SystemdNotifier.of(System.getenv()), stderr);
       loaded.warnings().forEach(LOG::warn);
       AgentDependencies dependencies =
           new AgentDependencies(

@@ -1,5 +1,6 @@
 package org.consulkv.app;
 
+import java.io.PrintStream;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -23,17 +24,20 @@ final class AgentShutdown {
   private final CompletableFuture<Integer> status = new CompletableFuture<>();
   private final AtomicBoolean leaving = new AtomicBoolean();
   private final SystemdNotifier manager;
+  private final PrintStream errors;
   private volatile @Nullable Agent agent;
 
-  private AgentShutdown(SystemdNotifier manager) {
+  private AgentShutdown(SystemdNotifier manager, PrintStream errors) {
     this.manager = manager;
+    this.errors = errors;
   }
 
   /// Starts to handle signals.
   ///
   /// @param manager notified when the agent is ready, reloads or stops
-  static AgentShutdown watch(SystemdNotifier manager) {
-    AgentShutdown end = new AgentShutdown(manager);
+  /// @param errors receives the metrics after SIGUSR1
+  static AgentShutdown watch(SystemdNotifier manager, PrintStream errors) {
+    AgentShutdown end = new AgentShutdown(manager, errors);
     Signals.handle(end::handleSignal);
     return end;
   }
@@ -55,7 +59,7 @@ final class AgentShutdown {
     LOG.atInfo().addKeyValue("signal", signal.name().toLowerCase(Locale.ROOT)).log("Caught");
     Agent running = agent;
     if (running == null) {
-      if (signal != Signals.Kind.HANGUP) {
+      if (signal == Signals.Kind.INTERRUPT || signal == Signals.Kind.TERMINATED) {
         status.complete(INTERRUPTED);
       }
       return;
@@ -65,6 +69,8 @@ final class AgentShutdown {
       case HANGUP -> reload(running);
       case INTERRUPT -> end(running, !leave.skipOnInterrupt());
       case TERMINATED -> end(running, leave.onTerminate());
+      case USER_DEFINED_1 -> errors.print(running.metrics().dump().text());
+      case ALARM, VIRTUAL_ALARM, PROFILING_ALARM, CPU_LIMIT, IO_POSSIBLE, POWER_FAILURE -> {}
     }
   }
 

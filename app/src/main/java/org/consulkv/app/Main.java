@@ -21,7 +21,7 @@ public final class Main {
 
   public static void main(String[] args) {
     if (args.length > 0 && UNTIL_INTERRUPTED.contains(args[0])) {
-      Signals.exitOnInterrupt();
+      Signals.handleInCommand();
     }
     // System.exit would initialize the logging of the Java platform, which takes as long as the
     // rest of a command.

@@ -1,27 +1,38 @@
 package org.consulkv.agent.lifecycle;
 
 import java.lang.reflect.Proxy;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.consulkv.agent.AgentException;
 
 /// Handles the operating system's signals. The JDK has no public API for this. `sun.misc.Signal` is
 /// called by reflection, because using it directly causes a warning that cannot be disabled.
 public final class Signals {
-  /// A signal, with its name in the log.
+  /// A signal, with its name in the log. By default, each of them ends a process.
   public enum Kind {
-    HANGUP("HUP", 1),
-    INTERRUPT("INT", 2),
-    TERMINATED("TERM", 15);
+    HANGUP("HUP"),
+    INTERRUPT("INT"),
+    TERMINATED("TERM"),
+    USER_DEFINED_1("USR1"),
+    ALARM("ALRM"),
+    VIRTUAL_ALARM("VTALRM"),
+    PROFILING_ALARM("PROF"),
+    CPU_LIMIT("XCPU"),
+    IO_POSSIBLE("IO"),
+    POWER_FAILURE("PWR");
 
     private final String shortName;
-    private final int number;
 
-    Kind(String shortName, int number) {
+    Kind(String shortName) {
       this.shortName = shortName;
-      this.number = number;
     }
   }
+
+  private static final int SIGHUP = 1;
+  private static final int SIGINT = 2;
+  private static final int SIGTERM = 15;
 
   /// Added to a signal's number in the exit status of a process that it ended.
   private static final int SIGNALLED = 128;
@@ -30,23 +41,31 @@ public final class Signals {
 
   /// Installs a handler for all signals, which runs on a thread of the virtual machine.
   public static void handle(Consumer<Kind> handler) {
-    handle(List.of(Kind.values()), handler);
+    IgnoredSignals.restore(List.of(SIGHUP, SIGINT, SIGTERM));
+    handle(EnumSet.allOf(Kind.class), handler);
   }
 
-  /// Ends this process and runs its shutdown hooks on SIGINT, even if it was started with SIGINT
-  /// ignored, as scripts do with background processes.
-  public static void exitOnInterrupt() {
-    if (IgnoredSignals.isIgnored(Kind.INTERRUPT.number)) {
-      handle(List.of(Kind.INTERRUPT), kind -> System.exit(SIGNALLED + kind.number));
+  /// Prepares a command that runs until it is interrupted, and may start programs.
+  ///
+  /// SIGINT ends the process and runs its shutdown hooks, even if it was started with SIGINT
+  /// ignored, as scripts do with background processes. The signals that the launcher ignores get a
+  /// handler without effect, because programs would inherit that they are ignored.
+  public static void handleInCommand() {
+    handle(EnumSet.range(Kind.USER_DEFINED_1, Kind.POWER_FAILURE), _ -> {});
+    if (IgnoredSignals.isIgnored(SIGINT)) {
+      IgnoredSignals.restore(List.of(SIGINT));
+      handle(EnumSet.of(Kind.INTERRUPT), _ -> System.exit(SIGNALLED + SIGINT));
     }
   }
 
-  private static void handle(List<Kind> kinds, Consumer<Kind> handler) {
-    IgnoredSignals.restore(kinds.stream().map(kind -> kind.number).toList());
+  private static void handle(Set<Kind> kinds, Consumer<Kind> handler) {
     try {
       Class<?> signal = Class.forName("sun.misc.Signal");
       Class<?> signalHandler = Class.forName("sun.misc.SignalHandler");
       for (Kind kind : kinds) {
+        if (kind == Kind.POWER_FAILURE && !"Linux".equals(System.getProperty("os.name"))) {
+          continue;
+        }
         Object proxy =
             Proxy.newProxyInstance(
                 Signals.class.getClassLoader(),
