@@ -59,9 +59,17 @@ final class LockSession {
                   "TTL",
                   Transport.format(settings.ttl()),
                   "LockDelay",
-                  Transport.format(settings.lockDelay())));
+                  Transport.format(settings.lockDelay()),
+                  "NodeChecks",
+                  nodeChecks()));
       id = transport.put("/v1/session/create", body).json().get("ID").text();
     }
+  }
+
+  /// A failed node ends its sessions before their TTL, and the holder may learn nothing of it. That
+  /// is safe only if the lock delay covers the rest of the TTL.
+  private List<String> nodeChecks() {
+    return settings.lockDelay().compareTo(settings.ttl()) >= 0 ? List.of("serfHealth") : List.of();
   }
 
   void acquire() {

@@ -1,36 +1,73 @@
 package org.consulkv.cli.lock;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import java.io.IOException;
+import java.io.OutputStream;
 import java.lang.ProcessBuilder.Redirect;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import org.consulkv.cli.watch.RetryDelay;
 
-/// The program that `consul lock` runs while it holds the lock.
+/// The program that `consul lock` runs while it holds the lock, with all processes that it starts.
 ///
-/// Threading: thread-safe.
-final class ChildProcess {
+/// They stay in this command's process group, so that they keep the terminal and its job control.
+/// Those that have lost their parent are recognized by an environment variable that is unique to
+/// this run. That requires Linux; elsewhere only descendants are found.
+///
+/// Threading: confined to the command's thread.
+final class ChildProcess implements AutoCloseable {
   /// The time between SIGTERM and SIGKILL.
   static final Duration GRACE = Duration.ofSeconds(5);
 
+  private static final Duration POLL = Duration.ofMillis(20);
   private static final int SIGNALLED = 128;
 
+  /// Stops the processes if this command is killed. It reads the program's id, and then waits for a
+  /// second line; the input ends without one only if the command has died. `$1` is the marker, and
+  /// `$2` the grace period in seconds.
+  private static final String WATCHDOG =
+      """
+      trap '' HUP INT QUIT TERM
+      read -r program || exit
+      read -r closed && exit
+      marked() { grep -lszx "$1" /proc/[0-9]*/environ | cut -d/ -f3; }
+      kill -TERM $program $(marked "$1")
+      sleep "$2"
+      [ -d /proc/self ] || kill -KILL $program
+      while kill -KILL $(marked "$1"); do :; done
+      """;
+
   private final Process process;
+  private final Process watchdog;
+  private final String marker;
   private final CompletableFuture<Process> ended;
 
-  private ChildProcess(Process process) {
+  /// Includes former descendants, which may have dropped the marker and lost their parent since.
+  private final Set<ProcessHandle> known = new HashSet<>();
+
+  private ChildProcess(Process process, Process watchdog, String marker) {
     this.process = process;
+    this.watchdog = watchdog;
+    this.marker = marker;
     ended = process.onExit();
+    known.add(process.toHandle());
   }
 
-  /// @param environment the program's environment variables, to which CONSUL_LOCK_HELD is added
+  /// @param environment the program's environment variables, to which CONSUL_LOCK_HELD and the
+  ///   marker are added
   static ChildProcess start(
       List<String> command, Map<String, String> environment, boolean passInput) throws IOException {
+    // The name is unique rather than the value, so that nested locks do not replace it.
+    String name =
+        "CONSUL_LOCK_RUN_" + ProcessHandle.current().pid() + Long.toHexString(System.nanoTime());
+    String marker = name + "=1";
     ProcessBuilder builder =
         new ProcessBuilder(command)
             .redirectInput(
@@ -40,7 +77,20 @@ final class ChildProcess {
     builder.environment().clear();
     builder.environment().putAll(environment);
     builder.environment().put("CONSUL_LOCK_HELD", "true");
-    return new ChildProcess(builder.start());
+    builder.environment().put(name, "1");
+    Process watchdog =
+        new ProcessBuilder("/bin/sh", "-c", WATCHDOG, "consul-lock", marker, "" + GRACE.toSeconds())
+            .redirectOutput(Redirect.DISCARD)
+            .redirectError(Redirect.DISCARD)
+            .start();
+    try {
+      ChildProcess child = new ChildProcess(builder.start(), watchdog, marker);
+      child.writeToWatchdog(Long.toString(child.pid()));
+      return child;
+    } catch (IOException e) {
+      watchdog.destroyForcibly();
+      throw e;
+    }
   }
 
   long pid() {
@@ -51,32 +101,54 @@ final class ChildProcess {
     return ended;
   }
 
-  /// Terminates the program and then its remaining child processes. Kills those that do not stop in
-  /// time.
-  void terminate() throws InterruptedException {
-    long startNanos = System.nanoTime();
-    List<ProcessHandle> started = process.descendants().toList();
-    process.destroy();
-    if (!process.waitFor(GRACE.toMillis(), TimeUnit.MILLISECONDS)) {
-      process.destroyForcibly().waitFor();
-    }
-    started.forEach(ProcessHandle::destroy);
-    for (ProcessHandle left : started) {
-      Duration rest = GRACE.minusNanos(System.nanoTime() - startNanos);
-      if (!endsWithin(left, rest)) {
-        left.destroyForcibly();
+  /// Terminates the program and then its remaining processes, and kills what is left after the
+  /// grace period. Returns when no process is left that could be killed.
+  void terminate(Duration grace) throws InterruptedException {
+    long killNanos = System.nanoTime() + grace.toNanos();
+    running(); // before they lose their parent
+    process.toHandle().destroy();
+    process.waitFor(grace);
+    running().forEach(ProcessHandle::destroy);
+    Set<ProcessHandle> killed = new HashSet<>();
+    // One search can miss a process that is just starting, so the last two must both find nothing.
+    int emptySearches = 0;
+    while (emptySearches < 2) {
+      boolean found = false;
+      for (ProcessHandle left : running()) {
+        if (System.nanoTime() - killNanos < 0) {
+          found = true;
+        } else if (killed.add(left)) {
+          left.destroyForcibly();
+          found = true;
+        }
       }
+      emptySearches = found ? 0 : emptySearches + 1;
+      RetryDelay.REAL.pause(POLL);
+    }
+    process.waitFor();
+  }
+
+  /// Returns the program's processes, except zombies, which have no command line.
+  private List<ProcessHandle> running() {
+    ProcessHandle.allProcesses()
+        .filter(other -> hasMarker(other) || other.parent().filter(known::contains).isPresent())
+        .forEach(known::add);
+    process.descendants().forEach(known::add);
+    return known.stream().filter(one -> one.info().commandLine().isPresent()).toList();
+  }
+
+  private boolean hasMarker(ProcessHandle other) {
+    try {
+      byte[] environment = Files.readAllBytes(Path.of("/proc/" + other.pid() + "/environ"));
+      return new String(environment, ISO_8859_1).contains(marker);
+    } catch (IOException _) {
+      return false; // it has ended or belongs to another user, or this is not Linux
     }
   }
 
-  private static boolean endsWithin(ProcessHandle handle, Duration time)
-      throws InterruptedException {
-    try {
-      handle.onExit().get(Math.max(1, time.toMillis()), TimeUnit.MILLISECONDS);
-      return true;
-    } catch (TimeoutException | ExecutionException e) {
-      return false;
-    }
+  /// Whether a signal ended the program, which then could not wait for its processes.
+  boolean wasSignalled() {
+    return process.exitValue() > SIGNALLED;
   }
 
   /// Returns how the program failed, or an empty string if it succeeded.
@@ -91,5 +163,24 @@ final class ChildProcess {
       case 15 -> "signal: terminated";
       default -> "exit status " + status;
     };
+  }
+
+  /// Dismisses the watchdog if the program has ended; otherwise the watchdog stops the program.
+  @Override
+  public void close() {
+    if (!process.isAlive()) {
+      writeToWatchdog("closed");
+    }
+    watchdog.destroy(); // closes its input; it ignores the signal
+  }
+
+  private void writeToWatchdog(String line) {
+    try {
+      OutputStream input = watchdog.getOutputStream();
+      input.write((line + "\n").getBytes(ISO_8859_1));
+      input.flush();
+    } catch (IOException _) {
+      // The watchdog was killed. This command still stops the program itself.
+    }
   }
 }

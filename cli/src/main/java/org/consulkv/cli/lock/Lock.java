@@ -11,14 +11,18 @@ import org.consulkv.cli.watch.ScriptHandler;
 
 /// `consul lock`.
 public final class Lock extends ClientCommand {
+  /// The default of `-monitor-retry`.
+  static final int RETRIES = 3;
+
   private final Flag childExitCode =
       flags.toggle("child-exit-code", "Exits with 2 if the program fails.");
   private final Flag monitorRetry =
       flags.declare(
           "monitor-retry",
           FlagKind.INT,
-          "3",
-          "How often to retry, once per second, if a request that checks the lock fails.");
+          Integer.toString(RETRIES),
+          "How often to retry, once per second, if a request that checks the lock fails. Each"
+              + " retry above 3 adds a second to the lock delay, up to 60 seconds.");
   private final Flag holders =
       flags.declare(
           "n",
@@ -54,8 +58,9 @@ public final class Lock extends ClientCommand {
 
       Acquires a lock, or with -n a semaphore, under a prefix of the key-value store, and
       runs a program while it holds the lock. The program's environment contains
-      CONSUL_LOCK_HELD=true. If the lock is lost or this command is interrupted, the
-      program receives SIGTERM, and after five seconds SIGKILL.
+      CONSUL_LOCK_HELD=true. If the lock is lost or cannot be confirmed for nine seconds,
+      or this command is stopped, the program and the processes that it has started receive
+      SIGTERM, and after five seconds SIGKILL.
 
           $ consul lock -try=10s backups ./backup.sh
           $ consul lock -n=3 workers ./worker

@@ -17,10 +17,14 @@ import org.consulkv.cli.json.JsonWriter;
 ///
 /// Threading: immutable, so thread-safe.
 final class LockRequests {
+  /// The time for an answer, in addition to the wait of a blocking query. It exceeds the time for
+  /// which an agent holds a request during an election.
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
   private final Client client;
 
   LockRequests(Client client) {
-    this.client = client;
+    this.client = client.withTimeout(TIMEOUT);
   }
 
   /// The fields of a key that locks need.
@@ -43,21 +47,24 @@ final class LockRequests {
     }
   }
 
-  /// Reads a key when its index is above the given one, or when the time is up. With index 0,
-  /// returns at once.
+  /// Reads a key when its index is above the given one, or when the time is up. With index 0 or no
+  /// time, returns at once.
   ReadResult read(String key, long index, Duration wait) {
-    return found(client.get("/v1/kv/" + PercentEncoding.key(key)), index, wait);
+    return found(get(key, wait), index, wait);
   }
 
   /// Reads all keys under a prefix like [#read].
   ReadResult list(String prefix, long index, Duration wait) {
-    Request request = client.get("/v1/kv/" + PercentEncoding.key(prefix)).param("recurse", "");
-    return found(request, index, wait);
+    return found(get(prefix, wait).param("recurse", ""), index, wait);
+  }
+
+  private Request get(String key, Duration wait) {
+    return client.withTimeout(TIMEOUT.plus(wait)).get("/v1/kv/" + PercentEncoding.key(key));
   }
 
   private static ReadResult found(Request request, long index, Duration wait) {
     request.param("consistent", "");
-    if (index > 0) {
+    if (index > 0 && wait.isPositive()) {
       request.param("index", Long.toUnsignedString(index));
       request.param("wait", Math.max(1, wait.toMillis()) + "ms");
     }
@@ -129,11 +136,12 @@ final class LockRequests {
 
   /// @param behavior what happens to the session's keys when it ends: `release` or `delete`
   /// @return the session's id
-  String createSession(String name, Duration ttl, String behavior) {
+  String createSession(String name, Duration ttl, Duration lockDelay, String behavior) {
     JsonObject session =
         new JsonObject()
             .put("Name", name)
             .put("TTL", ttl.toSeconds() + "s")
+            .put("LockDelay", lockDelay.toSeconds() + "s")
             .put("Behavior", behavior);
     String body = JsonWriter.compact(session);
     Response response =

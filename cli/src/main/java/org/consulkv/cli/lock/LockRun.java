@@ -2,6 +2,7 @@ package org.consulkv.cli.lock;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -35,18 +36,20 @@ final class LockRun {
       boolean verbose) {}
 
   private static final int CHILD_FAILED = 2;
-  private static final Duration WATCH = Duration.ofSeconds(15);
+  private static final Duration WATCH = Duration.ofSeconds(1);
   private static final Duration RETRY = Duration.ofSeconds(1);
 
   private final Plan plan;
   private final LockRequests kv;
   private final Terminal terminal;
+  private final Lease lease;
   private final CompletableFuture<Void> lost = new CompletableFuture<>();
 
   LockRun(Plan plan, LockRequests kv, Terminal terminal) {
     this.plan = plan;
     this.kv = kv;
     this.terminal = terminal;
+    lease = new Lease(plan.retries());
   }
 
   int run() {
@@ -70,7 +73,9 @@ final class LockRun {
     try {
       // The key of a mutex stays; the key of a semaphore's contender is deleted.
       String behavior = plan.limit() == 1 ? "release" : "delete";
-      session = LockSession.create(kv, plan.sessionName(), behavior, () -> lost.complete(null));
+      session =
+          LockSession.create(
+              kv, plan.sessionName(), lease.lockDelay(), behavior, () -> lost.complete(null));
     } catch (ClientError e) {
       return terminal.fail("Lock acquisition failed: " + e.text());
     }
@@ -82,7 +87,7 @@ final class LockRun {
     LockContender contender =
         plan.limit() == 1
             ? new Mutex(kv, plan.prefix() + "/.lock", session.id(), RetryDelay.REAL)
-            : new Semaphore(kv, plan.prefix(), plan.limit(), session.id());
+            : new Semaphore(kv, plan.prefix(), plan.limit(), session.id(), RetryDelay.REAL);
     int status = ExitCode.FAILED;
     boolean held = false;
     try {
@@ -106,7 +111,7 @@ final class LockRun {
         "acquire",
         () -> {
           try {
-            acquired.complete(contender.tryAcquire(deadline));
+            acquired.complete(contender.tryAcquire(deadline) && confirm(contender));
           } catch (RuntimeException | InterruptedException e) {
             acquired.completeExceptionally(e);
           }
@@ -122,23 +127,41 @@ final class LockRun {
     }
   }
 
+  /// Starts the lease.
+  private boolean confirm(LockContender contender) {
+    if (!lease.confirm(contender, Duration.ZERO) || lease.isEnding()) {
+      throw new ClientError("the lock was lost before the program could start");
+    }
+    return true;
+  }
+
   private int runChild(LockContender contender, InterruptHandler interruptHandler)
       throws InterruptedException {
     logVerbose("Starting handler");
-    ChildProcess child;
-    try {
-      child = ChildProcess.start(plan.command(), terminal.environment(), plan.passInput());
+    try (ChildProcess child =
+        ChildProcess.start(plan.command(), terminal.environment(), plan.passInput())) {
+      startDaemon("monitor", () -> monitor(contender));
+      return supervise(child, interruptHandler);
     } catch (IOException e) {
       return terminal.fail("Error executing handler: " + e.getMessage());
     }
-    startDaemon("monitor", () -> monitor(contender));
-    CompletableFuture.anyOf(child.ended(), lost, interruptHandler.interrupted()).join();
+  }
+
+  /// Waits until the program ends, or stops it while no other client can have the lock.
+  private int supervise(ChildProcess child, InterruptHandler interruptHandler)
+      throws InterruptedException {
+    lease.await(CompletableFuture.anyOf(child.ended(), lost, interruptHandler.interrupted()));
     boolean byItself = child.ended().isDone();
+    if (!byItself && lease.isEnding() && lost.complete(null)) {
+      terminal.error("Lock lost: the agent did not confirm it in time");
+    }
     boolean lockLost = !byItself && lost.isDone();
     if (!byItself) {
       logVerbose(lockLost ? "Lock lost, killing child" : "Shutdown triggered, killing child");
       logVerbose("Terminating child pid " + child.pid());
-      child.terminate();
+    }
+    if (!byItself || child.wasSignalled()) {
+      child.terminate(Collections.min(List.of(ChildProcess.GRACE, lease.remaining())));
     }
     String failure = child.failure();
     if (!failure.isEmpty()) {
@@ -164,7 +187,7 @@ final class LockRun {
     boolean held = true;
     while (held) {
       try {
-        held = contender.isStillHeld(WATCH);
+        held = lease.confirm(contender, WATCH);
         failures = 0;
       } catch (ClientError e) {
         failures++;

@@ -24,10 +24,11 @@ final class LockSession implements AutoCloseable {
 
   /// @param behavior what happens to the session's keys when it ends
   /// @param lost called when the session no longer exists
-  static LockSession create(LockRequests kv, String name, String behavior, Runnable lost) {
+  static LockSession create(
+      LockRequests kv, String name, Duration lockDelay, String behavior, Runnable lost) {
     String id;
     try {
-      id = kv.createSession(name, TTL, behavior);
+      id = kv.createSession(name, TTL, lockDelay, behavior);
     } catch (ClientError e) {
       throw new ClientError("failed to create session: " + e.text());
     }

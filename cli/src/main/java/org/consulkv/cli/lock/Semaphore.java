@@ -10,16 +10,20 @@ import org.consulkv.cli.json.JsonError;
 import org.consulkv.cli.json.JsonObject;
 import org.consulkv.cli.json.JsonReader;
 import org.consulkv.cli.json.JsonWriter;
+import org.consulkv.cli.watch.RetryDelay;
 
 /// A lock with several holders. The protocol is the same as in Consul's other clients: each
 /// contender holds a key of its own under the prefix, and the key `.lock` lists the contenders that
 /// hold the semaphore. A holder that loses its own key is removed from the list by the next
-/// contender.
+/// contender, after the lock delay of that key.
 ///
 /// @see "Consul's guide to distributed semaphores"
 final class Semaphore implements LockContender {
   /// Marks keys that belong to semaphores: 0xe0f69a2baa414de0.
   private static final String FLAGS = Long.toUnsignedString(0xe0f69a2baa414de0L);
+
+  /// The time between attempts during a lock delay, whose end wakes no blocking query.
+  private static final Duration RETRY = Duration.ofSeconds(1);
 
   private final LockRequests kv;
   private final String prefix;
@@ -27,24 +31,28 @@ final class Semaphore implements LockContender {
   private final String contenderKey;
   private final long limit;
   private final String session;
+  private final RetryDelay pause;
   private long index; // used by one thread at a time
   private boolean contending;
 
   /// @param prefix without a trailing slash
-  Semaphore(LockRequests kv, String prefix, long limit, String session) {
+  Semaphore(LockRequests kv, String prefix, long limit, String session, RetryDelay pause) {
     this.kv = kv;
     this.prefix = prefix + "/";
     this.limit = limit;
     this.session = session;
+    this.pause = pause;
     lockKey = prefix + "/.lock";
     contenderKey = prefix + "/" + session;
   }
 
-  /// The list of holders, without those that lost their own key.
-  private record Holders(Set<String> holders, long limit, long modifyIndex) {}
+  /// The list of holders.
+  ///
+  /// @param lost those of them that have lost their own key, but may not have stopped yet
+  private record Holders(Set<String> holders, Set<String> lost, long limit, long modifyIndex) {}
 
   @Override
-  public boolean tryAcquire(LockDeadline deadline) {
+  public boolean tryAcquire(LockDeadline deadline) throws InterruptedException {
     if (!contending) {
       if (!kv.acquire(contenderKey, session, FLAGS, "")) {
         throw new ClientError("failed to make contender entry");
@@ -59,15 +67,36 @@ final class Semaphore implements LockContender {
       }
       if (current.holders().contains(session)) {
         return true;
-      } else if (current.holders().size() < limit) {
+      }
+      boolean delayed = false;
+      for (String former : current.lost()) {
+        if (hasDelayEnded(former)) {
+          current.holders().remove(former);
+        } else {
+          delayed = true;
+        }
+      }
+      if (current.holders().size() < limit) {
         current.holders().add(session);
         if (write(current)) {
           return true;
         }
         index = 0;
+      } else if (delayed) {
+        pause.pause(deadline.wait(RETRY));
+        index = 0;
       }
     }
     return false;
+  }
+
+  /// The servers refuse to lock the key of a former holder during its lock delay.
+  private boolean hasDelayEnded(String former) {
+    boolean locked = kv.acquire(prefix + former, session, FLAGS, "");
+    if (locked) {
+      kv.delete(prefix + former);
+    }
+    return locked;
   }
 
   private Holders read(Duration wait) {
@@ -92,8 +121,9 @@ final class Semaphore implements LockContender {
       agreed = content.number("Limit");
       holders.addAll(holders(content));
     }
-    holders.removeIf(holder -> !found.of(prefix + holder).session().equals(holder));
-    return new Holders(holders, agreed, lock.modifyIndex());
+    Set<String> lost = new LinkedHashSet<>(holders);
+    lost.removeIf(holder -> found.of(prefix + holder).session().equals(holder));
+    return new Holders(holders, lost, agreed, lock.modifyIndex());
   }
 
   private static JsonObject parse(String base64) {
@@ -126,7 +156,8 @@ final class Semaphore implements LockContender {
 
   @Override
   public boolean isStillHeld(Duration wait) {
-    return read(wait).holders().contains(session);
+    Holders current = read(wait);
+    return current.holders().contains(session) && !current.lost().contains(session);
   }
 
   @Override

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 class LockTest {
   private static final String FLAGS = "3304740253564472344";
   private static final String READ = "GET /v1/kv/job/.lock?consistent=";
-  private static final String WATCH = READ + "&index=5&wait=15000ms";
+  private static final String WATCH = READ + "&index=5&wait=1000ms";
   private static final String ACQUIRE = "PUT /v1/kv/job/.lock?acquire=s1&flags=" + FLAGS;
   private static final String RELEASE = "PUT /v1/kv/job/.lock?flags=" + FLAGS + "&release=s1";
   private static final String INDEX = "X-Consul-Index: 5";
@@ -64,7 +64,7 @@ class LockTest {
             "PUT /v1/session/create {\"Name\":\"Consul lock for 'test $CONSUL_LOCK_HELD = true"
                 + " \\u0026\\u0026 touch "
                 + ran
-                + "' at 'job'\",\"TTL\":\"15s\",\"Behavior\":\"release\"}",
+                + "' at 'job'\",\"TTL\":\"15s\",\"LockDelay\":\"15s\",\"Behavior\":\"release\"}",
             READ,
             ACQUIRE)
         .contains(RELEASE, "PUT /v1/session/destroy/s1");
@@ -75,6 +75,7 @@ class LockTest {
     agent
         .on(READ, 404, "", INDEX)
         .on(ACQUIRE, 200, "true")
+        .on(READ, 200, heldBy("s1"), INDEX)
         .on(READ, 200, heldBy(""), INDEX)
         .on(WATCH, 200, heldBy("s1"), INDEX)
         .on("DELETE /v1/kv/job/.lock?cas=4", 200, "true");
@@ -128,6 +129,21 @@ class LockTest {
         .on(WATCH, 200, heldBy("s2"), INDEX);
     assertThat(shell.run("lock", "job", "sleep 600")).isEqualTo(1);
     assertThat(shell.err()).isEqualTo("Error running handler: signal: terminated\n");
+  }
+
+  @Test
+  void doesNotRunTheProgramIfTheLockIsLostAtOnce() {
+    agent.on(READ, 404, "", INDEX).on(ACQUIRE, 200, "true").on(READ, 200, heldBy("s2"), INDEX);
+    Path ran = folder.resolve("ran");
+    assertThat(shell.run("lock", "job", "touch " + ran)).isEqualTo(1);
+    assertThat(ran).doesNotExist();
+  }
+
+  @Test
+  void lengthensTheLockDelayForFurtherRetries() {
+    lockIsFree();
+    assertThat(shell.run("lock", "-monitor-retry=13", "job", "true")).isZero();
+    assertThat(agent.requests().getFirst()).contains("\"LockDelay\":\"25s\"");
   }
 
   @Test

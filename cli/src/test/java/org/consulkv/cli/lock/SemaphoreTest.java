@@ -13,8 +13,9 @@ import org.junit.jupiter.api.Test;
 class SemaphoreTest {
   private static final String FLAGS = "16210313421097356768";
   private static final String LIST = "GET /v1/kv/pool/?consistent=&recurse=";
-  private static final String WATCH = "GET /v1/kv/pool/?consistent=&index=9&recurse=&wait=15000ms";
+  private static final String WATCH = "GET /v1/kv/pool/?consistent=&index=9&recurse=&wait=1000ms";
   private static final String CONTEND = "PUT /v1/kv/pool/s1?acquire=s1&flags=" + FLAGS;
+  private static final String PROBE = "PUT /v1/kv/pool/s2?acquire=s1&flags=" + FLAGS;
   private static final String INDEX = "X-Consul-Index: 9";
 
   private final FakeAgent agent = new FakeAgent();
@@ -82,6 +83,8 @@ class SemaphoreTest {
     String mine = pair(".lock", "", "{\"Limit\":2,\"Holders\":{\"s3\":true,\"s1\":true}}");
     agent
         .on(LIST, 200, list(others, pair("s2", "", ""), contender("s3"), contender("s1")), INDEX)
+        .on(PROBE, 200, "true")
+        .on("DELETE /v1/kv/pool/s2", 200, "true")
         .on(key(7), 200, "true")
         .on(LIST, 200, list(mine, contender("s3"), contender("s1")), INDEX)
         .on(WATCH, 200, list(mine, contender("s3"), contender("s1")), INDEX);
@@ -90,6 +93,16 @@ class SemaphoreTest {
         .contains(
             write(7, "{\"Limit\":2,\"Holders\":{\"s3\":true,\"s1\":true}}"),
             write(7, "{\"Limit\":2,\"Holders\":{\"s3\":true}}"));
+  }
+
+  @Test
+  void leavesALostHolderItsPlaceDuringTheLockDelay() {
+    String others = pair(".lock", "", "{\"Limit\":2,\"Holders\":{\"s2\":true,\"s3\":true}}");
+    agent
+        .on(LIST, 200, list(others, contender("s3"), contender("s1")), INDEX)
+        .on(PROBE, 200, "false");
+    assertThat(shell.run("lock", "-n=2", "-try=200ms", "pool", "true")).isEqualTo(1);
+    assertThat(agent.requests()).noneMatch(request -> request.startsWith(key(7)));
   }
 
   @Test

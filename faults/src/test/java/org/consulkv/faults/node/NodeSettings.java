@@ -132,6 +132,10 @@ public record NodeSettings(
         name, host, ports, dataDirectory, log, options, distribution, javaOptions);
   }
 
+  public NodeSettings on(Ports others) {
+    return new NodeSettings(name, host, others, dataDir, log, options, distribution, javaOptions);
+  }
+
   public NodeSettings withJavaOptions(String changed) {
     return new NodeSettings(name, host, ports, dataDir, log, options, distribution, changed);
   }

@@ -1,0 +1,75 @@
+package org.consulkv.cli.lock;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/// The time for which no other client can start to use a lock. A session can end at any moment
+/// without its owner's knowledge, but its keys then stay blocked for the lock delay. So the lease
+/// lasts for that delay from the start of the last read that showed the lock as held.
+///
+/// Threading: thread-safe.
+final class Lease {
+  /// Time for the last signal to take effect.
+  private static final Duration MARGIN = Duration.ofSeconds(1);
+
+  private static final long DEFAULT_DELAY_SECONDS = 15;
+  private static final long MAX_DELAY_SECONDS = 60;
+
+  private final Duration lockDelay;
+  private volatile long confirmedNanos;
+
+  /// @param retries how many requests in a row may fail; each one above the default adds a second
+  ///   to the lock delay, up to the maximum that servers allow
+  Lease(long retries) {
+    long further = Math.clamp(retries - Lock.RETRIES, 0, MAX_DELAY_SECONDS - DEFAULT_DELAY_SECONDS);
+    lockDelay = Duration.ofSeconds(DEFAULT_DELAY_SECONDS + further);
+  }
+
+  /// The lock delay that the session must have.
+  Duration lockDelay() {
+    return lockDelay;
+  }
+
+  /// Reads the lock, and extends the lease if it is held.
+  ///
+  /// @param wait the longest time to wait for a change
+  /// @return whether the lock is held
+  boolean confirm(LockContender contender, Duration wait) {
+    long sentNanos = System.nanoTime();
+    boolean held = contender.isStillHeld(wait);
+    if (held) {
+      confirmedNanos = sentNanos;
+    }
+    return held;
+  }
+
+  /// The time until the program must be killed; negative afterwards.
+  Duration remaining() {
+    return lockDelay.minus(MARGIN).minusNanos(System.nanoTime() - confirmedNanos);
+  }
+
+  /// Whether the program must be asked to stop, so that it has the whole grace period.
+  boolean isEnding() {
+    return !untilEnding().isPositive();
+  }
+
+  /// Waits until the event happens or the lease [is ending][#isEnding].
+  void await(CompletableFuture<?> event) throws InterruptedException {
+    while (!event.isDone() && !isEnding()) {
+      try {
+        event.get(untilEnding().toNanos(), TimeUnit.NANOSECONDS);
+      } catch (TimeoutException _) {
+        // The lease may have been extended.
+      } catch (ExecutionException e) {
+        throw new IllegalStateException("waiting for the program failed", e);
+      }
+    }
+  }
+
+  private Duration untilEnding() {
+    return remaining().minus(ChildProcess.GRACE);
+  }
+}
