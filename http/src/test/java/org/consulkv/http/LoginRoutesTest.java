@@ -1,5 +1,7 @@
 package org.consulkv.http;
 
+import org.jspecify.annotations.Nullable;
+import java.util.Objects;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -203,6 +205,78 @@ class LoginRoutesTest {
       assertThat(token.get("Roles")).hasSize(1);
       assertThat(token.at("/Policies/0/Name").textValue()).isEqualTo("developers");
       assertThat(token.has("NodeIdentities")).isFalse();
+    }
+  }
+
+  /// The auth method and the binding rules of `nomad setup consul`.
+  @Test
+  void logsInTheTasksAndServicesOfNomad() throws IOException, GeneralSecurityException {
+    try (IdentityProvider nomad = new IdentityProvider("RS256")) {
+      nomad.publishKeys();
+      String method =
+          method(
+              "\"Type\":\"jwt\",\"TokenLocality\":\"local\"",
+              """
+              "JWKSURL":"%s/keys","JWTSupportedAlgs":["RS256"],"BoundAudiences":["consul.io"],
+              "ClaimMappings":{"nomad_namespace":"nomad_namespace","nomad_job_id":"nomad_job_id",
+                "nomad_task":"nomad_task","nomad_service":"nomad_service"}
+              """
+                  .formatted(nomad.url));
+      manage("/v1/acl/role", "{\"Name\":\"nomad-default-tasks\"}");
+      bind(method, "service", "${value.nomad_service}", "\"nomad_service\" in value");
+      bind(
+          method, "role", "nomad-${value.nomad_namespace}-tasks", "\"nomad_service\" not in value");
+      String claims =
+          "{\"aud\":\"consul.io\",\"nbf\":1,\"exp\":4000000000,\"nomad_namespace\":\"default\","
+              + "\"nomad_job_id\":\"shop\",";
+      JsonNode task = token(login(method, nomad.sign(claims + "\"nomad_task\":\"server\"}")));
+      assertThat(task.at("/Roles/0/Name").textValue()).isEqualTo("nomad-default-tasks");
+      assertThat(task.has("ServiceIdentities")).isFalse();
+      JsonNode service = token(login(method, nomad.sign(claims + "\"nomad_service\":\"web\"}")));
+      assertThat(service.at("/ServiceIdentities/0/ServiceName").textValue()).isEqualTo("web");
+      assertThat(service.has("Roles")).isFalse();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          x | "a" in value | | 403
+          x | "a" in value | ,"a":null | 403
+          x | "a" in value | ,"a":"" | 200
+          x | "a" not in value | ,"a":null | 200
+          x | value is empty | | 200
+          x | value.a == "" | | 403
+          x | value.a != "b" | | 200
+          x | value.a matches ".*" | ,"a":null | 403
+          x | "" in value.a | | 403
+          x | "g" in list | ,"g":null | 403
+          x | "g" in list | ,"g":[] | 200
+          x | "g" not in list | | 200
+          x | list.g is empty | | 200
+          x | list.g is not empty | ,"g":[null,{}] | 403
+          x${value.a} | "g" not in list | | 403
+          x${value.a} | "g" not in list | ,"a":"" | 403
+          x${value.a} | "g" not in list | ,"a":"y" | 200
+          ${value.a} | "g" not in list | ,"a":"y\\" z" | 500
+          """)
+  void treatsAMissingOrNullClaimAsAbsent(
+      String name, String selector, @Nullable String claims, int status)
+      throws IOException, GeneralSecurityException {
+    try (IdentityProvider provider = new IdentityProvider("EdDSA")) {
+      String method =
+          method(
+              "\"Type\":\"jwt\"",
+              """
+              "JWTValidationPubKeys":["%s"],"JWTSupportedAlgs":["EdDSA"],
+              "ClaimMappings":{"a":"a"},"ListClaimMappings":{"g":"g"}
+              """
+                  .formatted(provider.pem()));
+      bind(method, "service", name, selector);
+      String jwt = provider.sign("{\"nbf\":1,\"exp\":4000000000" + Objects.toString(claims, "") + "}");
+      assertThat(login(method, jwt).status()).isEqualTo(status);
     }
   }
 

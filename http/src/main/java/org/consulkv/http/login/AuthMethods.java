@@ -159,10 +159,14 @@ public final class AuthMethods {
         cause);
   }
 
+  /// A rule whose name needs a claim that the identity lacks does not apply: the rest of the name
+  /// could be that of another role or service.
   private static <T extends Identity> List<BindingRule> bind(
       List<BindingRule> rules, T identity, Selectors<T> selectors) {
     return rules.stream()
         .filter(rule -> filter(rule, selectors).test(identity))
+        .filter(rule -> new BindName(rule.bindName()).isComplete(identity::variable))
+        .filter(rule -> new BindName(rule.bindVariable()).isComplete(identity::variable))
         .map(rule -> rule.interpolated(text -> new BindName(text).of(identity::variable)))
         .toList();
   }

@@ -16,6 +16,11 @@ record BindName(String text) {
         && !VARIABLE.matcher(text).replaceAll("").contains("${");
   }
 
+  /// Whether each of its variables has a value that is not empty.
+  boolean isComplete(UnaryOperator<String> values) {
+    return isValid(variable -> !values.apply(variable).isEmpty());
+  }
+
   String of(UnaryOperator<String> values) {
     return VARIABLE
         .matcher(text)

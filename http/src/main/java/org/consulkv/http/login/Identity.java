@@ -11,7 +11,7 @@ sealed interface Identity {
 
   /// An identity from a JWT.
   ///
-  /// @param values the claims of `ClaimMappings` under their new names; a missing one is empty
+  /// @param values the claims of `ClaimMappings` under their new names; without absent ones
   /// @param lists those of `ListClaimMappings`
   record Claims(Map<String, String> values, Map<String, List<String>> lists) implements Identity {
     static final Selectors<Claims> SELECTORS =

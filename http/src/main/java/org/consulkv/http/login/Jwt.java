@@ -1,5 +1,7 @@
 package org.consulkv.http.login;
 
+import java.util.stream.Stream;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
 import java.time.Instant;
@@ -123,28 +125,31 @@ record Jwt(JsonNode header, JsonNode claims, Bytes signed, Bytes signature) {
       if (claim.isContainerNode()) {
         throw new LoginException("the claim " + mapping.getKey() + " is not a single value");
       }
-      values.put(mapping.getValue(), claim.asText(""));
+      if (!claim.isMissingNode()) {
+        values.put(mapping.getValue(), claim.asText());
+      }
     }
     Map<String, List<String>> lists = new HashMap<>();
     for (Map.Entry<String, String> mapping : config.listClaims().entrySet()) {
-      lists.put(mapping.getValue(), texts(claim(mapping.getKey())));
+      JsonNode claim = claim(mapping.getKey());
+      if (!claim.isMissingNode()) {
+        lists.put(mapping.getValue(), texts(claim));
+      }
     }
     return new Identity.Claims(values, lists);
   }
 
-  /// A claim by its name, or by a JSON pointer (RFC 6901).
+  /// A claim by its name, or by a JSON pointer (RFC 6901). A claim that is null is missing.
   JsonNode claim(String name) {
-    JsonNode claim = claims.path(name);
-    return claim.isMissingNode() && name.startsWith("/") ? claims.at(name) : claim;
+    JsonNode claim = claims.has(name) || !name.startsWith("/") ? claims.path(name) : claims.at(name);
+    return claim.isNull() ? MissingNode.getInstance() : claim;
   }
 
-  /// A single value counts as a list of one.
+  /// The strings, numbers and booleans of a list. A single value counts as a list of one.
   static List<String> texts(JsonNode value) {
-    if (!value.isArray()) {
-      return value.isValueNode() && !value.isNull() ? List.of(value.asText()) : List.of();
-    }
-    List<String> texts = new ArrayList<>();
-    value.forEach(element -> texts.add(element.asText("")));
-    return texts;
+    return (value.isArray() ? value.valueStream() : Stream.of(value))
+        .filter(element -> element.isValueNode() && !element.isNull())
+        .map(JsonNode::asText)
+        .toList();
   }
 }

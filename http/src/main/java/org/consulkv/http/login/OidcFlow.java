@@ -178,7 +178,9 @@ final class OidcFlow {
         || !claims.path("sub").equals(idToken.claim("sub"))) {
       throw new LoginException("the UserInfo response is about another user");
     }
-    claims.setAll((ObjectNode) idToken.claims());
+    idToken.claims().properties().stream()
+        .filter(claim -> !claim.getValue().isNull())
+        .forEach(claim -> claims.set(claim.getKey(), claim.getValue()));
     return new Jwt(idToken.header(), claims, idToken.signed(), idToken.signature());
   }
 
