@@ -21,6 +21,7 @@ import java.util.Base64;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
@@ -32,6 +33,7 @@ final class IdentityProvider implements AutoCloseable {
   private final Map<String, String> answers = new ConcurrentHashMap<>();
   final List<String> requests = new CopyOnWriteArrayList<>();
   final String url;
+  private volatile CompletableFuture<Void> responding = CompletableFuture.completedFuture(null);
   private final KeyPair keys;
   private final String algorithm;
 
@@ -43,6 +45,7 @@ final class IdentityProvider implements AutoCloseable {
         com.sun.net.httpserver.HttpServer.create(
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.createContext("/", this::answer);
+    server.setExecutor(Thread::startVirtualThread);
     server.start();
     url = "http://127.0.0.1:" + server.getAddress().getPort();
   }
@@ -81,10 +84,20 @@ final class IdentityProvider implements AutoCloseable {
               + exchange.getRequestHeaders().getFirst("Authorization")
               + " "
               + body);
+      responding.join();
       byte[] answer = answers.getOrDefault(path, "").getBytes(UTF_8);
       exchange.sendResponseHeaders(answer.length == 0 ? 404 : 200, answer.length);
       exchange.getResponseBody().write(answer);
     }
+  }
+
+  /// Accepts requests without answering them, until [#resume].
+  void hang() {
+    responding = new CompletableFuture<>();
+  }
+
+  void resume() {
+    responding.complete(null);
   }
 
   void on(String path, String answer) {
@@ -148,6 +161,7 @@ final class IdentityProvider implements AutoCloseable {
 
   @Override
   public void close() {
+    resume();
     server.stop(0);
   }
 }

@@ -1,7 +1,5 @@
 package org.consulkv.http;
 
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,8 +8,10 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.util.List;
+import java.util.Objects;
 import org.consulkv.http.listener.RawClient;
 import org.consulkv.http.listener.RawClient.Answer;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -275,7 +275,8 @@ class LoginRoutesTest {
               """
                   .formatted(provider.pem()));
       bind(method, "service", name, selector);
-      String jwt = provider.sign("{\"nbf\":1,\"exp\":4000000000" + Objects.toString(claims, "") + "}");
+      String jwt =
+          provider.sign("{\"nbf\":1,\"exp\":4000000000" + Objects.toString(claims, "") + "}");
       assertThat(login(method, jwt).status()).isEqualTo(status);
     }
   }

@@ -89,12 +89,13 @@ final class LoginRoutes {
   private void login(ApiCall call) {
     Credentials given = AclRequests.body(call, Credentials::read, "Failed to decode request body");
     String description = description("token created via login", given.meta());
+    String client = call.clientIp();
     createToken(
         call,
         given.authMethod(),
         (method, rules) ->
             new AuthMethods.Accepted(
-                description, methods.login(method, rules, given.bearerToken())));
+                description, methods.login(method, rules, given.bearerToken(), client)));
   }
 
   /// Responds with a new token if `verifier`, which may block, accepts the login.

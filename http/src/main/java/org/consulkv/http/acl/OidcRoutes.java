@@ -103,11 +103,13 @@ final class OidcRoutes {
 
   private void complete(ApiCall call) {
     Callback given = AclRequests.body(call, Callback::read, MALFORMED);
+    String client = call.clientIp();
     logins.createToken(
         call,
         given.authMethod(),
         (method, rules) ->
-            methods.completeOidc(method, rules, given.state(), given.code(), given.clientNonce()));
+            methods.completeOidc(
+                method, rules, given.state(), given.code(), given.clientNonce(), client));
   }
 
   private void list(ApiCall call) {

@@ -24,6 +24,10 @@ public final class AuthMethods {
   private final Clock clock;
   private final KeyCache keys;
   private final OidcFlow oidc;
+  private final ConcurrencyLimit<String> perMethod = new ConcurrencyLimit<>(64, 1024);
+  private final ConcurrencyLimit<MethodClient> perClient = new ConcurrencyLimit<>(16, 256);
+
+  private record MethodClient(String method, String address) {}
 
   public AuthMethods(Clock clock) {
     this.clock = clock;
@@ -82,17 +86,20 @@ public final class AuthMethods {
 
   /// Checks credentials. Blocks: it may ask other systems.
   ///
+  /// @param client the IP address of the caller
   /// @return the rules that are for the identity, with the names that they compute
   /// @throws ApiException if the credentials are not accepted, or cannot be checked
-  public List<BindingRule> login(AuthMethod method, List<BindingRule> rules, String credentials) {
+  public List<BindingRule> login(
+      AuthMethod method, List<BindingRule> rules, String credentials, String client) {
     if (method.type().equals(OIDC)) {
       throw wrongType(method, "/v1/acl/oidc/auth-url");
     }
     try {
       if (method.type().equals(KUBERNETES)) {
+        KubernetesReview review = KubernetesReview.of(method.config());
         return bind(
             rules,
-            KubernetesReview.of(method.config()).verify(credentials),
+            askProvider(method, client, () -> review.verify(credentials)),
             Identity.ServiceAccount.SELECTORS);
       }
       JwtConfig config = JwtConfig.of(method.config());
@@ -130,9 +137,15 @@ public final class AuthMethods {
   ///
   /// @throws ApiException if the login is refused, or the provider cannot be reached
   public Accepted completeOidc(
-      AuthMethod method, List<BindingRule> rules, String state, String code, String clientNonce) {
+      AuthMethod method,
+      List<BindingRule> rules,
+      String state,
+      String code,
+      String clientNonce,
+      String client) {
     try {
-      OidcFlow.Verified login = oidc.complete(method, state, code, clientNonce);
+      OidcFlow.Verified login =
+          askProvider(method, client, () -> oidc.complete(method, state, code, clientNonce));
       return new Accepted(
           login.request().description(), bind(rules, login.identity(), Identity.Claims.SELECTORS));
     } catch (LoginException e) {
@@ -140,6 +153,14 @@ public final class AuthMethods {
     } catch (IOException e) {
       throw unavailable(method, e);
     }
+  }
+
+  /// Runs a step that sends requests for each login. It needs no token, so neither one client nor
+  /// the hanging provider of one auth method may occupy the capacity of the others.
+  private <T> T askProvider(AuthMethod method, String client, ConcurrencyLimit.Call<T> step)
+      throws IOException, LoginException {
+    return perClient.run(
+        new MethodClient(method.name(), client), () -> perMethod.run(method.name(), step));
   }
 
   private static ApiException wrongType(AuthMethod method, String endpoint) {

@@ -19,7 +19,6 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLContext;
@@ -29,16 +28,13 @@ import org.consulkv.http.json.JsonDecodeException;
 import org.consulkv.http.json.JsonReader;
 
 /// Asks the systems behind auth methods. Every request blocks, for a bounded time, and reads
-/// answers of a bounded length.
+/// answers of a bounded length. Callers limit the number of requests.
 ///
 /// @param certificates PEM of the authorities to trust; empty for those that Java trusts
 record JsonClient(String certificates) {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final int MAX_BYTES = 1 << 20;
-
-  /// Bounds the threads and sockets that callers without a token can occupy.
-  private static final Semaphore REQUESTS = new Semaphore(32, true);
 
   /// A response with a status other than success.
   static final class StatusException extends IOException {
@@ -90,14 +86,7 @@ record JsonClient(String certificates) {
   private JsonNode send(HttpRequest.Builder builder) throws IOException {
     HttpRequest request = builder.build();
     try {
-      if (!REQUESTS.tryAcquire(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
-        throw new IOException("too many logins are in progress");
-      }
-      try {
-        return JsonReader.read(body(request));
-      } finally {
-        REQUESTS.release();
-      }
+      return JsonReader.read(body(request));
     } catch (JsonDecodeException e) {
       throw new IOException("the answer of " + request.uri() + " is not JSON", e);
     } catch (InterruptedException e) {

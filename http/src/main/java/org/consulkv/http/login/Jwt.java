@@ -1,16 +1,15 @@
 package org.consulkv.http.login;
 
-import java.util.stream.Stream;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.consulkv.http.json.JsonDecodeException;
 import org.consulkv.http.json.JsonReader;
 import org.consulkv.runtime.Bytes;
@@ -141,7 +140,8 @@ record Jwt(JsonNode header, JsonNode claims, Bytes signed, Bytes signature) {
 
   /// A claim by its name, or by a JSON pointer (RFC 6901). A claim that is null is missing.
   JsonNode claim(String name) {
-    JsonNode claim = claims.has(name) || !name.startsWith("/") ? claims.path(name) : claims.at(name);
+    JsonNode claim =
+        claims.has(name) || !name.startsWith("/") ? claims.path(name) : claims.at(name);
     return claim.isNull() ? MissingNode.getInstance() : claim;
   }
 

@@ -4,27 +4,45 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import org.consulkv.runtime.Clock;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/// Caches the public keys that auth methods fetch from URLs. A key set is used for a minute before
-/// it is fetched again.
+/// Caches the public keys that auth methods fetch from URLs. Each URL has at most one fetch in
+/// progress, whatever the number of logins. While its provider fails or hangs, the last keys stay
+/// in use.
 ///
-/// Threading: thread-safe. Fetching blocks, outside the map's lock.
+/// Threading: thread-safe. Fetches run on their own threads, and callers block for them.
 final class KeyCache {
-  private static final Duration MAX_AGE = Duration.ofMinutes(1);
+  private static final Logger LOG = LoggerFactory.getLogger(KeyCache.class);
+
+  /// The age at which keys are fetched again.
+  private static final Duration REFRESH_AGE = Duration.ofMinutes(1);
+
+  /// Bounds the time for which a revoked key is accepted while its provider is unreachable.
+  private static final Duration MAX_AGE = Duration.ofHours(1);
+
+  /// How long a fetch can delay the logins for which there are older keys.
+  private static final long REFRESH_WAIT_MILLIS = 1_000;
+
+  private static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
+  private static final int MAX_WAITING = 256;
   private static final int MAX_SETS = 1_000;
 
   private final Clock clock;
-  private final Map<Source, Fetched> sets =
+  private final Map<Source, KeySet> sets =
       Collections.synchronizedMap(
           new LinkedHashMap<>() {
             @Override
-            protected boolean removeEldestEntry(Map.Entry<Source, Fetched> eldest) {
+            protected boolean removeEldestEntry(Map.Entry<Source, KeySet> eldest) {
               return size() > MAX_SETS;
             }
           });
@@ -38,7 +56,7 @@ final class KeyCache {
   private record Source(String url, boolean discovers, String certificates) {}
 
   /// @param metadata the discovery document; missing for a plain key set
-  private record Fetched(List<JwtKeys.Key> keys, JsonNode metadata, Instant time) {}
+  private record Fetched(List<JwtKeys.Key> keys, JsonNode metadata, long nanos) {}
 
   /// @throws IOException if the keys cannot be fetched
   List<JwtKeys.Key> keys(JwtConfig config) throws IOException {
@@ -57,13 +75,87 @@ final class KeyCache {
     Source source =
         new Source(
             discovers ? config.discoveryUrl() : config.jwksUrl(), discovers, config.certificates());
-    Fetched kept = sets.get(source);
-    if (kept != null && kept.time().plus(MAX_AGE).isAfter(clock.now())) {
-      return kept;
+    return sets.computeIfAbsent(source, KeySet::new).get();
+  }
+
+  /// The keys of one source.
+  ///
+  /// Threading: guarded by its own lock, which is not held while waiting.
+  private final class KeySet {
+    private final Source source;
+    private final Semaphore waiting = new Semaphore(MAX_WAITING);
+    private @Nullable Fetched last;
+    private @Nullable IOException failure;
+    private long endedNanos;
+    private CompletableFuture<Void> fetching = CompletableFuture.completedFuture(null);
+
+    /// Completes with `fetching`, or when that has become slow.
+    private CompletableFuture<Void> fetchingBriefly = fetching;
+
+    KeySet(Source source) {
+      this.source = source;
     }
-    Fetched fetched = fetch(source);
-    sets.put(source, fetched);
-    return fetched;
+
+    Fetched get() throws IOException {
+      CompletableFuture<Void> awaited = refreshIfDue();
+      if (!awaited.isDone() && waiting.tryAcquire()) {
+        try {
+          awaited.join();
+        } finally {
+          waiting.release();
+        }
+      }
+      return current();
+    }
+
+    /// Returns what the caller should wait for.
+    private synchronized CompletableFuture<Void> refreshIfDue() {
+      if (isYoungerThan(REFRESH_AGE)) {
+        return CompletableFuture.completedFuture(null);
+      }
+      boolean pausing = failure != null && clock.nanos() - endedNanos < RETRY_PAUSE.toNanos();
+      if (fetching.isDone() && !pausing) {
+        fetching = CompletableFuture.runAsync(this::refresh, Thread::startVirtualThread);
+        fetchingBriefly =
+            fetching.copy().completeOnTimeout(null, REFRESH_WAIT_MILLIS, TimeUnit.MILLISECONDS);
+      }
+      return isYoungerThan(MAX_AGE) ? fetchingBriefly : fetching;
+    }
+
+    private void refresh() {
+      try {
+        Fetched fetched = fetch(source);
+        synchronized (this) {
+          last = fetched;
+          failure = null;
+        }
+      } catch (IOException e) {
+        failed(e);
+      }
+    }
+
+    private synchronized void failed(IOException cause) {
+      if (failure == null) {
+        LOG.atWarn()
+            .addKeyValue("error", cause.getMessage())
+            .log("Failed to fetch the keys of an auth method, will retry at later logins");
+      }
+      failure = cause;
+      endedNanos = clock.nanos();
+    }
+
+    private synchronized Fetched current() throws IOException {
+      if (last != null && isYoungerThan(MAX_AGE)) {
+        return last;
+      }
+      throw failure == null
+          ? new IOException("too many logins are waiting for " + source.url())
+          : new IOException(failure.getMessage(), failure);
+    }
+
+    private synchronized boolean isYoungerThan(Duration age) {
+      return last != null && clock.nanos() - last.nanos() < age.toNanos();
+    }
   }
 
   private Fetched fetch(Source source) throws IOException {
@@ -78,6 +170,6 @@ final class KeyCache {
       }
       url = provider.path("jwks_uri").asText("");
     }
-    return new Fetched(JwtKeys.set(client.get(url, "")), provider, clock.now());
+    return new Fetched(JwtKeys.set(client.get(url, "")), provider, clock.nanos());
   }
 }

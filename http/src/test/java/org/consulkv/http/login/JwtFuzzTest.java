@@ -118,7 +118,7 @@ class JwtFuzzTest {
 
   private boolean accepts(String jwt) {
     try {
-      var _ = methods.login(method, List.of(), jwt);
+      var _ = methods.login(method, List.of(), jwt, "");
       return true;
     } catch (ApiException e) {
       assertThat(e.kind()).as(jwt).isEqualTo(ErrorKind.FORBIDDEN);

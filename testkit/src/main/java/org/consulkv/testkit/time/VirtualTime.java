@@ -20,12 +20,18 @@ public final class VirtualTime implements Clock, Timers {
       new TreeSet<>(Comparator.comparingLong(Task::atNanos).thenComparingLong(Task::sequence));
   private long nowNanos;
   private long sequence;
+  private Duration wallClockOffset = Duration.ZERO;
 
   private record Task(long atNanos, long sequence, Runnable action) {}
 
   @Override
   public synchronized Instant now() {
-    return START.plusNanos(nowNanos);
+    return START.plusNanos(nowNanos).plus(wallClockOffset);
+  }
+
+  /// Makes [#now] jump forward or back. The monotonic clock and the timers are not affected.
+  public synchronized void moveWallClock(Duration by) {
+    wallClockOffset = wallClockOffset.plus(by);
   }
 
   @Override
