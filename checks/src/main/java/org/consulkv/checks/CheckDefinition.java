@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A check as its user defined it, with the fields of the API and of configuration files. Missing
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// @param timeout of one run; zero for the default of its type
 /// @param deregisterAfter zero to never deregister the service
 /// @param failuresBeforeWarning zero for the value of `failuresBeforeCritical`
+/// @param shell has no effect, because `args` are executed as they are
 /// @param outputMaxSize zero for the agent's setting
 public record CheckDefinition(
     String id,
@@ -123,11 +125,19 @@ public record CheckDefinition(
     } else if (!args.isEmpty()) {
       return dockerContainerId.isEmpty()
           ? new Probe.Script(args)
-          : new Probe.Docker(dockerContainerId, shell, args);
+          : new Probe.Docker(dockerContainerId, args);
     } else if (!osService.isEmpty()) {
       return new Probe.OsService(osService);
     }
     return new Probe.Ttl();
+  }
+
+  /// Whether it defines several probes, of which only [#probe] runs.
+  boolean hasSeveralProbes() {
+    long targets =
+        Stream.of(grpc, h2ping, http, tcp, udp, osService).filter(it -> !it.isEmpty()).count();
+    return targets + (args.isEmpty() && dockerContainerId.isEmpty() ? 0 : 1) + (isAlias() ? 1 : 0)
+        > 1;
   }
 
   /// The API's name of its type: `http`, `ttl`, …

@@ -8,6 +8,8 @@ import org.consulkv.checks.Prober.ProberFactory;
 import org.consulkv.runtime.Clock;
 import org.consulkv.runtime.RandomSource;
 import org.consulkv.runtime.Timers;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Runs the checks of an agent, each at its interval. The first run is after a random part of the
 /// interval, which spreads the load.
@@ -15,6 +17,8 @@ import org.consulkv.runtime.Timers;
 /// Threading: thread-safe. No method blocks: probes run on an event loop, commands on threads of
 /// their own.
 public final class CheckRunners implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger("agent");
+
   private final CheckSettings settings;
   private final Clock clock;
   private final Timers timers;
@@ -66,6 +70,12 @@ public final class CheckRunners implements AutoCloseable {
   /// Starts a check, and stops the one with the same id. The definition must be valid, see
   /// [CheckDefinition#fault]. Its initial status is not reported.
   public void start(CheckDefinition check) {
+    if (check.hasSeveralProbes()) {
+      LOG.atWarn()
+          .addKeyValue("check", check.id())
+          .addKeyValue("runs", check.type())
+          .log("Check defines several types, but only one runs; register one check for each");
+    }
     RunningCheck started = runner(check);
     RunningCheck replaced = running.put(check.id(), started);
     if (replaced != null) {

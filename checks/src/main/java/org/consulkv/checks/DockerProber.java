@@ -14,10 +14,9 @@ import io.netty.handler.codec.http.HttpVersion;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.net.SocketAddress;
+import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.function.Consumer;
 
 /// Runs a command in a container with the API of the Docker daemon: creates an exec instance,
@@ -58,22 +57,6 @@ final class DockerProber implements Prober {
     return ScriptProber.timedOutRunning(timeout);
   }
 
-  /// The command, which runs in the container's shell if the definition names one.
-  private List<String> command() {
-    if (probe.shell().isEmpty()) {
-      return probe.args();
-    }
-    List<String> command = new ArrayList<>();
-    command.add(probe.shell());
-    if (!probe.args().getFirst().equals("-c")) {
-      command.add("-c");
-      command.add(String.join(" ", probe.args()));
-    } else {
-      command.addAll(probe.args());
-    }
-    return command;
-  }
-
   /// The three requests of one probe.
   ///
   /// Threading: `call` is guarded by this object's lock; the requests are sequential.
@@ -88,7 +71,8 @@ final class DockerProber implements Prober {
 
     void create() {
       OutputBuffer answer = new OutputBuffer(RESPONSE_BYTES);
-      String path = "/containers/" + probe.containerId() + "/exec";
+      String container = URLEncoder.encode(probe.containerId(), StandardCharsets.UTF_8);
+      String path = "/containers/" + container.replace("+", "%20") + "/exec";
       call(
           "POST",
           path,
@@ -130,6 +114,10 @@ final class DockerProber implements Prober {
           response -> {
             if (!isSuccess(response)) {
               fail("inspect", response, answer);
+              return;
+            }
+            if (field(answer.text(), "Running").equals("true")) {
+              done.accept(CheckResult.critical("The command is still running: " + output));
               return;
             }
             String exitCode = field(answer.text(), "ExitCode");
@@ -224,7 +212,7 @@ final class DockerProber implements Prober {
       json.writeBooleanField("AttachStderr", true);
       json.writeBooleanField("Tty", false);
       json.writeArrayFieldStart("Cmd");
-      for (String arg : command()) {
+      for (String arg : probe.args()) {
         json.writeString(arg);
       }
       json.writeEndArray();

@@ -91,9 +91,7 @@ public sealed interface Probe {
   }
 
   /// A command in a container, with the same exit codes as a script.
-  ///
-  /// @param shell the container's shell that runs the command; empty to run it directly
-  record Docker(String containerId, String shell, List<String> args) implements Command {
+  record Docker(String containerId, List<String> args) implements Command {
     public Docker {
       args = List.copyOf(args);
     }

@@ -32,14 +32,27 @@ final class UdpProber implements Prober {
       return Running.NONE;
     }
     FirstResult firstResult = new FirstResult(done);
-    return ConnectAttempt.to(
-        parsed,
-        network.hostResolver(),
-        network.udp(),
-        new Attempt(firstResult),
-        e ->
-            firstResult.accept(
-                CheckResult.critical(GoErrorMessages.text(e).replace("dial tcp", "dial udp"))));
+    Attempt attempt = new Attempt(firstResult);
+    Running connection =
+        ConnectAttempt.to(
+            parsed,
+            network.hostResolver(),
+            network.udp(),
+            attempt,
+            e ->
+                firstResult.accept(
+                    CheckResult.critical(GoErrorMessages.text(e).replace("dial tcp", "dial udp"))));
+    return new Running() {
+      @Override
+      public void cancel() {
+        connection.cancel();
+      }
+
+      @Override
+      public CheckResult timedOut(CheckResult unsent) {
+        return attempt.sent ? success() : unsent;
+      }
+    };
   }
 
   /// Most servers do not answer, so the timeout must be short enough for every run.
@@ -48,20 +61,22 @@ final class UdpProber implements Prober {
     return maxWait;
   }
 
+  /// The result if no datagram was sent, as when the name is not resolved in time.
   @Override
   public CheckResult timedOut(Duration timeout) {
-    return success();
+    return CheckResult.critical("dial udp " + target + ": i/o timeout");
   }
 
   private CheckResult success() {
     return CheckResult.passing("UDP connect " + target + ": Success");
   }
 
-  @ChannelHandler.Sharable // it has no state; a name may have several addresses
+  @ChannelHandler.Sharable // a name may have several addresses
   private final class Attempt extends ChannelInboundHandlerAdapter {
     private static final byte[] PAYLOAD = {'\n'};
 
     private final FirstResult firstResult;
+    private volatile boolean sent;
 
     Attempt(FirstResult firstResult) {
       this.firstResult = firstResult;
@@ -69,6 +84,7 @@ final class UdpProber implements Prober {
 
     @Override
     public void channelActive(ChannelHandlerContext context) {
+      sent = true;
       var _ = context.writeAndFlush(Unpooled.wrappedBuffer(PAYLOAD));
     }
 

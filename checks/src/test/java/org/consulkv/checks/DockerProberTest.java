@@ -20,8 +20,11 @@ class DockerProberTest {
     network.close();
   }
 
-  private CheckResult run(String container, String shell, String... args) {
-    Probe.Docker probe = new Probe.Docker(container, shell, List.of(args));
+  private CheckResult run(String container, String... args) {
+    return run(new Probe.Docker(container, List.of(args)));
+  }
+
+  private CheckResult run(Probe.Docker probe) {
     return SingleProbe.result(
         new DockerProber(network, network.unixAddress(folder.resolve("docker")), probe, 4096));
   }
@@ -33,7 +36,7 @@ class DockerProberTest {
   @Test
   void runsACommandInItsContainer() throws IOException {
     try (FakeDocker docker = docker(0)) {
-      assertThat(run("web", "", "test", "-e", "/a b")).isEqualTo(CheckResult.passing(OUTPUT));
+      assertThat(run("web", "test", "-e", "/a b")).isEqualTo(CheckResult.passing(OUTPUT));
       assertThat(docker.requests())
           .containsExactly(
               "POST /containers/web/exec {\"AttachStdin\":false,\"AttachStdout\":true,"
@@ -44,32 +47,54 @@ class DockerProberTest {
   }
 
   @Test
-  void runsTheCommandInTheShellOfTheContainer() throws IOException {
+  void passesTheArgumentsUnchangedWhateverTheShell() throws IOException {
+    CheckDefinition check =
+        CheckDefinition.builder()
+            .dockerContainerId("web")
+            .shell("/bin/bash")
+            .args(List.of("sh", "-c", "exit 2"))
+            .build();
+    try (FakeDocker docker = docker(2)) {
+      run((Probe.Docker) check.probe());
+      assertThat(docker.requests().getFirst()).contains("\"Cmd\":[\"sh\",\"-c\",\"exit 2\"]");
+    }
+  }
+
+  @Test
+  void doesNotLetTheContainerIdSelectAnotherEndpoint() throws IOException {
     try (FakeDocker docker = docker(0)) {
-      run("web", "/bin/bash", "test -e /a && echo b");
+      run("web/kill?a= b", "true");
       assertThat(docker.requests().getFirst())
-          .contains("\"Cmd\":[\"/bin/bash\",\"-c\",\"test -e /a && echo b\"]");
+          .startsWith("POST /containers/web%2Fkill%3Fa%3D%20b/exec ");
+    }
+  }
+
+  @Test
+  void isCriticalIfTheOutputEndsBeforeTheCommand() throws IOException {
+    try (FakeDocker docker = docker(0)) {
+      docker.running = true;
+      assertThat(run("web", "true").status()).isEqualTo(CheckStatus.CRITICAL);
     }
   }
 
   @Test
   void warnsForExitCodeOne() throws IOException {
     try (FakeDocker _ = docker(1)) {
-      assertThat(run("web", "", "false")).isEqualTo(CheckResult.warning(OUTPUT));
+      assertThat(run("web", "false")).isEqualTo(CheckResult.warning(OUTPUT));
     }
   }
 
   @Test
   void isCriticalForOtherExitCodes() throws IOException {
     try (FakeDocker _ = docker(126)) {
-      assertThat(run("web", "", "false")).isEqualTo(CheckResult.critical(OUTPUT));
+      assertThat(run("web", "false")).isEqualTo(CheckResult.critical(OUTPUT));
     }
   }
 
   @Test
   void isCriticalWithoutItsContainer() throws IOException {
     try (FakeDocker _ = docker(0)) {
-      assertThat(run("nosuch", "", "true"))
+      assertThat(run("nosuch", "true"))
           .isEqualTo(
               CheckResult.critical(
                   "exec create failed for container nosuch with status 404:"
@@ -79,6 +104,6 @@ class DockerProberTest {
 
   @Test
   void isCriticalWithoutADaemon() {
-    assertThat(run("web", "", "true").output()).startsWith("Docker's daemon: ");
+    assertThat(run("web", "true").output()).startsWith("Docker's daemon: ");
   }
 }

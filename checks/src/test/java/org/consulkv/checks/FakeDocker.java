@@ -19,6 +19,9 @@ final class FakeDocker implements AutoCloseable {
   private final int exitCode;
   private final List<String> requests = new CopyOnWriteArrayList<>();
 
+  /// Whether commands are reported as still running.
+  volatile boolean running;
+
   FakeDocker(Path socket, int exitCode) throws IOException {
     this.exitCode = exitCode;
     listener = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
@@ -88,7 +91,7 @@ final class FakeDocker implements AutoCloseable {
       bytes.write(frame(1, "end\n"));
       return bytes.toByteArray();
     } else if (request.startsWith("GET /exec/e1/json ")) {
-      return json(200, "{\"ID\":\"e1\",\"Running\":false,\"ExitCode\":" + exitCode + "}");
+      return json(200, "{\"ID\":\"e1\",\"Running\":" + running + ",\"ExitCode\":" + exitCode + "}");
     }
     return json(404, "{\"message\":\"No such container\"}");
   }

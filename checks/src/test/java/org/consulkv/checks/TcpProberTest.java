@@ -121,9 +121,11 @@ class TcpProberTest {
       Prober.Running running = prober.start(result::complete);
       server.receive(new DatagramPacket(new byte[100], 100));
       assertThat(result).isNotDone();
-      running.cancel();
       assertThat(prober.defaultTimeout()).isEqualTo(Duration.ofSeconds(5));
-      assertThat(prober.timedOut(Duration.ofSeconds(5)).status()).isEqualTo(CheckStatus.PASSING);
+      CheckResult unsent = prober.timedOut(Duration.ofSeconds(5));
+      assertThat(unsent.status()).isEqualTo(CheckStatus.CRITICAL);
+      assertThat(running.timedOut(unsent).status()).isEqualTo(CheckStatus.PASSING);
+      running.cancel();
     }
   }
 

@@ -66,11 +66,15 @@ public final class ScriptHandler implements WatchHandler {
 
   /// Returns the command that passes a command line to the shell.
   ///
-  /// @param words the command line in one or several arguments
+  /// @param words a command line, and further arguments for it, which the shell does not interpret
   /// @param environment its SHELL selects the shell; the default is `/bin/sh`
   public static List<String> shellCommand(List<String> words, Map<String, String> environment) {
     String shell = environment.getOrDefault("SHELL", "");
-    return List.of(shell.isEmpty() ? "/bin/sh" : shell, "-c", String.join(" ", words));
+    var line = new StringBuilder(words.getFirst());
+    for (String argument : words.subList(1, words.size())) {
+      line.append(" '").append(argument.replace("'", "'\\''")).append('\'');
+    }
+    return List.of(shell.isEmpty() ? "/bin/sh" : shell, "-c", line.toString());
   }
 
   @Override

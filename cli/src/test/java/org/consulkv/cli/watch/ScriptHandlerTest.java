@@ -7,12 +7,12 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class ScriptHandlerTest {
-  private static final List<String> WORDS = List.of("echo", "$0", "&&", "true");
+  private static final List<String> WORDS = List.of("cd / && echo", "$0", "it's; true", "");
 
   @Test
   void runsTheShellOfTheEnvironment() {
     assertThat(ScriptHandler.shellCommand(WORDS, Map.of("SHELL", "/usr/bin/zsh")))
-        .containsExactly("/usr/bin/zsh", "-c", "echo $0 && true");
+        .containsExactly("/usr/bin/zsh", "-c", "cd / && echo '$0' 'it'\\''s; true' ''");
   }
 
   @Test
