@@ -2,6 +2,8 @@ package org.consulkv.agent.connect;
 
 import java.security.GeneralSecurityException;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -254,10 +256,11 @@ public final class LeafCache implements AutoCloseable {
     finish(entry);
   }
 
+  /// A clock that is behind the signer's must not delay the renewal beyond the certificate's life.
   private Duration renewalDelay(Leaf leaf) {
+    Instant start = Collections.max(List.of(clock.now(), leaf.validAfter()));
     long leftMillis =
-        Math.max(
-            RETRY_PAUSE.toMillis(), Duration.between(clock.now(), leaf.validBefore()).toMillis());
+        Math.max(RETRY_PAUSE.toMillis(), Duration.between(start, leaf.validBefore()).toMillis());
     return Duration.ofMillis(leftMillis * 6 / 10 + random.below(leftMillis * 3 / 10));
   }
 

@@ -202,7 +202,7 @@ public final class Registrations {
   /// its definition object, so that it continues to run undisturbed.
   private LocalCheck withSavedState(LocalCheck check) {
     LocalCheck old = state.check(check.id()).orElse(null);
-    Heartbeat last = savedState.heartbeats().get(check.id());
+    Heartbeat last = savedState.validHeartbeat(check);
     if (old == null && last != null) {
       return check.with(last.status().text(), last.output());
     }

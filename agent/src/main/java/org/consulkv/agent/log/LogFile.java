@@ -4,12 +4,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.FileOutputStream;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -20,7 +22,8 @@ import org.consulkv.runtime.Clock;
 import org.jspecify.annotations.Nullable;
 
 /// A log file. A new file is started when the current one is too large or too old. Each has the
-/// time of its start in its name, as `consul-1767225600000000000.log`.
+/// time of its start in its name, as `consul-1767225600000000000.log`. The numbers increase even if
+/// the wall clock goes back, because they decide which files are deleted.
 ///
 /// Threading: not thread-safe; its owner serializes the calls.
 public final class LogFile implements AutoCloseable {
@@ -39,7 +42,7 @@ public final class LogFile implements AutoCloseable {
   private Path current;
   private boolean nameSynced;
   private long written;
-  private Instant opened = Instant.EPOCH;
+  private long openedNanos;
 
   /// Opens the first file.
   ///
@@ -96,7 +99,8 @@ public final class LogFile implements AutoCloseable {
   public void write(String line) throws IOException {
     byte[] bytes = line.getBytes(UTF_8);
     boolean full = rotateBytes > 0 && written > 0 && written + bytes.length > rotateBytes;
-    boolean old = rotateDuration.isPositive() && opened.plus(rotateDuration).isBefore(clock.now());
+    boolean old =
+        rotateDuration.isPositive() && clock.nanos() - openedNanos > rotateDuration.toNanos();
     if (full || old) {
       rotate();
     }
@@ -133,9 +137,11 @@ public final class LogFile implements AutoCloseable {
   }
 
   private void open() throws IOException {
-    Instant now = clock.now();
-    Instant start = now.isAfter(opened) ? now : opened.plusNanos(1); // names sort by age
-    Path file = folder.resolve(prefix + nanos(start) + suffix);
+    BigInteger now = BigInteger.valueOf(nanos(clock.now()));
+    List<Path> earlier = files();
+    BigInteger number =
+        earlier.isEmpty() ? now : now.max(number(earlier.getLast()).add(BigInteger.ONE));
+    Path file = folder.resolve(prefix + number + suffix);
     if (mode == null) {
       Files.createFile(file);
     } else {
@@ -145,7 +151,7 @@ public final class LogFile implements AutoCloseable {
     out = new FileOutputStream(file.toFile(), true);
     current = file;
     nameSynced = false;
-    opened = start; // only now, so that the next write repeats a failed rotation
+    openedNanos = clock.nanos(); // only now, so that the next write repeats a failed rotation
     written = 0;
   }
 
@@ -159,14 +165,23 @@ public final class LogFile implements AutoCloseable {
     if (maxFiles == 0) {
       return;
     }
-    List<Path> files;
-    try (Stream<Path> all = Files.list(folder)) {
-      files = all.filter(this::isOurs).sorted().toList();
-    }
+    List<Path> files = files();
     int surplus = files.size() - 1 - Math.max(maxFiles, 0);
     for (int i = 0; i < surplus; i++) {
       Files.deleteIfExists(files.get(i));
     }
+  }
+
+  /// The files of this log, the oldest first.
+  private List<Path> files() throws IOException {
+    try (Stream<Path> all = Files.list(folder)) {
+      return all.filter(this::isOurs).sorted(Comparator.comparing(this::number)).toList();
+    }
+  }
+
+  private BigInteger number(Path file) {
+    String name = String.valueOf(file.getFileName());
+    return new BigInteger(name.substring(prefix.length(), name.length() - suffix.length()));
   }
 
   private boolean isOurs(Path file) {

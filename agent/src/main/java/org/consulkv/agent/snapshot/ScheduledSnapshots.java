@@ -11,8 +11,12 @@ import java.time.format.DateTimeFormatter;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.consulkv.base.file.DurableFiles;
 import org.consulkv.config.RaftConfig.SnapshotSchedule;
@@ -29,11 +33,16 @@ import org.slf4j.LoggerFactory;
 /// Threading: guarded by its own lock; files are written on the executor.
 public final class ScheduledSnapshots implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ScheduledSnapshots.class);
-  private static final String PREFIX = "consul-";
-  private static final String SUFFIX = ".snap";
 
-  /// The names sort by time.
-  private static final DateTimeFormatter NAME =
+  /// The group is a sequence number, which orders the files. The time is only for people, because
+  /// the wall clock can go back.
+  private static final Pattern FILE =
+      Pattern.compile(
+          "consul-(?:(\\d{1,18})-)?\\d{8}T\\d{6}Z\\.snap(?:"
+              + Pattern.quote(DurableFiles.TEMPORARY_SUFFIX)
+              + ")?");
+
+  private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
 
   private final SnapshotSchedule schedule;
@@ -109,28 +118,47 @@ public final class ScheduledSnapshots implements AutoCloseable {
   }
 
   private void save(Instant now) throws IOException {
-    Path target = directory.resolve(PREFIX + NAME.format(now) + SUFFIX);
+    List<SnapshotFile> earlier = files();
+    long sequence = earlier.isEmpty() ? 1 : earlier.getLast().sequence() + 1;
+    Path target =
+        directory.resolve(
+            String.format(Locale.ROOT, "consul-%08d-%s.snap", sequence, TIME.format(now)));
     DurableFiles.writeSecret(target, source::writeTo);
     LOG.atInfo().addKeyValue("file", target).log("Saved snapshot");
-    deleteOldest();
-  }
-
-  /// Deletes all but the newest snapshots, and unfinished files that a crash left behind.
-  private void deleteOldest() throws IOException {
-    List<Path> unfinished = files(SUFFIX + DurableFiles.TEMPORARY_SUFFIX);
-    List<Path> saved = files(SUFFIX);
-    List<Path> oldest = saved.subList(0, Math.max(0, saved.size() - schedule.retain()));
-    for (Path file : Stream.concat(unfinished.stream(), oldest.stream()).toList()) {
-      Files.deleteIfExists(file);
+    // Deletes all but the newest snapshots, and unfinished files that a crash left behind.
+    int kept = 1;
+    for (SnapshotFile file : earlier.reversed()) {
+      if (!file.isComplete() || ++kept > schedule.retain()) {
+        Files.deleteIfExists(file.path());
+      }
     }
   }
 
-  private List<Path> files(String suffix) throws IOException {
+  private record SnapshotFile(Path path, long sequence) {
+    static Optional<SnapshotFile> of(Path path) {
+      Matcher name = FILE.matcher(path.getFileName().toString());
+      return name.matches()
+          ? Optional.of(
+              new SnapshotFile(
+                  path, Long.parseLong(Objects.requireNonNullElse(name.group(1), "0"))))
+          : Optional.empty();
+    }
+
+    boolean isComplete() {
+      return !path.toString().endsWith(DurableFiles.TEMPORARY_SUFFIX);
+    }
+  }
+
+  /// The files of this schedule, the oldest first.
+  private List<SnapshotFile> files() throws IOException {
+    if (Files.notExists(directory)) {
+      return List.of();
+    }
     try (Stream<Path> files = Files.list(directory)) {
       return files
-          .filter(file -> file.getFileName().toString().startsWith(PREFIX))
-          .filter(file -> file.getFileName().toString().endsWith(suffix))
-          .sorted(Comparator.comparing(file -> file.getFileName().toString()))
+          .flatMap(file -> SnapshotFile.of(file).stream())
+          .sorted(
+              Comparator.comparingLong(SnapshotFile::sequence).thenComparing(SnapshotFile::path))
           .toList();
     }
   }

@@ -147,6 +147,18 @@ class LeafCacheTest {
   }
 
   @Test
+  void renewsInTimeIfItsClockIsBehindThatOfTheServers() {
+    var delivered = new CompletableFuture<Void>();
+    ca.delivery = delivered;
+    var first = cache.get("web", "", 0);
+    time.moveWallClock(Duration.ofDays(-30));
+    delivered.complete(null);
+    var renewed = cache.get("web", "", first.resultNow().index());
+    time.advance(LIFE);
+    assertThat(renewed).isDone();
+  }
+
+  @Test
   void spreadsRenewalsBetween60And90PercentOfTheLife() {
     var renewed = IntStream.range(0, 10).mapToObj(i -> next("s" + i)).toList();
     time.advance(Duration.ofMinutes(59));

@@ -63,6 +63,16 @@ class SavedStateTest {
   }
 
   @Test
+  void ignoresAHeartbeatFromTheFuture() {
+    SimulatedAgent before = agent();
+    before.check("{\"ID\":\"ttl\",\"Name\":\"ttl\",\"TTL\":\"30s\"}");
+    before.time.moveWallClock(Duration.ofDays(30));
+    before.registrations.heartbeat("ttl", CheckStatus.PASSING, "fine");
+    LocalCheck check = restarted(Definitions.NONE).state.check("ttl").orElseThrow();
+    assertThat(check.check().status()).isEqualTo("critical");
+  }
+
+  @Test
   void restoresMaintenanceMode() {
     agent().registrations.maintainNode(true, "new disks", "");
     LocalCheck check =

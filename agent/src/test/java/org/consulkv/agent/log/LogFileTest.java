@@ -59,6 +59,30 @@ class LogFileTest {
   }
 
   @Test
+  void rotatesByElapsedTimeWhateverTheWallClockDoes() throws IOException {
+    try (LogFile file = open("a.log", 0, 0)) {
+      time.moveWallClock(Duration.ofDays(30));
+      file.write("1\n");
+      assertThat(files()).hasSize(1);
+      time.moveWallClock(Duration.ofDays(-60));
+      time.advance(Duration.ofHours(25));
+      file.write("2\n");
+    }
+    assertThat(files()).hasSize(2);
+  }
+
+  @Test
+  void keepsTheNewestFileAfterAnEarlierProcessHadItsClockAhead() throws IOException {
+    time.moveWallClock(Duration.ofDays(30));
+    open("a.log", 0, -1).close();
+    time.moveWallClock(Duration.ofDays(-30));
+    try (LogFile file = open("a.log", 0, -1)) {
+      file.write("new\n");
+    }
+    assertThat(files()).singleElement().satisfies(it -> assertThat(it).hasContent("new\n"));
+  }
+
+  @Test
   void repeatsAFailedRotationAtTheNextWrite() throws IOException {
     Path directory = folder.resolve("sub");
     try (LogFile file = open("sub/", 0, 0)) {

@@ -30,8 +30,10 @@ class ScheduledSnapshotsTest {
     start(HOUR, 10);
     time.advance(Duration.ofHours(2));
     assertThat(names())
-        .containsExactly("consul-20260101T010000Z.snap", "consul-20260101T020000Z.snap");
-    assertThat(folder.resolve("deep/consul-20260101T010000Z.snap")).hasContent("the state");
+        .containsExactly(
+            "consul-00000001-20260101T010000Z.snap", "consul-00000002-20260101T020000Z.snap");
+    assertThat(folder.resolve("deep/consul-00000001-20260101T010000Z.snap"))
+        .hasContent("the state");
     assertThat(Files.getPosixFilePermissions(folder.resolve("deep").resolve(names().getFirst())))
         .isEqualTo(PosixFilePermissions.fromString("rw-------"));
   }
@@ -41,7 +43,28 @@ class ScheduledSnapshotsTest {
     start(HOUR, 2);
     time.advance(Duration.ofHours(5));
     assertThat(names())
-        .containsExactly("consul-20260101T040000Z.snap", "consul-20260101T050000Z.snap");
+        .containsExactly(
+            "consul-00000004-20260101T040000Z.snap", "consul-00000005-20260101T050000Z.snap");
+  }
+
+  @Test
+  void keepsTheNewestAfterTheClockWasAheadAlsoAcrossARestart() throws IOException {
+    ScheduledSnapshots before = start(HOUR, 1);
+    time.moveWallClock(Duration.ofDays(30));
+    time.advance(HOUR);
+    before.close();
+    time.moveWallClock(Duration.ofDays(-30));
+    start(HOUR, 1);
+    time.advance(HOUR);
+    assertThat(names()).singleElement().asString().contains("20260101T020000Z");
+  }
+
+  @Test
+  void neitherCountsNorDeletesSnapshotsWithOtherNames() throws IOException {
+    Files.createFile(Files.createDirectory(folder.resolve("deep")).resolve("consul-manual.snap"));
+    start(HOUR, 1);
+    time.advance(Duration.ofHours(2));
+    assertThat(names()).hasSize(2).contains("consul-manual.snap");
   }
 
   @Test
