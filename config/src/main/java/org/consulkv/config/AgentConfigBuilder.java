@@ -180,6 +180,8 @@ final class AgentConfigBuilder {
         values.texts("http_config.block_endpoints", defaults.blockEndpoints()),
         values.map("http_config.response_headers", defaults.responseHeaders()),
         values.texts("http_config.allow_write_http_from", defaults.allowWriteHttpFrom()),
+        values.texts("http_config.allowed_origins", defaults.allowedOrigins()),
+        values.texts("http_config.allowed_hosts", defaults.allowedHosts()),
         values.flag("http_config.use_cache", defaults.useCache()),
         values.integer("http_config.max_header_bytes", defaults.maxHeaderBytes()),
         values.duration("http_config.read_header_timeout", defaults.readHeaderTimeout()),

@@ -9,6 +9,8 @@ import java.util.Map;
 /// @param blockEndpoints path prefixes whose requests are refused with status 403
 /// @param responseHeaders headers that are added to every response
 /// @param allowWriteHttpFrom networks such as `10.0.0.0/8` whose clients may write; empty for all
+/// @param allowedOrigins origins of other web pages that may send requests, or `*`
+/// @param allowedHosts further names by which browsers may reach the agent: `name`, `*.domain`, `*`
 /// @param maxHeaderBytes size limit for the headers of a request
 /// @param readHeaderTimeout time from the first byte of a request to the end of its headers
 /// @param unprintableCharFilter whether paths with unprintable characters are refused
@@ -16,13 +18,24 @@ public record HttpConfig(
     List<String> blockEndpoints,
     Map<String, String> responseHeaders,
     List<String> allowWriteHttpFrom,
+    List<String> allowedOrigins,
+    List<String> allowedHosts,
     boolean useCache,
     int maxHeaderBytes,
     Duration readHeaderTimeout,
     boolean unprintableCharFilter) {
 
   public static final HttpConfig DEFAULT =
-      new HttpConfig(List.of(), Map.of(), List.of(), true, 1 << 20, Duration.ofSeconds(10), true);
+      new HttpConfig(
+          List.of(),
+          Map.of(),
+          List.of(),
+          List.of(),
+          List.of(),
+          true,
+          1 << 20,
+          Duration.ofSeconds(10),
+          true);
 
   public HttpConfig {
     blockEndpoints = List.copyOf(blockEndpoints);
@@ -30,7 +43,29 @@ public record HttpConfig(
     allowWriteHttpFrom = List.copyOf(allowWriteHttpFrom);
     allowWriteHttpFrom.forEach(
         network -> ConfigValidation.requireNetwork("http_config.allow_write_http_from", network));
+    allowedOrigins =
+        validated(
+            "allowed_origins",
+            allowedOrigins,
+            "\\*|[a-zA-Z][\\w+.-]*://[\\w.:\\[\\]-]+",
+            "an origin such as https://example.com:8443, without a path");
+    allowedHosts =
+        validated(
+            "allowed_hosts",
+            allowedHosts,
+            "\\*|(\\*\\.)?[\\w.-]+",
+            "a name such as consul.example.com or *.example.com, without a port");
     ConfigValidation.requirePositive("http_config.max_header_bytes", maxHeaderBytes);
     ConfigValidation.requirePositive("http_config.read_header_timeout", readHeaderTimeout);
+  }
+
+  private static List<String> validated(
+      String key, List<String> values, String regex, String expected) {
+    for (String value : values) {
+      if (!value.matches(regex)) {
+        throw new ConfigException("http_config." + key + ": \"" + value + "\" is not " + expected);
+      }
+    }
+    return List.copyOf(values);
   }
 }

@@ -73,7 +73,16 @@ class AgentConfigTest {
                 RequestLimitConfig.DEFAULT));
     assertThat(config.http())
         .isEqualTo(
-            new HttpConfig(List.of(), Map.of(), List.of(), true, 1 << 20, seconds(10), true));
+            new HttpConfig(
+                List.of(),
+                Map.of(),
+                List.of(),
+                List.of(),
+                List.of(),
+                true,
+                1 << 20,
+                seconds(10),
+                true));
     assertThat(config.dns()).isEqualTo(DnsConfig.DEFAULT);
     assertThat(config.ui()).isEqualTo(new UiConfig(false, "", "/ui/"));
     assertThat(config.queries())

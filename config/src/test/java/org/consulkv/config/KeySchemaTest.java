@@ -55,6 +55,7 @@ class KeySchemaTest {
           Map.entry("gossip_lan.probe_timeout", "\"50ms\""),
           Map.entry("gossip_wan.probe_timeout", "\"50ms\""),
           Map.entry("http_config.allow_write_http_from", "[\"10.0.0.0/8\"]"),
+          Map.entry("http_config.allowed_origins", "[\"https://a.example\"]"),
           Map.entry("http_config.use_cache", "false"),
           Map.entry("leave_on_terminate", "false"),
           Map.entry("limits.request_limits.mode", "\"enforcing\""),

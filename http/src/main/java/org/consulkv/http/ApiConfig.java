@@ -1,6 +1,8 @@
 package org.consulkv.http;
 
 import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.config.ConnectConfig;
 import org.consulkv.config.HttpConfig;
@@ -9,6 +11,7 @@ import org.consulkv.http.forward.ResponseSettings;
 
 /// The settings of the HTTP API.
 ///
+/// @param dnsDomains the domains that agents answer for
 /// @param answers settings for responses to clients of this agent
 /// @param defaultWait wait of a blocking query without `?wait`
 /// @param maxWait longest wait of a blocking query
@@ -16,6 +19,7 @@ import org.consulkv.http.forward.ResponseSettings;
 public record ApiConfig(
     String datacenter,
     String nodeName,
+    List<String> dnsDomains,
     ResponseSettings answers,
     Duration defaultWait,
     Duration maxWait,
@@ -31,6 +35,7 @@ public record ApiConfig(
     return new ApiConfig(
         agent.node().datacenter(),
         agent.node().name(),
+        Stream.concat(Stream.of(agent.node().domain()), agent.dns().altDomain().stream()).toList(),
         ResponseSettings.of(agent),
         agent.queries().defaultTime(),
         agent.queries().maxTime(),

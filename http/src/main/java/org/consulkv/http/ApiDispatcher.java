@@ -3,6 +3,7 @@ package org.consulkv.http;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.netty.channel.Channel;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpRequest;
 import java.net.SocketAddress;
@@ -33,6 +34,7 @@ public final class ApiDispatcher implements RequestHandlers {
   private final AuditLog audit;
   private final RequestLimiter limiter;
   private final AllowedNetworks writers;
+  private final BrowserGuard browsers;
   private final UiFiles uiFiles;
   private final byte[] commonHeaders;
 
@@ -50,6 +52,7 @@ public final class ApiDispatcher implements RequestHandlers {
     this.audit = audit;
     this.limiter = limiter;
     writers = new AllowedNetworks(config.http().allowWriteHttpFrom());
+    browsers = new BrowserGuard(config);
     uiFiles = new UiFiles(config.ui(), config.datacenter(), access.isEnabled());
     String policy = "X-Consul-Default-Acl-Policy: " + config.defaultAclPolicy() + "\r\n";
     commonHeaders = policy.getBytes(ISO_8859_1);
@@ -115,6 +118,14 @@ public final class ApiDispatcher implements RequestHandlers {
       }
     }
     return false;
+  }
+
+  @Override
+  public RequestHandler openOn(Channel channel, HttpRequest head) {
+    Optional<String> refusal = browsers.refusal(head, channel);
+    return refusal.isPresent()
+        ? answer(Response.text(403, refusal.get()).outsideRoutes())
+        : open(head, channel.remoteAddress());
   }
 
   @Override

@@ -53,9 +53,7 @@ final class RequestDispatcher {
       return ProtocolError.EXPECTATION_FAILED;
     }
     ProtocolError refusal = refusalOfHost(request);
-    return refusal != null
-        ? refusal
-        : application.open(request, connection.channel().remoteAddress());
+    return refusal != null ? refusal : application.openOn(connection.channel(), request);
   }
 
   /// Refuses a missing, malformed or repeated `Host` header. If a proxy and this server chose

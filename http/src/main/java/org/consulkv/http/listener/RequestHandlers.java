@@ -1,5 +1,6 @@
 package org.consulkv.http.listener;
 
+import io.netty.channel.Channel;
 import io.netty.handler.codec.http.HttpRequest;
 import java.net.SocketAddress;
 
@@ -9,4 +10,9 @@ public interface RequestHandlers {
   ///
   /// @param head its strings contain one byte of the request in each character (ISO 8859-1)
   RequestHandler open(HttpRequest head, SocketAddress client);
+
+  /// Like the other method, for handlers that also depend on the listener of the connection.
+  default RequestHandler openOn(Channel channel, HttpRequest head) {
+    return open(head, channel.remoteAddress());
+  }
 }

@@ -58,7 +58,9 @@ export function urlOf({ path, params }) {
  */
 export function headersOf(request) {
   const secret = request.token ?? token;
-  return secret ? { "X-Consul-Token": secret } : {};
+  // Proves that this page is not of another origin, also behind a proxy that replaces the host.
+  const headers = { "X-Requested-With": "consul-kv" };
+  return secret ? { ...headers, "X-Consul-Token": secret } : headers;
 }
 
 /**
