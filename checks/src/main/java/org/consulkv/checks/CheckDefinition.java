@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.consulkv.base.text.FoldedName;
 import org.jspecify.annotations.Nullable;
 
 /// A check as its user defined it, with the fields of the API and of configuration files. Missing
@@ -80,6 +81,12 @@ public record CheckDefinition(
   /// Why the definition is invalid, as an error message of the API without its first words,
   /// "Invalid check"; empty if it is valid.
   public Optional<String> fault() {
+    return FoldedName.problem("ID", id.isEmpty() ? name : id)
+        .or(() -> FoldedName.problem("ServiceID", serviceId))
+        .or(this::scheduleFault);
+  }
+
+  private Optional<String> scheduleFault() {
     boolean hasInterval = interval.isPositive();
     boolean hasTtl = ttl.isPositive();
     if (isAlias()) {

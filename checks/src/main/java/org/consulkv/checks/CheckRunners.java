@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.Supplier;
+import org.consulkv.base.text.FoldedName;
 import org.consulkv.checks.Prober.ProberFactory;
 import org.consulkv.runtime.Clock;
 import org.consulkv.runtime.RandomSource;
@@ -26,7 +27,7 @@ public final class CheckRunners implements AutoCloseable {
   private final AliasSource aliases;
   private final ResultReporter reporter;
   private final ProberFactory probers;
-  private final ConcurrentMap<String, RunningCheck> running = new ConcurrentHashMap<>();
+  private final ConcurrentMap<FoldedName, RunningCheck> running = new ConcurrentHashMap<>();
 
   public CheckRunners(
       CheckSettings settings,
@@ -77,7 +78,7 @@ public final class CheckRunners implements AutoCloseable {
           .log("Check defines several types, but only one runs; register one check for each");
     }
     RunningCheck started = runner(check);
-    RunningCheck replaced = running.put(check.id(), started);
+    RunningCheck replaced = running.put(FoldedName.of(check.id()), started);
     if (replaced != null) {
       replaced.stop();
     }
@@ -86,7 +87,7 @@ public final class CheckRunners implements AutoCloseable {
 
   /// Stops a check. Does nothing if there is none with this id.
   public void stop(String checkId) {
-    RunningCheck removed = running.remove(checkId);
+    RunningCheck removed = running.remove(FoldedName.of(checkId));
     if (removed != null) {
       removed.stop();
       reporter.forget(checkId);
@@ -97,7 +98,7 @@ public final class CheckRunners implements AutoCloseable {
   ///
   /// @return false if there is no TTL check with this id
   public boolean heartbeat(String checkId, CheckStatus status, String output) {
-    if (running.get(checkId) instanceof TtlCheck check) {
+    if (running.get(FoldedName.of(checkId)) instanceof TtlCheck check) {
       check.heartbeat(status, output);
       return true;
     }
@@ -112,8 +113,8 @@ public final class CheckRunners implements AutoCloseable {
   /// Stops all checks.
   @Override
   public void close() {
-    for (String id : running.keySet()) {
-      stop(id);
+    for (FoldedName id : running.keySet()) {
+      stop(id.toString());
     }
     probers.close();
   }

@@ -2,6 +2,7 @@ package org.consulkv.checks;
 
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.consulkv.base.text.FoldedName;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -13,7 +14,7 @@ final class ResultReporter {
   private static final Logger LOG = LoggerFactory.getLogger("agent");
 
   private final CheckListener listener;
-  private final Map<String, CheckStatus> lastStatuses = new ConcurrentHashMap<>();
+  private final Map<FoldedName, CheckStatus> lastStatuses = new ConcurrentHashMap<>();
   private volatile boolean discardOutput;
 
   ResultReporter(CheckListener listener, boolean discardOutput) {
@@ -26,7 +27,7 @@ final class ResultReporter {
   }
 
   void report(CheckDefinition check, CheckStatus status, String output) {
-    if (lastStatuses.put(check.id(), status) != status) {
+    if (lastStatuses.put(FoldedName.of(check.id()), status) != status) {
       log(check.id(), status);
     }
     listener.report(check, status, discardOutput ? "" : output);
@@ -34,7 +35,7 @@ final class ResultReporter {
 
   /// Removes the last status of a check that has stopped.
   void forget(String checkId) {
-    lastStatuses.remove(checkId);
+    lastStatuses.remove(FoldedName.of(checkId));
   }
 
   private static void log(String checkId, CheckStatus status) {

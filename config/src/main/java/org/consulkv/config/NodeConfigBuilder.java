@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.consulkv.base.text.Ascii;
+import org.consulkv.base.text.FoldedName;
 
 final class NodeConfigBuilder {
   private static final Pattern DATACENTER = Pattern.compile("[a-z0-9_-]+");
@@ -29,6 +30,10 @@ final class NodeConfigBuilder {
     if (name.isEmpty()) {
       throw new ConfigException("node_name cannot be empty");
     }
+    FoldedName.problem("node_name", name)
+        .ifPresent(problem -> {
+          throw new ConfigException(problem);
+        });
     String domain = values.text("domain", "consul.");
     return new NodeConfig(
         name,

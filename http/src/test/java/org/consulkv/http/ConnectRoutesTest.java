@@ -14,6 +14,7 @@ import java.util.OptionalLong;
 import org.consulkv.http.configentry.ConfigJson;
 import org.consulkv.http.listener.RawClient;
 import org.consulkv.http.listener.RawClient.Answer;
+import org.consulkv.server.acl.Authorizer;
 import org.consulkv.state.configentry.ConfigEntry;
 import org.consulkv.testkit.machine.Await;
 import org.junit.jupiter.api.AfterAll;
@@ -114,7 +115,12 @@ class ConnectRoutesTest {
   @Test
   void deletesTheEntryWithItsLastSourceUnlessItHasChanged() throws IOException {
     call("PUT", exact("a", "last"), ALLOW);
-    assertThat(api.server.configEntries().delete("service-intentions", "last", 1).join()).isFalse();
+    assertThat(
+            api.server
+                .configEntries()
+                .delete("service-intentions", "last", 1, Authorizer.UNRESTRICTED)
+                .join())
+        .isFalse();
     assertThat(allowed("a", "last")).isTrue();
     call("DELETE", exact("a", "last"), "");
     assertThat(send("GET", "/v1/config/service-intentions/last", MANAGEMENT, "").status())
@@ -130,7 +136,7 @@ class ConnectRoutesTest {
           {"Name":"b","Permissions":[{"Action":"allow","HTTP":{"Header":[{"Name":"x"}]}}]}]}
         """;
     var entry = ConfigEntry.of("service-intentions", "old", ConfigJson.read(json.getBytes(UTF_8)));
-    api.server.configEntries().put(entry, OptionalLong.empty()).join();
+    api.server.configEntries().put(entry, OptionalLong.empty(), Authorizer.UNRESTRICTED).join();
     call("DELETE", exact("a", "old"), "");
     assertThat(call("GET", "/v1/config/service-intentions/old", "").path("Sources")).hasSize(1);
   }

@@ -126,6 +126,26 @@ class LoginRoutesTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"role", "policy"})
+  void bindsANameFromAClaimOnlyInItsStoredSpelling(String type)
+      throws IOException, GeneralSecurityException {
+    try (IdentityProvider provider = new IdentityProvider("RS256")) {
+      String method = jwtMethod("\"JWTValidationPubKeys\":[\"" + provider.pem() + "\"]");
+      for (String name : List.of("admin", "green", "fixed")) {
+        manage("/v1/acl/" + type, "{\"Name\":\"" + name + "\"}");
+      }
+      bind(method, type, "${value.team}", "value.team != admin");
+      bind(method, type, "FIXED", "");
+
+      assertThat(login(method, provider.sign(CLAIMS.replace("blue", "green"))).text())
+          .contains("green", "fixed");
+      assertThat(login(method, provider.sign(CLAIMS.replace("blue", "ADMIN"))).text())
+          .contains("fixed")
+          .doesNotContain("admin");
+    }
+  }
+
   @Test
   void fetchesKeysOnceForManyLogins() throws IOException, GeneralSecurityException {
     try (IdentityProvider provider = new IdentityProvider("RS256")) {

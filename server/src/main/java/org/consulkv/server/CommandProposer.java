@@ -55,9 +55,10 @@ public final class CommandProposer {
   public CompletableFuture<Outcome> propose(Command command, Supplier<String> author) {
     Bytes encoded = CommandCodec.encode(command, stamper.stamp(command, author));
     try {
+      NameValidator.require(command);
       memory.admit(command, encoded.length());
-    } catch (ApiException memoryFull) {
-      return CompletableFuture.failedFuture(memoryFull);
+    } catch (ApiException refused) {
+      return CompletableFuture.failedFuture(refused);
     }
     return submit(command, encoded, leaderWait);
   }

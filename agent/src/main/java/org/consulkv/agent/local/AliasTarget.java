@@ -2,6 +2,7 @@ package org.consulkv.agent.local;
 
 import java.util.List;
 import java.util.Optional;
+import org.consulkv.base.text.FoldedName;
 import org.consulkv.checks.AliasSource.Aliased;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.Server;
@@ -54,15 +55,15 @@ public record AliasTarget(String node, String serviceId)
     return CatalogPermissions.mayReadNode(caller, node)
         && CatalogQueries.node(state, WatchSet.NONE, node).value().stream()
             .flatMap(found -> found.services().stream())
-            .filter(service -> service.id().equals(serviceId))
+            .filter(service -> FoldedName.same(service.id(), serviceId))
             .allMatch(service -> CatalogPermissions.mayRead(caller, service));
   }
 
   private boolean hasService(NodeServices node) {
-    return node.services().stream().anyMatch(service -> service.id().equals(serviceId));
+    return node.services().stream().anyMatch(service -> FoldedName.same(service.id(), serviceId));
   }
 
   private boolean belongsToTarget(Check check) {
-    return check.serviceId().equals(serviceId);
+    return FoldedName.same(check.serviceId(), serviceId);
   }
 }

@@ -1,15 +1,15 @@
 package org.consulkv.agent.local;
 
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.consulkv.agent.local.CatalogItem.OfCheck;
 import org.consulkv.agent.local.CatalogItem.OfNode;
 import org.consulkv.agent.local.CatalogItem.OfService;
+import org.consulkv.base.text.FoldedName;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
@@ -63,10 +63,10 @@ final class CatalogDiff {
 
   private Set<String> services(List<Service> remote) {
     Set<String> takenTags = new TreeSet<>();
-    Map<String, Service> byId = new HashMap<>();
+    Map<String, Service> byId = new TreeMap<>(FoldedName.ORDER);
     for (Service service : remote) {
       byId.put(service.id(), service);
-      if (!services.containsKey(service.id()) && !service.id().equals(SERVER)) {
+      if (!services.containsKey(service.id()) && !FoldedName.same(service.id(), SERVER)) {
         unsynced.add(new OfService(service.id()));
       }
     }
@@ -99,8 +99,8 @@ final class CatalogDiff {
   }
 
   private void checks(List<Check> remote, List<Service> remoteServices) {
-    Map<String, Check> byId = new HashMap<>();
-    Set<String> removedServices = new HashSet<>();
+    Map<String, Check> byId = new TreeMap<>(FoldedName.ORDER);
+    Set<String> removedServices = new TreeSet<>(FoldedName.ORDER);
     for (Service service : remoteServices) {
       if (!services.containsKey(service.id())) {
         removedServices.add(service.id());
@@ -109,7 +109,7 @@ final class CatalogDiff {
     for (Check check : remote) {
       byId.put(check.id(), check);
       if (!checks.containsKey(check.id())
-          && !check.id().equals(Check.SERF_HEALTH)
+          && !FoldedName.same(check.id(), Check.SERF_HEALTH)
           && !removedServices.contains(check.serviceId())) {
         unsynced.add(new OfCheck(check.id()));
       }

@@ -1,6 +1,10 @@
 package org.consulkv.agent.local;
 
-/// What an agent writes to the catalog: its node, and its services and checks by their ids.
+import org.consulkv.base.text.FoldedName;
+import org.jspecify.annotations.Nullable;
+
+/// What an agent writes to the catalog: its node, and its services and checks by their ids. Items
+/// with two spellings of one id are equal.
 public sealed interface CatalogItem {
   String id();
 
@@ -17,8 +21,28 @@ public sealed interface CatalogItem {
   record OfNode(String id) implements CatalogItem {}
 
   /// A service.
-  record OfService(String id) implements CatalogItem {}
+  record OfService(String id) implements CatalogItem {
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof OfService that && FoldedName.same(id, that.id);
+    }
+
+    @Override
+    public int hashCode() {
+      return FoldedName.of(id).hashCode();
+    }
+  }
 
   /// A check.
-  record OfCheck(String id) implements CatalogItem {}
+  record OfCheck(String id) implements CatalogItem {
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof OfCheck that && FoldedName.same(id, that.id);
+    }
+
+    @Override
+    public int hashCode() {
+      return FoldedName.of(id).hashCode();
+    }
+  }
 }

@@ -1,8 +1,9 @@
 package org.consulkv.agent.local;
 
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.Map;
+import java.util.TreeMap;
+import org.consulkv.base.text.FoldedName;
 import org.consulkv.runtime.RandomSource;
 import org.consulkv.runtime.Timers;
 import org.consulkv.runtime.Timers.Scheduled;
@@ -14,7 +15,7 @@ import org.consulkv.runtime.Timers.Scheduled;
 public final class DeferredOutputs {
   private final Timers timers;
   private final RandomSource randomSource;
-  private final Map<String, Scheduled> pending = new HashMap<>();
+  private final Map<String, Scheduled> pending = new TreeMap<>(FoldedName.ORDER);
   private volatile Duration interval;
 
   /// @param interval `check_update_interval`; zero or less to write outputs at once

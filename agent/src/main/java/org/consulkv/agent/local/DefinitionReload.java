@@ -4,6 +4,8 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
+import org.consulkv.base.text.FoldedName;
 import org.consulkv.checks.CheckDefinition;
 import org.consulkv.checks.CheckSettings.Origin;
 import org.consulkv.config.definition.Definitions;
@@ -30,7 +32,7 @@ final class DefinitionReload {
   /// @throws org.consulkv.server.ApiException if a definition cannot be registered
   void requireAllowed(Definitions definitions) {
     requireSidecarPorts(definitions);
-    Set<String> services = new HashSet<>();
+    Set<String> services = new TreeSet<>(FoldedName.ORDER);
     for (ServiceDefinition service : withSidecars(definitions)) {
       services.add(service.service().id());
       service.checks().forEach(check -> registrations.requireAllowed(check, Origin.LOCAL));
@@ -78,8 +80,8 @@ final class DefinitionReload {
   ///
   /// @param all whether to deregister what was registered through the API, too
   void removeOthers(Definitions definitions, boolean all) {
-    Set<String> services = new HashSet<>();
-    Set<String> checks = new HashSet<>();
+    Set<String> services = new TreeSet<>(FoldedName.ORDER);
+    Set<String> checks = new TreeSet<>(FoldedName.ORDER);
     for (ServiceDefinition service : withSidecars(definitions)) {
       services.add(service.service().id());
       service.checks().forEach(check -> checks.add(check.id()));
@@ -103,7 +105,7 @@ final class DefinitionReload {
 
   /// Registers what was saved. Deletes the files of services that the configuration defines.
   void restore(SavedState saved, Definitions definitions, RegistrationFiles files) {
-    Set<String> defined = new HashSet<>();
+    Set<String> defined = new TreeSet<>(FoldedName.ORDER);
     withSidecars(definitions).forEach(service -> defined.add(service.service().id()));
     for (LocalService service : saved.services()) {
       if (defined.contains(service.id())) {

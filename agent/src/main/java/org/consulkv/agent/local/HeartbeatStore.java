@@ -2,11 +2,12 @@ package org.consulkv.agent.local;
 
 import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import org.consulkv.agent.local.SavedJson.Heartbeat;
+import org.consulkv.base.text.FoldedName;
 import org.consulkv.checks.CheckStatus;
 import org.consulkv.runtime.Clock;
 import org.consulkv.runtime.Timers;
@@ -25,7 +26,7 @@ final class HeartbeatStore {
   private final Clock clock;
   private final Timers timers;
   private final Executor blockingExecutor;
-  private final Map<String, Heartbeat> unsaved = new HashMap<>();
+  private final Map<String, Heartbeat> unsaved = new TreeMap<>(FoldedName.ORDER);
   private boolean saving;
 
   HeartbeatStore(RegistrationFiles files, Clock clock, Timers timers, Executor blockingExecutor) {

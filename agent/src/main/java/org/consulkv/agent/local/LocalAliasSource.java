@@ -39,7 +39,7 @@ public final class LocalAliasSource implements AliasSource {
         state
             .changes()
             .ofChecks(serviceId -> {
-              if (serviceId.equals(target.serviceId())) {
+              if (FoldedName.same(serviceId, target.serviceId())) {
                 notification.run();
               }
             });
@@ -53,7 +53,7 @@ public final class LocalAliasSource implements AliasSource {
     }
     return Optional.of(
         state.checksOf(serviceId).stream()
-            .filter(check -> !check.id().equals(alias.id()))
+            .filter(check -> !FoldedName.same(check.id(), alias.id()))
             .map(check -> aliased(check.check()))
             .toList());
   }

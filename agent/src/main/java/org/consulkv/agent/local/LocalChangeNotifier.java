@@ -6,13 +6,14 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import org.consulkv.base.text.FoldedName;
 
 /// Notifies listeners of changes to this agent's services and checks.
 ///
 /// Threading: thread-safe; listeners run on the thread of the change, without a lock, and must not
 /// block.
 public final class LocalChangeNotifier {
-  private final Map<String, List<Runnable>> byService = new ConcurrentHashMap<>();
+  private final Map<FoldedName, List<Runnable>> byService = new ConcurrentHashMap<>();
   private final List<Consumer<String>> ofChecks = new CopyOnWriteArrayList<>();
   private final List<Runnable> ofUnsynced = new CopyOnWriteArrayList<>();
 
@@ -25,7 +26,7 @@ public final class LocalChangeNotifier {
   /// Notifies of changes to the definition of a service, including its registration and removal.
   public Subscription ofService(String id, Runnable listener) {
     byService.compute(
-        id,
+        FoldedName.of(id),
         (_, old) -> {
           List<Runnable> listeners = old == null ? new CopyOnWriteArrayList<>() : old;
           listeners.add(listener);
@@ -33,7 +34,7 @@ public final class LocalChangeNotifier {
         });
     return () ->
         byService.computeIfPresent(
-            id,
+            FoldedName.of(id),
             (_, listeners) -> {
               listeners.remove(listener);
               return listeners.isEmpty() ? null : listeners;
@@ -54,7 +55,7 @@ public final class LocalChangeNotifier {
 
   void services(Set<String> ids) {
     for (String id : ids) {
-      List<Runnable> listeners = byService.get(id);
+      List<Runnable> listeners = byService.get(FoldedName.of(id));
       if (listeners != null) {
         listeners.forEach(Runnable::run);
       }

@@ -2,7 +2,6 @@ package org.consulkv.agent.local;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -17,12 +16,14 @@ import org.consulkv.agent.local.CatalogItem.OfNode;
 import org.consulkv.agent.local.CatalogItem.OfService;
 import org.consulkv.agent.local.SyncPlan.SyncStep;
 import org.consulkv.base.text.Ascii;
+import org.consulkv.base.text.FoldedName;
 import org.consulkv.checks.CheckDefinition;
 import org.consulkv.checks.CheckStatus;
 import org.consulkv.runtime.Clock;
 import org.consulkv.state.catalog.Node;
 
-/// The services and checks of this agent in memory, and which of them differ from the catalog.
+/// The services and checks of this agent in memory, and which of them differ from the catalog. As
+/// there, ids are compared by their [FoldedName].
 ///
 /// Threading: guarded by its own lock, which is not held while listeners run. [#check] reads
 /// without it.
@@ -32,10 +33,11 @@ public final class LocalState {
   private final DeferredOutputs deferrals;
   private final AgentTokens tokens;
   private final LocalChangeNotifier changes = new LocalChangeNotifier();
-  private final NavigableMap<String, LocalService> services = new TreeMap<>();
-  private final NavigableMap<String, LocalCheck> checks = new ConcurrentSkipListMap<>();
-  private final Map<String, Set<String>> checksOf = new HashMap<>();
-  private final Map<String, Long> criticalSinceNanos = new HashMap<>();
+  private final NavigableMap<String, LocalService> services = new TreeMap<>(FoldedName.ORDER);
+  private final NavigableMap<String, LocalCheck> checks =
+      new ConcurrentSkipListMap<>(FoldedName.ORDER);
+  private final Map<String, Set<String>> checksOf = new TreeMap<>(FoldedName.ORDER);
+  private final Map<String, Long> criticalSinceNanos = new TreeMap<>(FoldedName.ORDER);
   private final UnsyncedItems unsynced = new UnsyncedItems();
 
   /// Creates the state of an agent without access control.
@@ -111,7 +113,7 @@ public final class LocalState {
   /// @param replacesChecks whether to remove the service's other checks
   /// @return the ids of the removed checks
   Set<String> put(LocalService service, List<LocalCheck> newChecks, boolean replacesChecks) {
-    Set<String> removed = new TreeSet<>();
+    Set<String> removed = new TreeSet<>(FoldedName.ORDER);
     synchronized (this) {
       LocalService old = services.put(service.id(), service);
       if (old == null || !old.service().equals(service.service())) {
@@ -159,10 +161,12 @@ public final class LocalState {
     LocalCheck old = checks.get(given.id());
     LocalCheck check = old == null ? given : given.with(old.check().status(), old.check().output());
     checks.put(check.id(), check);
-    if (old != null && !old.serviceId().equals(check.serviceId())) {
+    if (old != null && !FoldedName.same(old.serviceId(), check.serviceId())) {
       removeFromService(old);
     }
-    checksOf.computeIfAbsent(check.serviceId(), _ -> new TreeSet<>()).add(check.id());
+    checksOf
+        .computeIfAbsent(check.serviceId(), _ -> new TreeSet<>(FoldedName.ORDER))
+        .add(check.id());
     updateCriticalSince(check);
     if (old == null || !old.check().equals(check.check())) {
       unsynced.add(new OfCheck(check.id()));
@@ -275,7 +279,7 @@ public final class LocalState {
 
   /// The ids of services with a check that has been critical for too long.
   public synchronized Set<String> servicesToDeregister() {
-    Set<String> ids = new TreeSet<>();
+    Set<String> ids = new TreeSet<>(FoldedName.ORDER);
     long nowNanos = clock.nanos();
     criticalSinceNanos.forEach((id, sinceNanos) -> {
       LocalCheck check = checks.get(id);

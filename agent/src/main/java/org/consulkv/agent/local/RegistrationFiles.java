@@ -15,13 +15,14 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.consulkv.agent.local.SavedJson.Heartbeat;
 import org.consulkv.base.file.DurableFiles;
+import org.consulkv.base.text.FoldedName;
 import org.consulkv.server.hcl.SyntaxException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The files in the data directory with services and checks that were registered through the API,
 /// one file each: `services/`, `checks/`, and the last heartbeats of TTL checks in `checks/state/`.
-/// A file is named after the SHA-256 digest of the id and replaced as a whole.
+/// A file is named after the SHA-256 digest of the folded id and replaced as a whole.
 ///
 /// Threading: thread-safe, as long as two threads do not write the same file. All methods may
 /// block.
@@ -139,7 +140,7 @@ final class RegistrationFiles {
   private static String name(String id) {
     try {
       MessageDigest digest = MessageDigest.getInstance("SHA-256");
-      return HexFormat.of().formatHex(digest.digest(id.getBytes(UTF_8)));
+      return HexFormat.of().formatHex(digest.digest(FoldedName.fold(id).getBytes(UTF_8)));
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException("every Java has SHA-256", e);
     }

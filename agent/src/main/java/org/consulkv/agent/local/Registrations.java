@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import org.consulkv.agent.local.SavedJson.Heartbeat;
+import org.consulkv.base.text.FoldedName;
 import org.consulkv.checks.CheckDefinition;
 import org.consulkv.checks.CheckRunners;
 import org.consulkv.checks.CheckSettings;
@@ -97,7 +98,7 @@ public final class Registrations {
     services.addAll(savedState.services());
     for (LocalService other : services) {
       int port = other.service().port();
-      if (other.id().equals(id) && sidecarPorts.contains(port)) {
+      if (FoldedName.same(other.id(), id) && sidecarPorts.contains(port)) {
         return port;
       }
       used.add(port);

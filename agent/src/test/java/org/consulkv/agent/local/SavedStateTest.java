@@ -42,6 +42,17 @@ class SavedStateTest {
   }
 
   @Test
+  void savesOneFileForAllSpellingsOfAnId() {
+    SimulatedAgent before = agent();
+    before.service("{\"Name\":\"Web\",\"Check\":{\"TTL\":\"30s\"}}");
+    before.service("{\"Name\":\"WEB\",\"Check\":{\"TTL\":\"30s\"}}");
+    before.registrations.deregisterService("web");
+    SimulatedAgent after = restarted(Definitions.NONE);
+    assertThat(after.state.services()).isEmpty();
+    assertThat(after.state.checks()).isEmpty();
+  }
+
+  @Test
   void restoresAValidHeartbeat() {
     SimulatedAgent before = agent();
     before.check("{\"ID\":\"ttl\",\"Name\":\"ttl\",\"TTL\":\"30s\"}");

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.consulkv.agent.local.SimulatedAgent;
+import org.consulkv.server.acl.Authorizer;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.catalog.Service;
 import org.consulkv.state.configentry.ConfigEntry;
@@ -51,7 +52,7 @@ class ProxyDefaultsWatchTest {
     agent.service(WEB);
     assertThat(config()).isEqualTo("{\"protocol\":\"http\"}");
 
-    agent.server.configEntries().delete("service-defaults", "web").join();
+    agent.server.configEntries().delete("service-defaults", "web", Authorizer.UNRESTRICTED).join();
     assertThat(config()).isEmpty();
   }
 

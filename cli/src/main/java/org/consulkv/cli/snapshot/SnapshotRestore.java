@@ -100,8 +100,8 @@ public final class SnapshotRestore extends ClientCommand {
       if (!force.isOn() && !report.lostProtections().isEmpty()) {
         throw new CommandError(
             failure()
-                + ": these unsupported settings may restrict access. Change them in Consul, or use"
-                + " -force to restore without them:\n"
+                + ": these unsupported settings or names may restrict access. Change them in"
+                + " Consul, or use -force to restore without them:\n"
                 + "  "
                 + String.join("\n  ", report.lostProtections()));
       }

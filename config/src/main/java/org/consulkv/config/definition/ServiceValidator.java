@@ -4,6 +4,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.consulkv.checks.CheckDefinition;
+import org.consulkv.server.NameValidator;
 import org.consulkv.server.catalog.MeshValidator;
 import org.consulkv.server.catalog.MetaValidator;
 import org.consulkv.state.catalog.Service;
@@ -24,6 +25,7 @@ final class ServiceValidator {
       return Optional.of("Invalid service address");
     }
     return first(
+        () -> NameValidator.problem(service),
         () -> weights(service.weights()),
         () -> meta(service.meta() == null ? Map.of() : service.meta()),
         () -> MeshValidator.problem(service),

@@ -57,7 +57,7 @@ public final class ConfigRoutes {
         () -> {
           IntentionWrites.requireMatchingProtocol(reading.snapshot(), entry);
           call.follow(
-              entries.put(entry, expectedIndex),
+              entries.put(entry, expectedIndex, call.caller()),
               written -> call.json(json -> json.writeBoolean(written)));
         });
   }
@@ -113,6 +113,7 @@ public final class ConfigRoutes {
     String name = path.substring(slash + 1);
     require(ConfigPermissions.mayWrite(call.caller(), kind, name));
     call.follow(
-        entries.delete(kind, name), _ -> call.json(json -> ConfigJson.write(json, Fields.NONE)));
+        entries.delete(kind, name, call.caller()),
+        _ -> call.json(json -> ConfigJson.write(json, Fields.NONE)));
   }
 }

@@ -3,6 +3,7 @@ package org.consulkv.http.query;
 import java.util.List;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.access.ResultFilter;
+import org.consulkv.runtime.Bytes;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;
 import org.consulkv.server.acl.Access;
@@ -52,6 +53,10 @@ final class QueryPermissions {
   }
 
   private static boolean allows(Authorizer caller, Access access, PreparedQuery query) {
+    // A template answers for all names that start with its own.
+    if (query.isTemplate() && access == Access.WRITE) {
+      return caller.allowsUnder(Resource.QUERY, access, Bytes.utf8(query.name()));
+    }
     return !hasName(query) || caller.allows(Resource.QUERY, access, query.name());
   }
 

@@ -51,7 +51,7 @@ public enum Resource {
 
   /// Whether all spellings of a [FoldedName] are one resource. Keys and events are found by their
   /// exact bytes, so their rules are exact, too.
-  boolean foldsNames() {
+  public boolean foldsNames() {
     return named && this != KEY && this != EVENT;
   }
 

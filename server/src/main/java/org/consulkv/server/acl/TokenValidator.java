@@ -146,10 +146,12 @@ final class TokenValidator {
         case "role" ->
             AclQueries.role(snapshot, WatchSet.NONE, name)
                 .value()
+                .filter(role -> selects(binding, role.name()))
                 .ifPresent(role -> roles.add(new Link(role.id().text(), "")));
         case "policy" ->
             AclQueries.policy(snapshot, WatchSet.NONE, name)
                 .value()
+                .filter(policy -> selects(binding, policy.name()))
                 .ifPresent(policy -> policies.add(new Link(policy.id().text(), "")));
         default -> throw refused("unknown BindType \"" + binding.bindType() + '"');
       }
@@ -176,6 +178,17 @@ final class TokenValidator {
         method.maxTokenTtl().isZero() ? null : now.plus(method.maxTokenTtl()),
         0,
         0);
+  }
+
+  /// Whether a binding selects the role or policy that was found for its name. A name from a claim
+  /// must be the stored spelling: selectors compare claims exactly, so `ADMIN` would pass one that
+  /// excludes `admin`.
+  private boolean selects(BindingRule binding, String stored) {
+    return binding.bindName().equals(stored)
+        || AclQueries.bindingRule(snapshot, WatchSet.NONE, binding.id())
+            .value()
+            .filter(rule -> rule.bindName().equals(binding.bindName()))
+            .isPresent();
   }
 
   /// Accessors are public, so one must not be the secret of another token.

@@ -1,5 +1,6 @@
 package org.consulkv.server.configentry;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -7,6 +8,9 @@ import java.util.function.Supplier;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.CommandProposer;
 import org.consulkv.server.ErrorKind;
+import org.consulkv.server.acl.Access;
+import org.consulkv.server.acl.Authorizer;
+import org.consulkv.server.acl.Resource;
 import org.consulkv.server.configentry.FieldType.Struct;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.Snapshot;
@@ -21,6 +25,8 @@ import org.consulkv.state.configentry.ConfigValue.Text;
 /// Threading: thread-safe.
 public final class ConfigEntries {
   private static final String UNDECODABLE = "Bad request: Request decoding failed: ";
+  private static final String HIDDEN_CONFLICT =
+      "the change conflicts with the configuration of a service that the token may not read";
 
   private final CommandProposer writes;
   private final Supplier<Snapshot> snapshots;
@@ -34,8 +40,10 @@ public final class ConfigEntries {
   ///
   /// @param entry from [#parse]
   /// @param expectedIndex write only if the entry has this ModifyIndex; 0 if there must be none
+  /// @param caller decides which services an error may name
   /// @return whether it was written
-  public CompletableFuture<Boolean> put(ConfigEntry entry, OptionalLong expectedIndex) {
+  public CompletableFuture<Boolean> put(
+      ConfigEntry entry, OptionalLong expectedIndex, Authorizer caller) {
     Optional<String> problem = ExternalServices.problem(snapshots.get(), entry);
     if (problem.isPresent()) {
       return CompletableFuture.failedFuture(new ApiException(ErrorKind.REFUSED, problem.get()));
@@ -43,25 +51,27 @@ public final class ConfigEntries {
     return propose(
             expectedIndex.isPresent()
                 ? new ConfigCommand.CompareAndSet(entry, expectedIndex.getAsLong())
-                : new ConfigCommand.Set(entry))
+                : new ConfigCommand.Set(entry),
+            caller)
         .thenApply(outcome -> !(outcome instanceof ConfigOutcome.StaleIndex));
   }
 
-  /// Creates an entry unless there is one of its kind and name.
+  /// Creates an entry of the server's configuration, unless there is one of its kind and name.
   public CompletableFuture<Void> create(ConfigEntry entry) {
-    return put(entry, OptionalLong.of(0)).thenApply(_ -> null);
+    return put(entry, OptionalLong.of(0), Authorizer.UNRESTRICTED).thenApply(_ -> null);
   }
 
   /// Removes an entry. One that does not exist counts as removed.
-  public CompletableFuture<Void> delete(String kind, String name) {
-    return propose(new ConfigCommand.Delete(kind, name)).thenApply(_ -> null);
+  public CompletableFuture<Void> delete(String kind, String name, Authorizer caller) {
+    return propose(new ConfigCommand.Delete(kind, name), caller).thenApply(_ -> null);
   }
 
   /// Removes an entry if it still has this ModifyIndex.
   ///
   /// @return whether it was removed
-  public CompletableFuture<Boolean> delete(String kind, String name, long expectedIndex) {
-    return propose(new ConfigCommand.CompareAndDelete(kind, name, expectedIndex))
+  public CompletableFuture<Boolean> delete(
+      String kind, String name, long expectedIndex, Authorizer caller) {
+    return propose(new ConfigCommand.CompareAndDelete(kind, name, expectedIndex), caller)
         .thenApply(outcome -> !(outcome instanceof ConfigOutcome.StaleIndex));
   }
 
@@ -101,10 +111,16 @@ public final class ConfigEntries {
     return new ApiException(ErrorKind.BAD_REQUEST, UNDECODABLE + problem);
   }
 
-  private CompletableFuture<Outcome> propose(ConfigCommand command) {
+  private CompletableFuture<Outcome> propose(ConfigCommand command, Authorizer caller) {
     return writes
         .propose(command)
         .thenApply(outcome -> {
+          if (outcome instanceof ConfigOutcome.Conflict(String message, List<String> services)) {
+            boolean readable =
+                services.stream()
+                    .allMatch(name -> caller.allows(Resource.SERVICE, Access.READ, name));
+            throw new ApiException(ErrorKind.REFUSED, readable ? message : HIDDEN_CONFLICT);
+          }
           if (outcome instanceof Outcome.Failed failed) {
             throw new ApiException(ErrorKind.REFUSED, failed.message());
           }

@@ -18,6 +18,7 @@ import org.consulkv.server.ApiException;
 import org.consulkv.server.Consistency;
 import org.consulkv.server.ErrorKind;
 import org.consulkv.server.Server;
+import org.consulkv.server.acl.Authorizer;
 import org.consulkv.server.configentry.ConfigEntries;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.WatchSet;
@@ -38,6 +39,9 @@ public final class IntentionWrites {
   private static final int MAX_ATTEMPTS = 100;
   private static final List<String> LEGACY_FIELDS =
       List.of(Intention.ID, Intention.META, Intention.CREATED, Intention.UPDATED);
+
+  /// Intentions have no conflicts with other entries, so no error has to name a service.
+  private static final Authorizer NO_RIGHTS = Authorizer.of(List.of(), false);
 
   private final Server server;
   private final Clock clock;
@@ -171,7 +175,9 @@ public final class IntentionWrites {
     List<Fields> sources = new ArrayList<>(stored);
     edit.accept(sources);
     if (sources.isEmpty()) {
-      return server.configEntries().delete(SERVICE_INTENTIONS, destination, before.modifyIndex());
+      return server
+          .configEntries()
+          .delete(SERVICE_INTENTIONS, destination, before.modifyIndex(), NO_RIGHTS);
     }
     // A deletion must succeed even if another source was stored under less strict rules.
     ConfigEntry after =
@@ -179,7 +185,7 @@ public final class IntentionWrites {
             ? ConfigEntry.of(
                 SERVICE_INTENTIONS, before.name(), withSources(before.data(), sources.stream()))
             : validated(before, sources);
-    return server.configEntries().put(after, OptionalLong.of(before.modifyIndex()));
+    return server.configEntries().put(after, OptionalLong.of(before.modifyIndex()), NO_RIGHTS);
   }
 
   /// The schema of entries excludes the legacy fields, so that nobody can forge an id through

@@ -100,6 +100,9 @@ final class MembershipPolicy {
   private static Map<String, ClusterMember> byName(List<ClusterMember> members) {
     Map<String, ClusterMember> byName = new LinkedHashMap<>();
     for (ClusterMember member : members) {
+      if (FoldedName.problem("node_name", member.name()).isPresent()) {
+        continue; // our agents do not start with such a name
+      }
       byName.merge(
           FoldedName.fold(member.name()),
           member,

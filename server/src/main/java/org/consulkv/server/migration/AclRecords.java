@@ -127,9 +127,10 @@ final class AclRecords {
         in.modifyIndex());
   }
 
-  static void reportIneffectiveRules(Policy policy, ConversionReport report) {
+  static void reportIneffectiveRules(Policy policy, ConversionReport report, ImportedNames names) {
     String what = "rules of policy " + policy.name();
     try {
+      RuleParser.parse(policy.rules()).forEach(names::add);
       for (String name : RuleParser.ignoredNames(policy.rules())) {
         if (SCOPES.contains(Ascii.lower(name)) && !policy.id().equals(Policy.GLOBAL_MANAGEMENT)) {
           report.omitProtection(what, name + " has no effect");

@@ -95,9 +95,10 @@ public final class ConsulImport {
   private final long newIndex;
   private final StateImage.Writer out;
   private final ConversionReport report = new ConversionReport();
+  private final ImportedNames names = new ImportedNames(report);
   private final Map<String, Long> indexes = new HashMap<>();
   private final Set<String> nodes = new HashSet<>();
-  private final Set<String> services = new TreeSet<>();
+  private final Set<String> services = new TreeSet<>(FoldedName.ORDER);
   private final Map<SessionId, Session.Behavior> sessions = new HashMap<>();
   private final Map<String, ConfigEntry> intentions = new TreeMap<>();
   private final Set<Table<?>> filled = new HashSet<>();
@@ -187,6 +188,7 @@ public final class ConsulImport {
       case INTENTION ->
           read(in -> {
             ConfigEntry entry = ConfigRecords.intention(in);
+            names.add(entry);
             intentions.merge(
                 FoldedName.fold(entry.data().text("Namespace") + "/" + entry.name()),
                 entry,
@@ -256,6 +258,9 @@ public final class ConsulImport {
       report.omit("registrations of agents of the new cluster", "they register themselves");
       return;
     }
+    if (!names.admit("nodes", node)) {
+      return;
+    }
     if (nodes.add(FoldedName.fold(node.name()))) {
       // Older releases do not save the indexes of nodes.
       include(
@@ -281,7 +286,7 @@ public final class ConsulImport {
   private void service(Service service) throws IOException {
     if (target.following() && service.id().equals("consul")) {
       report.omit("instances of the service consul", "they are the servers of the old cluster");
-    } else {
+    } else if (names.admit("services", service)) {
       services.add(service.name());
       include("services", CatalogTables.SERVICES, service);
     }
@@ -296,7 +301,7 @@ public final class ConsulImport {
       report.omit(
           "passing serfHealth checks",
           "their nodes are external until their agents join the new cluster");
-    } else {
+    } else if (names.admit("checks", check)) {
       include("checks", CatalogTables.CHECKS, check);
     }
   }
@@ -316,6 +321,9 @@ public final class ConsulImport {
   }
 
   private void session(Session session) throws IOException {
+    if (!names.admit("sessions", session)) {
+      return;
+    }
     sessions.put(session.id(), session.behavior());
     if (target.following()) {
       report.omit("sessions", "they are renewed in the old cluster; clients must create new ones");
@@ -357,7 +365,7 @@ public final class ConsulImport {
     if (target.following() && !query.session().isEmpty()) {
       report.omit("prepared queries", "they are deleted with their session");
       raise(QueryTable.TABLE.name(), newIndex);
-    } else {
+    } else if (names.admit("prepared queries", query)) {
       include("prepared queries", QueryTable.TABLE, query);
     }
   }
@@ -375,7 +383,7 @@ public final class ConsulImport {
   /// before.
   private void policy(Policy policy) throws IOException {
     include("policies", AclTables.POLICIES, policy);
-    AclRecords.reportIneffectiveRules(policy, report);
+    AclRecords.reportIneffectiveRules(policy, report, names);
   }
 
   private void authMethod(AuthMethod method) throws IOException {
@@ -389,7 +397,10 @@ public final class ConsulImport {
 
   private void configEntry(ConfigEntry entry) throws IOException {
     try {
-      include("configuration entries", ConfigTable.TABLE, ConfigRecords.normalize(entry));
+      ConfigEntry normalized = ConfigRecords.normalize(entry);
+      if (names.admit("configuration entries", normalized)) {
+        include("configuration entries", ConfigTable.TABLE, normalized);
+      }
     } catch (ApiException e) {
       // An unknown kind or setting may restrict access, too.
       report.omitProtection(
@@ -403,6 +414,7 @@ public final class ConsulImport {
     for (ConfigEntry entry : intentions.values()) {
       configEntry(entry);
     }
+    names.finish();
     if (target.following()) {
       keepMembers();
     }

@@ -89,8 +89,8 @@ final class UploadedSnapshot implements AutoCloseable {
       if (!force && !report.lostProtections().isEmpty()) {
         throw new ApiException(
             ErrorKind.BAD_REQUEST,
-            "the snapshot has unsupported settings that may restrict access; change them in Consul,"
-                + " or restore it with force: "
+            "the snapshot has unsupported settings or names that may restrict access; change them"
+                + " in Consul, or restore it with force: "
                 + String.join(" | ", report.lostProtections()));
       }
       Files.move(converted, state, StandardCopyOption.REPLACE_EXISTING);

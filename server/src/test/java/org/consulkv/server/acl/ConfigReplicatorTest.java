@@ -28,7 +28,10 @@ class ConfigReplicatorTest {
 
   private static void put(Server server, String kind, String name, String protocol) {
     Fields data = Fields.NONE.with("Name", new Text(name)).with("Protocol", new Text(protocol));
-    server.configEntries().put(ConfigEntry.of(kind, name, data), OptionalLong.empty()).join();
+    server
+        .configEntries()
+        .put(ConfigEntry.of(kind, name, data), OptionalLong.empty(), Authorizer.UNRESTRICTED)
+        .join();
   }
 
   private static List<ConfigEntry> entries(Server server) {
@@ -62,7 +65,11 @@ class ConfigReplicatorTest {
     long index = servers.secondary.reads().snapshot().index();
     assertEqualAfterSeconds(100);
     assertThat(servers.secondary.reads().snapshot().index()).isEqualTo(index);
-    servers.primary.configEntries().delete("service-defaults", "größe").join();
+    servers
+        .primary
+        .configEntries()
+        .delete("service-defaults", "größe", Authorizer.UNRESTRICTED)
+        .join();
     assertEqualAfterSeconds(1);
   }
 

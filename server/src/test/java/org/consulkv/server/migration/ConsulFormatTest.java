@@ -302,6 +302,48 @@ class ConsulFormatTest {
         .containsOnlyKeys("templated policies of roles: Consul 1.10 does not support them");
   }
 
+  private static RecordBuilder instance(String node, String id, String service) {
+    return RecordBuilder.of("Node", node)
+        .with("Service", RecordBuilder.of("ID", id).with("Service", service));
+  }
+
+  @Test
+  void reportsAndOmitsInvalidNamesAndRowsThatCollide() throws IOException {
+    ConversionReport report =
+        restore(
+            file(
+                RecordType.REGISTER.number,
+                instance("host", "s", "db"),
+                instance("host", "ſ", "web"),
+                instance("host", "x", "db\0x"),
+                instance("hoſt", "y", "web"),
+                instance("host", "z", "DB")));
+
+    assertThat(store.snapshot().rows(CatalogTables.SERVICES).toList())
+        .map(service -> service.name())
+        .containsExactly("db", "DB");
+    assertThat(report.lostProtections())
+        .containsExactly(
+            "services \"host/ſ\": the name is another spelling of \"host/s\"",
+            "services \"host/x\": Invalid service name: contains the control character U+0000",
+            "nodes \"hoſt\": the name is another spelling of \"host\"");
+    assertThat(report.omitted())
+        .containsKey("the difference between service names: \"DB\", \"db\" are one name");
+  }
+
+  @Test
+  void reportsRulesThatGrantMoreThanInConsul() throws IOException {
+    String rules =
+        """
+        service_prefix "DB" { policy = "write" } service "db-1" { policy = "deny" }
+        node "a" { policy = "write" } node "ab" { policy = "deny" } node "AB" { policy = "deny" }
+        """;
+    RecordBuilder policy = RecordBuilder.of("ID", ID).with("Name", "p").with("Rules", rules);
+
+    assertThat(restore(file(RecordType.POLICY.number, policy)).lostProtections())
+        .containsExactly("the case of the rule service_prefix \"DB\": it also applies to \"db-1\"");
+  }
+
   @Test
   void namesTheInvalidRecordAndField() throws IOException {
     assertThatThrownBy(() -> restore(file(2, RecordBuilder.of("Key", "a").with("Flags", "x"))))

@@ -15,6 +15,7 @@ import org.consulkv.state.WatchSet;
 import org.consulkv.state.configentry.ConfigCommand.CompareAndSet;
 import org.consulkv.state.configentry.ConfigCommand.Delete;
 import org.consulkv.state.configentry.ConfigCommand.Set;
+import org.consulkv.state.configentry.ConfigOutcome.Conflict;
 import org.jspecify.annotations.Nullable;
 
 /// Applies commands on configuration entries: the only code that changes them.
@@ -48,9 +49,9 @@ public final class ConfigApply {
     if (before.isPresent() && before.get().data().equals(entry.data())) {
       return new ConfigOutcome.Stored();
     }
-    String error = validate(txn, entry.key(), entry);
-    if (!error.isEmpty()) {
-      return new Outcome.Failed(error);
+    Optional<Conflict> conflict = validate(txn, entry.key(), entry);
+    if (conflict.isPresent()) {
+      return conflict.get();
     }
     store(txn, entry);
     return new ConfigOutcome.Stored();
@@ -74,9 +75,9 @@ public final class ConfigApply {
   private static Outcome delete(Transaction txn, ConfigEntry.Key key) {
     Optional<ConfigEntry> entry = txn.first(ConfigTable.ID, key);
     if (entry.isPresent()) {
-      String error = validate(txn, key, null);
-      if (!error.isEmpty()) {
-        return new Outcome.Failed(error);
+      Optional<Conflict> conflict = validate(txn, key, null);
+      if (conflict.isPresent()) {
+        return conflict.get();
       }
       txn.remove(ConfigTable.TABLE, entry.get());
     }
@@ -86,18 +87,19 @@ public final class ConfigApply {
   /// Checks a change against the other entries.
   ///
   /// @param after the entry after the change; null if it is removed
-  /// @return the error; empty if the change is valid
-  private static String validate(StateView view, ConfigEntry.Key key, @Nullable ConfigEntry after) {
+  /// @return empty if the change is valid
+  private static Optional<Conflict> validate(
+      StateView view, ConfigEntry.Key key, @Nullable ConfigEntry after) {
     ConfigLookup entries = new ConfigLookup(view, WatchSet.NONE, key, after);
     return switch (key.kind()) {
-      case SERVICE_DEFAULTS, PROXY_DEFAULTS -> {
-        String error = new ServiceChainValidator(entries).validate(key.name());
-        yield error.isEmpty() ? new GatewayProtocolValidator(entries).validate() : error;
-      }
+      case SERVICE_DEFAULTS, PROXY_DEFAULTS ->
+          new ServiceChainValidator(entries)
+              .validate(key.name())
+              .or(new GatewayProtocolValidator(entries)::validate);
       case SERVICE_ROUTER, SERVICE_SPLITTER, SERVICE_RESOLVER ->
           new ServiceChainValidator(entries).validate(key.name());
       case INGRESS_GATEWAY -> new GatewayProtocolValidator(entries).validate();
-      default -> "";
+      default -> Optional.empty();
     };
   }
 }

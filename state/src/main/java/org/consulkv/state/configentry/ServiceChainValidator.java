@@ -4,6 +4,7 @@ import static org.consulkv.state.configentry.ConfigEntry.SERVICE_RESOLVER;
 import static org.consulkv.state.configentry.ConfigEntry.SERVICE_ROUTER;
 import static org.consulkv.state.configentry.ConfigEntry.SERVICE_SPLITTER;
 
+import com.google.errorprone.annotations.FormatMethod;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -12,11 +13,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.consulkv.base.text.FoldedName;
+import org.consulkv.state.configentry.ConfigOutcome.Conflict;
 import org.consulkv.state.configentry.ConfigValue.Fields;
 import org.jspecify.annotations.Nullable;
 
@@ -30,31 +34,26 @@ record ServiceChainValidator(ConfigLookup entries) {
   ///
   /// @param first the service that is checked first, so that an error is reported for it if
   ///   possible
-  String validate(String first) {
+  Optional<Conflict> validate(String first) {
     Set<String> services = new LinkedHashSet<>();
     services.add(first);
     for (String kind : List.of(SERVICE_ROUTER, SERVICE_SPLITTER, SERVICE_RESOLVER)) {
       entries.all(kind).forEach(entry -> services.add(entry.name()));
     }
     for (String service : services) {
-      String error = protocolError(service);
-      if (error.isEmpty()) {
-        error = splitError(service);
-      }
-      if (error.isEmpty()) {
-        error = redirectError(service);
-      }
-      if (error.isEmpty()) {
-        error = subsetError(service);
-      }
-      if (!error.isEmpty()) {
+      Optional<Conflict> error =
+          protocolError(service)
+              .or(() -> splitError(service))
+              .or(() -> redirectError(service))
+              .or(() -> subsetError(service));
+      if (error.isPresent()) {
         return error;
       }
     }
-    return "";
+    return Optional.empty();
   }
 
-  private String protocolError(String service) {
+  private Optional<Conflict> protocolError(String service) {
     String protocol = entries.protocol(service);
     var reached = new VisitQueue();
     reached.add(service);
@@ -68,8 +67,8 @@ record ServiceChainValidator(ConfigLookup entries) {
     }
     for (String next = reached.next(); next != null; next = reached.next()) {
       if (!entries.protocol(next).equals(protocol)) {
-        return String.format(
-            Locale.ROOT,
+        return conflict(
+            List.of(service, next),
             "discovery chain \"%s\" uses inconsistent protocols; service \"%s\" has \"%s\" which is"
                 + " not \"%s\"",
             service,
@@ -88,13 +87,18 @@ record ServiceChainValidator(ConfigLookup entries) {
       }
     }
     return needsHttp && !HTTP.contains(protocol)
-        ? String.format(
-            Locale.ROOT,
+        ? conflict(
+            List.of(service),
             "discovery chain \"%s\" uses a protocol \"%s\" that does not permit advanced routing or"
                 + " splitting behavior",
             service,
             protocol)
-        : "";
+        : Optional.empty();
+  }
+
+  @FormatMethod
+  private static Optional<Conflict> conflict(List<String> named, String format, Object... values) {
+    return Optional.of(new Conflict(String.format(Locale.ROOT, format, values), named));
   }
 
   /// The services to visit, each once.
@@ -115,7 +119,7 @@ record ServiceChainValidator(ConfigLookup entries) {
 
   /// A split to another service without a subset is split again by that service's splitter. No such
   /// chain may lead back to its start.
-  private String splitError(String service) {
+  private Optional<Conflict> splitError(String service) {
     Map<String, String> cameFrom = new TreeMap<>(FoldedName.ORDER);
     Queue<String> open = new ArrayDeque<>(List.of(service));
     for (String at = open.poll(); at != null; at = open.poll()) {
@@ -126,35 +130,36 @@ record ServiceChainValidator(ConfigLookup entries) {
           continue;
         }
         if (FoldedName.same(next, service)) {
-          return "detected circular reference: [" + path(cameFrom, service, at) + "]";
+          List<String> loop = path(cameFrom, service, at);
+          return conflict(loop, "detected circular reference: [%s]", String.join(" -> ", loop));
         }
         if (cameFrom.putIfAbsent(next, at) == null) {
           open.add(next);
         }
       }
     }
-    return "";
+    return Optional.empty();
   }
 
-  private static String path(Map<String, String> cameFrom, String first, String last) {
+  private static List<String> path(Map<String, String> cameFrom, String first, String last) {
     Deque<String> path = new ArrayDeque<>(List.of(first));
     for (String at = last; !at.equals(first); at = Objects.requireNonNull(cameFrom.get(at))) {
       path.addFirst(at);
     }
     path.addFirst(first);
-    return String.join(" -> ", path);
+    return List.copyOf(path);
   }
 
   private record Target(String service, String subset, String datacenter) {}
 
-  private String redirectError(String service) {
+  private Optional<Conflict> redirectError(String service) {
     Set<Target> path = new LinkedHashSet<>();
     Target target = new Target(service, "", "");
     while (path.add(target)) {
       Fields resolver = entries.data(SERVICE_RESOLVER, target.service());
       Fields redirect = resolver == null ? Fields.NONE : resolver.object("Redirect");
       if (redirect.fields().isEmpty()) {
-        return "";
+        return Optional.empty();
       }
       String next =
           redirect.text("Service").isEmpty()
@@ -168,19 +173,17 @@ record ServiceChainValidator(ConfigLookup entries) {
               redirect.text("ServiceSubset"),
               datacenter.isEmpty() ? target.datacenter() : datacenter);
       if (redirected.equals(target)) {
-        return "";
+        return Optional.empty();
       }
       target = redirected;
     }
-    return "detected circular resolver redirect: ["
-        + String.join(" -> ", path.stream().map(Target::service).toList())
-        + " -> "
-        + target.service()
-        + "]";
+    List<String> loop =
+        Stream.concat(path.stream(), Stream.of(target)).map(Target::service).toList();
+    return conflict(loop, "detected circular resolver redirect: [%s]", String.join(" -> ", loop));
   }
 
   /// An entry that refers to a subset of a service needs a resolver that defines it.
-  private String subsetError(String service) {
+  private Optional<Conflict> subsetError(String service) {
     List<Fields> references = new ArrayList<>();
     Fields router = entries.data(SERVICE_ROUTER, service);
     if (router != null) {
@@ -201,10 +204,13 @@ record ServiceChainValidator(ConfigLookup entries) {
       String target = reference.text("Service").isEmpty() ? service : reference.text("Service");
       Fields of = subset.isEmpty() ? null : entries.data(SERVICE_RESOLVER, target);
       if (!subset.isEmpty() && (of == null || !of.object("Subsets").has(subset))) {
-        return String.format(
-            Locale.ROOT, "service \"%s\" does not have a subset named \"%s\"", target, subset);
+        return conflict(
+            List.of(service, target),
+            "service \"%s\" does not have a subset named \"%s\"",
+            target,
+            subset);
       }
     }
-    return "";
+    return Optional.empty();
   }
 }

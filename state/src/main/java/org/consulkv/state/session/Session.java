@@ -70,7 +70,7 @@ public record Session(
   }
 
   /// The ids of all checks that it depends on.
-  List<String> dependencies() {
+  public List<String> dependencies() {
     List<String> ids = new ArrayList<>(checks);
     ids.addAll(nodeAndServiceChecks());
     return ids;

@@ -170,8 +170,8 @@ class ConfigApplyTest {
 
   private String failure(ConfigCommand command) {
     Outcome outcome = driver.apply(command);
-    assertThat(outcome).isInstanceOf(Outcome.Failed.class);
-    return ((Outcome.Failed) outcome).message();
+    assertThat(outcome).isInstanceOf(ConfigOutcome.Conflict.class);
+    return ((ConfigOutcome.Conflict) outcome).message();
   }
 
   private static Fields services(String list, String... names) {
