@@ -52,14 +52,6 @@
 
   <build>
     <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <!-- These tests mostly wait for elections and gossip. Processes, because agents share the logging of their JVM. -->
-          <forkCount>3</forkCount>
-        </configuration>
-      </plugin>
       <!-- target/dist is the unpacked distribution, which ./consul in the root directory runs. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
