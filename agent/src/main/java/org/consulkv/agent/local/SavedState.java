@@ -1,9 +1,10 @@
 package org.consulkv.agent.local;
 
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.consulkv.agent.local.SavedJson.Heartbeat;
+import org.consulkv.base.text.FoldedName;
 import org.consulkv.checks.CheckDefinition;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +21,7 @@ record SavedState(
   static final SavedState NONE = new SavedState(List.of(), List.of(), Map.of(), 0);
 
   static SavedState of(RegistrationFiles files, long nowSeconds) {
-    Map<String, Heartbeat> heartbeats = new HashMap<>();
+    Map<String, Heartbeat> heartbeats = new TreeMap<>(FoldedName.ORDER);
     files.heartbeats().forEach(heartbeat -> heartbeats.put(heartbeat.checkId(), heartbeat));
     return new SavedState(files.services(), files.checks(), heartbeats, nowSeconds);
   }

@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.consulkv.base.text.FoldedName;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
@@ -92,7 +93,7 @@ final class ClusterComparison {
   private final Client source;
   private final Client target;
   private final Terminal terminal;
-  private final Set<String> members = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+  private final Set<String> members = new TreeSet<>(FoldedName.ORDER);
   private long compared;
   private long differences;
 
@@ -162,9 +163,7 @@ final class ClusterComparison {
       }
       // Before Consul 1.9, intentions can spell the same destination in different cases.
       Map<String, JsonObject> entries =
-          kind.name().equals("intention")
-              ? new TreeMap<>(String.CASE_INSENSITIVE_ORDER)
-              : new TreeMap<>();
+          kind.name().equals("intention") ? new TreeMap<>(FoldedName.ORDER) : new TreeMap<>();
       var elements = new JsonElements(response.body());
       for (JsonObject entry = elements.next(); entry != null; entry = elements.next()) {
         if (!isSkipped(entry)) {
