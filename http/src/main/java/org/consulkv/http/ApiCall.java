@@ -420,7 +420,7 @@ public final class ApiCall implements RequestHandler {
 
   /// A response with the headers that all endpoints share.
   public Response reply(int status) {
-    return api.reply(status, settings());
+    return api.reply(status, settings()).reportsWrite(isWrite());
   }
 
   public void send(Response reply) {
@@ -430,16 +430,15 @@ public final class ApiCall implements RequestHandler {
     }
   }
 
-  /// Responds with status 200 and a JSON value.
+  /// Responds with status 200 and a JSON value. A long one is written again, on another thread.
   public void json(Json.Content content) {
     json(reply(200), content);
   }
 
   public void json(Response reply, Json.Content content) {
-    send(
-        reply
-            .headerLines(Headers.JSON)
-            .body(exchange().allocator(), 256, body -> Json.write(body, pretty(), content)));
+    boolean pretty = pretty();
+    reply.headerLines(Headers.JSON);
+    send(reply.body(exchange().allocator(), 256, out -> Json.write(out, pretty, content)));
   }
 
   /// Responds with status 200 and no body.

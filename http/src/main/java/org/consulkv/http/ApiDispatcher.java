@@ -9,11 +9,13 @@ import io.netty.handler.codec.http.HttpRequest;
 import java.net.SocketAddress;
 import java.util.Optional;
 import org.consulkv.agent.limit.RequestLimiter;
+import org.consulkv.base.text.Quoting;
 import org.consulkv.http.access.AccessControl;
 import org.consulkv.http.audit.AuditLog;
 import org.consulkv.http.forward.RequestOrigin;
 import org.consulkv.http.forward.ResponseSettings;
 import org.consulkv.http.listener.Exchange;
+import org.consulkv.http.listener.HttpLimits;
 import org.consulkv.http.listener.RequestHandler;
 import org.consulkv.http.listener.RequestHandlers;
 import org.consulkv.http.listener.Response;
@@ -107,7 +109,10 @@ public final class ApiDispatcher implements RequestHandlers {
           .header(Headers.LAST_CONTACT, 0)
           .headerLines(Headers.QUERY_BACKEND);
     }
-    String message = error.getMessage() == null ? "" : error.getMessage();
+    String message =
+        error.getMessage() == null
+            ? ""
+            : Quoting.abbreviate(error.getMessage(), HttpLimits.MESSAGE_CHARS);
     return reply.header(Response.CONTENT_TYPE, Response.PLAIN_TEXT).body(message.getBytes(UTF_8));
   }
 

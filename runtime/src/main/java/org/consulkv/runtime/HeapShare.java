@@ -6,6 +6,8 @@ public enum HeapShare {
   /// Requests, frames and streams that have not arrived completely.
   INPUT(8, Long.MAX_VALUE),
 
+  /// Responses that are being sent. With their buffers outside the heap they may use twice as much.
+  OUTPUT(16, Long.MAX_VALUE),
   /// Commands that wait to be written to the log.
   LOG_QUEUE(16, 128L << 20),
 
@@ -16,7 +18,7 @@ public enum HeapShare {
   CHANGE_LOG(128, 16L << 20),
 
   /// Encoded responses to reads, with their queries.
-  ANSWERS(16, 64L << 20),
+  ANSWERS(32, 64L << 20),
 
   /// An encoded response that is shared by coalesced blocking queries. Longer ones are encoded for
   /// each client.
@@ -26,7 +28,7 @@ public enum HeapShare {
   QUESTIONS_ASKED(64, 16L << 20),
 
   /// Long blocking queries.
-  BLOCKING_QUERIES(16, Long.MAX_VALUE),
+  BLOCKING_QUERIES(32, Long.MAX_VALUE),
 
   /// Responses of servers that a client agent caches.
   AGENT_CACHE(32, 64L << 20),

@@ -78,6 +78,11 @@ public final class Snapshot extends StateView {
     return tables[table.number()].lastIndex;
   }
 
+  @Override
+  public StateView frozen() {
+    return this;
+  }
+
   /// Checksum of everything that queries can return. Equal on all servers at the same index.
   public long checksum() {
     return RowHasher.mix(hash, restoreIndex);

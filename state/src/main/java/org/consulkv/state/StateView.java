@@ -22,6 +22,9 @@ public abstract sealed class StateView permits Snapshot, Transaction {
   /// The index of the last change to the table; 0 if there was none.
   public abstract long lastIndex(Table<?> table);
 
+  /// The rows as they are now, for any thread to read later. Nothing is copied.
+  public abstract StateView frozen();
+
   abstract <T> RadixTree<T> tree(Index<T, ?> index);
 
   /// The row with this key in a unique index.

@@ -23,6 +23,10 @@ public final class Store implements StateMachine<Outcome> {
 
   private static final long DEFAULT_CHANGE_LIMIT_BYTES = 16L << 20;
 
+  /// The commands of a log entry are published together until they have made this many changes. So
+  /// the memory of an entry is that of its largest command, not that of all.
+  private static final int MAX_PENDING_CHANGES = 16_384;
+
   private final ChangeLog changes;
   private final ChecksumHistory checksums = new ChecksumHistory();
   private final RowHasher hasher = new RowHasher();
@@ -106,6 +110,10 @@ public final class Store implements StateMachine<Outcome> {
     List<Outcome> outcomes = new ArrayList<>(commands.size());
     Transaction txn = new Transaction(current, hasher);
     for (Bytes encoded : commands) {
+      if (txn.pendingChanges() > MAX_PENDING_CHANGES) {
+        publish(txn);
+        txn = new Transaction(current, hasher);
+      }
       outcomes.add(apply(txn, CommandCodec.decode(encoded)));
     }
     publish(txn);

@@ -49,8 +49,8 @@ final class TableEdit<T> {
     removeFromSecondaryIndexes(primaryKey, row);
   }
 
-  List<T> removePrefix(Bytes prefix) {
-    List<T> rows = edits.getFirst().removePrefix(prefix);
+  Iterable<T> removePrefix(Bytes prefix) {
+    Iterable<T> rows = edits.getFirst().removePrefix(prefix);
     if (edits.size() > 1) {
       for (T row : rows) {
         removeFromSecondaryIndexes(table.primaryKey(row), row);

@@ -1,7 +1,6 @@
 package org.consulkv.state;
 
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.ObjLongConsumer;
@@ -18,7 +17,11 @@ public final class Transaction extends StateView {
   private final Snapshot base;
   private final RowHasher hasher;
   private final @Nullable TableEdit<?>[] tables;
-  private final List<Change> changes = new ArrayList<>();
+  private final ChangeList changes = new ChangeList();
+
+  /// The position of the current command's first change.
+  private int commandStart;
+
   private int version;
   private long index;
   private long restoreIndex;
@@ -46,6 +49,7 @@ public final class Transaction extends StateView {
   /// Takes the next index for the next command.
   void beginCommand() {
     index++;
+    commandStart = changes.size();
   }
 
   /// Raises the state's version, whose rules apply to all later commands.
@@ -113,29 +117,40 @@ public final class Transaction extends StateView {
     changes.add(new Change(index, table, primaryKey, row, null));
   }
 
-  /// Removes the rows whose primary key starts with the prefix and returns them in order.
-  public <T> List<T> removePrefix(Table<T> table, Bytes prefix) {
+  /// Removes the rows whose primary key starts with the prefix, and returns whether there were any.
+  public <T> boolean removePrefix(Table<T> table, Bytes prefix) {
     TableEdit<T> edit = editOf(table);
-    List<T> rows = edit.removePrefix(prefix);
-    for (T row : rows) {
-      changes.add(new Change(index, table, table.primaryKey(row), row, null));
+    Iterable<T> rows = edit.removePrefix(prefix);
+    if (!rows.iterator().hasNext()) {
+      return false;
     }
-    if (!rows.isEmpty()) {
-      edit.lastIndex = index;
-    }
-    return rows;
+    changes.addRemoval(index, table, rows);
+    edit.lastIndex = index;
+    return true;
   }
 
   /// The changes that the current command has made to a table so far, in order.
-  public List<Change> changesOfCommand(Table<?> table) {
-    List<Change> found = new ArrayList<>(1);
-    for (int i = changes.size() - 1; i >= 0 && changes.get(i).index() == index; i--) {
-      if (changes.get(i).table() == table) {
-        found.add(changes.get(i));
-      }
+  public Iterable<Change> changesOfCommand(Table<?> table) {
+    return changes.since(commandStart, table);
+  }
+
+  /// The number of single changes that are kept until the commit.
+  int pendingChanges() {
+    return changes.size();
+  }
+
+  @Override
+  public StateView frozen() {
+    return new Snapshot(version, index, restoreIndex, 0, tableStates());
+  }
+
+  private Snapshot.TableState[] tableStates() {
+    Snapshot.TableState[] states = new Snapshot.TableState[tables.length];
+    for (int t = 0; t < states.length; t++) {
+      TableEdit<?> edit = tables[t];
+      states[t] = edit == null ? base.state(t) : edit.commit();
     }
-    Collections.reverse(found);
-    return found;
+    return states;
   }
 
   /// Marks the present state, for a command that may have to be undone.
@@ -147,7 +162,7 @@ public final class Transaction extends StateView {
       savepoint.undo.add(edit == null ? () -> tables[number] = null : edit.savepoint());
     }
     int size = changes.size();
-    savepoint.undo.add(() -> changes.subList(size, changes.size()).clear());
+    savepoint.undo.add(() -> changes.truncate(size));
     return savepoint;
   }
 
@@ -180,7 +195,8 @@ public final class Transaction extends StateView {
     hash = 0;
     loadedBytes = 0;
     image.load(this);
-    changes.clear();
+    changes.truncate(0);
+    commandStart = 0;
     replaced = true;
   }
 
@@ -204,37 +220,27 @@ public final class Transaction extends StateView {
   ///
   /// @param before their memory before it
   long bytes(long before) {
-    long bytes = replaced ? loadedBytes : before;
-    for (Change change : changes) {
-      bytes += change.addedBytes();
-    }
-    return bytes;
+    long[] bytes = {replaced ? loadedBytes : before};
+    changes.forEach(change -> bytes[0] += change.addedBytes());
+    return bytes[0];
   }
 
   /// Passes each change and its [Change#retainedBytes] to the consumer, in order.
   void eachChange(ObjLongConsumer<Change> consumer) {
-    for (Change change : changes) {
-      consumer.accept(change, change.retainedBytes());
-    }
+    changes.forEach(change -> consumer.accept(change, change.retainedBytes()));
   }
 
   /// Returns the state after all commands. The caller publishes it.
   Snapshot commit() {
-    Snapshot.TableState[] states = new Snapshot.TableState[tables.length];
-    long sum = hash;
-    for (int t = 0; t < states.length; t++) {
+    long[] sum = {hash};
+    for (int t = 0; t < tables.length; t++) {
       TableEdit<?> edit = tables[t];
-      if (edit == null) {
-        states[t] = base.state(t);
-      } else {
-        states[t] = edit.commit();
-        sum += hash(t, edit.lastIndex) - (replaced ? 0 : hash(t, base.state(t).lastIndex));
+      if (edit != null) {
+        sum[0] += hash(t, edit.lastIndex) - (replaced ? 0 : hash(t, base.state(t).lastIndex));
       }
     }
-    for (Change change : changes) {
-      sum += change.hashDifference(hasher);
-    }
-    return new Snapshot(version, index, restoreIndex, sum, states);
+    changes.forEach(change -> sum[0] += change.hashDifference(hasher));
+    return new Snapshot(version, index, restoreIndex, sum[0], tableStates());
   }
 
   private static long hash(int table, long lastIndex) {

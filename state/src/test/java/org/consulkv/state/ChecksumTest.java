@@ -12,11 +12,13 @@ import org.consulkv.state.codec.CommandGen;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvCommand;
 import org.consulkv.state.kv.KvGen;
+import org.consulkv.state.kv.KvQueries;
 import org.consulkv.state.restore.RestoreCommand.Begin;
 import org.consulkv.state.restore.RestoreCommand.Chunk;
 import org.consulkv.state.restore.RestoreCommand.Commit;
 import org.consulkv.state.session.Session.Behavior;
 import org.consulkv.state.session.SessionCommand;
+import org.consulkv.state.txn.TxnOutcome;
 import org.consulkv.testkit.seed.Gen;
 import org.consulkv.testkit.seed.SeededTest;
 import org.junit.jupiter.api.Test;
@@ -125,6 +127,25 @@ class ChecksumTest {
     for (Command command : commands) {
       entry.add(CommandCodec.encode(command));
     }
-    assertThat(other.store.apply(entry)).isEqualTo(one.store.apply(entry));
+    assertThat(listed(other.store.apply(entry))).isEqualTo(listed(one.store.apply(entry)));
+  }
+
+  /// Replaces the trees in the outcomes of transactions by their entries.
+  private static List<Object> listed(List<Outcome> outcomes) {
+    List<Object> listed = new ArrayList<>();
+    for (Outcome outcome : outcomes) {
+      if (outcome instanceof TxnOutcome.Committed(var items, var succeeded)) {
+        listed.add(String.valueOf(succeeded));
+        for (TxnOutcome.Item item : items) {
+          listed.add(
+              item instanceof TxnOutcome.KvTree tree
+                  ? KvQueries.list(tree.state(), WatchSet.NONE, tree.prefix()).value()
+                  : item);
+        }
+      } else {
+        listed.add(outcome);
+      }
+    }
+    return listed;
   }
 }

@@ -42,4 +42,9 @@ public final class Quoting {
   private static boolean isEscapedInJson(char c) {
     return c < ' ' || c == '<' || c == '>' || c == '&' || c == '\u2028' || c == '\u2029';
   }
+
+  /// Cuts a text after so many characters, and marks the cut with `...`.
+  public static String abbreviate(String text, int maxChars) {
+    return text.length() <= maxChars ? text : text.substring(0, maxChars) + "...";
+  }
 }

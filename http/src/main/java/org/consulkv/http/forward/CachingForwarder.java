@@ -64,7 +64,7 @@ final class CachingForwarder {
     }
   }
 
-  /// An error response, which is not cached.
+  /// An error response, or one that is too long. Neither is cached.
   private static final class ErrorResponseException extends RuntimeException {
     private final transient ForwardedResponse answer;
 
@@ -171,7 +171,7 @@ final class CachingForwarder {
     if (answer.status() == FORBIDDEN) {
       throw new ForbiddenException(answer);
     }
-    if (answer.status() != OK) {
+    if (answer.status() != OK || answer.isLong()) {
       throw new ErrorResponseException(answer);
     }
     StringBuilder lines = new StringBuilder(answer.lines().length());
@@ -216,6 +216,12 @@ final class CachingForwarder {
     return kept.hit()
         ? reply.headerLines(Headers.CACHE_HIT).header(Headers.AGE, kept.age().toSeconds())
         : reply.headerLines(Headers.CACHE_MISS);
+  }
+
+  /// Whether the request failed because its response is too long to be cached.
+  static boolean isTooLong(Throwable failure) {
+    return AsyncErrors.cause(failure) instanceof ErrorResponseException error
+        && error.answer.isLong();
   }
 
   /// The error response of the other agent, if that is why the request failed.

@@ -7,11 +7,13 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import org.consulkv.http.listener.Exchange;
 import org.consulkv.http.listener.PendingResponse;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.listener.ResponseStream;
 import org.consulkv.runtime.Bytes;
+import org.consulkv.runtime.HeapShare;
 import org.consulkv.runtime.MemoryBudget;
 import org.consulkv.runtime.rpc.RequestGate;
 import org.consulkv.runtime.rpc.RpcException;
@@ -24,6 +26,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threading: its event loop, except [#send].
 final class ForwardedExchange implements Exchange {
+  /// A long response in one message is copied several times, so one is encoded at a time.
+  private static final Semaphore ENCODING = new Semaphore(1, true);
+
+  private static final long MAX_WHOLE_BYTES = Math.min(HeapShare.OUTPUT.bytes() / 4, 32L << 20);
+
   private final ForwardedRequest request;
   private final EventLoop loop;
   private final ReadYourWrites readYourWrites;
@@ -124,21 +131,40 @@ final class ForwardedExchange implements Exchange {
     }
     if (!reply.isLong()) {
       answer.complete(ForwardedResponse.of(reply, readYourWrites.applied()).encoded());
-    } else if (returnForStreaming()) {
+    } else if (!reply.reportsWrite() && returnForStreaming()) {
       reply.release();
     } else {
       Thread.startVirtualThread(() -> sendWhole(reply));
     }
   }
 
-  /// Sends a long response in one message, for caches and for agents of releases that do not
-  /// support streams.
+  /// Sends a long response in one message: for caches, and after a write, which must not be
+  /// repeated.
   private void sendWhole(Response reply) {
+    ENCODING.acquireUninterruptibly();
     try {
-      answer.complete(ForwardedResponse.of(reply, readYourWrites.applied()).encoded());
+      answer.complete(
+          reply
+              .takeBody(MAX_WHOLE_BYTES)
+              .map(body -> ForwardedResponse.of(reply, body, readYourWrites.applied()))
+              .orElseGet(() -> tooLong(reply))
+              .encoded());
     } catch (RuntimeException e) {
       answer.completeExceptionally(e);
+    } finally {
+      ENCODING.release();
     }
+  }
+
+  private ForwardedResponse tooLong(Response reply) {
+    if (!reply.reportsWrite()) {
+      return ForwardedResponse.LONG;
+    }
+    String message =
+        "the request was executed with status "
+            + reply.status()
+            + ", but its response is too long to be forwarded";
+    return ForwardedResponse.of(Response.text(500, message), readYourWrites.applied());
   }
 
   @Override

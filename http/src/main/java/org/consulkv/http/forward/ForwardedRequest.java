@@ -52,6 +52,10 @@ public record ForwardedRequest(
         method, withoutWaiting(target), headers, body, bodyLength, origin, acceptsStream);
   }
 
+  ForwardedRequest withBody(Bytes other) {
+    return new ForwardedRequest(method, target, headers, other, bodyLength, origin, acceptsStream);
+  }
+
   /// The path and query without the parameters of a blocking query.
   static String withoutWaiting(String target) {
     int query = target.indexOf('?') + 1;

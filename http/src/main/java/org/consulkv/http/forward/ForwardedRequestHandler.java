@@ -13,6 +13,7 @@ import org.consulkv.http.ApiDispatcher;
 import org.consulkv.http.listener.Exchange;
 import org.consulkv.http.listener.Response;
 import org.consulkv.runtime.Bytes;
+import org.consulkv.runtime.MemoryBudget;
 import org.consulkv.runtime.rpc.RequestGate;
 import org.consulkv.runtime.rpc.RpcException;
 import org.consulkv.runtime.rpc.RpcMethods;
@@ -54,9 +55,32 @@ public final class ForwardedRequestHandler {
   private void answer(InputStream from, OutputStream to) throws IOException {
     ForwardedRequest request = head(from);
     ApiCall call = open(request);
-    ForwardedStreamExchange exchange = new ForwardedStreamExchange(request, loops.get(), from, to);
-    exchange.loop().execute(() -> handle(call, exchange));
-    exchange.await();
+    MemoryBudget.Transfer memory = MemoryBudget.INPUT.begin(Thread.currentThread()::interrupt);
+    try {
+      Bytes body = call.streamsBody() ? Bytes.EMPTY : body(from, request, call, memory);
+      var exchange =
+          new ForwardedStreamExchange(request.withBody(body), loops.get(), from, to, memory);
+      exchange.loop().execute(() -> handle(call, exchange));
+      exchange.await(readYourWrites);
+    } finally {
+      memory.end();
+    }
+  }
+
+  /// Reads the body that follows the head, unless it exceeds the limit of its route.
+  private static Bytes body(
+      InputStream from, ForwardedRequest request, ApiCall call, MemoryBudget.Transfer memory)
+      throws IOException {
+    long length = request.bodyLength();
+    if (length <= 0 || length > call.bodyLimit()) {
+      return Bytes.EMPTY;
+    }
+    if (!memory.progress(length, length)) {
+      throw new RpcException(REFUSED, "unfinished requests use too much memory");
+    }
+    byte[] body = from.readNBytes((int) length);
+    memory.complete();
+    return Bytes.owning(body);
   }
 
   private static ForwardedRequest head(InputStream from) {

@@ -12,7 +12,7 @@ import org.consulkv.state.codec.ProtobufFields;
 /// @param lines header lines, each with its line end
 /// @param applied index of the last log entry that the answering server had applied
 /// @param isLong whether the response is too long for a message: the request must be repeated as a
-///   stream. Only sent to agents that support this
+///   stream
 public record ForwardedResponse(int status, Bytes lines, Bytes body, long applied, boolean isLong) {
   static final ForwardedResponse LONG =
       new ForwardedResponse(200, Bytes.EMPTY, Bytes.EMPTY, 0, true);
@@ -29,8 +29,12 @@ public record ForwardedResponse(int status, Bytes lines, Bytes body, long applie
 
   /// Takes the response's content and releases it.
   static ForwardedResponse of(Response reply, long applied) {
+    return of(reply, reply.takeBody(), applied);
+  }
+
+  static ForwardedResponse of(Response reply, byte[] body, long applied) {
     return new ForwardedResponse(
-        reply.status(), Bytes.owning(reply.lines()), Bytes.owning(reply.takeBody()), applied);
+        reply.status(), Bytes.owning(reply.lines()), Bytes.owning(body), applied);
   }
 
   Bytes encoded() {

@@ -14,7 +14,7 @@ import org.consulkv.http.listener.HttpLimits;
 import org.consulkv.http.listener.PendingResponse;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.listener.ResponseStream;
-import org.consulkv.runtime.Bytes;
+import org.consulkv.runtime.MemoryBudget;
 import org.consulkv.runtime.rpc.RpcException;
 import org.consulkv.runtime.rpc.RpcException.Reason;
 
@@ -27,10 +27,17 @@ final class ForwardedStreamExchange implements Exchange {
   private final EventLoop loop;
   private final InputStream body;
   private final OutputStream out;
+  private final MemoryBudget.Transfer memory;
   private final CompletableFuture<Response> answer = new CompletableFuture<>();
 
+  /// @param memory counts the request until it is answered
   ForwardedStreamExchange(
-      ForwardedRequest request, EventLoop loop, InputStream body, OutputStream out) {
+      ForwardedRequest request,
+      EventLoop loop,
+      InputStream body,
+      OutputStream out,
+      MemoryBudget.Transfer memory) {
+    this.memory = memory;
     this.request = request;
     this.loop = loop;
     this.body = body;
@@ -41,7 +48,7 @@ final class ForwardedStreamExchange implements Exchange {
   ///
   /// @throws IOException if the connection fails
   /// @throws RpcException if the request must be sent to another agent
-  void await() throws IOException {
+  void await(ReadYourWrites readYourWrites) throws IOException {
     Response reply;
     try {
       reply = answer.join();
@@ -50,17 +57,13 @@ final class ForwardedStreamExchange implements Exchange {
     }
     try {
       var pieces = new BufferedOutputStream(out, HttpLimits.PIECE_BYTES);
-      pieces.write(LengthPrefixed.of(headOf(reply)).shared());
+      var head = ForwardedResponse.of(reply, new byte[0], readYourWrites.applied());
+      pieces.write(LengthPrefixed.of(head.encoded()).shared());
       reply.writeBodyTo(pieces);
       pieces.flush();
     } finally {
       reply.release();
     }
-  }
-
-  private static Bytes headOf(Response reply) {
-    return new ForwardedResponse(reply.status(), Bytes.owning(reply.lines()), Bytes.EMPTY, 0)
-        .encoded();
   }
 
   @Override
@@ -80,17 +83,17 @@ final class ForwardedStreamExchange implements Exchange {
 
   @Override
   public byte[] body() {
-    return new byte[0];
+    return request.body().shared();
   }
 
   @Override
   public long bodyLength() {
-    return 0;
+    return request.bodyLength();
   }
 
   @Override
   public boolean reserve(long bytes) {
-    return true; // there is no buffered body
+    return bytes <= MemoryBudget.SMALL_BYTES || memory.reserve(bytes);
   }
 
   @Override
@@ -100,6 +103,7 @@ final class ForwardedStreamExchange implements Exchange {
 
   @Override
   public void send(Response reply) {
+    memory.end();
     if (!answer.complete(reply)) {
       reply.release();
     }

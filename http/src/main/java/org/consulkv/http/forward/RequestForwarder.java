@@ -3,6 +3,7 @@ package org.consulkv.http.forward;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import org.consulkv.agent.cache.CacheLimits;
 import org.consulkv.agent.router.RoutedCall;
 import org.consulkv.agent.router.Router;
@@ -16,6 +17,7 @@ import org.consulkv.runtime.HeapShare;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;
 import org.consulkv.server.Server;
+import org.jspecify.annotations.Nullable;
 
 /// Forwards requests to other agents and relays their responses.
 ///
@@ -49,7 +51,7 @@ public final class RequestForwarder {
     this.server = server.isPresent();
     this.timeouts = timeouts;
     readYourWrites = new ReadYourWrites(server);
-    streams = new StreamingForwarder(router, mayBlock);
+    streams = new StreamingForwarder(router, readYourWrites, mayBlock);
     caching = new CachingForwarder(router, timeouts, CacheLimits.of(cache, HeapShare.AGENT_CACHE));
   }
 
@@ -95,32 +97,33 @@ public final class RequestForwarder {
 
   /// Forwards the request to any server of this datacenter.
   public void toServer(ApiCall call) {
-    if (streams(call)) {
-      streams.send(call, router.anyServer(), request(call, false));
-    } else if (caching.handles(call)) {
-      relayed(call, caching.forward(call, router::toServer), CachingForwarder::relay);
-    } else {
-      relayed(call, router.toServer(routedCall(call, false)), relayFrom(router.anyServer()));
-    }
+    toAnyServer(call, router.anyServer(), router::toServer);
   }
 
   /// Forwards the request to any server of another datacenter.
   public void toDatacenter(ApiCall call, String datacenter) {
-    if (refuseLoop(call)) {
+    if (!refuseLoop(call)) {
+      toAnyServer(
+          call,
+          new Destination.Datacenter(datacenter),
+          routedCall -> router.toDatacenter(datacenter, routedCall));
+    }
+  }
+
+  private void toAnyServer(
+      ApiCall call,
+      Destination destination,
+      Function<RoutedCall, CompletableFuture<Bytes>> sender) {
+    if (streams(call)) {
+      streams.send(call, destination, request(call, false));
       return;
     }
-    if (streams(call)) {
-      streams.send(call, new Destination.Datacenter(datacenter), request(call, false));
-    } else if (caching.handles(call)) {
-      relayed(
-          call,
-          caching.forward(call, routedCall -> router.toDatacenter(datacenter, routedCall)),
-          CachingForwarder::relay);
+    Runnable uncached =
+        () -> relayed(call, sender.apply(routedCall(call, false)), relayFrom(destination), null);
+    if (caching.handles(call)) {
+      relayed(call, caching.forward(call, sender), CachingForwarder::relay, uncached);
     } else {
-      relayed(
-          call,
-          router.toDatacenter(datacenter, routedCall(call, false)),
-          relayFrom(new Destination.Datacenter(datacenter)));
+      uncached.run();
     }
   }
 
@@ -175,14 +178,18 @@ public final class RequestForwarder {
     void send(ApiCall call, T answer);
   }
 
-  private static <T> void relayed(ApiCall call, CompletableFuture<T> answer, Relay<T> relay) {
+  /// @param uncached forwards the request again if its response is too long for the cache
+  private static <T> void relayed(
+      ApiCall call, CompletableFuture<T> answer, Relay<T> relay, @Nullable Runnable uncached) {
     cancelOnDisconnect(call, answer);
     var _ =
         answer.whenComplete((found, failure) -> {
           if (answer.isCancelled()) {
             return; // the client has disconnected
           }
-          if (failure != null) {
+          if (failure != null && uncached != null && CachingForwarder.isTooLong(failure)) {
+            call.exchange().loop().execute(uncached);
+          } else if (failure != null) {
             CachingForwarder.refusal(failure)
                 .ifPresentOrElse(call::send, () -> call.sendError(failure));
           } else {

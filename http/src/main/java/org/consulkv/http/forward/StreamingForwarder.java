@@ -12,6 +12,7 @@ import org.consulkv.agent.router.Router.Destination;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.Route;
 import org.consulkv.http.listener.Response;
+import org.consulkv.runtime.Bytes;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;
 
@@ -27,28 +28,30 @@ final class StreamingForwarder {
   private static final int MESSAGE_BYTES = 1 << 20;
 
   private final Router router;
+  private final ReadYourWrites readYourWrites;
   private final Executor mayBlock;
   private final Semaphore permits = new Semaphore(MAX_CONCURRENT, true);
 
-  StreamingForwarder(Router router, Executor mayBlock) {
+  StreamingForwarder(Router router, ReadYourWrites readYourWrites, Executor mayBlock) {
+    this.readYourWrites = readYourWrites;
     this.router = router;
     this.mayBlock = mayBlock;
   }
 
   void send(ApiCall call, Destination place, ForwardedRequest request) {
-    InputStream head = new ByteArrayInputStream(LengthPrefixed.of(request.encoded()).shared());
-    boolean uploads = call.methodName().equals("PUT");
+    Bytes head = LengthPrefixed.of(request.withBody(Bytes.EMPTY).encoded());
+    InputStream known = new ByteArrayInputStream(head.concat(request.body()).shared());
     InputStream whole =
-        uploads ? new SequenceInputStream(head, call.exchange().bodyStream()) : head;
+        call.streamsBody() ? new SequenceInputStream(known, call.exchange().bodyStream()) : known;
     mayBlock.execute(() -> relay(call, place, whole));
   }
 
-  /// @param whole the request with its body; repeatable if there is no body
+  /// @param whole the request with its body; repeatable unless the body is streamed
   private void relay(ApiCall call, Destination place, InputStream whole) {
     try (whole) {
       StreamedResponse answer = new StreamedResponse(place, whole);
       try {
-        call.send(answer.reply(call));
+        call.send(answer.reply(call, place));
       } catch (IOException | RuntimeException e) {
         answer.close();
         throw e;
@@ -80,10 +83,13 @@ final class StreamingForwarder {
     }
 
     /// The response to the client, which closes this when it is released.
-    Response reply(ApiCall call) throws IOException {
+    Response reply(ApiCall call, Destination place) throws IOException {
       ForwardedResponse head = ForwardedResponse.decode(LengthPrefixed.read(in));
-      if (call.methodName().equals("GET") && head.status() == 200) {
-        Response reply = head.reply().longBody(this);
+      if (call.isWrite() && place instanceof Destination.Leader) {
+        readYourWrites.reached(head.applied()).join();
+      }
+      if (!call.streamsBody() && head.status() == 200) {
+        Response reply = head.reply().reportsWrite(call.isWrite()).longBody(this);
         return call.route().has(Route.Trait.STREAMS_BODY) ? reply.uncompressed() : reply;
       }
       byte[] message = in.readNBytes(MESSAGE_BYTES);

@@ -5,8 +5,6 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.util.DefaultIndenter;
 import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
 import com.fasterxml.jackson.core.util.Separators;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufOutputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -44,10 +42,6 @@ public final class Json {
     return new DefaultPrettyPrinter(separators)
         .withArrayIndenter(INDENT)
         .withObjectIndenter(INDENT);
-  }
-
-  public static void write(ByteBuf target, boolean pretty, Content content) {
-    inMemory(new ByteBufOutputStream(target), pretty, content);
   }
 
   public static byte[] bytes(boolean pretty, Content content) {

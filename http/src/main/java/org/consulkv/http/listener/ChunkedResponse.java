@@ -31,7 +31,8 @@ final class ChunkedResponse implements ResponseStream {
   private final boolean chunks;
   private final Runnable ended;
   private final Duration stalledClient;
-  private final Semaphore room = new Semaphore(HttpLimits.STREAMED_BYTES);
+  private final Semaphore offerRoom = new Semaphore(HttpLimits.STREAMED_BYTES);
+  private final Semaphore pieceRoom = new Semaphore(HttpLimits.AHEAD_BYTES);
   private volatile boolean closed;
 
   /// @param chunks false for HTTP/1.0
@@ -46,10 +47,10 @@ final class ChunkedResponse implements ResponseStream {
 
   @Override
   public boolean offer(byte[] bytes) {
-    if (closed || bytes.length == 0 || !room.tryAcquire(permits(bytes.length))) {
+    if (closed || bytes.length == 0 || !offerRoom.tryAcquire(permits(bytes.length))) {
       return false;
     }
-    transmit(bytes, bytes.length);
+    transmit(bytes, offerRoom);
     return true;
   }
 
@@ -90,9 +91,24 @@ final class ChunkedResponse implements ResponseStream {
   }
 
   private static void compress(Response reply, OutputStream out) throws IOException {
-    var gzip = new GZIPOutputStream(out, GZIP_BYTES);
-    reply.writeBodyTo(gzip);
-    gzip.finish();
+    var gzip = new Compression(out);
+    try {
+      reply.writeBodyTo(gzip);
+      gzip.finish();
+    } finally {
+      gzip.free();
+    }
+  }
+
+  /// Can free its memory outside the heap without writing, which `close` would do.
+  private static final class Compression extends GZIPOutputStream {
+    Compression(OutputStream out) throws IOException {
+      super(out, GZIP_BYTES);
+    }
+
+    void free() {
+      def.end();
+    }
   }
 
   private void abort() {
@@ -124,16 +140,16 @@ final class ChunkedResponse implements ResponseStream {
       if (closed) {
         throw new IOException("the client closed the connection before the response was complete");
       }
-      transmit(piece, piece.length);
+      transmit(piece, pieceRoom);
     }
   }
 
   /// No other thread acquires permits at this time, so their number only grows while the client
   /// reads.
   private void awaitRoom(int bytes) throws IOException, InterruptedException {
-    int before = room.availablePermits();
-    while (!room.tryAcquire(bytes, stalledClient.toNanos(), TimeUnit.NANOSECONDS)) {
-      int now = room.availablePermits();
+    int before = pieceRoom.availablePermits();
+    while (!pieceRoom.tryAcquire(bytes, stalledClient.toNanos(), TimeUnit.NANOSECONDS)) {
+      int now = pieceRoom.availablePermits();
       if (now == before) {
         throw new IOException("the client read nothing for " + stalledClient.toSeconds() + " s");
       }
@@ -145,11 +161,12 @@ final class ChunkedResponse implements ResponseStream {
     return Math.min(length, HttpLimits.STREAMED_BYTES);
   }
 
-  private void transmit(byte[] bytes, int length) {
-    channel.eventLoop().execute(() -> writeChunk(bytes, length));
+  private void transmit(byte[] bytes, Semaphore room) {
+    channel.eventLoop().execute(() -> writeChunk(bytes, room));
   }
 
-  private void writeChunk(byte[] bytes, int length) {
+  private void writeChunk(byte[] bytes, Semaphore room) {
+    int length = bytes.length;
     if (!channel.isActive()) {
       onDisconnect();
       room.release(permits(length));

@@ -28,6 +28,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
   private final Channel channel;
   private final ChannelControl control;
   private final TimeSlice slice;
+  private final UnsentOutput unsent;
   private final RequestDecoder decoder;
 
   /// The request that is being answered, or is next.
@@ -54,6 +55,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     this.channel = channel;
     control = new ChannelControl(channel);
     slice = new TimeSlice(channel, this::resume);
+    unsent = new UnsentOutput(channel);
     decoder = new RequestDecoder(decoding, this, listener.headerTimeout());
   }
 
@@ -255,6 +257,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
       reply.release();
       return;
     }
+    if (exchange.acceptsGzip()) {
+      reply.compressElsewhereIfLong();
+    }
     if (reply.isLong()) {
       exchange.sendInPieces(reply);
       return;
@@ -342,6 +347,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelWritabilityChanged(ChannelHandlerContext context) {
+    unsent.update();
     if (channel.isWritable()) {
       handleRequests();
     }
@@ -369,6 +375,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
   @Override
   public void channelInactive(ChannelHandlerContext context) {
     listener.remove(this);
+    unsent.update();
     ClientExchange exchange = current;
     current = null;
     queue.clear();

@@ -32,14 +32,20 @@ public final class HttpLimits {
   /// Query parameters of one request.
   public static final int QUERY_PARAMETERS = 1000;
 
-  /// Bytes of a streamed body that are buffered between the event loop and the reader or writer.
+  /// Bytes of a streamed request body, or of an endless response, that are buffered.
   public static final int STREAMED_BYTES = 1 << 20;
 
-  /// Response bodies of reads above this size are streamed.
+  /// Response bodies above this size are streamed.
   public static final int WHOLE_ANSWER_BYTES = 1 << 20;
 
   /// Streamed response bodies are sent in pieces of this size.
   public static final int PIECE_BYTES = 64 * 1024;
+
+  /// Bytes of a streamed response body that are written before the socket has taken them.
+  public static final int AHEAD_BYTES = 2 * PIECE_BYTES;
+
+  /// Error messages can quote the request or stored data, and are cut after so many characters.
+  public static final int MESSAGE_CHARS = 8192;
 
   /// How long a client may read nothing of a streamed response, which keeps a state snapshot in
   /// memory. The same as nginx's `send_timeout`; Consul has no such limit.

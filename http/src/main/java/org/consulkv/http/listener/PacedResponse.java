@@ -55,7 +55,7 @@ public final class PacedResponse {
         buffer.writeBytes(content);
       } else {
         ChannelWrites.write(channel, buffer);
-        ChannelWrites.write(channel, LastSentBody.buffer(content, channel.alloc()));
+        ChannelWrites.write(channel, LastSentBody.buffer(content, channel));
         buffer = channel.alloc().directBuffer(FRAME_BYTES + suffix.length);
       }
       buffer.writeBytes(suffix);

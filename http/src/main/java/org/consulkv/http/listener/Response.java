@@ -5,21 +5,23 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.ByteBufOutputStream;
 import io.netty.buffer.ByteBufUtil;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.util.Arrays;
-import java.util.function.Consumer;
+import java.util.Optional;
+import org.consulkv.runtime.OutputBudget;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The response to a request.
+/// The response to a request. Its body is short enough to be built in memory, or it is streamed and
+/// counts in the [OutputBudget].
 ///
 /// Threading: confined to the thread that builds it, until it is sent.
 public final class Response {
@@ -31,7 +33,10 @@ public final class Response {
   public static final HeaderName CONTENT_TYPE = HeaderName.of("Content-Type");
   public static final String PLAIN_TEXT = "text/plain; charset=utf-8";
 
-  private final int status;
+  private static final String NO_ROOM =
+      "too many long responses are being sent; ask for less, or again later";
+
+  private int status;
   private final HeaderLines headers = new HeaderLines(256);
   private @Nullable SharedBody shared;
   private @Nullable ByteBuf owned;
@@ -40,6 +45,7 @@ public final class Response {
   private boolean configured = true;
   private boolean compressible = true;
   private boolean close;
+  private boolean reportsWrite;
 
   private Response(int status) {
     this.status = status;
@@ -60,7 +66,7 @@ public final class Response {
 
   /// A body that is streamed.
   public interface LongBody extends Closeable {
-    /// Writes the whole body. Called at most once.
+    /// Writes the whole body.
     ///
     /// @param out blocks while the client reads slowly, and fails when it has disconnected
     void writeTo(OutputStream out) throws IOException;
@@ -106,16 +112,29 @@ public final class Response {
     return this;
   }
 
-  /// Writes the body into a buffer that the response owns. If writing fails, the buffer is
-  /// released.
+  /// Writes the body into a buffer that the response owns, or streams it if it turns out to be
+  /// long. If writing fails, the buffer is released.
   ///
   /// @param expectedBytes estimated length, which avoids copying
+  /// @param writer may be called a second time, on another thread
   /// @throws ApiException if there is not enough memory for the body
-  public Response body(ByteBufAllocator allocator, int expectedBytes, Consumer<ByteBuf> writer) {
+  public Response body(ByteBufAllocator allocator, long expectedBytes, LongBody writer) {
+    return body(allocator, expectedBytes, writer, OutputBudget.Shared.NONE);
+  }
+
+  /// @param source the memory that the writer keeps from being freed
+  public Response body(
+      ByteBufAllocator allocator, long expectedBytes, LongBody writer, OutputBudget.Shared source) {
+    if (expectedBytes > HttpLimits.WHOLE_ANSWER_BYTES) {
+      return longBody(writer, source);
+    }
     ByteBuf buffer = null;
     try {
-      buffer = allocator.directBuffer(HEAD_ROOM + expectedBytes);
-      writer.accept(buffer.setIndex(HEAD_ROOM, HEAD_ROOM));
+      buffer = allocator.directBuffer(HEAD_ROOM + (int) expectedBytes);
+      var out = new ByteBufOutputStream(buffer.setIndex(HEAD_ROOM, HEAD_ROOM));
+      if (!BoundedOutput.write(writer, out, HttpLimits.WHOLE_ANSWER_BYTES)) {
+        return longBody(writer, source);
+      }
       owned = buffer;
       buffer = null;
       return this;
@@ -130,10 +149,43 @@ public final class Response {
   }
 
   /// Sets a body that a separate thread writes while the client reads it, so that neither a long
-  /// body nor a slow client uses memory.
+  /// body nor a slow client uses much memory. If the budget has no room for it, the response
+  /// becomes a refusal with status 503, unless it [#reportsWrite].
   public Response longBody(LongBody body) {
+    return longBody(body, OutputBudget.Shared.NONE);
+  }
+
+  /// @param source the memory that the body keeps from being freed
+  public Response longBody(LongBody body, OutputBudget.Shared source) {
+    if (reportsWrite || OutputBudget.PROCESS.hasRoom()) {
+      longBody = new ChargedBody(body, OutputBudget.PROCESS, source);
+      return this;
+    }
     longBody = body;
+    release();
+    status = 503;
+    headers.clear();
+    return header(CONTENT_TYPE, PLAIN_TEXT).body(NO_ROOM.getBytes(UTF_8));
+  }
+
+  /// Refuses a write whose response may be long, before it is executed.
+  ///
+  /// @throws ApiException if the budget has no room for a long response
+  public static void requireRoom() {
+    if (!OutputBudget.PROCESS.hasRoom()) {
+      throw new ApiException(ErrorKind.OVERLOADED, NO_ROOM);
+    }
+  }
+
+  /// Sets whether the request may have changed something. It cannot be repeated then, and its
+  /// response is never refused.
+  public Response reportsWrite(boolean changed) {
+    reportsWrite = changed;
     return this;
+  }
+
+  public boolean reportsWrite() {
+    return reportsWrite;
   }
 
   /// Omits the headers that the listener adds to responses of routes, except the configured ones.
@@ -204,18 +256,23 @@ public final class Response {
     }
   }
 
-  /// Returns the whole body in memory, even if it is long, and releases the response.
+  /// Returns the whole body in memory, unless it exceeds the limit, and releases the response.
+  public Optional<byte[]> takeBody(long limitBytes) {
+    try {
+      var bytes = new ByteArrayOutputStream();
+      return BoundedOutput.write(this::writeBodyTo, bytes, limitBytes)
+          ? Optional.of(bytes.toByteArray())
+          : Optional.empty();
+    } finally {
+      release();
+    }
+  }
+
+  /// Returns a body that is not streamed, and releases the response.
   public byte[] takeBody() {
     if (longBody != null) {
-      var bytes = new ByteArrayOutputStream();
-      try {
-        longBody.writeTo(bytes);
-      } catch (IOException e) {
-        throw new UncheckedIOException("failed to write a response to memory", e);
-      } finally {
-        release();
-      }
-      return bytes.toByteArray();
+      release();
+      throw new IllegalStateException("a streamed body may not fit into memory");
     }
     if (owned != null) {
       try {
@@ -225,6 +282,22 @@ public final class Response {
       }
     }
     return shared == null ? new byte[0] : shared.plain();
+  }
+
+  /// Streams the body that the response owns if compressing it would occupy the event loop, and
+  /// there is room.
+  void compressElsewhereIfLong() {
+    if (owned != null
+        && owned.readableBytes() > HttpLimits.AHEAD_BYTES
+        && isCompressible()
+        && OutputBudget.PROCESS.hasRoom()) {
+      byte[] bytes = takeBody();
+      longBody =
+          new ChargedBody(
+              out -> out.write(bytes),
+              OutputBudget.PROCESS,
+              new OutputBudget.Shared(bytes, bytes.length));
+    }
   }
 
   /// Whether a streamed body is compressed if the client accepts this.

@@ -154,7 +154,7 @@ final class ResponseEncoder {
       ChannelWrites.write(channel, all);
     } else {
       ChannelWrites.write(channel, copy(channel.alloc(), head, head.length()));
-      ChannelWrites.write(channel, LastSentBody.buffer(body, channel.alloc()));
+      ChannelWrites.write(channel, LastSentBody.buffer(body, channel));
     }
   }
 

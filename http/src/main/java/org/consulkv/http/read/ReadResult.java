@@ -5,12 +5,12 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.util.function.UnaryOperator;
-import org.consulkv.http.listener.HttpLimits;
+import org.consulkv.http.listener.BoundedOutput;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.listener.SharedBody;
 import org.consulkv.runtime.HeapShare;
+import org.consulkv.runtime.OutputBudget;
 import org.jspecify.annotations.Nullable;
 
 /// The result of a read and its format. The body is encoded once for all clients that get the same
@@ -26,6 +26,12 @@ public final class ReadResult<T> {
   private final boolean pretty;
   private final boolean filtered;
   private volatile @Nullable SharedBody encoded;
+
+  /// The body is known to be longer than this, whatever its format has estimated.
+  private volatile long exceededBytes;
+
+  /// Estimated memory of the value, without the rows that it refers to.
+  private volatile long valueBytes;
 
   /// @param pretty whether JSON is indented
   public ReadResult(T value, ResponseFormat<T> format, boolean pretty) {
@@ -64,19 +70,24 @@ public final class ReadResult<T> {
 
   /// Estimated length of the body.
   long expectedBytes() {
-    return format.expectedBytes(value);
+    return Math.max(format.expectedBytes(value), exceededBytes + 1);
+  }
+
+  long valueBytes() {
+    return valueBytes;
+  }
+
+  /// Sets the memory of the value. Call it before the result is shared.
+  void valueBytes(long bytes) {
+    valueBytes = bytes;
+  }
+
+  private OutputBudget.Shared source() {
+    return new OutputBudget.Shared(this, valueBytes);
   }
 
   private void writeTo(OutputStream out) throws IOException {
     format.write(value, pretty, out);
-  }
-
-  private void writeTo(ByteBuf buffer) {
-    try {
-      writeTo(new ByteBufOutputStream(buffer));
-    } catch (IOException e) {
-      throw new UncheckedIOException("failed to write a response to memory", e);
-    }
   }
 
   /// Adds the body to the response of a read that did not block.
@@ -89,10 +100,7 @@ public final class ReadResult<T> {
     if (shared != null) {
       return reply.body(shared);
     }
-    long expected = expectedBytes();
-    return expected > HttpLimits.WHOLE_ANSWER_BYTES
-        ? reply.longBody(this::writeTo)
-        : reply.body(allocator, (int) expected, this::writeTo);
+    return reply.body(allocator, expectedBytes(), this::writeTo, source());
   }
 
   /// Adds the body to the response of a blocking query. Clients with the same query share it.
@@ -101,26 +109,33 @@ public final class ReadResult<T> {
       return reply;
     }
     reply.headerLines(format.headers());
-    return expectedBytes() > MAX_SHARED_BYTES
-        ? reply.longBody(this::writeTo)
-        : reply.body(shared(allocator));
+    SharedBody body = shared(allocator, MAX_SHARED_BYTES);
+    return body == null ? reply.longBody(this::writeTo, source()) : reply.body(body);
   }
 
-  /// The shared body, encoded by the first caller.
-  SharedBody shared(ByteBufAllocator allocator) {
+  /// The shared body, encoded by the first caller; null if it would exceed the limit.
+  @Nullable SharedBody shared(ByteBufAllocator allocator, long limitBytes) {
     SharedBody body = encoded;
-    if (body == null) {
-      ByteBuf buffer = allocator.heapBuffer((int) expectedBytes());
-      try {
-        writeTo(buffer);
-        byte[] bytes = new byte[buffer.readableBytes()];
-        buffer.readBytes(bytes);
-        body = new SharedBody(bytes);
-        encoded = body;
-      } finally {
-        buffer.release();
-      }
+    if (body != null) {
+      return body;
     }
-    return body;
+    long expected = expectedBytes();
+    if (expected > limitBytes) {
+      return null;
+    }
+    ByteBuf buffer = allocator.heapBuffer((int) expected);
+    try {
+      if (!BoundedOutput.write(this::writeTo, new ByteBufOutputStream(buffer), limitBytes)) {
+        exceededBytes = limitBytes;
+        return null;
+      }
+      byte[] bytes = new byte[buffer.readableBytes()];
+      buffer.readBytes(bytes);
+      body = new SharedBody(bytes);
+      encoded = body;
+      return body;
+    } finally {
+      buffer.release();
+    }
   }
 }

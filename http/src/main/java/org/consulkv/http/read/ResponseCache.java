@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBufAllocator;
 import java.util.Iterator;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import org.consulkv.http.listener.SharedBody;
 import org.consulkv.server.blocking.BlockingQuery;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
@@ -62,10 +63,11 @@ final class ResponseCache {
       return (Indexed<ReadResult<T>>) known.answer;
     }
     Indexed<ReadResult<T>> answer = query.evaluate(snapshot, WatchSet.NONE);
-    if (answer.value().expectedBytes() > limitBytes / LIMIT_DIVISOR) {
+    SharedBody body = answer.value().shared(allocator, limitBytes / LIMIT_DIVISOR);
+    if (body == null) {
       return answer;
     }
-    long weight = queryBytes + answer.value().shared(allocator).length() + OVERHEAD_BYTES;
+    long weight = queryBytes + body.length() + answer.value().valueBytes() + OVERHEAD_BYTES;
     if (weight <= limitBytes / LIMIT_DIVISOR) {
       put(query, new Entry(version, answer, weight));
     }

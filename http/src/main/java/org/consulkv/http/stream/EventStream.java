@@ -14,6 +14,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.Route;
+import org.consulkv.http.listener.HttpLimits;
 import org.consulkv.http.listener.PacedResponse;
 import org.consulkv.http.listener.PendingResponse;
 import org.consulkv.http.listener.Response;
@@ -145,7 +146,8 @@ public abstract sealed class EventStream implements PendingResponse
       reply.release();
       pollAfter(RETRY_PAUSE.toNanos(), false);
     } else {
-      end(reply.status(), new String(reply.takeBody(), UTF_8));
+      byte[] message = reply.takeBody(HttpLimits.WHOLE_ANSWER_BYTES).orElse(new byte[0]);
+      end(reply.status(), new String(message, UTF_8));
     }
   }
 

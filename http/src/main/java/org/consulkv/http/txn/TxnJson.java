@@ -6,25 +6,29 @@ import java.util.List;
 import org.consulkv.http.catalog.CatalogJson;
 import org.consulkv.http.kv.KvJson;
 import org.consulkv.runtime.Bytes;
+import org.consulkv.server.acl.Authorizer;
+import org.consulkv.server.txn.TxnPermissions;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.txn.TxnOutcome;
 
-/// Writes the outcomes of transactions as JSON.
+/// Writes the outcomes of transactions as JSON, without the results that the caller may not read.
 final class TxnJson {
   private TxnJson() {}
 
   /// Writes the outcome of a transaction with writes.
-  static void written(JsonGenerator json, TxnOutcome outcome) throws IOException {
+  static void written(JsonGenerator json, TxnOutcome outcome, Authorizer caller)
+      throws IOException {
     json.writeStartObject();
-    outcome(json, outcome);
+    outcome(json, outcome, caller);
     json.writeEndObject();
   }
 
   /// Writes the outcome of a read-only transaction, for which Consul adds the fields of a query.
-  static void read(JsonGenerator json, TxnOutcome outcome, long index) throws IOException {
+  static void read(JsonGenerator json, TxnOutcome outcome, Authorizer caller, long index)
+      throws IOException {
     json.writeStartObject();
-    outcome(json, outcome);
+    outcome(json, outcome, caller);
     json.writeNumberField("Index", index);
     json.writeNumberField("LastContact", 0);
     json.writeBooleanField("KnownLeader", true);
@@ -34,13 +38,13 @@ final class TxnJson {
     json.writeEndObject();
   }
 
-  private static void outcome(JsonGenerator json, TxnOutcome outcome) throws IOException {
+  private static void outcome(JsonGenerator json, TxnOutcome outcome, Authorizer caller)
+      throws IOException {
     switch (outcome) {
-      case TxnOutcome.Committed(var results, var succeeded) -> {
+      case TxnOutcome.Committed committed -> {
+        Boolean succeeded = committed.succeeded();
         json.writeArrayFieldStart("Results");
-        for (TxnOutcome.Result result : results) {
-          result(json, result);
-        }
+        TxnPermissions.forEachReadable(caller, committed, result -> result(json, result));
         json.writeEndArray();
         json.writeNullField("Errors");
         if (succeeded != null) {

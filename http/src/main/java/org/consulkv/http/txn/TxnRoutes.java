@@ -8,8 +8,12 @@ import org.consulkv.http.Routes;
 import org.consulkv.http.access.Permission;
 import org.consulkv.http.audit.AuditResources;
 import org.consulkv.http.json.JsonDecodeException;
+import org.consulkv.http.listener.HttpLimits;
+import org.consulkv.http.listener.Response;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
+import org.consulkv.server.acl.Authorizer;
+import org.consulkv.server.txn.ResultSize;
 import org.consulkv.server.txn.Transactions;
 import org.consulkv.server.txn.TxnPermissions;
 import org.consulkv.state.Snapshot;
@@ -60,20 +64,34 @@ public final class TxnRoutes {
     if (transaction.readOnly()) {
       read(call, transaction);
     } else {
-      routing.require(call);
-      TxnPermissions permissions = new TxnPermissions(call.caller(), reading.snapshot());
-      List<Failure> denied = permissions.denied(transaction);
-      if (!denied.isEmpty()) {
-        call.auditDenial();
-        TxnOutcome refused = new TxnOutcome.RolledBack(denied);
-        call.json(call.reply(status(refused)), json -> TxnJson.written(json, refused));
+      write(call, transaction, body.length);
+    }
+  }
+
+  private void write(ApiCall call, TxnCommand transaction, long requestBytes) {
+    routing.require(call);
+    Authorizer caller = call.caller();
+    Snapshot snapshot = reading.snapshot();
+    List<Failure> denied = new TxnPermissions(caller, snapshot).denied(transaction);
+    if (!denied.isEmpty()) {
+      call.auditDenial();
+      answerWrite(call, new TxnOutcome.RolledBack(denied), caller);
+      return;
+    }
+    // After the commit it would be too late to refuse the results, or to ask for a stream.
+    if (ResultSize.mayExceed(HttpLimits.WHOLE_ANSWER_BYTES, snapshot, transaction, requestBytes)) {
+      Response.requireRoom();
+      if (call.exchange().returnForStreaming()) {
         return;
       }
-      call.follow(
-          transactions.write(transaction, call::accessor).thenApply(permissions::readable),
-          outcome ->
-              call.json(call.reply(status(outcome)), json -> TxnJson.written(json, outcome)));
     }
+    call.follow(
+        transactions.write(transaction, call::accessor),
+        outcome -> answerWrite(call, outcome, caller));
+  }
+
+  private static void answerWrite(ApiCall call, TxnOutcome outcome, Authorizer caller) {
+    call.json(call.reply(status(outcome)), json -> TxnJson.written(json, outcome, caller));
   }
 
   private void read(ApiCall call, TxnCommand transaction) {
@@ -85,19 +103,19 @@ public final class TxnRoutes {
         options,
         () -> {
           Snapshot snapshot = reading.snapshot();
-          TxnPermissions permissions = new TxnPermissions(call.caller(), snapshot);
-          List<Failure> denied = permissions.denied(transaction);
+          Authorizer caller = call.caller();
+          List<Failure> denied = new TxnPermissions(caller, snapshot).denied(transaction);
           if (!denied.isEmpty()) {
             call.auditDenial();
           }
           TxnOutcome outcome =
               denied.isEmpty()
-                  ? permissions.readable(transactions.read(snapshot, transaction))
+                  ? transactions.read(snapshot, transaction)
                   : new TxnOutcome.RolledBack(denied);
           readTime.record(System.nanoTime() - startNanos);
           call.json(
-              reading.leaderHeaders(call.reply(status(outcome)), options),
-              json -> TxnJson.read(json, outcome, NO_INDEX));
+              reading.leaderHeaders(call.reply(status(outcome)), options).reportsWrite(false),
+              json -> TxnJson.read(json, outcome, caller, NO_INDEX));
         });
   }
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 /// The client reads all bytes whenever the channel's tasks run.
 class ChunkedResponseTest {
   private static final int PIECES = 4 * HttpLimits.STREAMED_BYTES / HttpLimits.PIECE_BYTES;
-  private static final int PIECES_AHEAD = HttpLimits.STREAMED_BYTES / HttpLimits.PIECE_BYTES;
+  private static final int PIECES_AHEAD = HttpLimits.AHEAD_BYTES / HttpLimits.PIECE_BYTES;
 
   private final EmbeddedChannel channel = new EmbeddedChannel();
   private final Body body = new Body();

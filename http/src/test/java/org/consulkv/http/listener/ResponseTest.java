@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.buffer.UnpooledByteBufAllocator;
+import org.consulkv.runtime.HeapShare;
+import org.consulkv.runtime.OutputBudget;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;
 import org.junit.jupiter.api.Test;
@@ -23,7 +25,7 @@ class ResponseTest {
                     allocator,
                     10,
                     body -> {
-                      body.writeZero(100_000);
+                      body.write(new byte[100_000]);
                       throw new IllegalStateException("half way");
                     }))
         .hasMessage("half way");
@@ -47,9 +49,33 @@ class ResponseTest {
 
   @Test
   void releasesTheBodyAfterItWasTaken() {
-    Response reply = Response.of(200).body(allocator, 10, body -> body.writeByte(7));
+    Response reply = Response.of(200).body(allocator, 10, body -> body.write(7));
 
     assertThat(reply.takeBody()).containsExactly(7);
     assertThat(usedBytes()).isZero();
+  }
+
+  @Test
+  void streamsABodyThatIsLongerThanExpected() {
+    Response reply = Response.of(200).body(allocator, 10, out -> out.write(new byte[3 << 20]));
+
+    assertThat(reply.isLong()).isTrue();
+    assertThat(usedBytes()).isZero();
+    assertThat(reply.takeBody(3 << 20).orElseThrow()).hasSize(3 << 20);
+  }
+
+  @Test
+  void refusesALongBodyWhileTheBudgetIsFullUnlessItReportsAWrite() {
+    var full = OutputBudget.PROCESS.charge(2 * HeapShare.OUTPUT.bytes(), OutputBudget.Shared.NONE);
+    try {
+      Response read = Response.of(200).longBody(out -> out.write(7));
+      Response write = Response.of(200).reportsWrite(true).longBody(out -> out.write(7));
+
+      assertThat(read.status()).isEqualTo(503);
+      assertThat(read.takeBody()).asString().startsWith("too many long responses");
+      assertThat(write.takeBody(1).orElseThrow()).containsExactly(7);
+    } finally {
+      full.end();
+    }
   }
 }

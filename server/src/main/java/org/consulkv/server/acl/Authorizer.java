@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import org.consulkv.base.text.Quoting;
@@ -138,6 +139,12 @@ public final class Authorizer {
   public boolean allowsAny(Resource resource, Access access) {
     return (rules(resource).least() == null && decide(null, access))
         || rules(resource).grants(access);
+  }
+
+  /// The least key above this one to which the caller may have another access; empty if all greater
+  /// keys have the same. A scan can skip to it from a key that it must leave out.
+  public Optional<Bytes> nextKeyBoundary(Bytes key) {
+    return Optional.ofNullable(rules(Resource.KEY).nextBoundary(key));
   }
 
   /// A hash of the rules for keys, which is the same on all servers.

@@ -7,6 +7,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.runtime.Bytes;
+import org.consulkv.state.kv.Key;
 import org.jspecify.annotations.Nullable;
 
 /// The rules of one resource, in the order of their names as bytes. A question is a binary search
@@ -117,6 +118,21 @@ final class NameRules {
       }
     }
     return true;
+  }
+
+  /// The least name above this one for which another rule may decide; null if there is none.
+  @Nullable Bytes nextBoundary(Bytes name) {
+    int place = floor(name);
+    if (place != NONE && exact[place] != null && names[place].equals(name)) {
+      return new Key(name).successor().encoded();
+    }
+    Bytes next = place + 1 < names.length ? names[place + 1] : null;
+    int covering = nearest(place, name);
+    Bytes end =
+        covering == NONE
+            ? null
+            : new Key(names[covering]).endOfPrefix().map(Key::encoded).orElse(null);
+    return next == null || (end != null && end.compareTo(next) < 0) ? end : next;
   }
 
   private @Nullable Access search(Object name) {

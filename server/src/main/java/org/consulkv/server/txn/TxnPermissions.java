@@ -1,13 +1,21 @@
 package org.consulkv.server.txn;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.consulkv.runtime.Bytes;
 import org.consulkv.server.acl.Access;
 import org.consulkv.server.acl.Authorizer;
 import org.consulkv.server.acl.Resource;
 import org.consulkv.server.catalog.CatalogPermissions;
 import org.consulkv.state.StateView;
+import org.consulkv.state.WatchSet;
+import org.consulkv.state.kv.KvDetails;
+import org.consulkv.state.kv.KvEntry;
+import org.consulkv.state.kv.KvQueries;
+import org.consulkv.state.kv.KvTable;
+import org.consulkv.state.radix.TreeScan;
 import org.consulkv.state.txn.TxnCommand;
 import org.consulkv.state.txn.TxnOp;
 import org.consulkv.state.txn.TxnOutcome;
@@ -65,15 +73,48 @@ public final class TxnPermissions {
     };
   }
 
-  /// The outcome without what the caller may not read.
-  public TxnOutcome readable(TxnOutcome outcome) {
-    return outcome instanceof Committed(var results, var succeeded)
-            && !results.stream().allMatch(this::mayRead)
-        ? new Committed(results.stream().filter(this::mayRead).toList(), succeeded)
-        : outcome;
+  /// Receives the results of a transaction.
+  public interface ResultSink {
+    void accept(Result result) throws IOException;
   }
 
-  private boolean mayRead(Result result) {
+  /// Passes on the results that the caller may read, one at a time. Any thread may call it, and
+  /// every call yields the same.
+  public static void forEachReadable(Authorizer caller, Committed outcome, ResultSink sink)
+      throws IOException {
+    for (TxnOutcome.Item item : outcome.results()) {
+      switch (item) {
+        case TxnOutcome.KvTree tree -> forEachReadable(caller, tree, sink);
+        case Result result -> {
+          if (mayRead(caller, result)) {
+            sink.accept(result);
+          }
+        }
+      }
+    }
+  }
+
+  /// Skips denied keys without visiting them, so that they cost no time.
+  private static void forEachReadable(Authorizer caller, TxnOutcome.KvTree tree, ResultSink sink)
+      throws IOException {
+    TreeScan<KvEntry> scan =
+        tree.state().prefix(KvTable.ID, tree.prefix().encoded(), WatchSet.NONE);
+    for (KvEntry entry = scan.next(); entry != null; entry = scan.next()) {
+      if (caller.allows(Resource.KEY, Access.READ, entry.key().encoded())) {
+        KvDetails details =
+            tree.details() ? KvQueries.details(tree.state(), entry.key()) : KvDetails.NONE;
+        sink.accept(new TxnOutcome.KvResult(entry, details));
+        continue;
+      }
+      Optional<Bytes> boundary = caller.nextKeyBoundary(entry.key().encoded());
+      if (boundary.isEmpty()) {
+        return;
+      }
+      scan.skipTo(boundary.get());
+    }
+  }
+
+  private static boolean mayRead(Authorizer caller, Result result) {
     return switch (result) {
       case TxnOutcome.KvResult(var entry, _) ->
           caller.allows(Resource.KEY, Access.READ, entry.key().encoded());

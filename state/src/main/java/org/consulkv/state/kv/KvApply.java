@@ -202,7 +202,7 @@ public final class KvApply {
   }
 
   private static KvOutcome deleteTree(Transaction txn, Key prefix) {
-    if (!txn.removePrefix(KvTable.TABLE, prefix.encoded()).isEmpty()) {
+    if (txn.removePrefix(KvTable.TABLE, prefix.encoded())) {
       txn.removePrefix(ExpiryTables.DEADLINES, prefix.encoded());
       txn.removePrefix(FenceTable.TABLE, prefix.encoded());
       // One tombstone for the whole prefix replaces the older ones below it.

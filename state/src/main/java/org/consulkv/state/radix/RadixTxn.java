@@ -125,15 +125,16 @@ public final class RadixTxn<V> {
     }
   }
 
-  /// Removes all keys that start with the prefix and returns their values in order.
+  /// Removes all keys that start with the prefix and returns their values in order, without copying
+  /// them.
   @SuppressWarnings("ReferenceEquality") // looks for the node that was found above
-  public List<V> removePrefix(Bytes start) {
+  public Iterable<V> removePrefix(Bytes start) {
     byte[] prefix = start.shared();
     WatchableNode top = current().seek(prefix);
     if (top == null) {
       return List.of();
     }
-    List<V> removed = new TreeScan<V>(top).toList();
+    Iterable<V> removed = () -> new TreeScan<V>(top).iterator();
     removedSubtrees.add(top);
     if (prefix.length == 0) {
       root = InnerNode.empty(EMPTY, 0, token, 0);
@@ -178,7 +179,8 @@ public final class RadixTxn<V> {
     created.subList(to.created, created.size()).clear();
   }
 
-  /// Ends the transaction. The caller publishes the returned tree, then calls [#fireWatches].
+  /// Returns the tree with the changes so far, which later changes do not affect. To end the
+  /// transaction, the caller publishes it and then calls [#fireWatches].
   public RadixTree<V> commit() {
     token = new Object();
     return new RadixTree<>(root, missing, indexOf);

@@ -2,7 +2,9 @@ package org.consulkv.state.radix;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Iterator;
 import java.util.List;
+import java.util.NoSuchElementException;
 import java.util.function.Consumer;
 import org.consulkv.runtime.Bytes;
 import org.consulkv.state.radix.InnerNode.LeafNode;
@@ -77,6 +79,27 @@ public final class TreeScan<V> {
     for (V value = next(); value != null; value = next()) {
       consumer.accept(value);
     }
+  }
+
+  Iterator<V> iterator() {
+    return new Iterator<>() {
+      private @Nullable V following = TreeScan.this.next();
+
+      @Override
+      public boolean hasNext() {
+        return following != null;
+      }
+
+      @Override
+      public V next() {
+        V value = following;
+        if (value == null) {
+          throw new NoSuchElementException();
+        }
+        following = TreeScan.this.next();
+        return value;
+      }
+    };
   }
 
   /// Consumes the remaining values and returns their number.

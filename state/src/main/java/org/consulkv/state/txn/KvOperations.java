@@ -1,19 +1,16 @@
 package org.consulkv.state.txn;
 
-import java.util.List;
 import java.util.Optional;
 import org.consulkv.runtime.Invariant;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.StateView;
 import org.consulkv.state.Transaction;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.kv.ExtendedKvCommand;
 import org.consulkv.state.kv.KvApply;
 import org.consulkv.state.kv.KvCommand;
 import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.kv.KvOutcome;
 import org.consulkv.state.kv.KvQueries;
-import org.consulkv.state.kv.KvTable;
 import org.consulkv.state.session.SessionId;
 import org.consulkv.state.txn.TxnApply.Step;
 import org.consulkv.state.txn.TxnOutcome.KvResult;
@@ -48,7 +45,7 @@ final class KvOperations {
       case GET -> entry.map(e -> Step.of(new KvResult(e))).orElseGet(() -> missing(op));
       case GET_OR_EMPTY ->
           Step.of(entry.<Result>map(KvResult::new).orElseGet(() -> new MissingKeyResult(op.key())));
-      case GET_TREE -> tree(view, op);
+      case GET_TREE -> Step.of(new TxnOutcome.KvTree(view.frozen(), op.key(), false));
       case CHECK_INDEX ->
           entry.map(e -> checkIndex(op, e)).orElseGet(() -> missing("failed to check index, ", op));
       case CHECK_SESSION ->
@@ -93,11 +90,6 @@ final class KvOperations {
       case LOCK_NOT_HELD ->
           "failed to unlock key " + quoted(op) + ", lock isn't held, or is held by another session";
     };
-  }
-
-  private static Step tree(StateView view, TxnOp.KvOp op) {
-    List<KvEntry> entries = view.prefix(KvTable.ID, op.key().encoded(), WatchSet.NONE).toList();
-    return new Step.Done(entries.stream().<Result>map(KvResult::new).toList());
   }
 
   private static Step checkIndex(TxnOp.KvOp op, KvEntry entry) {

@@ -2,29 +2,33 @@ package org.consulkv.state.txn;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.consulkv.base.text.Quoting;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.StateView;
 import org.consulkv.state.Transaction;
 import org.consulkv.state.kv.KvQueries;
 import org.consulkv.state.txn.TxnOutcome.Committed;
 import org.consulkv.state.txn.TxnOutcome.Failure;
-import org.consulkv.state.txn.TxnOutcome.Result;
+import org.consulkv.state.txn.TxnOutcome.Item;
 import org.consulkv.state.txn.TxnOutcome.RolledBack;
 
 /// Applies transactions: all operations in order, each on the state that the previous ones left. If
 /// any fails, all are undone.
 public final class TxnApply {
+  /// Reasons can quote stored rows, so they are cut.
+  private static final int MAX_REASON_CHARS = 4096;
+
   private TxnApply() {}
 
   /// The result of one operation.
   sealed interface Step {
     Step NOTHING = new Done(List.of());
 
-    record Done(List<Result> results) implements Step {}
+    record Done(List<Item> results) implements Step {}
 
     record Failed(String reason) implements Step {}
 
-    static Step of(Result result) {
+    static Step of(Item result) {
       return new Done(List.of(result));
     }
   }
@@ -59,25 +63,31 @@ public final class TxnApply {
       start = succeeded ? branches.thenStart() : branches.elseStart();
       end = succeeded ? branches.elseStart() : end;
     }
-    List<Result> results = new ArrayList<>();
+    List<Item> results = new ArrayList<>();
     List<Failure> failures = new ArrayList<>();
     for (int i = start; i < end; i++) {
       switch (step.apply(command.operations().get(i))) {
         case Step.Done done ->
             results.addAll(command.details() ? withDetails(view, done.results()) : done.results());
-        case Step.Failed failed -> failures.add(new Failure(i, failed.reason()));
+        case Step.Failed failed ->
+            failures.add(new Failure(i, Quoting.abbreviate(failed.reason(), MAX_REASON_CHARS)));
       }
     }
     return failures.isEmpty() ? new Committed(results, succeeded) : new RolledBack(failures);
   }
 
-  private static List<Result> withDetails(StateView view, List<Result> results) {
-    return results.stream()
-        .map(result ->
-            result instanceof TxnOutcome.KvResult(var entry, _)
-                ? new TxnOutcome.KvResult(entry, KvQueries.details(view, entry.key()))
-                : result)
-        .toList();
+  private static List<Item> withDetails(StateView view, List<Item> results) {
+    return results.stream().map(result -> withDetails(view, result)).toList();
+  }
+
+  private static Item withDetails(StateView view, Item result) {
+    return switch (result) {
+      case TxnOutcome.KvResult(var entry, _) ->
+          new TxnOutcome.KvResult(entry, KvQueries.details(view, entry.key()));
+      case TxnOutcome.KvTree(var state, var prefix, _) ->
+          new TxnOutcome.KvTree(state, prefix, true);
+      default -> result;
+    };
   }
 
   private static Step step(Transaction txn, TxnOp operation) {

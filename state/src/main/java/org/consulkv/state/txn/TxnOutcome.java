@@ -2,6 +2,7 @@ package org.consulkv.state.txn;
 
 import java.util.List;
 import org.consulkv.state.Outcome;
+import org.consulkv.state.StateView;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
@@ -17,8 +18,8 @@ public sealed interface TxnOutcome extends Outcome {
   ///
   /// @param results the results of all operations, in their order
   /// @param succeeded whether the conditions held; null for a transaction without branches
-  record Committed(List<Result> results, @Nullable Boolean succeeded) implements TxnOutcome {
-    public Committed(List<Result> results) {
+  record Committed(List<Item> results, @Nullable Boolean succeeded) implements TxnOutcome {
+    public Committed(List<Item> results) {
       this(results, null);
     }
 
@@ -40,7 +41,17 @@ public sealed interface TxnOutcome extends Outcome {
   /// @param reason Consul's error message
   record Failure(int operation, String reason) {}
 
-  sealed interface Result {}
+  /// What one operation has returned: a result, or a tree that stands for many.
+  sealed interface Item {}
+
+  /// The entries of `get-tree`. They are not listed when the transaction is applied, but by the
+  /// server that answers, while it sends them.
+  ///
+  /// @param state as the preceding operation left it
+  /// @param details whether the results include TTLs and fencing numbers
+  record KvTree(StateView state, Key prefix, boolean details) implements Item {}
+
+  sealed interface Result extends Item {}
 
   /// An entry; without its value after a write.
   record KvResult(KvEntry entry, KvDetails details) implements Result {

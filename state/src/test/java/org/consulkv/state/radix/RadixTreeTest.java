@@ -237,7 +237,7 @@ class RadixTreeTest {
               touched.add(entry.getKey());
               return removed.add(entry.getValue());
             });
-        assertThat(txn.removePrefix(prefix)).isEqualTo(removed);
+        assertThat(txn.removePrefix(prefix)).containsExactlyElementsOf(removed);
       }
       case 1, 2, 3 -> {
         Bytes key = key(gen);

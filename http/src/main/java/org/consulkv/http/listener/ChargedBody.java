@@ -1,0 +1,75 @@
+package org.consulkv.http.listener;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import org.consulkv.runtime.OutputBudget;
+
+/// A streamed body that counts in the [OutputBudget] until it is closed. The budget can stop it
+/// while it waits for its client.
+///
+/// Threading: written by one thread, which may block.
+final class ChargedBody implements Response.LongBody {
+  /// The pieces that are ahead of the client, the one being filled, and the writer's own buffers.
+  private static final int BUFFER_BYTES = HttpLimits.AHEAD_BYTES + 2 * HttpLimits.PIECE_BYTES;
+
+  private final Response.LongBody body;
+  private final OutputBudget.Charge charge;
+
+  /// @param source the memory that the body is written from
+  ChargedBody(Response.LongBody body, OutputBudget budget, OutputBudget.Shared source) {
+    this.body = body;
+    charge = budget.charge(BUFFER_BYTES, source);
+  }
+
+  @Override
+  public void writeTo(OutputStream out) throws IOException {
+    body.writeTo(new ToClient(out));
+  }
+
+  @Override
+  public void close() throws IOException {
+    charge.end();
+    body.close();
+  }
+
+  private final class ToClient extends OutputStream {
+    private final OutputStream out;
+    private final Runnable interrupt = Thread.currentThread()::interrupt;
+    private int sinceYield;
+
+    ToClient(OutputStream out) {
+      this.out = out;
+    }
+
+    @Override
+    public void write(int b) throws IOException {
+      write(new byte[] {(byte) b}, 0, 1);
+    }
+
+    @Override
+    public void write(byte[] bytes, int offset, int length) throws IOException {
+      for (int at = 0; at < length; at += HttpLimits.PIECE_BYTES) {
+        writePiece(bytes, offset + at, Math.min(HttpLimits.PIECE_BYTES, length - at));
+      }
+    }
+
+    @SuppressWarnings("ThreadPriorityCheck") // virtual threads are not preempted
+    private void writePiece(byte[] bytes, int offset, int length) throws IOException {
+      boolean open;
+      charge.beginWait(interrupt);
+      try {
+        out.write(bytes, offset, length);
+      } finally {
+        open = charge.endWait();
+      }
+      if (!open) {
+        throw new IOException("responses use too much memory, and this client has stalled");
+      }
+      sinceYield += length;
+      if (sinceYield >= HttpLimits.PIECE_BYTES) {
+        sinceYield = 0;
+        Thread.yield();
+      }
+    }
+  }
+}

@@ -1,0 +1,54 @@
+package org.consulkv.http.listener;
+
+import io.netty.channel.Channel;
+// the
+import org.consulkv.runtime.OutputBudget;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Counts the bytes that a connection's client does not take in the [OutputBudget], which closes
+/// connection if it needs the memory.
+///
+/// Threading: the channel's event loop.
+final class UnsentOutput {
+  private static final Logger LOG = LoggerFactory.getLogger(UnsentOutput.class);
+
+  private final Channel channel;
+  private OutputBudget.@Nullable Charge charge;
+
+  UnsentOutput(Channel channel) {
+    this.channel = channel;
+  }
+
+  /// Called when the channel's writability has changed, and when it was closed.
+  void update() {
+    if (charge != null) {
+      charge.end();
+      charge = null;
+    }
+    if (channel.isActive() && !channel.isWritable()) {
+      // Later, because the flush that follows a long write usually sends all of it.
+      channel.eventLoop().execute(this::chargeUnsent);
+    } else {
+      LastSentBody.forget(channel);
+    }
+  }
+
+  private void chargeUnsent() {
+    if (charge == null && channel.isActive() && !channel.isWritable()) {
+      OutputBudget.Shared shared = LastSentBody.sharedBy(channel);
+      long unsent = channel.bytesBeforeWritable() + channel.config().getWriteBufferLowWaterMark();
+      charge = OutputBudget.PROCESS.charge(Math.max(0, unsent - shared.bytes()), shared);
+      charge.beginWait(() -> Thread.startVirtualThread(this::close));
+    }
+  }
+
+  private void close() {
+    LOG.warn(
+        "closing HTTP connection: responses use too much memory, and this client has stalled"
+            + " client={}",
+        channel.remoteAddress());
+    ChannelWrites.close(channel);
+  }
+}

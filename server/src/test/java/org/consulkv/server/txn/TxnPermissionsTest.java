@@ -1,0 +1,76 @@
+package org.consulkv.server.txn;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.consulkv.runtime.Bytes;
+import org.consulkv.server.acl.Access;
+import org.consulkv.server.acl.Authorizer;
+import org.consulkv.server.acl.Resource;
+import org.consulkv.server.acl.Rule;
+import org.consulkv.state.Store;
+import org.consulkv.state.WatchSet;
+import org.consulkv.state.codec.CommandCodec;
+import org.consulkv.state.kv.Key;
+import org.consulkv.state.kv.KvCommand;
+import org.consulkv.state.kv.KvEntry;
+import org.consulkv.state.kv.KvQueries;
+import org.consulkv.state.txn.KvVerb;
+import org.consulkv.state.txn.TxnApply;
+import org.consulkv.state.txn.TxnCommand;
+import org.consulkv.state.txn.TxnOp;
+import org.consulkv.state.txn.TxnOutcome;
+import org.consulkv.testkit.seed.Gen;
+import org.consulkv.testkit.seed.SeededTest;
+import org.junit.jupiter.api.Test;
+
+class TxnPermissionsTest {
+  @SeededTest(runs = 300)
+  void listsExactlyTheReadableKeysOfATree(Gen gen) throws IOException {
+    Store store = new Store();
+    store.apply(
+        gen.list(
+            40,
+            () -> CommandCodec.encode(new KvCommand.Set(Key.of(name(gen) + "a"), Bytes.EMPTY, 0))));
+    List<Rule> rules =
+        gen.list(
+            8,
+            () ->
+                new Rule(
+                    Resource.KEY,
+                    name(gen),
+                    gen.onceIn(2),
+                    gen.onceIn(2) ? Access.READ : Access.DENY));
+    Authorizer caller = Authorizer.of(rules, gen.onceIn(2));
+    Key prefix = Key.of(gen.text("ab", 1));
+    var read = new TxnOp.KvOp(KvVerb.GET_TREE, prefix, Bytes.EMPTY, 0, 0, "");
+    TxnOutcome outcome = TxnApply.read(store.snapshot(), new TxnCommand(List.of(read)));
+
+    List<KvEntry> listed = new ArrayList<>();
+    TxnPermissions.forEachReadable(
+        caller,
+        (TxnOutcome.Committed) outcome,
+        result -> listed.add(((TxnOutcome.KvResult) result).entry()));
+
+    assertThat(listed)
+        .isEqualTo(
+            KvQueries.list(store.snapshot(), WatchSet.NONE, prefix).value().stream()
+                .filter(entry -> caller.allows(Resource.KEY, Access.READ, entry.key().encoded()))
+                .toList());
+  }
+
+  private static String name(Gen gen) {
+    return gen.text("ab\0", 3);
+  }
+
+  @Test
+  void skipsADeniedTreeInOneStep() {
+    Authorizer caller =
+        Authorizer.of(List.of(new Rule(Resource.KEY, "mine", false, Access.WRITE)), false);
+
+    assertThat(caller.nextKeyBoundary(Bytes.utf8("a/1"))).contains(Bytes.utf8("mine"));
+    assertThat(caller.nextKeyBoundary(Bytes.utf8("z/1"))).isEmpty();
+  }
+}

@@ -1,0 +1,79 @@
+package org.consulkv.state;
+
+import java.lang.reflect.Method;
+import java.lang.reflect.RecordComponent;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.consulkv.runtime.Bytes;
+import org.consulkv.runtime.Invariant;
+import org.jspecify.annotations.Nullable;
+
+/// Estimates the memory of a row or command from its record components, so that none can be
+/// forgotten. The result is the same on all servers. What several records share counts for each.
+public final class HeapSize {
+  private static final int OBJECT_BYTES = 16;
+  private static final int REFERENCE_BYTES = 4;
+  private static final int MAP_ENTRY_BYTES = 40;
+
+  /// The accessors of a record's components that refer to objects.
+  private static final ClassValue<List<Method>> ACCESSORS =
+      new ClassValue<>() {
+        @Override
+        protected List<Method> computeValue(Class<?> type) {
+          List<Method> accessors =
+              Stream.of(type.getRecordComponents())
+                  .filter(component -> !component.getType().isPrimitive())
+                  .map(RecordComponent::getAccessor)
+                  .toList();
+          accessors.forEach(accessor -> accessor.setAccessible(true));
+          return accessors;
+        }
+      };
+
+  private HeapSize() {}
+
+  public static long of(@Nullable Object value) {
+    return switch (value) {
+      case null -> 0;
+      case String text -> text.isEmpty() ? 0 : 2L * OBJECT_BYTES + bytesOf(text);
+      case Bytes bytes -> 2L * OBJECT_BYTES + bytes.length();
+      case Collection<?> items -> ofAll(items, REFERENCE_BYTES);
+      case Map<?, ?> map -> ofAll(map.keySet(), MAP_ENTRY_BYTES) + ofAll(map.values(), 0);
+      case Optional<?> optional -> of(optional.orElse(null));
+      case Record row -> ofComponents(row);
+      default -> OBJECT_BYTES;
+    };
+  }
+
+  private static long bytesOf(String text) {
+    for (int i = 0; i < text.length(); i++) {
+      if (text.charAt(i) > 0xff) {
+        return 2L * text.length();
+      }
+    }
+    return text.length();
+  }
+
+  private static long ofAll(Collection<?> items, int bytesPerItem) {
+    long bytes = OBJECT_BYTES;
+    for (Object item : items) {
+      bytes += bytesPerItem + of(item);
+    }
+    return bytes;
+  }
+
+  private static long ofComponents(Record row) {
+    long bytes = OBJECT_BYTES;
+    for (Method accessor : ACCESSORS.get(row.getClass())) {
+      try {
+        bytes += REFERENCE_BYTES + of(accessor.invoke(row));
+      } catch (ReflectiveOperationException e) {
+        throw new Invariant.Broken("cannot read " + accessor + ": " + e);
+      }
+    }
+    return bytes;
+  }
+}
