@@ -80,8 +80,9 @@ final class CommandGroups {
                   $ consul kv get redis/config/connections
                   $ consul kv delete redis/config/connections
 
-              In addition to Consul's subcommands, "renew" restarts the TTL of a key, and
-              "history", "diff" and "rollback" show and restore former values.\
+              In addition to Consul's subcommands, "renew" restarts the TTL of a key,
+              "history", "diff" and "rollback" show and restore former values, and "purge"
+              removes them.\
               """,
               entry("delete", "Deletes a key or all keys under a prefix"),
               entry("export", "Prints all keys under a prefix as JSON"),

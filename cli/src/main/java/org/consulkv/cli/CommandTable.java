@@ -36,6 +36,7 @@ import org.consulkv.cli.kv.KvExport;
 import org.consulkv.cli.kv.KvGet;
 import org.consulkv.cli.kv.KvHistory;
 import org.consulkv.cli.kv.KvImport;
+import org.consulkv.cli.kv.KvPurge;
 import org.consulkv.cli.kv.KvPut;
 import org.consulkv.cli.kv.KvRenew;
 import org.consulkv.cli.kv.KvRollback;
@@ -85,6 +86,7 @@ final class CommandTable {
       case "kv history" -> new KvHistory();
       case "kv import" -> new KvImport();
       case "kv put" -> new KvPut();
+      case "kv purge" -> new KvPurge();
       case "kv renew" -> new KvRenew();
       case "kv rollback" -> new KvRollback();
       case "leave" -> new Leave();

@@ -401,8 +401,12 @@ class RoutePermissionsTest {
   Stream<DynamicTest> needOnlyTheDocumentedResource() {
     return each(
         Set.of(Kind.REQUIRED, Kind.ENDPOINT),
-        one ->
-            assertPermitted(one, api.token(rule(resource(one), writes(one) ? "write" : "read"))));
+        one -> {
+          String rules = rule(resource(one), writes(one) ? "write" : "read");
+          boolean purges = one.route.path().equals("/v1/kv-purge/");
+          assertPermitted(
+              one, api.token(purges ? rules + "\n" + rule("operator", "write") : rules));
+        });
   }
 
   private static String resource(Case one) {

@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import org.consulkv.runtime.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /// The most recent changes of the key-value table, in order, from which streams are served. When a
@@ -86,6 +87,18 @@ public final class ChangeLog {
     size--;
     bytes -= dropped.retainedBytes();
     completeAfter = Math.max(completeAfter, dropped.index());
+  }
+
+  /// Drops the changes of a key up to an index, and all earlier changes, because the log has no
+  /// gaps.
+  synchronized void purge(Bytes key, long index) {
+    int end = size;
+    while (end > 0 && (at(end - 1).index() > index || !at(end - 1).key().equals(key))) {
+      end--;
+    }
+    for (int i = 0; i < end; i++) {
+      dropOldest();
+    }
   }
 
   /// Drops all changes after the whole state was replaced. The log begins at this index.

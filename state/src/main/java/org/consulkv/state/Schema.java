@@ -12,6 +12,7 @@ import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.configentry.ConfigTable;
 import org.consulkv.state.connect.ServiceCaTable;
 import org.consulkv.state.coordinate.CoordinateTable;
+import org.consulkv.state.history.Gap;
 import org.consulkv.state.history.HistoryTables;
 import org.consulkv.state.kv.ExpiryTables;
 import org.consulkv.state.kv.FenceTable;
@@ -49,7 +50,8 @@ final class Schema {
           ExpiryTables.CLOCK,
           FenceTable.TABLE,
           HistoryTables.CHANGES,
-          HistoryTables.STATUS);
+          HistoryTables.STATUS,
+          Gap.TABLE);
 
   static final Map<String, Table<?>> BY_NAME =
       TABLES.stream().collect(Collectors.toUnmodifiableMap(Table::name, Function.identity()));

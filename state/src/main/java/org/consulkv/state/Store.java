@@ -9,6 +9,8 @@ import org.consulkv.runtime.Bytes;
 import org.consulkv.runtime.StateMachine;
 import org.consulkv.state.codec.CommandCodec;
 import org.consulkv.state.history.HistoryApply;
+import org.consulkv.state.history.HistoryOutcome;
+import org.consulkv.state.history.HistoryUsage;
 import org.consulkv.state.kv.ExpiryApply;
 import org.consulkv.state.kv.ExpiryTables;
 import org.consulkv.state.kv.KvTable;
@@ -30,6 +32,7 @@ public final class Store implements StateMachine<Outcome> {
   private final ChangeLog changes;
   private final ChecksumHistory checksums = new ChecksumHistory();
   private final RowHasher hasher = new RowHasher();
+  private final HistoryUsage historyUsage = new HistoryUsage();
   private volatile Snapshot current = Snapshot.empty();
   private volatile long bytes;
   private volatile long keys;
@@ -108,15 +111,20 @@ public final class Store implements StateMachine<Outcome> {
   @Override
   public List<Outcome> apply(List<Bytes> commands) {
     List<Outcome> outcomes = new ArrayList<>(commands.size());
-    Transaction txn = new Transaction(current, hasher);
+    Transaction txn = new Transaction(current, hasher, historyUsage);
     for (Bytes encoded : commands) {
       if (txn.pendingChanges() > MAX_PENDING_CHANGES) {
         publish(txn);
-        txn = new Transaction(current, hasher);
+        txn = new Transaction(current, hasher, historyUsage);
       }
       outcomes.add(apply(txn, CommandCodec.decode(encoded)));
     }
     publish(txn);
+    for (Outcome outcome : outcomes) {
+      if (outcome instanceof HistoryOutcome.Purged purged) {
+        changes.purge(purged.key().encoded(), purged.index());
+      }
+    }
     return outcomes;
   }
 
@@ -150,7 +158,7 @@ public final class Store implements StateMachine<Outcome> {
   @Override
   public void restore(InputStream in) throws IOException {
     StateImage image = StateImage.read(in);
-    Transaction txn = new Transaction(current, hasher);
+    Transaction txn = new Transaction(current, hasher, historyUsage);
     txn.replaceState(image);
     publish(txn);
   }

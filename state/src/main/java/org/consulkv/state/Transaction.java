@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.function.ObjLongConsumer;
 import org.consulkv.runtime.Bytes;
 import org.consulkv.runtime.Invariant;
+import org.consulkv.state.history.HistoryUsage;
 import org.consulkv.state.radix.RadixTree;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class Transaction extends StateView {
   private final Snapshot base;
   private final RowHasher hasher;
+  private final HistoryUsage historyUsage;
   private final @Nullable TableEdit<?>[] tables;
   private final ChangeList changes = new ChangeList();
 
@@ -31,7 +33,8 @@ public final class Transaction extends StateView {
   /// Like the hash of [Snapshot], without the contribution of `changes` and `tables`.
   private long hash;
 
-  Transaction(Snapshot base, RowHasher hasher) {
+  Transaction(Snapshot base, RowHasher hasher, HistoryUsage historyUsage) {
+    this.historyUsage = historyUsage;
     this.base = base;
     this.hasher = hasher;
     tables = new TableEdit<?>[Schema.TABLES.size()];
@@ -88,6 +91,11 @@ public final class Transaction extends StateView {
   <T> RadixTree<T> tree(Index<T, ?> index) {
     TableEdit<T> edit = existingEdit(index.table());
     return edit == null ? base.tree(index) : edit.current(index.position());
+  }
+
+  /// Derived from the rows of the history, and changed with them. [#rollback] does not undo that.
+  public HistoryUsage historyUsage() {
+    return historyUsage;
   }
 
   /// The row with this key in a unique index.
@@ -192,6 +200,7 @@ public final class Transaction extends StateView {
     for (Table<?> table : Schema.TABLES) {
       editOf(table).clear();
     }
+    historyUsage.clear();
     hash = 0;
     loadedBytes = 0;
     image.load(this);

@@ -95,6 +95,10 @@ public final class Kv {
     return decided(client.put("/v1/kv-renew/" + key, ""));
   }
 
+  public Outcome<Boolean> purge(String key) {
+    return decided(client.put("/v1/kv-purge/" + key, ""));
+  }
+
   /// Reads a key as of an index; the result is empty if that is no longer retained.
   public Outcome<Optional<Entry>> getAt(String key, long index) {
     Answer answer = client.get("/v1/kv/" + key + "?at=" + index);

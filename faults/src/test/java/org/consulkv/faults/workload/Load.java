@@ -86,7 +86,11 @@ public final class Load implements AutoCloseable {
                 && reply.status() == 404,
         () -> "the history is enabled");
     return startOn(
-        nodes, clients, seed, List.of(new KeyVersions()), name -> List.of(new ExpiringKeys(name)));
+        nodes,
+        clients,
+        seed,
+        List.of(new KeyVersions(), new PurgedKeys()),
+        name -> List.of(new ExpiringKeys(name)));
   }
 
   private static List<Workload> concat(List<Workload> some, Workload... others) {

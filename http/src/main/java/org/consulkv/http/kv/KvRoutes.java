@@ -33,7 +33,8 @@ import org.consulkv.state.kv.KvCommand;
 import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.kv.KvOutcome;
 
-/// `/v1/kv/:key`, and the extensions `/v1/kv-renew`, `/v1/kv-history` and `/v1/kv-rollback`.
+/// `/v1/kv/:key`, and the extensions `/v1/kv-renew`, `/v1/kv-history`, `/v1/kv-rollback` and
+/// `/v1/kv-purge`.
 public final class KvRoutes {
   private static final ResultFilter<List<KvEntry>> ENTRIES =
       ResultFilter.each(
@@ -77,6 +78,13 @@ public final class KvRoutes {
         .at("/v1/kv-rollback/")
         .on("PUT", Permission.rule("key:write", KvRoutes::requireDelete), this::rollback)
         .with(Route.Trait.REFUSES_NAMESPACES);
+    routes
+        .at("/v1/kv-purge/")
+        .on(
+            "PUT",
+            Permission.rule("key:write and operator:write", KvRoutes::requirePurge),
+            this::purge)
+        .with(Route.Trait.REFUSES_NAMESPACES);
   }
 
   /// Results of `?recurse` and `?keys` are filtered. With `acl.enable_key_list_policy`, they also
@@ -91,6 +99,11 @@ public final class KvRoutes {
 
   private static void requireWrite(ApiCall call) {
     requireKey(call, Access.WRITE);
+  }
+
+  private static void requirePurge(ApiCall call) {
+    requireWrite(call);
+    require(call.caller().allows(Resource.OPERATOR, Access.WRITE));
   }
 
   private static void requireDelete(ApiCall call) {
@@ -244,7 +257,14 @@ public final class KvRoutes {
             }));
   }
 
-  /// Refuses parameters of other requests from which a client could expect a narrower effect.
+  private void purge(ApiCall call) {
+    Key key = required(new Key(call.rest()));
+    refuseUnsupported(call.query(), "recurse", "cas", "at", "limit", "filter");
+    routing.require(call);
+    answer(call, writesOf(call).purge(key));
+  }
+
+  /// Refuses parameters of other requests from which a client could expect another effect.
   private static void refuseUnsupported(QueryString query, String... names) {
     for (String name : names) {
       if (query.has(name)) {

@@ -16,7 +16,9 @@ public final class HistoryErrors {
       case FUTURE_INDEX ->
           new ApiException(ErrorKind.BAD_REQUEST, "Invalid at: the index is in the future");
       case NOT_RETAINED ->
-          new ApiException(ErrorKind.GONE, "The history does not reach back that far");
+          new ApiException(
+              ErrorKind.GONE,
+              "The history does not reach back that far: changes were dropped or purged");
     };
   }
 }

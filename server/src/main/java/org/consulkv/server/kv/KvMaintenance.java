@@ -85,9 +85,9 @@ public final class KvMaintenance {
       return Optional.of(new HistoryCommand.Configure(configured.get(), nowMillis));
     }
     long upToMillis = nowMillis - stored.maxAge().toMillis();
-    return HistoryQueries.oldest(snapshot)
-        .filter(oldest -> oldest.timeMillis() <= upToMillis)
-        .map(_ -> new HistoryCommand.Prune(upToMillis, BATCH));
+    return HistoryQueries.reachesBackTo(snapshot, upToMillis)
+        ? Optional.of(new HistoryCommand.Prune(upToMillis, BATCH))
+        : Optional.empty();
   }
 
   /// The work during one leadership.
@@ -142,9 +142,7 @@ public final class KvMaintenance {
       Duration next = KvQueries.nextExpiry(snapshot, WatchSet.NONE).orElse(INTERVAL);
       boolean pruning =
           last.orElse(null) instanceof HistoryCommand.Prune prune
-              && HistoryQueries.oldest(snapshot)
-                  .filter(oldest -> oldest.timeMillis() <= prune.upToMillis())
-                  .isPresent();
+              && HistoryQueries.reachesBackTo(snapshot, prune.upToMillis());
       return next.isZero() || pruning
           ? Duration.ZERO
           : Duration.ofNanos(

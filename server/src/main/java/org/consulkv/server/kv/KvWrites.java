@@ -16,6 +16,8 @@ import org.consulkv.state.kv.ExtendedKvCommand;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvCommand;
 import org.consulkv.state.kv.KvOutcome;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Writes to single keys. Lock delays depend on the leader's clock and are decided here; everything
 /// else when the command is applied.
@@ -24,6 +26,8 @@ import org.consulkv.state.kv.KvOutcome;
 ///
 /// Threading: thread-safe.
 public final class KvWrites {
+  private static final Logger LOG = LoggerFactory.getLogger(KvWrites.class);
+
   private final CommandProposer writes;
   private final LockDelays lockDelays;
   private final Supplier<String> author;
@@ -79,6 +83,16 @@ public final class KvWrites {
               default ->
                   throw new IllegalStateException("unexpected outcome of a rollback: " + outcome);
             });
+  }
+
+  /// Drops the former values of a key. This destroys evidence, so it is logged even where the audit
+  /// log is off, and before its outcome can become unknown.
+  public CompletableFuture<Boolean> purge(Key key) {
+    LOG.atWarn()
+        .addKeyValue("key", key.text())
+        .addKeyValue("accessor", author.get())
+        .log("purging the former values of a key");
+    return writes.propose(new HistoryCommand.Purge(key), author).thenApply(_ -> true);
   }
 
   public CompletableFuture<Boolean> set(Key key, Bytes value, long flags) {

@@ -26,6 +26,7 @@ import org.consulkv.state.catalog.Node;
 import org.consulkv.state.configentry.ConfigEntry;
 import org.consulkv.state.configentry.ConfigTable;
 import org.consulkv.state.coordinate.CoordinateTable;
+import org.consulkv.state.history.Gap;
 import org.consulkv.state.history.HistoryTables;
 import org.consulkv.state.kv.ExpiryTables;
 import org.consulkv.state.kv.FenceTable;
@@ -52,6 +53,7 @@ public final class ConsulExport {
           KvTable.REAPED,
           UploadTable.TABLE,
           ExpiryTables.CLOCK,
+          Gap.TABLE,
           HistoryTables.STATUS);
 
   private final Snapshot state;

@@ -145,9 +145,9 @@ class KvMaintenanceTest {
     leadWith(MINUTE);
     node.put("a", "1");
     node.time.advance(MINUTE.maxAge().minusMillis(1));
-    assertThat(HistoryQueries.oldest(node.store.snapshot())).isPresent();
+    assertThat(HistoryQueries.reachesBackTo(node.store.snapshot(), Long.MAX_VALUE)).isTrue();
     node.time.advance(STEP);
-    assertThat(HistoryQueries.oldest(node.store.snapshot())).isEmpty();
+    assertThat(HistoryQueries.reachesBackTo(node.store.snapshot(), Long.MAX_VALUE)).isFalse();
     assertThat(HistoryQueries.isEnabled(node.store.snapshot())).isTrue();
   }
 
@@ -157,6 +157,6 @@ class KvMaintenanceTest {
     node.put("a", "1");
     leadWith(HistoryRetention.OFF);
     node.put("a", "2");
-    assertThat(HistoryQueries.oldest(node.store.snapshot())).isEmpty();
+    assertThat(HistoryQueries.reachesBackTo(node.store.snapshot(), Long.MAX_VALUE)).isFalse();
   }
 }

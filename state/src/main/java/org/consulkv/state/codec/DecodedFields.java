@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threading: immutable after it was read.
 public final class DecodedFields {
-  private static final int GREATEST_FIELD = 8;
+  private static final int GREATEST_FIELD = 9;
 
   private final long[] numbers = new long[GREATEST_FIELD + 1];
   private final @Nullable Bytes[] strings = new Bytes[GREATEST_FIELD + 1];

@@ -1,8 +1,10 @@
 package org.consulkv.state.history;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.consulkv.runtime.Bytes;
 import org.consulkv.state.Change;
 import org.consulkv.state.Outcome;
@@ -26,6 +28,7 @@ public final class HistoryApply {
     return switch (command) {
       case HistoryCommand.Configure configure -> configure(txn, configure);
       case HistoryCommand.Prune prune -> prune(txn, prune);
+      case HistoryCommand.Purge purge -> purge(txn, purge.key());
       case HistoryCommand.Rollback rollback -> rollback(txn, rollback);
     };
   }
@@ -40,21 +43,21 @@ public final class HistoryApply {
       return;
     }
     var edit = new HistoryEdit(txn, status.get());
+    // A transaction may create and delete a key several times. Only its first change counts, and a
+    // key that existed neither before nor afterwards was never visible.
+    Set<Key> created = new HashSet<>();
     for (Change change : txn.changesOfCommand(KvTable.TABLE)) {
-      if (change.before() instanceof KvEntry before) {
-        if (before.modifyIndex() != txn.index()) {
-          edit.add(before.key(), before, KvApply.entry(txn, before.key()).isEmpty(), stamp);
-        }
-      } else {
-        // A key that one transaction creates and deletes was never visible. One that it deletes and
-        // creates is already recorded.
-        KvApply.entry(txn, new Key(change.key()))
-            .filter(created -> HistoryQueries.changeAt(txn, created.key(), txn.index()) == null)
-            .ifPresent(created -> edit.add(created.key(), null, false, stamp));
+      KvEntry before = (KvEntry) change.before();
+      if (before != null && before.modifyIndex() == txn.index()) {
+        continue;
       }
-      if (!edit.trim()) {
-        edit.restart(stamp);
-        break;
+      KvEntry after = KvApply.entry(txn, new Key(change.key())).orElse(null);
+      if (after == null) {
+        if (before != null) {
+          edit.add(before.key(), before, true, stamp);
+        }
+      } else if (after.createIndex() != txn.index() || created.add(after.key())) {
+        edit.add(after.key(), before, false, stamp);
       }
     }
     edit.finish();
@@ -63,14 +66,15 @@ public final class HistoryApply {
   private static Outcome configure(Transaction txn, HistoryCommand.Configure command) {
     if (command.retention().isEnabled()) {
       long millis = command.timeMillis();
-      var empty = new Status(command.retention(), 0, txn.index(), millis, millis, txn.index());
+      var empty = new Status(command.retention(), 0, txn.index(), millis, millis, 0, txn.index());
       var edit = new HistoryEdit(txn, HistoryQueries.status(txn, WatchSet.NONE).orElse(empty));
       edit.setRetention(command.retention());
-      edit.trim();
       edit.finish();
     } else {
       txn.removePrefix(HistoryTables.CHANGES, Bytes.EMPTY);
+      txn.removePrefix(Gap.TABLE, Bytes.EMPTY);
       txn.removePrefix(HistoryTables.STATUS, Bytes.EMPTY);
+      txn.historyUsage().clear();
     }
     return new HistoryOutcome.Done();
   }
@@ -83,6 +87,16 @@ public final class HistoryApply {
           edit.finish();
         });
     return new HistoryOutcome.Done();
+  }
+
+  private static Outcome purge(Transaction txn, Key key) {
+    HistoryQueries.status(txn, WatchSet.NONE)
+        .ifPresent(status -> {
+          var edit = new HistoryEdit(txn, status);
+          edit.purge(key);
+          edit.finish();
+        });
+    return new HistoryOutcome.Purged(key, txn.index());
   }
 
   private static Outcome rollback(Transaction txn, HistoryCommand.Rollback command) {
@@ -110,7 +124,7 @@ public final class HistoryApply {
   }
 
   private static List<Key> changedSince(StateView view, Key prefix, long index) {
-    HistoryQueries.requireRetained(view, index);
+    HistoryQueries.requireAllChangedKeys(view, prefix, index);
     TreeScan<UndoRecord> changes = view.everything(HistoryTables.LOG, WatchSet.NONE);
     changes.skipTo(HistoryTables.indexKey(index + 1));
     return changes.toList().stream()

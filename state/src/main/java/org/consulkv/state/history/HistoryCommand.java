@@ -11,6 +11,9 @@ public sealed interface HistoryCommand extends Command {
   /// Drops at most `limit` changes up to and including a time.
   record Prune(long upToMillis, int limit) implements HistoryCommand {}
 
+  /// Drops the former values of a key, also while history is disabled. The current one stays.
+  record Purge(Key key) implements HistoryCommand {}
+
   /// Gives a key, or all keys with a prefix, the values and flags that they had.
   record Rollback(Key key, boolean recurse, HistoryPoint point) implements HistoryCommand {}
 }

@@ -7,6 +7,7 @@ import org.consulkv.state.codec.DecodedFields;
 import org.consulkv.state.codec.ProtobufFields;
 import org.consulkv.state.history.HistoryCommand.Configure;
 import org.consulkv.state.history.HistoryCommand.Prune;
+import org.consulkv.state.history.HistoryCommand.Purge;
 import org.consulkv.state.history.HistoryCommand.Rollback;
 import org.consulkv.state.kv.Key;
 
@@ -60,7 +61,13 @@ public final class HistoryCommandCodec {
                     new Key(fields.bytes(1)),
                     fields.number(2) != 0,
                     new HistoryPoint(fields.number(3) != 0, fields.number(4)));
-              }));
+              }),
+          new CommandKind<>(
+              17,
+              Purge.class,
+              command -> 16 + command.key().encoded().length(),
+              (command, out) -> ProtobufFields.bytes(out, 1, command.key().encoded()),
+              in -> new Purge(new Key(DecodedFields.read(in).bytes(1)))));
 
   private HistoryCommandCodec() {}
 }

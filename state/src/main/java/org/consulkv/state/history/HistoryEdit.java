@@ -1,26 +1,47 @@
 package org.consulkv.state.history;
 
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.consulkv.runtime.Bytes;
 import org.consulkv.state.Stamp;
 import org.consulkv.state.Transaction;
 import org.consulkv.state.WatchSet;
+import org.consulkv.state.history.HistoryUsage.Eviction;
 import org.consulkv.state.kv.Key;
+import org.consulkv.state.kv.KvApply;
 import org.consulkv.state.kv.KvEntry;
+import org.consulkv.state.kv.KvTable;
+import org.consulkv.state.radix.TreeScan;
 import org.jspecify.annotations.Nullable;
 
-/// Adds and drops changes for one command, and keeps the totals.
+/// Adds and drops changes for one command, and keeps the totals. The changes of a key are always
+/// dropped from the oldest on.
 ///
 /// Threading: confined to the apply thread.
 final class HistoryEdit {
+  /// The latest changes are not evicted while they fit into this part of the limit, so that the
+  /// recent past of all keys is complete.
+  private static final int RECENT_DIVISOR = 4;
+
   private final Transaction txn;
+  private final HistoryUsage usage;
   private HistoryRetention retention;
   private long bytes;
   private long startIndex;
   private long startMillis;
   private long lastMillis;
+  private long evictableIndex;
+
+  /// The memory of the changes that the current command has added.
+  private long addedBytes;
+
+  /// Covers the last deletions of the current command that were not recorded; not stored yet.
+  private @Nullable Gap unrecorded;
 
   HistoryEdit(Transaction txn, HistoryTables.Status status) {
     this.txn = txn;
@@ -29,23 +50,55 @@ final class HistoryEdit {
     startIndex = status.startIndex();
     startMillis = status.startMillis();
     lastMillis = status.lastMillis();
+    evictableIndex = status.evictableIndex();
+    usage = txn.historyUsage();
+    usage.load(txn, evictableIndex);
   }
 
-  /// Records what the current command did to a key. Call it once for each key.
+  /// Records what the current command did to a key. Call it once for each key. A command records no
+  /// more than the history can hold, which bounds its memory.
   void add(Key key, @Nullable KvEntry before, boolean deleted, Stamp stamp) {
+    lastMillis = Math.max(lastMillis, stamp.timeMillis());
     UndoRecord newest = HistoryQueries.newest(txn, key, before);
+    if (addedBytes > retention.maxBytes()) {
+      dropChain(newest);
+      if (deleted) {
+        addUnrecordedDeletion(key);
+      }
+      return;
+    }
     long sequence = newest == null ? 1 : newest.sequence() + 1;
     long previousIndex =
         before != null ? before.modifyIndex() : newest != null ? newest.index() : 0;
-    lastMillis = Math.max(lastMillis, stamp.timeMillis());
     var change =
         new UndoRecord(
             key, sequence, txn.index(), previousIndex, lastMillis, stamp.author(), before, deleted);
     txn.put(HistoryTables.CHANGES, change);
     bytes += change.bytes();
+    addedBytes += change.bytes();
+    if (change.index() <= evictableIndex) {
+      usage.add(change);
+    }
     if (sequence > retention.maxVersions()) {
       dropVersion(change, sequence - retention.maxVersions());
     }
+    trim();
+  }
+
+  /// Widens the gap while no key is left under it, so that a deleted tree needs only one.
+  private void addUnrecordedDeletion(Key key) {
+    Gap last = unrecorded;
+    if (last != null) {
+      int mismatch = Arrays.mismatch(last.key().encoded().shared(), key.encoded().shared());
+      Bytes common = mismatch < 0 ? key.encoded() : key.encoded().slice(0, mismatch);
+      if (txn.least(KvTable.ID, common).isEmpty()) {
+        unrecorded = new Gap(new Key(common), true, txn.index(), lastMillis);
+        return;
+      }
+      put(last);
+      trim();
+    }
+    unrecorded = new Gap(key, false, txn.index(), lastMillis);
   }
 
   /// Drops an earlier change of the same key, if it is still retained.
@@ -63,64 +116,146 @@ final class HistoryEdit {
     }
   }
 
-  /// Drops everything, including the changes of the current command.
-  void restart(Stamp stamp) {
-    txn.removePrefix(HistoryTables.CHANGES, Bytes.EMPTY);
-    bytes = 0;
-    lastMillis = Math.max(lastMillis, stamp.timeMillis());
-    startIndex = txn.index();
-    startMillis = lastMillis;
+  /// Drops all changes of a key.
+  void purge(Key key) {
+    UndoRecord newest = newest(key);
+    dropChain(newest);
+    if (newest != null && newest.deleted()) {
+      put(gapOf(newest));
+    }
+  }
+
+  private @Nullable UndoRecord newest(Key key) {
+    return HistoryQueries.newest(txn, key, KvApply.entry(txn, key).orElse(null));
+  }
+
+  private void dropChain(@Nullable UndoRecord newest) {
+    List<UndoRecord> chain = new ArrayList<>();
+    for (UndoRecord next = newest; next != null; next = HistoryQueries.previous(txn, next)) {
+      chain.add(next);
+    }
+    chain.reversed().forEach(this::drop);
   }
 
   void setRetention(HistoryRetention next) {
     retention = next;
-    Map<Key, Integer> versions = new HashMap<>();
-    for (UndoRecord change : txn.everything(HistoryTables.LOG, WatchSet.NONE).toList().reversed()) {
-      if (versions.merge(change.key(), 1, Integer::sum) > next.maxVersions()) {
+    List<UndoRecord> all = txn.everything(HistoryTables.LOG, WatchSet.NONE).toList();
+    Map<Key, Long> lastSequence = new HashMap<>();
+    all.forEach(change -> lastSequence.put(change.key(), change.sequence()));
+    for (UndoRecord change : all) {
+      if (lastSequence.getOrDefault(change.key(), 0L) - change.sequence() >= next.maxVersions()) {
         drop(change);
       }
     }
   }
 
-  /// Drops the oldest changes until the rest fits into the limit.
-  ///
-  /// @return false if the changes of the current command alone exceed it
-  boolean trim() {
-    while (bytes > retention.maxBytes()) {
-      UndoRecord oldest = HistoryQueries.oldest(txn).orElseThrow();
-      if (oldest.index() == txn.index()) {
-        return false;
-      }
-      dropOldest(oldest);
+  /// Evicts from the prefixes that use the most until the rest fits into the limit.
+  private void trim() {
+    if (bytes - usage.bytes() > retention.maxBytes() / RECENT_DIVISOR) {
+      makeOldestEvictable();
     }
-    return true;
+    while (bytes > retention.maxBytes()) {
+      switch (usage.next()) {
+        case Eviction.Change(UndoRecord change) -> evict(change);
+        case Eviction.Gaps(Key prefix, List<Gap> gaps) -> merge(prefix, gaps);
+      }
+    }
   }
 
-  void prune(long upToMillis, int limit) {
-    for (int i = 0; i < limit; i++) {
-      Optional<UndoRecord> oldest = HistoryQueries.oldest(txn);
-      if (oldest.isEmpty() || oldest.get().timeMillis() > upToMillis) {
+  /// Advances by whole commands.
+  private void makeOldestEvictable() {
+    TreeScan<UndoRecord> recent = txn.everything(HistoryTables.LOG, WatchSet.NONE);
+    recent.skipTo(HistoryTables.indexKey(evictableIndex + 1));
+    for (UndoRecord next = recent.next(); next != null; next = recent.next()) {
+      if (next.index() > evictableIndex
+          && bytes - usage.bytes() <= retention.maxBytes() / RECENT_DIVISOR) {
         return;
       }
-      dropOldest(oldest.get());
+      evictableIndex = next.index();
+      usage.add(next);
     }
   }
 
-  private void dropOldest(UndoRecord oldest) {
-    drop(oldest);
-    startIndex = oldest.index();
-    startMillis = oldest.timeMillis();
+  /// A later change of the key shows by its `previousIndex` that this one is missing.
+  private void evict(UndoRecord change) {
+    drop(change);
+    if (change.deleted() && newest(change.key()) == null) {
+      put(gapOf(change));
+    }
+  }
+
+  private void merge(Key prefix, List<Gap> gaps) {
+    Gap last = gaps.stream().max(Comparator.comparingLong(Gap::index)).orElseThrow();
+    gaps.forEach(this::drop);
+    if (gaps.size() == 1) {
+      startAfter(last.index(), last.timeMillis()); // the limit has no room for a single gap
+    } else {
+      put(new Gap(prefix, true, last.index(), last.timeMillis()));
+    }
+  }
+
+  private static Gap gapOf(UndoRecord deletion) {
+    return new Gap(deletion.key(), false, deletion.index(), deletion.timeMillis());
+  }
+
+  private void put(Gap gap) {
+    Optional<Gap> old = txn.first(Gap.ID, gap.id());
+    if (old.isEmpty() || old.get().index() < gap.index()) {
+      old.ifPresent(this::drop);
+      txn.put(Gap.TABLE, gap);
+      usage.add(gap);
+      bytes += gap.bytes();
+    }
+  }
+
+  /// Drops at most `limit` changes and as many gaps, up to and including a time.
+  void prune(long upToMillis, int limit) {
+    for (int i = 0; i < limit; i++) {
+      Optional<UndoRecord> change =
+          txn.least(HistoryTables.LOG, Bytes.EMPTY).filter(old -> old.timeMillis() <= upToMillis);
+      Optional<Gap> gap =
+          txn.least(Gap.BY_INDEX, Bytes.EMPTY).filter(old -> old.timeMillis() <= upToMillis);
+      if (change.isEmpty() && gap.isEmpty()) {
+        return;
+      }
+      change.ifPresent(old -> {
+        drop(old);
+        startAfter(old.index(), old.timeMillis());
+      });
+      gap.ifPresent(old -> {
+        drop(old);
+        startAfter(old.index(), old.timeMillis());
+      });
+    }
+  }
+
+  private void startAfter(long index, long timeMillis) {
+    startIndex = Math.max(startIndex, index);
+    startMillis = Math.max(startMillis, timeMillis);
   }
 
   private void drop(UndoRecord change) {
     txn.remove(HistoryTables.CHANGES, change);
     bytes -= change.bytes();
+    if (change.index() <= evictableIndex) {
+      usage.remove(change);
+    }
+  }
+
+  private void drop(Gap gap) {
+    txn.remove(Gap.TABLE, gap);
+    bytes -= gap.bytes();
+    usage.remove(gap);
   }
 
   void finish() {
+    if (unrecorded != null) {
+      put(unrecorded);
+    }
+    trim();
     txn.put(
         HistoryTables.STATUS,
         new HistoryTables.Status(
-            retention, bytes, startIndex, startMillis, lastMillis, txn.index()));
+            retention, bytes, startIndex, startMillis, lastMillis, evictableIndex, txn.index()));
   }
 }

@@ -1,6 +1,7 @@
 package org.consulkv.state.history;
 
 import org.consulkv.state.Outcome;
+import org.consulkv.state.kv.Key;
 
 /// The result of a [HistoryCommand].
 public sealed interface HistoryOutcome extends Outcome {
@@ -8,6 +9,9 @@ public sealed interface HistoryOutcome extends Outcome {
 
   /// The numbers of keys that a rollback changed.
   record Restored(int written, int deleted) implements HistoryOutcome {}
+
+  /// The former values of the key, up to this index, must also leave the change log.
+  record Purged(Key key, long index) implements HistoryOutcome {}
 
   /// Nothing changed.
   record Unavailable(HistoryUnavailableException.Reason reason) implements HistoryOutcome {}

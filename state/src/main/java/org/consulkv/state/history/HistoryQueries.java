@@ -11,6 +11,7 @@ import org.consulkv.state.history.HistoryUnavailableException.Reason;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvApply;
 import org.consulkv.state.kv.KvEntry;
+import org.consulkv.state.kv.KvTable;
 import org.consulkv.state.radix.TreeScan;
 import org.jspecify.annotations.Nullable;
 
@@ -34,8 +35,14 @@ public final class HistoryQueries {
     return view.lastIndex(HistoryTables.STATUS) != 0 && status(view, WatchSet.NONE).isPresent();
   }
 
-  public static Optional<UndoRecord> oldest(StateView view) {
-    return view.least(HistoryTables.LOG, Bytes.EMPTY);
+  /// Whether there is a change or a gap up to and including a time.
+  public static boolean reachesBackTo(StateView view, long millis) {
+    return view.least(HistoryTables.LOG, Bytes.EMPTY)
+            .filter(change -> change.timeMillis() <= millis)
+            .isPresent()
+        || view.least(Gap.BY_INDEX, Bytes.EMPTY)
+            .filter(gap -> gap.timeMillis() <= millis)
+            .isPresent();
   }
 
   /// The versions of a key, the newest first.
@@ -58,14 +65,15 @@ public final class HistoryQueries {
   /// The key as it was after the command with this index.
   public static Optional<KvEntry> get(StateView view, Key key, long index) {
     KvEntry entry = KvApply.entry(view, key).orElse(null);
-    long since = entry == null ? 0 : entry.modifyIndex();
-    for (UndoRecord change = newest(view, key, entry);
+    UndoRecord newest = newest(view, key, entry);
+    long since = entry != null ? entry.modifyIndex() : newest != null ? newest.index() : 0;
+    for (UndoRecord change = newest;
         change != null && change.index() > index;
         change = previous(view, change)) {
       entry = change.before();
       since = change.previousIndex();
     }
-    if (since > index) {
+    if (since > index || (since == 0 && Gap.hidesKey(view, key, index))) {
       throw new HistoryUnavailableException(Reason.NOT_RETAINED);
     }
     if (entry == null) {
@@ -128,7 +136,21 @@ public final class HistoryQueries {
         .orElse(null);
   }
 
-  /// Requires that the history knows all keys that changed after the index.
+  /// Requires that each key with the prefix that changed after the index has a retained change.
+  static void requireAllChangedKeys(StateView view, Key prefix, long index) {
+    requireRetained(view, index);
+    if (Gap.hidesKeys(view, prefix, index)) {
+      throw new HistoryUnavailableException(Reason.NOT_RETAINED);
+    }
+    view.prefix(KvTable.ID, prefix.encoded(), WatchSet.NONE)
+        .forEach(entry -> {
+          if (entry.modifyIndex() > index && newest(view, entry.key(), entry) == null) {
+            throw new HistoryUnavailableException(Reason.NOT_RETAINED);
+          }
+        });
+  }
+
+  /// Requires that the history had started at the index, and was not pruned beyond it.
   static void requireRetained(StateView view, long index) {
     if (index < requireEnabled(view).startIndex()) {
       throw new HistoryUnavailableException(Reason.NOT_RETAINED);

@@ -24,16 +24,18 @@ import org.jspecify.annotations.Nullable;
 public final class HistoryTables {
   private HistoryTables() {}
 
-  /// @param bytes the memory of all changes
-  /// @param startIndex all later changes are retained, except for keys that have too many
+  /// @param bytes the memory of all changes and gaps
+  /// @param startIndex no earlier state is known; later ones are, except for evicted changes
   /// @param startMillis the time of that index
   /// @param lastMillis the time of the last change
+  /// @param evictableIndex changes up to this index are dropped when the memory is full
   public record Status(
       HistoryRetention retention,
       long bytes,
       long startIndex,
       long startMillis,
       long lastMillis,
+      long evictableIndex,
       long index) {}
 
   private static final RowCodec<UndoRecord> CHANGE_CODEC =
@@ -95,6 +97,7 @@ public final class HistoryTables {
           ProtobufFields.number(out, 6, row.startMillis());
           ProtobufFields.number(out, 7, row.lastMillis());
           ProtobufFields.number(out, 8, row.index());
+          ProtobufFields.number(out, 9, row.evictableIndex());
         }
 
         @Override
@@ -106,6 +109,7 @@ public final class HistoryTables {
           hash = RowHasher.mix(hash, row.startIndex());
           hash = RowHasher.mix(hash, row.startMillis());
           hash = RowHasher.mix(hash, row.lastMillis());
+          hash = RowHasher.mix(hash, row.evictableIndex());
           return RowHasher.mix(hash, row.index());
         }
 
@@ -119,6 +123,7 @@ public final class HistoryTables {
               fields.number(5),
               fields.number(6),
               fields.number(7),
+              fields.number(9),
               fields.number(8));
         }
       };

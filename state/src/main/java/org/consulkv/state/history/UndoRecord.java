@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param sequence counts the changes of the key, without gaps
 /// @param previousIndex the index since which the key was as `before` says; 0 if it was missing
-///   since the start of the history
+///   since the start of the history or since a [Gap]
 /// @param author the accessor of a token, or empty
 /// @param before null if the key did not exist
 /// @param deleted whether the key did not exist afterwards
@@ -22,7 +22,7 @@ public record UndoRecord(
     String author,
     @Nullable KvEntry before,
     boolean deleted) {
-  /// Upper bound for the objects of a record and its nodes in both trees.
+  /// Upper bound for the objects of a record and its nodes in both trees and in [HistoryUsage].
   private static final int OVERHEAD_BYTES = 640;
 
   /// The key itself, and an escaped copy in a leaf and in an inner node of both trees.

@@ -18,6 +18,8 @@ public final class VersionedScan {
   private final long index;
   private final TreeScan<KvEntry> entries;
   private final TreeScan<UndoRecord> changes;
+  private final TreeScan<Gap> gaps;
+  private @Nullable Gap nextGap;
   private @Nullable KvEntry nextEntry;
   private @Nullable UndoRecord nextChange;
 
@@ -28,10 +30,15 @@ public final class VersionedScan {
     this.index = index;
     entries = view.prefix(KvTable.ID, prefix.encoded(), WatchSet.NONE);
     changes = view.prefix(HistoryTables.BY_KEY, HistoryTables.idsUnder(prefix), WatchSet.NONE);
+    gaps = view.prefix(Gap.ID, Gap.idOf(prefix), WatchSet.NONE);
     nextEntry = entries.next();
     if (index < view.index()) {
       HistoryQueries.requireRetained(view, index);
+      if (Gap.hidesUnknownKeys(view, prefix, index)) {
+        throw new HistoryUnavailableException(HistoryUnavailableException.Reason.NOT_RETAINED);
+      }
       nextChange = changes.next();
+      nextGap = gaps.next();
     }
   }
 
@@ -45,6 +52,10 @@ public final class VersionedScan {
       changes.skipTo(HistoryTables.idsUnder(key));
       nextChange = changes.next();
     }
+    if (nextGap != null && nextGap.key().compareTo(key) < 0) {
+      gaps.skipTo(Gap.idOf(key));
+      nextGap = gaps.next();
+    }
   }
 
   /// Returns the next entry with a wanted key; null at the end.
@@ -53,10 +64,11 @@ public final class VersionedScan {
   public @Nullable KvEntry next(Predicate<Key> wanted) {
     while (true) {
       KvEntry entry = nextEntry;
-      UndoRecord change = nextChange;
-      Key key;
-      if (change != null && (entry == null || change.key().compareTo(entry.key()) <= 0)) {
-        key = change.key();
+      Key key = nextChange == null ? null : nextChange.key();
+      if (nextGap != null && (key == null || nextGap.key().compareTo(key) < 0)) {
+        key = nextGap.key();
+      }
+      if (key != null && (entry == null || key.compareTo(entry.key()) <= 0)) {
         skipTo(key.successor());
       } else if (entry != null) {
         key = entry.key();

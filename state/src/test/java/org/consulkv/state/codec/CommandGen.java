@@ -64,6 +64,7 @@ public final class CommandGen {
         () ->
             new HistoryCommand.Rollback(
                 kv.key(), gen.onceIn(2), new HistoryPoint(gen.onceIn(2), gen.number())),
+        () -> new HistoryCommand.Purge(kv.key()),
         () -> AclGen.command(gen));
   }
 

@@ -45,18 +45,26 @@ class HistoryApplyTest {
     final Gen gen;
     TestStore store = new TestStore();
 
+    /// Applies the same commands, but never loads a snapshot.
+    final TestStore twin = new TestStore();
+
     Run(Gen gen, HistoryRetention retention) throws IOException {
       this.gen = gen;
       kv = new KvGen(gen);
       store.apply(KvGen.NODE);
       store.put("a/", "from before the history");
+      twin.apply(KvGen.NODE);
+      twin.put("a/", "from before the history");
       apply(new HistoryCommand.Configure(retention, 10 * (store.index() + 1)));
       for (int i = 0; i < 60; i++) {
         apply(
             gen.onceIn(4)
                 ? new TxnCommand(gen.list(5, this::operation))
                 : kv.command(store.index()));
-        if (gen.onceIn(30)) {
+        if (!retention.equals(EVERYTHING) && gen.onceIn(20)) {
+          apply(new HistoryCommand.Purge(kv.key()));
+        }
+        if (gen.onceIn(15)) {
           restart();
         }
       }
@@ -71,8 +79,10 @@ class HistoryApplyTest {
 
     Outcome apply(Command command) {
       long index = store.index() + 1;
-      Outcome outcome =
-          store.apply(new Command.Stamped(command, new Stamp(10 * index, "by" + index, null)));
+      var stamped = new Command.Stamped(command, new Stamp(10 * index, "by" + index, null));
+      Outcome outcome = store.apply(stamped);
+      twin.apply(stamped);
+      assertThat(view().checksum()).isEqualTo(twin.store.snapshot().checksum());
       states.put(index, KvQueries.list(view(), WatchSet.NONE, ALL).value());
       return outcome;
     }
@@ -139,27 +149,29 @@ class HistoryApplyTest {
     }
   }
 
-  @SeededTest(runs = 60)
+  @SeededTest(runs = 200)
   void keepsItsLimitsAndNeverReturnsAWrongState(Gen gen) throws IOException {
     var limits =
-        new HistoryRetention(AGE, 1 + gen.below(3), gen.oneOf(100, 2_000, 10_000, 1 << 20));
+        new HistoryRetention(
+            AGE, gen.oneOf(1, 2, 3, 20), gen.oneOf(100, 1_000, 2_000, 5_000, 10_000, 1 << 20));
     boolean lowered = gen.onceIn(3);
     var run = new Run(gen, lowered ? EVERYTHING : limits);
     if (lowered) {
       run.apply(new HistoryCommand.Configure(limits, 0));
     }
-    long upToMillis = gen.below(400);
+    long upToMillis = gen.onceIn(2) ? 0 : gen.below(400);
     run.apply(new HistoryCommand.Prune(upToMillis, 1_000));
 
     List<UndoRecord> kept = run.view().everything(HistoryTables.LOG, WatchSet.NONE).toList();
-    assertThat(kept.stream().mapToLong(UndoRecord::bytes).sum())
+    long gapBytes = run.view().rows(Gap.TABLE).toList().stream().mapToLong(Gap::bytes).sum();
+    assertThat(gapBytes + kept.stream().mapToLong(UndoRecord::bytes).sum())
         .isEqualTo(HistoryQueries.status(run.view(), WatchSet.NONE).orElseThrow().bytes())
         .isLessThanOrEqualTo(limits.maxBytes());
     assertThat(kept).allMatch(change -> change.timeMillis() > upToMillis);
     assertThat(kept.stream().collect(Collectors.groupingBy(UndoRecord::key)).values())
         .allMatch(changes -> changes.size() <= limits.maxVersions());
     for (long index : run.states.keySet()) {
-      Key key = run.kv.key();
+      Key key = run.gen.onceIn(2) ? run.kv.key() : Key.of("a" + gen.text("\0\1", 2));
       assertExactOrNotRetained(
           () -> run.read(key, HistoryPoint.ofIndex(index)), run.expected(key, index));
       assertExactOrNotRetained(
@@ -171,6 +183,14 @@ class HistoryApplyTest {
       if (change.before() != null) {
         assertThat(HistoryQueries.get(run.view(), change.key(), change.index() - 1))
             .contains(change.before());
+      }
+    }
+    for (long index : List.copyOf(run.states.descendingKeySet())) {
+      Key prefix = run.kv.key();
+      if (run.apply(new HistoryCommand.Rollback(prefix, true, HistoryPoint.ofIndex(index)))
+          instanceof HistoryOutcome.Restored) {
+        assertThat(contents(run.expected(prefix, run.store.index())))
+            .isEqualTo(contents(run.expected(prefix, index)));
       }
     }
   }

@@ -1,0 +1,127 @@
+package org.consulkv.state.history;
+
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.CodedOutputStream;
+import java.io.IOException;
+import org.consulkv.runtime.Bytes;
+import org.consulkv.state.Index;
+import org.consulkv.state.RowCodec;
+import org.consulkv.state.StateView;
+import org.consulkv.state.Table;
+import org.consulkv.state.WatchSet;
+import org.consulkv.state.codec.DecodedFields;
+import org.consulkv.state.codec.ProtobufFields;
+import org.consulkv.state.kv.Key;
+import org.consulkv.state.radix.TreeScan;
+
+/// Marks where the history has dropped all changes of a deleted key. Without it, reads of the past
+/// would report that the key did not exist. A key that exists needs none: its `ModifyIndex` shows
+/// that it has changed.
+///
+/// @param isPrefix whether the gap stands for any keys that start with `key`
+/// @param index the index of the last of the deletions
+/// @param timeMillis the time of that index
+public record Gap(Key key, boolean isPrefix, long index, long timeMillis) {
+  /// The gap of a longer key is one for its start.
+  private static final int MAX_KEY_BYTES = 256;
+
+  /// Less than that of an [UndoRecord], so that replacing one by a gap frees memory.
+  private static final int OVERHEAD_BYTES = 512;
+
+  private static final int KEY_COPIES = 5;
+  private static final Bytes OF_KEY = Bytes.utf8("k");
+  private static final Bytes OF_PREFIX = Bytes.utf8("p");
+
+  private static final RowCodec<Gap> CODEC =
+      new RowCodec<>() {
+        @Override
+        public void write(Gap row, CodedOutputStream out) throws IOException {
+          ProtobufFields.bytes(out, 1, row.key.encoded());
+          ProtobufFields.flag(out, 2, row.isPrefix);
+          ProtobufFields.number(out, 3, row.index);
+          ProtobufFields.number(out, 4, row.timeMillis);
+        }
+
+        @Override
+        public Gap read(CodedInputStream in) throws IOException {
+          DecodedFields fields = DecodedFields.read(in);
+          return new Gap(
+              new Key(fields.bytes(1)), fields.number(2) != 0, fields.number(3), fields.number(4));
+        }
+      };
+
+  static final Index<Gap, Bytes> ID = Index.unique("id", Gap::id, bytes -> bytes);
+
+  static final Index<Gap, Long> BY_INDEX = Index.shared("index", Gap::index, Index::numberKey);
+
+  public static final Table<Gap> TABLE =
+      Table.of(26, "kv-history-gaps", CODEC, Gap::index, ID, BY_INDEX)
+          .withRowBytes(row -> 256 + 3 * row.key.encoded().length());
+
+  public Gap {
+    if (key.encoded().length() > MAX_KEY_BYTES) {
+      key = new Key(key.encoded().slice(0, MAX_KEY_BYTES));
+      isPrefix = true;
+    }
+  }
+
+  Bytes id() {
+    return isPrefix ? OF_PREFIX.concat(key.encoded()) : idOf(key);
+  }
+
+  /// The id of the gap of one key; also the start of the ids of all keys with this prefix.
+  static Bytes idOf(Key key) {
+    return OF_KEY.concat(key.encoded());
+  }
+
+  /// The memory that counts against [HistoryRetention#maxBytes].
+  int bytes() {
+    return OVERHEAD_BYTES + KEY_COPIES * key.encoded().length();
+  }
+
+  /// Whether the key may have been deleted after the index without a record.
+  static boolean hidesKey(StateView view, Key key, long index) {
+    return view.lastIndex(TABLE) > index
+        && (isAfter(view, idOf(key), index) || isAbove(view, key, index));
+  }
+
+  /// Whether such keys may start with the prefix. Ignores the gaps of single keys.
+  static boolean hidesUnknownKeys(StateView view, Key prefix, long index) {
+    return view.lastIndex(TABLE) > index
+        && (isAbove(view, prefix, index)
+            || anyIsAfter(view, OF_PREFIX.concat(prefix.encoded()), index));
+  }
+
+  /// The same with the gaps of single keys.
+  static boolean hidesKeys(StateView view, Key prefix, long index) {
+    return hidesUnknownKeys(view, prefix, index) || anyIsAfter(view, idOf(prefix), index);
+  }
+
+  /// Whether a prefix of the key has a gap after the index.
+  private static boolean isAbove(StateView view, Key key, long index) {
+    for (int length = 0; length <= Math.min(key.encoded().length(), MAX_KEY_BYTES); length++) {
+      Bytes id = OF_PREFIX.concat(key.encoded().slice(0, length));
+      if (view.least(ID, id).isEmpty()) {
+        return false;
+      }
+      if (isAfter(view, id, index)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static boolean isAfter(StateView view, Bytes id, long index) {
+    return view.first(ID, id, WatchSet.NONE).filter(gap -> gap.index > index).isPresent();
+  }
+
+  private static boolean anyIsAfter(StateView view, Bytes idPrefix, long index) {
+    TreeScan<Gap> gaps = view.prefix(ID, idPrefix, WatchSet.NONE);
+    for (Gap gap = gaps.next(); gap != null; gap = gaps.next()) {
+      if (gap.index > index) {
+        return true;
+      }
+    }
+    return false;
+  }
+}
