@@ -11,8 +11,8 @@ import io.netty.util.NetUtil;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
+import org.consulkv.base.text.Ascii;
 import org.consulkv.config.HttpConfig;
 
 /// Refuses the requests that a foreign web page makes a browser send: those from another origin,
@@ -90,8 +90,7 @@ final class BrowserGuard {
   }
 
   private static String normalized(String name) {
-    return (name.endsWith(".") ? name.substring(0, name.length() - 1) : name)
-        .toLowerCase(Locale.ROOT);
+    return Ascii.lower((name.endsWith(".") ? name.substring(0, name.length() - 1) : name));
   }
 
   private boolean isKnown(String name) {
