@@ -5,7 +5,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.consulkv.agent.acl.AgentTokens;
+import org.consulkv.agent.acl.RemoteTokens;
 import org.consulkv.agent.acl.ReplicationRpc;
+import org.consulkv.agent.acl.ServerTokens;
+import org.consulkv.agent.acl.TokenSource;
 import org.consulkv.agent.cache.CacheCounters;
 import org.consulkv.agent.cluster.ClusterMembership;
 import org.consulkv.agent.limit.RequestLimiter;
@@ -25,6 +28,7 @@ import org.consulkv.agent.sync.ServerCatalogClient;
 import org.consulkv.agent.tls.AgentTls;
 import org.consulkv.agent.tls.AutoEncryptClient;
 import org.consulkv.agent.tls.AutoEncryptHandler;
+import org.consulkv.config.AclConfig;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.config.RequestLimitConfig;
 import org.consulkv.consensus.rpc.RpcConnections;
@@ -125,7 +129,7 @@ final class ClusterNode implements AutoCloseable {
         router,
         limiter,
         new ServerCatalogClient(server, router),
-        CatalogCheckSource.of(server, dependencies.timers(), tokens::agent),
+        CatalogCheckSource.of(server, dependencies.timers()),
         reloadable,
         tokens);
   }
@@ -155,7 +159,7 @@ final class ClusterNode implements AutoCloseable {
         router,
         new RequestLimiter(() -> RequestLimitConfig.DEFAULT, dependencies.clock(), metrics),
         new RemoteCatalogClient(router, tokens::agent),
-        new RemoteCheckSource(router, dependencies.timers(), tokens::agent),
+        new RemoteCheckSource(router, dependencies.timers()),
         reloadable,
         tokens);
   }
@@ -223,6 +227,17 @@ final class ClusterNode implements AutoCloseable {
   /// The tokens that this agent uses for its own calls.
   AgentTokens tokens() {
     return tokens;
+  }
+
+  /// Creates a resolver for the tokens of callers; empty without access control.
+  Optional<TokenSource> newTokenSource(AclConfig acl) {
+    if (!acl.enabled()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        server == null
+            ? new RemoteTokens(router::toServer, router::nanos, acl)
+            : new ServerTokens(server.server()));
   }
 
   /// Watches the checks of other nodes.

@@ -81,7 +81,12 @@ final class LocalServices implements AutoCloseable {
             dependencies.clock(),
             dependencies.timers(),
             dependencies.randomSource(),
-            new LocalAliasSource(state, node.aliases()),
+            new LocalAliasSource(
+                state,
+                node.aliases(),
+                node.newTokenSource(config.acl()),
+                node.tokens()::agent,
+                dependencies.timers()),
             state::report,
             node.tls()::checks);
     Registrations registrations =

@@ -11,11 +11,12 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import javax.net.ssl.KeyManager;
 import org.consulkv.agent.Agent;
+import org.consulkv.agent.acl.RemoteTokens;
+import org.consulkv.agent.acl.ServerTokens;
+import org.consulkv.agent.acl.TokenSource;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.config.ListenAddress;
 import org.consulkv.http.access.AccessControl;
-import org.consulkv.http.access.RemoteTokens;
-import org.consulkv.http.access.ServerTokens;
 import org.consulkv.http.acl.AclRoutes;
 import org.consulkv.http.acl.AgentPolicy;
 import org.consulkv.http.acl.DisabledAclRoutes;
@@ -173,7 +174,7 @@ public final class HttpServer implements AutoCloseable {
             agentConfig.acl().enabled() || server.config().acl().enabled(),
             agent
                 .server()
-                .<AccessControl.TokenSource>map(ServerTokens::new)
+                .<TokenSource>map(ServerTokens::new)
                 .orElseGet(() ->
                     new RemoteTokens(
                         agent.router()::toServer, agent.router()::nanos, agentConfig.acl())),
@@ -246,8 +247,7 @@ public final class HttpServer implements AutoCloseable {
     new CatalogRoutes(reading, agent::datacenters, agent.metrics()).addTo(routes);
     new HealthRoutes(reading, config.streaming()).addTo(routes);
     new MeshRoutes(reading).addTo(routes);
-    new RegisterRoutes(server.catalog(), routing, config.datacenter(), server.reads()::snapshot)
-        .addTo(routes);
+    new RegisterRoutes(server.catalog(), routing, config.datacenter()).addTo(routes);
     new CoordinateRoutes(reading, server.coordinates(), routing, agent::datacenters).addTo(routes);
     new UiRoutes(reading, config.datacenter()).addTo(routes);
     new TopologyRoutes(reading, config.datacenter()).addTo(routes);

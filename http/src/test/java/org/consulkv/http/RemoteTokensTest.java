@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.consulkv.agent.acl.RemoteTokens;
 import org.consulkv.config.AclConfig;
 import org.consulkv.config.AclTokensConfig;
-import org.consulkv.http.access.RemoteTokens;
 import org.consulkv.runtime.Bytes;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;

@@ -1,5 +1,6 @@
 package org.consulkv.server;
 
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.consulkv.runtime.Bytes;
@@ -8,6 +9,7 @@ import org.consulkv.runtime.ReplicatedLog;
 import org.consulkv.server.memory.MemoryGuard;
 import org.consulkv.state.Command;
 import org.consulkv.state.Outcome;
+import org.consulkv.state.catalog.Ownership;
 import org.consulkv.state.codec.CommandCodec;
 
 /// Proposes commands to the replicated log. Everything that depends on time or randomness has been
@@ -17,6 +19,8 @@ import org.consulkv.state.codec.CommandCodec;
 public final class CommandProposer {
   /// The author of commands that no token is responsible for.
   public static final Supplier<String> NO_AUTHOR = () -> "";
+
+  private static final int MAX_ATTEMPTS = 8;
 
   private final ReplicatedLog<Outcome> log;
   private final MemoryGuard memory;
@@ -53,14 +57,45 @@ public final class CommandProposer {
 
   /// @param author returns the accessor of the caller's token; called at once if history is enabled
   public CompletableFuture<Outcome> propose(Command command, Supplier<String> author) {
-    Bytes encoded = CommandCodec.encode(command, stamper.stamp(command, author));
+    return propose(command, author, List.of());
+  }
+
+  /// Proposes a command that is applied only if the catalog entries still have these owners.
+  /// Otherwise the outcome is [Outcome.OwnerChanged]; see [#untilOwnersHold].
+  public CompletableFuture<Outcome> propose(
+      Command command, Supplier<String> author, List<Ownership> owners) {
+    Command logged = owners.isEmpty() ? command : new Command.Authorized(command, owners);
+    Bytes encoded = CommandCodec.encode(logged, stamper.stamp(command, author));
     try {
       NameValidator.require(command);
       memory.admit(command, encoded.length());
     } catch (ApiException refused) {
       return CompletableFuture.failedFuture(refused);
     }
-    return submit(command, encoded, leaderWait);
+    return submit(logged, encoded, leaderWait);
+  }
+
+  /// Authorizes and proposes a command again while its outcome is [Outcome.OwnerChanged].
+  public static CompletableFuture<Outcome> untilOwnersHold(
+      Supplier<CompletableFuture<Outcome>> attempt) {
+    return untilOwnersHold(attempt, MAX_ATTEMPTS);
+  }
+
+  private static CompletableFuture<Outcome> untilOwnersHold(
+      Supplier<CompletableFuture<Outcome>> attempt, int attempts) {
+    return attempt
+        .get()
+        .thenCompose(outcome -> {
+          if (!(outcome instanceof Outcome.OwnerChanged)) {
+            return CompletableFuture.completedFuture(outcome);
+          }
+          if (attempts == 1) {
+            throw new ApiException(
+                ErrorKind.REFUSED,
+                "nothing was changed: other requests keep replacing the same catalog entries");
+          }
+          return untilOwnersHold(attempt, attempts - 1);
+        });
   }
 
   /// Like [#propose], for commands that the leader decides itself. It never waits for a leader: the

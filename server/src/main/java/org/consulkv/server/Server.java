@@ -104,9 +104,10 @@ public final class Server implements AutoCloseable {
     blockingQueries =
         new BlockingQueries(store::snapshot, Thread::startVirtualThread, config.limits().parked());
     kv = new KvWrites(writes, lockDelays);
-    catalog = new CatalogWrites(writes);
+    catalog = new CatalogWrites(writes, store::snapshot);
     coordinates = new CoordinateBatcher(writes, timers);
-    transactions = new Transactions(writes, lockDelays, config.limits().txnOperations());
+    transactions =
+        new Transactions(writes, store::snapshot, lockDelays, config.limits().txnOperations());
     sessions =
         new Sessions(
             writes,

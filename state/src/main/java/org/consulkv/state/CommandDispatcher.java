@@ -49,6 +49,10 @@ final class CommandDispatcher {
       case AclCommand acl -> AclApply.apply(txn, acl);
       case CaCommand ca -> CaApply.apply(txn, ca);
       case ServiceCaCommand ca -> ServiceCaApply.apply(txn, ca);
+      case Command.Authorized authorized ->
+          authorized.owners().stream().allMatch(owner -> owner.holdsIn(txn))
+              ? apply(txn, authorized.command())
+              : new Outcome.OwnerChanged();
       case Command.Ignored ignored -> new Outcome.Ignored(ignored.kind());
       default -> throw new Invariant.Broken("no capability applies " + command.getClass());
     };

@@ -14,4 +14,7 @@ public interface Outcome {
 
   /// The state has the requested version or a later one.
   record VersionRaised() implements Outcome {}
+
+  /// A [Command.Authorized] changed nothing, and has to be authorized again.
+  record OwnerChanged() implements Outcome {}
 }

@@ -159,9 +159,9 @@ public final class AgentTokens {
     return first(Kind.DNS, Kind.DEFAULT);
   }
 
-  /// The token for registering a service or check in the catalog: its own, else
-  /// `config_file_service_registration` if a configuration file defines it, else `default`, else
-  /// `agent`.
+  /// The token for registering a service or check in the catalog: its own, else `default`. For
+  /// configuration files, `config_file_service_registration` precedes `default`, and `agent` is the
+  /// last choice. A caller of the API never gets the permissions of `agent`.
   ///
   /// @param own the token that it was registered with; may be empty
   /// @param fromFile whether a configuration file defines it
@@ -171,7 +171,7 @@ public final class AgentTokens {
     }
     return fromFile
         ? first(Kind.CONFIG_FILE_SERVICE_REGISTRATION, Kind.DEFAULT, Kind.AGENT)
-        : first(Kind.DEFAULT, Kind.AGENT);
+        : secret(Kind.DEFAULT);
   }
 
   private String first(Kind... kinds) {

@@ -14,6 +14,8 @@ import org.consulkv.state.Snapshot;
 import org.consulkv.state.WatchSet;
 import org.consulkv.state.catalog.CatalogQueries;
 import org.consulkv.state.catalog.CatalogQueries.NodeServices;
+import org.consulkv.state.catalog.CatalogTables;
+import org.consulkv.state.catalog.CatalogTables.NodeScopedId;
 import org.consulkv.state.catalog.Check;
 
 /// Queries the checks of a node, or of a service on it; the result is empty if it does not exist.
@@ -38,12 +40,18 @@ public record AliasTarget(String node, String serviceId)
     return snapshot.indexed(Math.max(found.index(), checks.index()), answer);
   }
 
-  /// Whether the token permits reading the node and the service.
-  public boolean isReadable(Server server, String token) {
-    if (!server.config().acl().enabled()) {
-      return true;
-    }
+  /// Returns the current result; empty if the token does not permit reading the node and the
+  /// service. Permissions and checks are from the same state, so a result of [#evaluate] only shows
+  /// when to call this.
+  public Optional<Indexed<Optional<List<Aliased>>>> read(Server server, String token) {
     Snapshot state = server.reads().snapshot();
+    return isReadable(server, state, token)
+        ? Optional.of(evaluate(state, WatchSet.NONE))
+        : Optional.empty();
+  }
+
+  /// Whether the token permits reading the node and the service.
+  public boolean isReadable(Server server, Snapshot state, String token) {
     Authorizer caller;
     try {
       caller = server.aclResolver().resolve(state, token).authorizer();
@@ -53,10 +61,10 @@ public record AliasTarget(String node, String serviceId)
       return false;
     }
     return CatalogPermissions.mayReadNode(caller, node)
-        && CatalogQueries.node(state, WatchSet.NONE, node).value().stream()
-            .flatMap(found -> found.services().stream())
-            .filter(service -> FoldedName.same(service.id(), serviceId))
-            .allMatch(service -> CatalogPermissions.mayRead(caller, service));
+        && state
+            .first(CatalogTables.SERVICE_ID, new NodeScopedId(node, serviceId), WatchSet.NONE)
+            .map(service -> CatalogPermissions.mayRead(caller, service))
+            .orElse(true);
   }
 
   private boolean hasService(NodeServices node) {

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 final class CatalogAliasWatch implements Waiter<Optional<List<Aliased>>>, AliasSource.AliasWatch {
   private static final Logger LOG = LoggerFactory.getLogger("agent");
 
-  /// Pause after a failed query, and after one that the agent's token did not permit.
+  /// Pause after a failed query, and after one that the token did not permit.
   static final Duration RETRY_PAUSE = Duration.ofSeconds(5);
 
   private final Server server;
@@ -89,10 +89,10 @@ final class CatalogAliasWatch implements Waiter<Optional<List<Aliased>>>, AliasS
         return;
       }
     }
-    boolean readable = target.isReadable(server, token.get());
-    changed.accept(readable ? result.value() : Optional.empty());
+    Optional<Indexed<Optional<List<Aliased>>>> current = target.read(server, token.get());
+    changed.accept(current.flatMap(Indexed::value));
     // On another thread, because the answer may arrive while the query is being started.
-    if (readable) {
+    if (current.isPresent()) {
       var _ = Thread.startVirtualThread(() -> query(result.index()));
     } else {
       timers.after(RETRY_PAUSE, () -> Thread.startVirtualThread(() -> query(0)));

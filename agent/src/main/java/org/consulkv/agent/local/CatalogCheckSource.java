@@ -15,12 +15,14 @@ import org.consulkv.server.Server;
 public interface CatalogCheckSource {
   /// Passes on the checks of a node or of a service on it, now and after each change, until the
   /// watch is closed; empty if it does not exist. Calls come one at a time.
-  AliasWatch watch(Probe.Alias target, Consumer<Optional<List<Aliased>>> changed);
+  ///
+  /// @param token returns the secret of the token that must permit reading them
+  AliasWatch watch(
+      Probe.Alias target, Supplier<String> token, Consumer<Optional<List<Aliased>>> changed);
 
   /// Reads the catalog of this server.
-  ///
-  /// @param token returns the secret of the agent's token, which must permit it
-  static CatalogCheckSource of(Server server, Timers timers, Supplier<String> token) {
-    return (target, changed) -> CatalogAliasWatch.watch(server, timers, token, target, changed);
+  static CatalogCheckSource of(Server server, Timers timers) {
+    return (target, token, changed) ->
+        CatalogAliasWatch.watch(server, timers, token, target, changed);
   }
 }

@@ -49,16 +49,7 @@ final class CatalogDiff {
   }
 
   private boolean isSame(Node remote) {
-    return node.equals(
-        new Node(
-            remote.id(),
-            remote.name(),
-            remote.address(),
-            remote.datacenter(),
-            remote.taggedAddresses(),
-            remote.meta(),
-            node.createIndex(),
-            node.modifyIndex()));
+    return node.withIndexes(remote.createIndex(), remote.modifyIndex()).equals(remote);
   }
 
   private Set<String> services(List<Service> remote) {
@@ -75,6 +66,7 @@ final class CatalogDiff {
       LocalService updated = local;
       if (found != null
           && local.service().enableTagOverride()
+          && FoldedName.same(local.service().name(), found.name())
           && !Objects.equals(local.service().tags(), found.tags())) {
         updated = local.withTags(found.tags());
         services.put(local.id(), updated);
@@ -86,16 +78,7 @@ final class CatalogDiff {
   }
 
   private static boolean same(Service local, Service remote) {
-    return local.name().equals(remote.name())
-        && local.kind().equals(remote.kind())
-        && Objects.equals(local.tags(), remote.tags())
-        && local.address().equals(remote.address())
-        && Objects.equals(local.taggedAddresses(), remote.taggedAddresses())
-        && Objects.equals(local.meta(), remote.meta())
-        && local.port() == remote.port()
-        && local.socketPath().equals(remote.socketPath())
-        && local.weights().equals(remote.weights())
-        && local.enableTagOverride() == remote.enableTagOverride();
+    return local.withIndexes(remote.createIndex(), remote.modifyIndex()).equals(remote);
   }
 
   private void checks(List<Check> remote, List<Service> remoteServices) {
@@ -124,17 +107,11 @@ final class CatalogDiff {
 
   /// Ignores the service's tags, because the catalog keeps those from the last change of the check.
   private static boolean same(Check local, Check remote, boolean outputDeferred) {
-    return local.name().equals(remote.name())
-        && local.status().equals(remote.status())
-        && local.notes().equals(remote.notes())
-        && (outputDeferred || local.output().equals(remote.output()))
-        && local.serviceId().equals(remote.serviceId())
-        && local.serviceName().equals(remote.serviceName())
-        && local.type().equals(remote.type())
-        && local.interval().equals(remote.interval())
-        && local.timeout().equals(remote.timeout())
-        && local.exposedPort() == remote.exposedPort()
-        && local.definition().equals(remote.definition());
+    return local
+        .completed(local.serviceName(), remote.serviceTags())
+        .withResult(local.status(), outputDeferred ? remote.output() : local.output())
+        .withIndexes(remote.createIndex(), remote.modifyIndex())
+        .equals(remote);
   }
 
   private void mark(CatalogItem item, boolean same) {

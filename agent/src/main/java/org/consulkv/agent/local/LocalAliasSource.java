@@ -2,27 +2,56 @@ package org.consulkv.agent.local;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.consulkv.agent.acl.TokenSource;
 import org.consulkv.agent.local.LocalChangeNotifier.Subscription;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.checks.AliasSource;
 import org.consulkv.checks.CheckDefinition;
 import org.consulkv.checks.CheckStatus;
 import org.consulkv.checks.Probe;
+import org.consulkv.runtime.Timers;
+import org.consulkv.runtime.Timers.Scheduled;
+import org.consulkv.server.ApiException;
+import org.consulkv.server.acl.Access;
+import org.consulkv.server.acl.Authorizer;
+import org.consulkv.server.acl.Resource;
 import org.consulkv.state.catalog.Check;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Watches the checks that alias checks mirror: this agent's own in its local state, those of other
-/// nodes in the catalog.
+/// nodes in the catalog. A target that the token of the alias check may not read counts as missing.
 ///
 /// Threading: thread-safe.
 public final class LocalAliasSource implements AliasSource {
+  private static final Logger LOG = LoggerFactory.getLogger("agent");
+
   private final LocalState state;
   private final CatalogCheckSource catalog;
+  private final Optional<TokenSource> permissions;
+  private final Supplier<String> agentToken;
+  private final Timers timers;
 
-  public LocalAliasSource(LocalState state, CatalogCheckSource catalog) {
+  /// @param permissions empty without access control
+  /// @param agentToken reads other nodes for checks of the configuration that have no token
+  public LocalAliasSource(
+      LocalState state,
+      CatalogCheckSource catalog,
+      Optional<TokenSource> permissions,
+      Supplier<String> agentToken,
+      Timers timers) {
     this.state = state;
     this.catalog = catalog;
+    this.permissions = permissions;
+    this.agentToken = agentToken;
+    this.timers = timers;
   }
 
   @Override
@@ -30,32 +59,119 @@ public final class LocalAliasSource implements AliasSource {
       CheckDefinition check, Probe.Alias target, Consumer<Optional<List<Aliased>>> changed) {
     boolean isLocal =
         target.node().isEmpty() || FoldedName.same(target.node(), state.node().name());
-    if (!isLocal) {
-      return catalog.watch(target, changed);
-    }
-    SerializedTask notification =
-        new SerializedTask(() -> changed.accept(localChecks(check, target.serviceId())));
-    Subscription ofChecks =
-        state
-            .changes()
-            .ofChecks(serviceId -> {
-              if (FoldedName.same(serviceId, target.serviceId())) {
-                notification.run();
-              }
-            });
-    notification.run();
-    return ofChecks::close;
+    return isLocal
+        ? new LocalWatch(check.id(), target.serviceId(), changed).start()
+        : catalog.watch(target, () -> callerToken(check.id()).orElseGet(agentToken), changed);
   }
 
-  private Optional<List<Aliased>> localChecks(CheckDefinition alias, String serviceId) {
-    if (!serviceId.isEmpty() && state.service(serviceId).isEmpty()) {
-      return Optional.empty();
+  /// As [LocalState#callerToken]; the anonymous token for a check that was just removed.
+  private Optional<String> callerToken(String checkId) {
+    return state.check(checkId).map(state::callerToken).orElseGet(() -> Optional.of(""));
+  }
+
+  /// Threading: [#report] runs on one thread at a time.
+  private final class LocalWatch {
+    private final String aliasId;
+    private final String serviceId;
+    private final Consumer<Optional<List<Aliased>>> changed;
+    private final SerializedTask notification = new SerializedTask(this::report);
+
+    /// Set when the token's permissions were just fetched, so that a denial is final.
+    private final AtomicBoolean refreshed = new AtomicBoolean();
+
+    private volatile boolean closed;
+    private @Nullable Scheduled retry;
+
+    LocalWatch(String aliasId, String serviceId, Consumer<Optional<List<Aliased>>> changed) {
+      this.aliasId = aliasId;
+      this.serviceId = serviceId;
+      this.changed = changed;
     }
-    return Optional.of(
-        state.checksOf(serviceId).stream()
-            .filter(check -> !FoldedName.same(check.id(), alias.id()))
-            .map(check -> aliased(check.check()))
-            .toList());
+
+    AliasWatch start() {
+      Subscription ofChecks =
+          state
+              .changes()
+              .ofChecks(id -> {
+                if (FoldedName.same(id, serviceId)) {
+                  notification.run();
+                }
+              });
+      notification.run();
+      return () -> {
+        closed = true;
+        ofChecks.close();
+      };
+    }
+
+    private void report() {
+      if (closed) {
+        return;
+      }
+      Optional<List<LocalCheck>> checks =
+          serviceId.isEmpty() || state.service(serviceId).isPresent()
+              ? Optional.of(state.checksOf(serviceId))
+              : Optional.empty();
+      Optional<String> token = permissions.flatMap(_ -> callerToken(aliasId));
+      boolean isFinal = refreshed.getAndSet(false);
+      boolean wasDenied = retry != null;
+      if (retry != null) {
+        retry.cancel();
+        retry = null;
+      }
+      if (token.isEmpty() || checks.isEmpty() || mayRead(token.get(), checks.get())) {
+        changed.accept(checks.map(this::withoutAlias));
+        return;
+      }
+      var refresh =
+          isFinal
+              ? Optional.<CompletableFuture<Void>>empty()
+              : permissions.orElseThrow().refresh(token.get());
+      retry =
+          wasDenied || refresh.isEmpty()
+              ? timers.after(CatalogAliasWatch.RETRY_PAUSE, notification)
+              : null;
+      if (refresh.isPresent()) {
+        var _ =
+            refresh
+                .get()
+                .whenComplete((_, _) -> {
+                  refreshed.set(true);
+                  notification.run();
+                });
+        return;
+      }
+      if (!wasDenied) {
+        LOG.atWarn()
+            .addKeyValue("check", aliasId)
+            .log("The token of an alias check may not read its target");
+      }
+      changed.accept(Optional.empty());
+    }
+
+    /// The checks are tested too, because the service may have been replaced since they were read.
+    private boolean mayRead(String token, List<LocalCheck> checks) {
+      Authorizer caller;
+      try {
+        caller = permissions.orElseThrow().resolve(token).authorizer();
+      } catch (ApiException _) {
+        return false; // The token does not exist, or is not known here yet.
+      }
+      if (serviceId.isEmpty()) {
+        return caller.allows(Resource.NODE, Access.READ, state.node().name());
+      }
+      return Stream.concat(
+              state.service(serviceId).map(it -> it.service().name()).stream(),
+              checks.stream().map(it -> it.check().serviceName()))
+          .allMatch(name -> caller.allows(Resource.SERVICE, Access.READ, name));
+    }
+
+    private List<Aliased> withoutAlias(List<LocalCheck> checks) {
+      return checks.stream()
+          .filter(check -> !FoldedName.same(check.id(), aliasId))
+          .map(check -> aliased(check.check()))
+          .toList();
+    }
   }
 
   static Aliased aliased(Check check) {

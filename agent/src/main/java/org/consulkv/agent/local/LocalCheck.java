@@ -16,12 +16,6 @@ import org.jspecify.annotations.Nullable;
 public record LocalCheck(
     Check check, @Nullable CheckDefinition definition, String token, Origin origin) {
 
-  /// The id of the check that puts the node in maintenance mode.
-  public static final String NODE_MAINTENANCE = "_node_maintenance";
-
-  /// Precedes the service's id in the id of the check that puts a service in maintenance mode.
-  public static final String SERVICE_MAINTENANCE = "_service_maintenance:";
-
   /// Creates a check that has not run yet. If a configuration file defines it outside of a service,
   /// the catalog does not show its type.
   ///
@@ -69,7 +63,7 @@ public record LocalCheck(
     Check check =
         new Check(
             node,
-            service == null ? NODE_MAINTENANCE : SERVICE_MAINTENANCE + service.id(),
+            service == null ? Check.NODE_MAINTENANCE : Check.SERVICE_MAINTENANCE + service.id(),
             service == null ? "Node Maintenance Mode" : "Service Maintenance Mode",
             CheckStatus.CRITICAL.text(),
             notes,
@@ -101,36 +95,16 @@ public record LocalCheck(
   }
 
   LocalCheck with(String status, String output) {
-    return with(status, output, check.serviceName());
+    return new LocalCheck(check.withResult(status, output), definition, token, origin);
   }
 
   /// The same check after its service was renamed.
   LocalCheck named(String serviceName) {
-    return with(check.status(), check.output(), serviceName);
+    return new LocalCheck(
+        check.completed(serviceName, check.serviceTags()), definition, token, origin);
   }
 
-  private LocalCheck with(String status, String output, String serviceName) {
-    Check it = check;
-    return new LocalCheck(
-        new Check(
-            it.node(),
-            it.id(),
-            it.name(),
-            status,
-            it.notes(),
-            output,
-            it.serviceId(),
-            serviceName,
-            it.serviceTags(),
-            it.type(),
-            it.interval(),
-            it.timeout(),
-            it.exposedPort(),
-            it.definition(),
-            0,
-            0),
-        definition,
-        token,
-        origin);
+  LocalCheck withToken(String other) {
+    return new LocalCheck(check, definition, other, origin);
   }
 }

@@ -18,6 +18,7 @@ import org.consulkv.agent.local.SyncPlan.SyncStep;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.checks.CheckDefinition;
+import org.consulkv.checks.CheckSettings.Origin;
 import org.consulkv.checks.CheckStatus;
 import org.consulkv.runtime.Clock;
 import org.consulkv.state.catalog.Node;
@@ -116,7 +117,9 @@ public final class LocalState {
     Set<String> removed = new TreeSet<>(FoldedName.ORDER);
     synchronized (this) {
       LocalService old = services.put(service.id(), service);
-      if (old == null || !old.service().equals(service.service())) {
+      if (old == null
+          || !old.service().equals(service.service())
+          || !old.token().equals(service.token())) {
         unsynced.add(new OfService(service.id()));
       }
       if (replacesChecks) {
@@ -150,11 +153,17 @@ public final class LocalState {
       if (!check.serviceId().isEmpty() && !services.containsKey(check.serviceId())) {
         return false;
       }
-      add(check);
+      add(check.named(ownerOf(check))); // a saved check may have a former name of its service
     }
     changes.checksOf(check.serviceId());
     changes.unsynced();
     return true;
+  }
+
+  /// The name of a check's service; empty for a check of the node.
+  private String ownerOf(LocalCheck check) {
+    LocalService service = services.get(check.serviceId());
+    return service == null ? check.check().serviceName() : service.service().name();
   }
 
   private void add(LocalCheck given) {
@@ -168,7 +177,7 @@ public final class LocalState {
         .computeIfAbsent(check.serviceId(), _ -> new TreeSet<>(FoldedName.ORDER))
         .add(check.id());
     updateCriticalSince(check);
-    if (old == null || !old.check().equals(check.check())) {
+    if (old == null || !old.check().equals(check.check()) || !old.token().equals(check.token())) {
       unsynced.add(new OfCheck(check.id()));
     }
   }
@@ -179,7 +188,8 @@ public final class LocalState {
   Optional<Set<String>> removeService(String id) {
     Set<String> removed;
     synchronized (this) {
-      if (services.remove(id) == null) {
+      LocalService service = services.remove(id);
+      if (service == null) {
         return Optional.empty();
       }
       removed = new TreeSet<>(idsOf(id));
@@ -187,7 +197,7 @@ public final class LocalState {
         remove(check);
         unsynced.remove(new OfCheck(check)); // the catalog removes it with its service
       }
-      unsynced.add(new OfService(id));
+      unsynced.addRemoved(new OfService(id), service.service().name());
     }
     changes.services(Set.of(id));
     changes.checksOf(id);
@@ -216,7 +226,7 @@ public final class LocalState {
       removeFromService(check);
       criticalSinceNanos.remove(id);
       deferrals.cancel(id);
-      unsynced.add(new OfCheck(id));
+      unsynced.addRemoved(new OfCheck(id), ownerOf(check));
     }
   }
 
@@ -302,6 +312,18 @@ public final class LocalState {
   /// Returns those of [#steps] that must be completed before the others; usually none.
   public synchronized List<SyncStep> firstSteps() {
     return unsynced.isEmpty() ? List.of() : plan().nodeFirst();
+  }
+
+  /// The token with which a check is written to the catalog, and with which it reads its target if
+  /// it is an alias. Empty if only the configuration defines the check and its service, without a
+  /// token: the agent then acts for its operator and not for a caller.
+  synchronized Optional<String> callerToken(LocalCheck check) {
+    LocalService service = services.get(check.serviceId());
+    boolean ofOperator =
+        check.origin() == Origin.LOCAL
+            && check.token().isEmpty()
+            && (service == null || service.token().isEmpty());
+    return ofOperator ? Optional.empty() : Optional.of(plan().token(check));
   }
 
   private SyncPlan plan() {

@@ -25,6 +25,8 @@ import org.consulkv.runtime.Timers;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;
 import org.consulkv.server.catalog.MeshValidator;
+import org.consulkv.server.catalog.RegistrationValidator;
+import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Service;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -126,8 +128,11 @@ public final class Registrations {
     }
     List<LocalCheck> checks = new ArrayList<>();
     for (CheckDefinition check : definition.checks()) {
-      checks.add(withSavedState(LocalCheck.of(registered.node(), check, registered, true, origin)));
+      LocalCheck defined = LocalCheck.of(registered.node(), check, registered, true, origin);
+      checks.add(
+          withSavedState(check.token().isEmpty() ? defined.withToken(service.token()) : defined));
     }
+    state.service(service.id()).ifPresent(old -> replaceToken(old, service.token()));
     if (files != null) {
       if (origin == Origin.REMOTE) {
         files.save(service);
@@ -139,6 +144,25 @@ public final class Registrations {
     List<LocalCheck> toRun = checks.stream().filter(this::isNew).toList();
     state.put(service, checks, replacesChecks).forEach(this::stop);
     toRun.forEach(this::run);
+  }
+
+  /// Passes the new token of a service on to the checks that shared its old one.
+  private void replaceToken(LocalService old, String token) {
+    for (LocalCheck check : state.checksOf(old.id())) {
+      if (check.token().equals(old.token()) && !check.token().equals(token)) {
+        LocalCheck changed = check.withToken(token);
+        if (files != null && check.origin() == Origin.REMOTE) {
+          files.save(changed);
+        }
+        state.put(changed);
+      }
+    }
+  }
+
+  /// Runs the check of a caller's permissions and its change without another change in between.
+  public synchronized void authorized(Runnable authorization, Runnable change) {
+    authorization.run();
+    change.run();
   }
 
   /// @param listener called whenever there is a proxy, which needs [#defaults]
@@ -188,11 +212,21 @@ public final class Registrations {
 
   /// @throws ApiException if this agent does not allow such checks
   void requireAllowed(CheckDefinition check, Origin origin) {
+    reservedIdProblem(check.id(), check.serviceId())
+        .ifPresent(problem -> {
+          throw new ApiException(ErrorKind.BAD_REQUEST, problem);
+        });
     settings
         .refusal(check, origin)
         .ifPresent(why -> {
           throw refused(why);
         });
+  }
+
+  private static Optional<String> reservedIdProblem(String id, String serviceId) {
+    return FoldedName.same(id, Check.SERF_HEALTH)
+        ? Optional.of("CheckID \"" + id + "\" is reserved for the servers")
+        : RegistrationValidator.reservedIdProblem(id, serviceId);
   }
 
   static ApiException refused(String message) {
@@ -352,7 +386,10 @@ public final class Registrations {
     boolean refused =
         check.definition() != null
             && settings.refusal(check.definition(), Origin.LOCAL).isPresent();
-    if (refused || state.check(check.id()).isPresent() || !state.put(check)) {
+    if (refused
+        || reservedIdProblem(check.id(), check.serviceId()).isPresent()
+        || state.check(check.id()).isPresent()
+        || !state.put(check)) {
       return false;
     }
     run(check);

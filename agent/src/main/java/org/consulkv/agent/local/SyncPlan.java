@@ -3,6 +3,7 @@ package org.consulkv.agent.local;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,12 +23,14 @@ import org.consulkv.state.catalog.Node;
 /// node together, and any other check alone. Each change includes the node if that is unsynced,
 /// because any of them may arrive first.
 ///
-/// Each change has one ACL token. Checks of a service use the token of the service, because both
-/// need the same permission. Checks of the node are only combined if they have the same token.
-/// Deregistrations use the agent's token.
+/// Each change has one ACL token: that of the caller who registered the item. Only checks with the
+/// same token are combined. Deregistrations use the agent's token, because the caller's may have
+/// expired, but remove only an entry of the service for which the caller was authorized.
 ///
 /// Threading: confined to one call under the lock of the local state.
 public final class SyncPlan {
+  private static final int MAX_CHECKS_PER_STEP = 256;
+
   private final Node node;
   private final Map<String, LocalService> services;
   private final Map<String, LocalCheck> checks;
@@ -53,6 +56,8 @@ public final class SyncPlan {
     withNode = unsynced.version(self) != null;
   }
 
+  /// Leaves out checks that have to wait for the change of their service.
+  ///
   /// @param checksOf returns the ids of a service's checks, or those of the node for an empty id
   List<SyncStep> steps(java.util.function.Function<String, Set<String>> checksOf) {
     List<CatalogItem> items = unsynced.items();
@@ -65,9 +70,15 @@ public final class SyncPlan {
       if (item instanceof OfCheck(String id) && !planned.contains(item)) {
         LocalCheck check = checks.get(id);
         if (check == null) {
-          step(new Deregister(node.name(), "", id), List.of(item), tokens.agent());
-        } else {
-          Set<String> together = check.serviceId().isEmpty() ? checksOf.apply("") : Set.of(id);
+          step(
+              new Deregister(node.name(), "", id, unsynced.owner(item)),
+              List.of(item),
+              tokens.agent());
+        } else if (!planned.contains(new OfService(check.serviceId()))) {
+          Set<String> together = new LinkedHashSet<>(Set.of(id));
+          if (check.serviceId().isEmpty()) {
+            together.addAll(checksOf.apply(""));
+          }
           register(Optional.empty(), together, token(check));
         }
       }
@@ -108,17 +119,21 @@ public final class SyncPlan {
     return tokens.registration(service.token(), service.origin() == Origin.LOCAL);
   }
 
-  private String token(LocalCheck check) {
+  /// A check of the configuration without a token has that of its service.
+  String token(LocalCheck check) {
+    boolean fromFile = check.origin() == Origin.LOCAL;
     LocalService service = services.get(check.serviceId());
-    return service == null
-        ? tokens.registration(check.token(), check.origin() == Origin.LOCAL)
-        : token(service);
+    return fromFile && service != null && check.token().isEmpty()
+        ? token(service)
+        : tokens.registration(check.token(), fromFile);
   }
 
   private void service(String id, Set<String> itsChecks) {
     LocalService service = services.get(id);
     if (service == null) {
-      step(new Deregister(node.name(), id, ""), List.of(new OfService(id)), tokens.agent());
+      CatalogItem item = new OfService(id);
+      step(
+          new Deregister(node.name(), id, "", unsynced.owner(item)), List.of(item), tokens.agent());
     } else {
       register(Optional.of(service), itsChecks, token(service));
     }
@@ -135,7 +150,11 @@ public final class SyncPlan {
     for (String id : ids) {
       CatalogItem item = new OfCheck(id);
       LocalCheck check = checks.get(id);
-      if (check != null && unsynced.version(item) != null && token.equals(token(check))) {
+      if (check != null
+          && changed.size() < MAX_CHECKS_PER_STEP
+          && !planned.contains(item)
+          && unsynced.version(item) != null
+          && token.equals(token(check))) {
         items.add(item);
         changed.add(check.check());
       }

@@ -1,6 +1,7 @@
 package org.consulkv.agent.local;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,13 +16,29 @@ import org.jspecify.annotations.Nullable;
 /// Threading: guarded by its owner's lock.
 final class UnsyncedItems {
   private final Map<CatalogItem, Long> versions = new LinkedHashMap<>();
+  private final Map<CatalogItem, String> owners = new HashMap<>();
   private long version;
 
+  /// Adds an item that was removed locally.
+  ///
+  /// @param owner the name of the service that it belonged to; empty for the node
+  void addRemoved(CatalogItem item, String owner) {
+    add(item);
+    owners.put(item, owner);
+  }
+
+  /// The owner of a removed item; empty for the node, and for an item that only the catalog had.
+  String owner(CatalogItem item) {
+    return owners.getOrDefault(item, "");
+  }
+
   void add(CatalogItem item) {
+    owners.remove(item);
     versions.put(item, ++version);
   }
 
   void remove(CatalogItem item) {
+    owners.remove(item);
     versions.remove(item);
   }
 
@@ -31,7 +48,12 @@ final class UnsyncedItems {
 
   /// Removes the items that have not changed since the step was created.
   void markSynced(SyncStep step) {
-    step.covers().forEach(versions::remove);
+    step.covers()
+        .forEach((item, synced) -> {
+          if (versions.remove(item, synced)) {
+            owners.remove(item);
+          }
+        });
   }
 
   @Nullable Long version(CatalogItem item) {

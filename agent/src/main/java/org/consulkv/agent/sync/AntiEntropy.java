@@ -9,6 +9,7 @@ import java.util.concurrent.Executor;
 import java.util.function.IntSupplier;
 import org.consulkv.agent.local.LocalChangeNotifier.Subscription;
 import org.consulkv.agent.local.LocalState;
+import org.consulkv.agent.local.SyncPlan.SyncStep;
 import org.consulkv.runtime.RandomSource;
 import org.consulkv.runtime.Timers;
 import org.consulkv.runtime.Timers.Scheduled;
@@ -151,8 +152,13 @@ public final class AntiEntropy implements AutoCloseable {
   }
 
   private CompletableFuture<Void> syncChanges() {
-    return SyncRound.perform(state, catalog, state.firstSteps(), MAX_CONCURRENT_CHANGES)
-        .thenCompose(_ -> SyncRound.perform(state, catalog, state.steps(), MAX_CONCURRENT_CHANGES));
+    return perform(state.firstSteps())
+        .thenCompose(_ -> perform(state.steps()))
+        .thenCompose(_ -> perform(state.steps())); // checks that waited for their services
+  }
+
+  private CompletableFuture<Void> perform(List<SyncStep> steps) {
+    return SyncRound.perform(state, catalog, steps, MAX_CONCURRENT_CHANGES);
   }
 
   /// @param nextFull time until the next full sync; empty to keep the scheduled one

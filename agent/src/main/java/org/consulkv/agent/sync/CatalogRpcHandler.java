@@ -5,6 +5,7 @@ import static org.consulkv.state.configentry.ConfigEntry.SERVICE_DEFAULTS;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.consulkv.agent.limit.RequestLimiter;
@@ -204,7 +205,12 @@ public final class CatalogRpcHandler {
 
   private static Command command(CatalogChangeMessage request) {
     try {
-      return CommandCodec.read(request.command());
+      return CommandCodec.readRequest(
+          request.command(),
+          Set.of(
+              CatalogCommand.Register.class,
+              CatalogCommand.Deregister.class,
+              CoordinateCommand.Update.class));
     } catch (IOException e) {
       throw new RpcException(Reason.REFUSED, "malformed catalog change: " + e.getMessage(), e);
     }

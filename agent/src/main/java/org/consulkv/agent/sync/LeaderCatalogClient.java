@@ -8,15 +8,14 @@ import java.util.function.Function;
 import org.consulkv.agent.local.CatalogView;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.Consistency;
-import org.consulkv.server.ErrorKind;
 import org.consulkv.server.Server;
+import org.consulkv.server.acl.Access;
 import org.consulkv.server.acl.Authorizer;
+import org.consulkv.server.acl.Resource;
 import org.consulkv.server.blocking.BlockingQuery;
 import org.consulkv.server.blocking.ParkedQuery;
 import org.consulkv.server.blocking.Waiter;
-import org.consulkv.server.catalog.CatalogPermissions;
 import org.consulkv.state.Indexed;
-import org.consulkv.state.Outcome;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.WatchSet;
 import org.consulkv.state.catalog.CatalogCommand;
@@ -96,14 +95,11 @@ public final class LeaderCatalogClient implements CatalogClient {
   }
 
   private CompletableFuture<Void> propose(CatalogCommand command, String token) {
-    if (server.config().acl().enabled()) {
-      try {
-        CatalogPermissions.require(authorizer(token), server.reads().snapshot(), command);
-      } catch (ApiException e) {
-        return CompletableFuture.failedFuture(e);
-      }
+    try {
+      return server.catalog().change(authorizer(token), command);
+    } catch (ApiException e) {
+      return CompletableFuture.failedFuture(e);
     }
-    return server.writes().propose(command).thenAccept(LeaderCatalogClient::require);
   }
 
   /// Returns the current permissions of a token.
@@ -129,7 +125,7 @@ public final class LeaderCatalogClient implements CatalogClient {
 
   private boolean mayWriteNode(String node, String token) {
     try {
-      return CatalogPermissions.mayWriteNode(authorizer(token), node);
+      return authorizer(token).allows(Resource.NODE, Access.WRITE, node);
     } catch (ApiException _) {
       return false; // The token does not exist.
     }
@@ -140,12 +136,6 @@ public final class LeaderCatalogClient implements CatalogClient {
     return CoordinateQueries.ofNode(server.reads().snapshot(), WatchSet.NONE, coordinate.node())
         .value()
         .contains(coordinate);
-  }
-
-  private static void require(Outcome outcome) {
-    if (outcome instanceof Outcome.Failed failed) {
-      throw new ApiException(ErrorKind.REFUSED, failed.message());
-    }
   }
 
   /// Whether a node exists, with the ModifyIndex of its entry or its `serfHealth` check. Services

@@ -35,9 +35,13 @@ final class NodeChecksResponder implements Waiter<Optional<List<Aliased>>> {
 
   /// @throws RpcException if the caller's token does not permit reading the node or service
   static void requireRead(Server server, NodeChecksMessage call) {
-    if (!call.query().isReadable(server, call.token())) {
-      throw new RpcException(Reason.REFUSED, "Permission denied");
+    if (!call.query().isReadable(server, server.reads().snapshot(), call.token())) {
+      throw denied();
     }
+  }
+
+  private static RpcException denied() {
+    return new RpcException(Reason.REFUSED, "Permission denied");
   }
 
   CompletableFuture<Bytes> answer() {
@@ -61,12 +65,11 @@ final class NodeChecksResponder implements Waiter<Optional<List<Aliased>>> {
 
   @Override
   public void answer(Indexed<Optional<List<Aliased>>> result) {
-    try {
-      requireRead(server, call);
-      answer.complete(NodeChecksMessage.encodeAnswer(result));
-    } catch (RpcException e) {
-      answer.completeExceptionally(e);
-    }
+    call.query()
+        .read(server, call.token())
+        .ifPresentOrElse(
+            current -> answer.complete(NodeChecksMessage.encodeAnswer(current)),
+            () -> answer.completeExceptionally(denied()));
   }
 
   @Override

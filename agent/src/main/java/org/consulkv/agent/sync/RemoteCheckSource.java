@@ -27,19 +27,17 @@ public final class RemoteCheckSource implements CatalogCheckSource {
 
   private final Router router;
   private final Timers timers;
-  private final Supplier<String> token;
 
-  /// @param token returns the secret of the agent's token
-  public RemoteCheckSource(Router router, Timers timers, Supplier<String> token) {
+  public RemoteCheckSource(Router router, Timers timers) {
     this.router = router;
     this.timers = timers;
-    this.token = token;
   }
 
   @Override
-  public AliasWatch watch(Probe.Alias target, Consumer<Optional<List<Aliased>>> changed) {
+  public AliasWatch watch(
+      Probe.Alias target, Supplier<String> token, Consumer<Optional<List<Aliased>>> changed) {
     ChecksWatch following =
-        new ChecksWatch(new AliasTarget(target.node(), target.serviceId()), changed);
+        new ChecksWatch(new AliasTarget(target.node(), target.serviceId()), token, changed);
     following.query(0);
     return following;
   }
@@ -47,12 +45,15 @@ public final class RemoteCheckSource implements CatalogCheckSource {
   /// Repeats one blocking query. Threading: guarded by its own lock.
   private final class ChecksWatch implements AliasWatch {
     private final AliasTarget target;
+    private final Supplier<String> token;
     private final Consumer<Optional<List<Aliased>>> changed;
     private @Nullable CompletableFuture<Bytes> pending;
     private boolean closed;
 
-    ChecksWatch(AliasTarget target, Consumer<Optional<List<Aliased>>> changed) {
+    ChecksWatch(
+        AliasTarget target, Supplier<String> token, Consumer<Optional<List<Aliased>>> changed) {
       this.target = target;
+      this.token = token;
       this.changed = changed;
     }
 

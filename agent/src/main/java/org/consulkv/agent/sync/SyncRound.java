@@ -90,7 +90,7 @@ final class SyncRound {
       inFlight--;
       if (error != null && !denied) {
         failure = failure == null ? error : failure;
-        if (!isKind(error, ErrorKind.REFUSED)) { // REFUSED: only this step failed.
+        if (!isKind(error, ErrorKind.REFUSED) && !isKind(error, ErrorKind.BAD_REQUEST)) {
           waiting.clear(); // the others would fail, too, each after its own timeout
         }
       }

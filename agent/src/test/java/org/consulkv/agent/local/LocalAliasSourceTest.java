@@ -48,7 +48,11 @@ class LocalAliasSourceTest {
   void mirrorsAnotherNode() throws InterruptedException {
     AliasSource source =
         new LocalAliasSource(
-            agent.state, CatalogCheckSource.of(agent.server, agent.time, () -> ""));
+            agent.state,
+            CatalogCheckSource.of(agent.server, agent.time),
+            Optional.empty(),
+            () -> "",
+            agent.time);
     CheckDefinition alias = SimulatedAgent.checkOf("{\"CheckID\":\"a\",\"AliasNode\":\"other\"}");
     try (AliasSource.AliasWatch _ =
         source.watch(alias, new Probe.Alias("other", ""), reported::add)) {

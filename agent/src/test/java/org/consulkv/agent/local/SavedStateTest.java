@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import org.consulkv.checks.CheckStatus;
 import org.consulkv.config.definition.Definitions;
+import org.consulkv.state.catalog.Check;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -87,7 +88,7 @@ class SavedStateTest {
   void restoresMaintenanceMode() {
     agent().registrations.maintainNode(true, "new disks", "");
     LocalCheck check =
-        restarted(Definitions.NONE).state.check(LocalCheck.NODE_MAINTENANCE).orElseThrow();
+        restarted(Definitions.NONE).state.check(Check.NODE_MAINTENANCE).orElseThrow();
     assertThat(check.check().notes()).isEqualTo("new disks");
     assertThat(check.check().type()).isEqualTo("maintenance");
   }

@@ -72,7 +72,8 @@ public final class SimulatedAgent {
             time,
             time,
             randomSource,
-            new LocalAliasSource(state, CatalogCheckSource.of(server, time, () -> "")),
+            new LocalAliasSource(
+                state, CatalogCheckSource.of(server, time), Optional.empty(), () -> "", time),
             state::report);
     registrations =
         new Registrations(

@@ -75,6 +75,37 @@ class SyncTokensTest {
   }
 
   @Test
+  void neverUsesTheAgentsTokenForACallerOfTheApi() {
+    LocalState state = state(tokens("", "agent", "", true));
+    add(state, "a", "", Origin.REMOTE);
+
+    assertThat(used(state)).containsExactly("a:");
+  }
+
+  @Test
+  void writesAServiceAgainWhenOnlyItsTokenHasChanged() {
+    LocalState state = state(tokens("", "agent", "", true));
+    add(state, "a", "denied", Origin.REMOTE);
+    state.steps().forEach(state::markSynced);
+
+    add(state, "a", "permitted", Origin.REMOTE);
+
+    assertThat(used(state)).containsExactly("a:permitted");
+  }
+
+  @Test
+  void writesACheckWithAnotherTokenAfterItsService() {
+    LocalState state = state(tokens("", "agent", "", true));
+    add(state, "a", "own", Origin.REMOTE);
+    Service service = state.service("a").orElseThrow().service();
+    state.put(LocalCheck.maintenance("n1", service, "", "other"));
+
+    assertThat(used(state)).containsExactly("a:own");
+    state.steps().forEach(state::markSynced);
+    assertThat(used(state)).containsExactly(":other");
+  }
+
+  @Test
   void writesTheNodeFirstWithTheAgentsToken() {
     LocalState state = state(tokens("", "agent", "", true));
     add(state, "a", "own", Origin.REMOTE);

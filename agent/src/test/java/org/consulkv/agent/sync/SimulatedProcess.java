@@ -117,7 +117,7 @@ final class SimulatedProcess implements ClusterMembers {
             cluster.time,
             timers,
             cluster.randomSource,
-            new LocalAliasSource(state, (_, _) -> () -> {}),
+            new LocalAliasSource(state, (_, _, _) -> () -> {}, Optional.empty(), () -> "", timers),
             state::report);
     registrations =
         new Registrations(

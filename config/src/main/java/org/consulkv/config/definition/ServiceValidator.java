@@ -7,6 +7,7 @@ import org.consulkv.checks.CheckDefinition;
 import org.consulkv.server.NameValidator;
 import org.consulkv.server.catalog.MeshValidator;
 import org.consulkv.server.catalog.MetaValidator;
+import org.consulkv.server.catalog.RegistrationValidator;
 import org.consulkv.state.catalog.Service;
 
 /// Validates service definitions. The messages are Consul's.
@@ -29,6 +30,7 @@ final class ServiceValidator {
         () -> weights(service.weights()),
         () -> meta(service.meta() == null ? Map.of() : service.meta()),
         () -> MeshValidator.problem(service),
+        () -> RegistrationValidator.tagsProblem(service),
         () -> checks(definition),
         () -> sidecar(definition));
   }

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.agent.acl.AgentTokens;
+import org.consulkv.agent.acl.TokenSource;
 import org.consulkv.config.AclConfig;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.acl.ResolvedToken;
@@ -26,23 +27,6 @@ public final class AccessControl {
     this.tokens = tokens;
     this.config = config;
     recovery = ResolvedToken.forRecovery(node);
-  }
-
-  /// What is known of tokens here, and elsewhere.
-  public interface TokenSource {
-    /// What a token allows as far as it is known here. Does not block.
-    ///
-    /// @param secret empty for none
-    /// @throws ApiException if there is no such token
-    ResolvedToken resolve(String secret);
-
-    /// Completes when newer data may be available here, also after a failure; empty if there is no
-    /// other source.
-    Optional<CompletableFuture<Void>> refresh(String secret);
-
-    /// Completes with whether a server has reported within the time to live that the token exists.
-    /// Asks a server if necessary, and never fails.
-    CompletableFuture<Boolean> confirm(String secret);
   }
 
   /// The agent's own tokens.

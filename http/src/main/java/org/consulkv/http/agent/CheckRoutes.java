@@ -95,8 +95,10 @@ public final class CheckRoutes {
   private void register(ApiCall call) {
     CheckDefinition definition = DefinitionBodyReader.check(call);
     call.auditResources(() -> List.of("check:" + definition.id()));
-    permissions.requireWrite(call, definition);
-    changes.apply(call, () -> registrations.register(definition, Origin.REMOTE));
+    changes.apply(
+        call,
+        () -> permissions.requireWrite(call, definition),
+        () -> registrations.register(definition, Origin.REMOTE));
   }
 
   private void deregister(ApiCall call) {
@@ -104,8 +106,8 @@ public final class CheckRoutes {
     if (id.isEmpty()) {
       throw new ApiException(ErrorKind.REFUSED, "CheckID missing");
     }
-    permissions.requireCheckId(call, id);
-    changes.apply(call, () -> registrations.deregisterCheck(id));
+    changes.apply(
+        call, () -> permissions.requireCheckId(call, id), () -> registrations.deregisterCheck(id));
   }
 
   private void report(ApiCall call, CheckStatus status) {

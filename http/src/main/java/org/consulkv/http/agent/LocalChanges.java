@@ -23,6 +23,15 @@ public final class LocalChanges {
     this.mayBlock = mayBlock;
   }
 
+  /// Checks the permissions at once, and again together with the change, because they depend on the
+  /// services and checks that the change replaces.
+  ///
+  /// @param change may block
+  void apply(ApiCall call, Runnable authorization, Runnable change) {
+    authorization.run();
+    apply(call, () -> agent.registrations().authorized(authorization, change));
+  }
+
   /// @param change may block
   void apply(ApiCall call, Runnable change) {
     call.follow(CompletableFuture.runAsync(change, mayBlock), _ -> respondWhenSynced(call));

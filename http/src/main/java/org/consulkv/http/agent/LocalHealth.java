@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.consulkv.agent.local.LocalCheck;
 import org.consulkv.agent.local.LocalState;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Service;
@@ -42,8 +41,8 @@ record LocalHealth(Service service, List<Check> checks, Status status) {
     }
 
     private static Status of(Check check) {
-      if (check.id().equals(LocalCheck.NODE_MAINTENANCE)
-          || check.id().startsWith(LocalCheck.SERVICE_MAINTENANCE)) {
+      if (check.id().equals(Check.NODE_MAINTENANCE)
+          || check.id().startsWith(Check.SERVICE_MAINTENANCE)) {
         return MAINTENANCE;
       }
       return switch (check.status()) {

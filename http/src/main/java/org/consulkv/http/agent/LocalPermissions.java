@@ -5,6 +5,7 @@ import org.consulkv.agent.local.LocalState;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.checks.CheckDefinition;
 import org.consulkv.config.definition.ServiceDefinition;
+import org.consulkv.config.definition.Sidecar;
 import org.consulkv.http.ApiCall;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;
@@ -42,6 +43,7 @@ final class LocalPermissions {
     CatalogPermissions.proxiedBy(definition.service())
         .ifPresent(name -> requireService(call, name));
     definition.checks().forEach(check -> requireCheckId(call, check.id()));
+    requireSidecarOf(call, definition.service().id());
     definition
         .sidecar()
         .ifPresent(sidecar -> requireWrite(call, sidecar.toDefinition(definition, 0)));
@@ -55,13 +57,22 @@ final class LocalPermissions {
         .ifPresent(service -> requireService(call, service.name()));
   }
 
-  /// Like [#requireServiceId], but with access control an unknown service is an error, as in
-  /// Consul.
-  void requireKnownService(ApiCall call, String id) {
+  /// Requires permission for the sidecar of a service, which is replaced and removed with it.
+  private void requireSidecarOf(ApiCall call, String serviceId) {
+    state
+        .service(Sidecar.idFor(serviceId))
+        .filter(LocalService::isSidecar)
+        .ifPresent(sidecar -> requireService(call, sidecar.service().name()));
+  }
+
+  /// Requires permission for a service and its sidecar. With access control an unknown service is
+  /// an error, as in Consul.
+  void requireRemoval(ApiCall call, String id) {
     if (call.api().access().isEnabled() && state.service(id).isEmpty()) {
       throw new ApiException(ErrorKind.REFUSED, "Unknown service " + Quoting.go(id));
     }
     requireServiceId(call, id);
+    requireSidecarOf(call, id);
   }
 
   void requireWrite(ApiCall call, CheckDefinition definition) {
@@ -69,6 +80,9 @@ final class LocalPermissions {
       requireNode(call);
     } else {
       requireServiceId(call, definition.serviceId());
+      if (definition.deregisterAfter().isPositive()) {
+        requireSidecarOf(call, definition.serviceId());
+      }
     }
     requireCheckId(call, definition.id());
   }

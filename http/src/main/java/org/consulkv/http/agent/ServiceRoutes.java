@@ -95,11 +95,14 @@ public final class ServiceRoutes {
   private void register(ApiCall call) {
     ServiceDefinition definition = DefinitionBodyReader.service(call);
     call.auditResources(() -> List.of("service:" + definition.service().id()));
-    permissions.requireWrite(call, definition);
+
     Optional<String> replace = call.query().value("replace-existing-checks");
     boolean replaces =
         replace.isPresent() && (replace.get().isEmpty() || GoNumberParser.bool(replace.get()));
-    changes.apply(call, () -> registrations.register(definition, Origin.REMOTE, replaces));
+    changes.apply(
+        call,
+        () -> permissions.requireWrite(call, definition),
+        () -> registrations.register(definition, Origin.REMOTE, replaces));
   }
 
   private void deregister(ApiCall call) {
@@ -107,8 +110,10 @@ public final class ServiceRoutes {
     if (id.isEmpty()) {
       throw new ApiException(ErrorKind.REFUSED, "ServiceID missing");
     }
-    permissions.requireKnownService(call, id);
-    changes.apply(call, () -> registrations.deregisterService(id));
+    changes.apply(
+        call,
+        () -> permissions.requireRemoval(call, id),
+        () -> registrations.deregisterService(id));
   }
 
   private void maintainService(ApiCall call) {
@@ -118,8 +123,10 @@ public final class ServiceRoutes {
     }
     boolean enable = enable(call);
     String reason = call.query().first("reason");
-    permissions.requireServiceId(call, id);
-    changes.apply(call, () -> registrations.maintainService(id, enable, reason, call.token()));
+    changes.apply(
+        call,
+        () -> permissions.requireServiceId(call, id),
+        () -> registrations.maintainService(id, enable, reason, call.token()));
   }
 
   private void maintainNode(ApiCall call) {

@@ -46,7 +46,7 @@ public final class AuditResources {
                   Stream.of("node:" + register.node().name()),
                   register.service().map(service -> "service:" + service.id()).stream())
               .toList();
-      case CatalogCommand.Deregister(String node, String service, String check) -> {
+      case CatalogCommand.Deregister(String node, String service, String check, _) -> {
         if (!service.isEmpty()) {
           yield List.of("node:" + node, "service:" + service);
         }

@@ -1,8 +1,5 @@
 package org.consulkv.http.catalog;
 
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
-import java.util.function.Supplier;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.RequestRouting;
 import org.consulkv.http.Route;
@@ -10,9 +7,7 @@ import org.consulkv.http.Routes;
 import org.consulkv.http.access.Permission;
 import org.consulkv.http.audit.AuditResources;
 import org.consulkv.http.json.JsonDecodeException;
-import org.consulkv.server.catalog.CatalogPermissions;
 import org.consulkv.server.catalog.CatalogWrites;
-import org.consulkv.state.Snapshot;
 import org.consulkv.state.catalog.CatalogCommand;
 
 /// The writes of `/v1/catalog`.
@@ -20,15 +15,8 @@ public final class RegisterRoutes {
   private final CatalogWrites writes;
   private final RequestRouting routing;
   private final String datacenter;
-  private final Supplier<Snapshot> snapshots;
 
-  /// @param snapshots supplies the current state
-  public RegisterRoutes(
-      CatalogWrites writes,
-      RequestRouting routing,
-      String datacenter,
-      Supplier<Snapshot> snapshots) {
-    this.snapshots = snapshots;
+  public RegisterRoutes(CatalogWrites writes, RequestRouting routing, String datacenter) {
     this.writes = writes;
     this.routing = routing;
     this.datacenter = datacenter;
@@ -46,19 +34,18 @@ public final class RegisterRoutes {
   }
 
   private void register(ApiCall call) {
-    write(call, bytes -> RegisterBody.register(bytes, datacenter), writes::register);
+    write(call, bytes -> RegisterBody.register(bytes, datacenter));
   }
 
   private void deregister(ApiCall call) {
-    write(call, RegisterBody::deregister, writes::deregister);
+    write(call, RegisterBody::deregister);
   }
 
   private interface Reader<C extends CatalogCommand> {
     RegisterBody<C> read(byte[] body) throws JsonDecodeException;
   }
 
-  private <C extends CatalogCommand> void write(
-      ApiCall call, Reader<C> reader, Function<C, CompletableFuture<Void>> write) {
+  private <C extends CatalogCommand> void write(ApiCall call, Reader<C> reader) {
     RegisterBody<C> body;
     try {
       body = reader.read(call.body("http"));
@@ -68,7 +55,9 @@ public final class RegisterRoutes {
     call.auditResources(() -> AuditResources.of(body.command()));
     routing.require(body.datacenter());
     routing.require(call);
-    CatalogPermissions.require(call.caller(), snapshots.get(), body.command());
-    call.follow(write.apply(body.command()), done -> call.json(json -> json.writeBoolean(true)));
+
+    call.follow(
+        writes.change(call.caller(), body.command()),
+        done -> call.json(json -> json.writeBoolean(true)));
   }
 }

@@ -86,7 +86,7 @@ public final class TxnRoutes {
       }
     }
     call.follow(
-        transactions.write(transaction, call::accessor),
+        transactions.write(caller, transaction, call::accessor),
         outcome -> answerWrite(call, outcome, caller));
   }
 

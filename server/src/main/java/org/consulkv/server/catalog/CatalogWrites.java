@@ -1,45 +1,48 @@
 package org.consulkv.server.catalog;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.CommandProposer;
 import org.consulkv.server.ErrorKind;
+import org.consulkv.server.acl.Authorizer;
+import org.consulkv.state.Command;
 import org.consulkv.state.Outcome;
+import org.consulkv.state.Snapshot;
 import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.CatalogCommand.Deregister;
 import org.consulkv.state.catalog.CatalogCommand.Register;
 
-/// Validates and executes changes to the catalog.
+/// The only way for clients and agents to register and deregister: authorizes a request, validates
+/// it, and builds the command for the log.
 ///
 /// Threading: thread-safe.
 public final class CatalogWrites {
   private final CommandProposer writes;
+  private final Supplier<Snapshot> state;
 
-  public CatalogWrites(CommandProposer writes) {
+  public CatalogWrites(CommandProposer writes, Supplier<Snapshot> state) {
     this.writes = writes;
+    this.state = state;
   }
 
-  /// Adds or updates a node with its service and checks, all or nothing. The future completes when
-  /// the command is durable and applied, or fails with an [ApiException].
+  /// Makes a change, all or nothing. The future completes when the command is durable and applied,
+  /// or fails with an [ApiException].
   ///
-  /// @throws ApiException if the registration is invalid
-  public CompletableFuture<Void> register(Register request) {
-    return propose(RegistrationValidator.checked(request));
+  /// @throws ApiException if the request is invalid or not permitted
+  public CompletableFuture<Void> change(Authorizer caller, CatalogCommand request) {
+    return CommandProposer.untilOwnersHold(() -> propose(caller, request))
+        .thenAccept(CatalogWrites::requireDone);
   }
 
-  /// Removes a service, a check or a node; succeeds if it does not exist. The future completes when
-  /// the command is durable and applied, or fails with an [ApiException].
-  ///
-  /// @throws ApiException if the request is invalid
-  public CompletableFuture<Void> deregister(Deregister request) {
-    if (request.node().isEmpty()) {
-      throw new ApiException(ErrorKind.REFUSED, "Must provide node");
-    }
-    return propose(request);
-  }
-
-  private CompletableFuture<Void> propose(CatalogCommand command) {
-    return writes.propose(command).thenAccept(CatalogWrites::requireDone);
+  private CompletableFuture<Outcome> propose(Authorizer caller, CatalogCommand request) {
+    var access = new CatalogWriteAccess(caller, state.get());
+    Command command =
+        switch (request) {
+          case Register register -> RegistrationValidator.checked(access.authorize(register));
+          case Deregister deregister -> RegistrationValidator.checked(access.authorize(deregister));
+        };
+    return writes.propose(command, CommandProposer.NO_AUTHOR, access.owners());
   }
 
   private static void requireDone(Outcome outcome) {

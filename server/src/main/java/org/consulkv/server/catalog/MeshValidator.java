@@ -1,5 +1,10 @@
 package org.consulkv.server.catalog;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -16,6 +21,14 @@ public final class MeshValidator {
   private static final Set<String> UPSTREAM_TYPES = Set.of("", "service", "prepared_query");
   private static final Set<String> GATEWAYS =
       Set.of(Service.MESH_GATEWAY, Service.TERMINATING_GATEWAY, Service.INGRESS_GATEWAY);
+
+  private static final int MAX_DOCUMENT_DEPTH = 100;
+  private static final JsonFactory JSON =
+      JsonFactory.builder()
+          .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+          .streamReadConstraints(
+              StreamReadConstraints.builder().maxNestingDepth(MAX_DOCUMENT_DEPTH).build())
+          .build();
 
   private MeshValidator() {}
 
@@ -34,7 +47,16 @@ public final class MeshValidator {
   }
 
   static List<String> errors(Service service) {
+    Proxy proxy = service.mesh().proxy();
+    if (proxy.upstreams().size() > Proxy.MAX_UPSTREAMS) {
+      return List.of("Proxy.Upstreams may have at most " + Proxy.MAX_UPSTREAMS + " elements");
+    }
     List<String> errors = new ArrayList<>();
+    addDocumentErrors("Proxy.Config", proxy.config(), errors);
+    addDocumentErrors("Proxy.Expose", proxy.expose(), errors);
+    proxy
+        .upstreams()
+        .forEach(it -> addDocumentErrors("Proxy.Upstreams.Config", it.config(), errors));
     if (service.kind().equals(Service.PROXY)) {
       addProxyErrors(service, errors);
     } else if (GATEWAYS.contains(service.kind())) {
@@ -43,6 +65,21 @@ public final class MeshValidator {
       addKindErrors(service.kind(), errors);
     }
     return errors;
+  }
+
+  /// Every response that lists the service contains these documents.
+  private static void addDocumentErrors(String field, String document, List<String> errors) {
+    if (!document.isEmpty() && !isObject(document)) {
+      errors.add(field + " must be a JSON object of at most " + MAX_DOCUMENT_DEPTH + " levels");
+    }
+  }
+
+  private static boolean isObject(String document) {
+    try (JsonParser json = JSON.createParser(document)) {
+      return json.nextToken() == JsonToken.START_OBJECT && json.skipChildren().nextToken() == null;
+    } catch (IOException _) {
+      return false;
+    }
   }
 
   /// Unknown kinds are accepted, as in Consul, unless they only look like a proxy or gateway.

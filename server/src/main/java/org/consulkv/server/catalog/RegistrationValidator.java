@@ -8,6 +8,7 @@ import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;
+import org.consulkv.state.catalog.CatalogCommand.Deregister;
 import org.consulkv.state.catalog.CatalogCommand.Register;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Node;
@@ -17,6 +18,11 @@ import org.consulkv.state.catalog.Service;
 public final class RegistrationValidator {
   private static final int MAX_WEIGHT = 65_535;
 
+  /// Limits for the name and tags of a service, which are stored again with each of its checks.
+  private static final int MAX_TAGS = 1_024;
+
+  private static final int MAX_NAME_AND_TAG_CHARACTERS = 65_536;
+
   private RegistrationValidator() {}
 
   /// Returns the registration with default values.
@@ -25,16 +31,27 @@ public final class RegistrationValidator {
   static Register checked(Register request) {
     requireNode(request.node(), request.skipNodeUpdate());
     Optional<Service> service = request.service().flatMap(RegistrationValidator::service);
-    request.checks().forEach(check -> requireSameNode(check, request.node()));
+    service.ifPresent(it -> requireSameNode("service", it.node(), request.node()));
+    if (request.checks().size() > Register.MAX_CHECKS) {
+      throw refused("Checks: a registration may have at most " + Register.MAX_CHECKS + " checks");
+    }
+    request.checks().forEach(check -> requireSameNode("check", check.node(), request.node()));
     request.checks().forEach(RegistrationValidator::requireCheckId);
     List<Check> checks = request.checks().stream().map(RegistrationValidator::withType).toList();
     return new Register(request.node(), request.skipNodeUpdate(), service, checks);
   }
 
-  private static void requireSameNode(Check check, Node node) {
-    if (!FoldedName.same(check.node(), node.name())) {
-      throw refused(
-          "check node \"" + check.node() + "\" does not match node \"" + node.name() + "\"");
+  /// @throws ApiException if the request is invalid
+  static Deregister checked(Deregister request) {
+    if (request.node().isEmpty()) {
+      throw refused("Must provide node");
+    }
+    return request;
+  }
+
+  private static void requireSameNode(String part, String itsNode, Node node) {
+    if (!FoldedName.same(itsNode, node.name())) {
+      throw refused(part + " node \"" + itsNode + "\" does not match node \"" + node.name() + "\"");
     }
   }
 
@@ -78,7 +95,8 @@ public final class RegistrationValidator {
       return Optional.empty();
     }
     requireService(service);
-    return Optional.of(withValidWeights(service));
+    return Optional.of(
+        withValidWeights(service.id().isEmpty() ? service.withId(service.name()) : service));
   }
 
   /// Replaces weights that are out of range by the default. The Go client sends zeros if the caller
@@ -90,16 +108,50 @@ public final class RegistrationValidator {
     return valid ? service : service.withWeights(Service.Weights.EQUAL);
   }
 
-  /// @throws ApiException if the check has no id, without which it could not be deregistered
+  /// @throws ApiException if the check has a reserved id, or none, without which it could not be
+  ///   deregistered
   public static void requireCheckId(Check check) {
     if (check.id().isEmpty()) {
       throw refused("failed inserting check: Must provide CheckID or Name");
     }
+    reservedIdProblem(check.id(), check.serviceId())
+        .ifPresent(problem -> {
+          throw refused(problem);
+        });
   }
 
-  /// @throws ApiException if the service's metadata or mesh configuration is invalid
+  /// Returns the error for a check that has the id of the node's health or maintenance check, or of
+  /// another service's maintenance check.
+  public static Optional<String> reservedIdProblem(String id, String serviceId) {
+    boolean reserved =
+        FoldedName.fold(id).startsWith(Check.SERVICE_MAINTENANCE)
+            ? !FoldedName.same(id, Check.SERVICE_MAINTENANCE + serviceId)
+            : !serviceId.isEmpty()
+                && (FoldedName.same(id, Check.SERF_HEALTH)
+                    || FoldedName.same(id, Check.NODE_MAINTENANCE));
+    return reserved
+        ? Optional.of("CheckID \"" + id + "\" is reserved for the node or another service")
+        : Optional.empty();
+  }
+
+  /// Returns the error for a service with too many or too long tags.
+  public static Optional<String> tagsProblem(Service service) {
+    List<String> tags = service.tags() == null ? List.of() : service.tags();
+    long characters = service.name().length() + tags.stream().mapToLong(String::length).sum();
+    return tags.size() > MAX_TAGS || characters > MAX_NAME_AND_TAG_CHARACTERS
+        ? Optional.of(
+            "Tags: a service may have at most "
+                + MAX_TAGS
+                + " tags, with "
+                + MAX_NAME_AND_TAG_CHARACTERS
+                + " characters including its name")
+        : Optional.empty();
+  }
+
+  /// @throws ApiException if the service's tags, metadata or mesh configuration is invalid
   public static void requireService(Service service) {
     MeshValidator.problem(service)
+        .or(() -> tagsProblem(service))
         .ifPresent(problem -> {
           throw refused(problem);
         });

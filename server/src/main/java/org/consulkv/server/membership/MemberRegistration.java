@@ -121,10 +121,9 @@ final class MemberRegistration {
   }
 
   private static boolean same(Service wanted, Service registered) {
-    return wanted.port() == registered.port()
-        && wanted.name().equals(registered.name())
-        && wanted.address().equals(registered.address())
-        && java.util.Objects.equals(wanted.meta(), registered.meta());
+    return wanted
+        .withIndexes(registered.createIndex(), registered.modifyIndex())
+        .equals(registered);
   }
 
   private static CatalogCommand register(

@@ -8,6 +8,7 @@ import java.util.function.Supplier;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.CommandProposer;
 import org.consulkv.server.ErrorKind;
+import org.consulkv.server.acl.Authorizer;
 import org.consulkv.server.kv.LockDelays;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.Snapshot;
@@ -23,12 +24,15 @@ import org.consulkv.state.txn.TxnOutcome.Failure;
 /// Threading: thread-safe.
 public final class Transactions {
   private final CommandProposer writes;
+  private final Supplier<Snapshot> state;
   private final LockDelays lockDelays;
   private final int limit;
 
   /// @param limit maximum number of operations in a transaction
-  public Transactions(CommandProposer writes, LockDelays lockDelays, int limit) {
+  public Transactions(
+      CommandProposer writes, Supplier<Snapshot> state, LockDelays lockDelays, int limit) {
     this.writes = writes;
+    this.state = state;
     this.lockDelays = lockDelays;
     this.limit = limit;
   }
@@ -53,17 +57,23 @@ public final class Transactions {
     return transaction;
   }
 
-  /// Applies all operations or none. Operations that fail are part of the outcome; other failures
-  /// are an [ApiException].
-  public CompletableFuture<TxnOutcome> write(TxnCommand transaction) {
-    return write(transaction, CommandProposer.NO_AUTHOR);
+  /// Applies all operations or none. Operations that are denied or fail are part of the outcome;
+  /// other failures are an [ApiException].
+  ///
+  /// @param author returns the accessor of the caller's token, for the history
+  public CompletableFuture<TxnOutcome> write(
+      Authorizer caller, TxnCommand transaction, Supplier<String> author) {
+    return CommandProposer.untilOwnersHold(() -> propose(caller, transaction, author))
+        .thenApply(Transactions::outcome);
   }
 
-  /// @param author returns the accessor of the caller's token, for the history
-  public CompletableFuture<TxnOutcome> write(TxnCommand transaction, Supplier<String> author) {
-    List<Failure> refused = refused(transaction);
+  private CompletableFuture<Outcome> propose(
+      Authorizer caller, TxnCommand transaction, Supplier<String> author) {
+    var permissions = new TxnPermissions(caller, state.get());
+    List<Failure> denied = permissions.denied(transaction);
+    List<Failure> refused = denied.isEmpty() ? refused(transaction) : denied;
     return refused.isEmpty()
-        ? writes.propose(transaction, author).thenApply(Transactions::outcome)
+        ? writes.propose(transaction, author, permissions.owners())
         : CompletableFuture.completedFuture(new TxnOutcome.RolledBack(refused));
   }
 

@@ -9,8 +9,10 @@ import org.consulkv.server.acl.Access;
 import org.consulkv.server.acl.Authorizer;
 import org.consulkv.server.acl.Resource;
 import org.consulkv.server.catalog.CatalogPermissions;
+import org.consulkv.server.catalog.CatalogWriteAccess;
 import org.consulkv.state.StateView;
 import org.consulkv.state.WatchSet;
+import org.consulkv.state.catalog.Ownership;
 import org.consulkv.state.kv.KvDetails;
 import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.kv.KvQueries;
@@ -29,12 +31,12 @@ public final class TxnPermissions {
   private static final String DENIED = "Permission denied";
 
   private final Authorizer caller;
-  private final StateView state;
+  private final CatalogWriteAccess catalog;
 
   /// @param state the present one, which says whose service an id is
   public TxnPermissions(Authorizer caller, StateView state) {
     this.caller = caller;
-    this.state = state;
+    catalog = new CatalogWriteAccess(caller, state);
   }
 
   /// The operations that the caller may not do.
@@ -48,15 +50,19 @@ public final class TxnPermissions {
     return failures;
   }
 
+  /// The owners of catalog entries that [#denied] has relied on.
+  List<Ownership> owners() {
+    return catalog.owners();
+  }
+
   private boolean allows(TxnOp operation) {
     return switch (operation) {
       case TxnOp.KvOp kv -> allows(kv);
-      case TxnOp.NodeOp(var verb, var node) ->
-          !verb.writes() || CatalogPermissions.mayWrite(caller, state, node);
+      case TxnOp.NodeOp(var verb, var node) -> !verb.writes() || catalog.mayWrite(node);
       case TxnOp.ServiceOp(var verb, var service) ->
-          !verb.writes() || CatalogPermissions.mayWrite(caller, state, service.node(), service);
+          !verb.writes() || catalog.mayWrite(service.node(), service);
       case TxnOp.CheckOp(var verb, var check) ->
-          !verb.writes() || CatalogPermissions.mayWrite(caller, state, check.node(), check);
+          !verb.writes() || catalog.mayWrite(check.node(), check);
       case TxnOp.UnknownVerb _ -> true;
     };
   }

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.TestServer;
+import org.consulkv.server.acl.Authorizer;
 import org.consulkv.state.WatchSet;
 import org.consulkv.state.catalog.CatalogCommand.Deregister;
 import org.consulkv.state.catalog.CatalogCommand.Register;
@@ -37,15 +38,19 @@ class CatalogWritesTest {
   @Test
   void registrationGivesAServiceItsWeightsIfItHasNoneOfItsOwn() {
     Service service = Service.of("web", "s", "s", 80);
-    catalog.register(of(NODE, service.withWeights(new Service.Weights(0, 3)))).join();
+    catalog
+        .change(Authorizer.UNRESTRICTED, of(NODE, service.withWeights(new Service.Weights(0, 3))))
+        .join();
     assertThat(services()).extracting(Service::weights).containsExactly(Service.Weights.EQUAL);
-    catalog.register(of(NODE, service.withWeights(new Service.Weights(5, 0)))).join();
+    catalog
+        .change(Authorizer.UNRESTRICTED, of(NODE, service.withWeights(new Service.Weights(5, 0))))
+        .join();
     assertThat(services()).extracting(Service::weights).containsExactly(new Service.Weights(5, 0));
   }
 
   @Test
   void registrationOfAServiceWithoutNameAndIdIsThatOfItsNodeAlone() {
-    catalog.register(of(NODE, Service.of("web", "", "", 0))).join();
+    catalog.change(Authorizer.UNRESTRICTED, of(NODE, Service.of("web", "", "", 0))).join();
     assertThat(services()).isEmpty();
     refused(of(NODE, Service.of("web", "s", "", 0)), "Must provide service name with ID");
   }
@@ -68,23 +73,24 @@ class CatalogWritesTest {
   void registrationChangesNothingIfAPartOfItIsRefused() {
     Check check = Check.of("elsewhere", "c", "c", "passing");
     var register = new Register(NODE, false, Optional.empty(), List.of(check));
-    assertThatThrownBy(() -> catalog.register(register)).isInstanceOf(ApiException.class);
+    assertThatThrownBy(() -> catalog.change(Authorizer.UNRESTRICTED, register))
+        .isInstanceOf(ApiException.class);
     assertThat(node()).isEmpty();
   }
 
   @Test
   void registrationIsUndoneByADeregistrationHoweverOften() {
-    catalog.register(named("web")).join();
-    catalog.deregister(new Deregister("web", "", "")).join();
-    catalog.deregister(new Deregister("web", "", "")).join();
+    catalog.change(Authorizer.UNRESTRICTED, named("web")).join();
+    catalog.change(Authorizer.UNRESTRICTED, new Deregister("web", "", "")).join();
+    catalog.change(Authorizer.UNRESTRICTED, new Deregister("web", "", "")).join();
     assertThat(node()).isEmpty();
-    assertThatThrownBy(() -> catalog.deregister(new Deregister("", "s", "")))
+    assertThatThrownBy(() -> catalog.change(Authorizer.UNRESTRICTED, new Deregister("", "s", "")))
         .hasMessage("Must provide node");
   }
 
   private void refused(Register register, String why) {
     long index = server.store.snapshot().index();
-    assertThatThrownBy(() -> catalog.register(register))
+    assertThatThrownBy(() -> catalog.change(Authorizer.UNRESTRICTED, register))
         .isInstanceOf(ApiException.class)
         .hasMessage(why);
     assertThat(server.store.snapshot().index()).isEqualTo(index);

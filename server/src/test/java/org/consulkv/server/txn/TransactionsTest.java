@@ -10,6 +10,7 @@ import org.consulkv.runtime.Bytes;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;
 import org.consulkv.server.TestServer;
+import org.consulkv.server.acl.Authorizer;
 import org.consulkv.server.session.NewSession;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.txn.KvVerb;
@@ -59,7 +60,9 @@ class TransactionsTest {
   }
 
   private TxnOutcome write(TxnOp... operations) {
-    return transactions.write(transactions.check(List.of(operations))).join();
+    return transactions
+        .write(Authorizer.UNRESTRICTED, transactions.check(List.of(operations)), () -> "")
+        .join();
   }
 
   private String session(Duration lockDelay) {

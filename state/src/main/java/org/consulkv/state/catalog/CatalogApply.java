@@ -1,5 +1,6 @@
 package org.consulkv.state.catalog;
 
+import org.consulkv.base.text.FoldedName;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.Transaction;
 import org.consulkv.state.catalog.CatalogCommand.Deregister;
@@ -13,6 +14,7 @@ public final class CatalogApply {
   public static Outcome apply(Transaction txn, CatalogCommand command) {
     return switch (command) {
       case Register register -> register(txn, register);
+      case Deregister d when !d.owner().isEmpty() && !belongsToOwner(txn, d) -> CatalogOutcome.DONE;
       case Deregister d when !d.serviceId().isEmpty() -> {
         removeService(txn, d.node(), d.serviceId());
         yield CatalogOutcome.DONE;
@@ -26,6 +28,15 @@ public final class CatalogApply {
         yield CatalogOutcome.DONE;
       }
     };
+  }
+
+  private static boolean belongsToOwner(Transaction txn, Deregister command) {
+    String owner =
+        command.serviceId().isEmpty()
+            ? Ownership.of(txn, Ownership.Kind.CHECK, command.node(), command.checkId()).owner()
+            : Ownership.of(txn, Ownership.Kind.SERVICE, command.node(), command.serviceId())
+                .owner();
+    return owner != null && FoldedName.same(owner, command.owner());
   }
 
   private static Outcome register(Transaction txn, Register register) {

@@ -13,6 +13,9 @@ public sealed interface CatalogCommand extends Command {
   /// @param skipNodeUpdate whether to leave an existing node as it is
   record Register(Node node, boolean skipNodeUpdate, Optional<Service> service, List<Check> checks)
       implements CatalogCommand {
+    /// The most checks of one registration. Each is stored with the tags of its service.
+    public static final int MAX_CHECKS = 1_024;
+
     public Register {
       checks = List.copyOf(checks);
     }
@@ -20,5 +23,13 @@ public sealed interface CatalogCommand extends Command {
 
   /// Removes a service if `serviceId` is given, otherwise a check if `checkId` is given, otherwise
   /// the node with everything on it. Succeeds if it does not exist.
-  record Deregister(String node, String serviceId, String checkId) implements CatalogCommand {}
+  ///
+  /// @param owner if not empty, the service or check is removed only if it belongs to the service
+  ///   with this name
+  record Deregister(String node, String serviceId, String checkId, String owner)
+      implements CatalogCommand {
+    public Deregister(String node, String serviceId, String checkId) {
+      this(node, serviceId, checkId, "");
+    }
+  }
 }

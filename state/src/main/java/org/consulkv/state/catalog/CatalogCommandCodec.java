@@ -22,6 +22,7 @@ public final class CatalogCommandCodec {
   private static final int NODE_NAME = 1;
   private static final int SERVICE_ID = 2;
   private static final int CHECK_ID = 3;
+  private static final int OWNER = 4;
 
   public static final List<CommandKind<?>> KINDS =
       List.of(
@@ -40,6 +41,7 @@ public final class CatalogCommandCodec {
                 ProtobufFields.text(out, NODE_NAME, deregister.node());
                 ProtobufFields.text(out, SERVICE_ID, deregister.serviceId());
                 ProtobufFields.text(out, CHECK_ID, deregister.checkId());
+                ProtobufFields.text(out, OWNER, deregister.owner());
               },
               CatalogCommandCodec::readDeregister));
 
@@ -70,7 +72,9 @@ public final class CatalogCommandCodec {
         case NODE -> node = NodeCodec.NODE.read(nested(in));
         case SKIP_NODE_UPDATE -> skipNodeUpdate = in.readBool();
         case SERVICE -> service = Optional.of(ServiceCodec.SERVICE.read(nested(in)));
-        case CHECK -> checks.add(CheckCodec.CHECK.read(nested(in)));
+        case CHECK ->
+            ProtobufFields.add(
+                checks, CheckCodec.CHECK.read(nested(in)), Register.MAX_CHECKS, "checks");
         default -> in.skipField(tag);
       }
     }
@@ -81,15 +85,17 @@ public final class CatalogCommandCodec {
     String node = "";
     String serviceId = "";
     String checkId = "";
+    String owner = "";
     for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
       switch (ProtobufFields.field(tag)) {
         case NODE_NAME -> node = in.readString();
         case SERVICE_ID -> serviceId = in.readString();
         case CHECK_ID -> checkId = in.readString();
+        case OWNER -> owner = in.readString();
         default -> in.skipField(tag);
       }
     }
-    return new Deregister(node, serviceId, checkId);
+    return new Deregister(node, serviceId, checkId, owner);
   }
 
   private static CodedInputStream nested(CodedInputStream in) throws IOException {

@@ -39,6 +39,12 @@ public record Check(
   /// The id of the check that reports whether the node's agent is alive in the pool.
   public static final String SERF_HEALTH = "serfHealth";
 
+  /// The id of the check that puts the node in maintenance mode.
+  public static final String NODE_MAINTENANCE = "_node_maintenance";
+
+  /// Precedes the service's id in the id of the check that puts a service in maintenance mode.
+  public static final String SERVICE_MAINTENANCE = "_service_maintenance:";
+
   /// How the check is run, as far as the agent registered it in the catalog.
   ///
   /// @param header null if not given
@@ -90,7 +96,7 @@ public record Check(
         modifyIndex);
   }
 
-  Check withIndexes(long created, long modified) {
+  public Check withIndexes(long created, long modified) {
     return new Check(
         node,
         id,
@@ -111,7 +117,7 @@ public record Check(
   }
 
   /// The same check with the name and tags of its service; a missing status becomes `critical`.
-  Check completed(String service, @Nullable List<String> tags) {
+  public Check completed(String service, @Nullable List<String> tags) {
     return new Check(
         node,
         id,
@@ -122,6 +128,26 @@ public record Check(
         serviceId,
         service,
         tags,
+        type,
+        interval,
+        timeout,
+        exposedPort,
+        definition,
+        createIndex,
+        modifyIndex);
+  }
+
+  public Check withResult(String newStatus, String newOutput) {
+    return new Check(
+        node,
+        id,
+        name,
+        newStatus,
+        notes,
+        newOutput,
+        serviceId,
+        serviceName,
+        serviceTags,
         type,
         interval,
         timeout,

@@ -21,6 +21,8 @@ public record Proxy(
     String config,
     String expose,
     List<Upstream> upstreams) {
+  public static final int MAX_UPSTREAMS = 10_000;
+
   public static final Proxy NONE =
       new Proxy("", "", "", 0, "", "", 0, false, "", "", "", List.of());
 

@@ -61,7 +61,9 @@ final class ProxyCodec {
         case 4 -> localServicePort = in.readSInt32();
         case 7 -> outboundListenerPort = in.readSInt32();
         case 8 -> dialedDirectly = in.readBool();
-        case 12 -> upstreams.add(upstream(in.readByteArray()));
+        case 12 ->
+            ProtobufFields.add(
+                upstreams, upstream(in.readByteArray()), Proxy.MAX_UPSTREAMS, "upstreams");
         default -> in.skipField(tag);
       }
     }

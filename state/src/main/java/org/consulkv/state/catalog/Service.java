@@ -145,7 +145,7 @@ public record Service(
     return mesh.equals(MeshSettings.NONE) ? 1 : 2;
   }
 
-  Service withIndexes(long created, long modified) {
+  public Service withIndexes(long created, long modified) {
     return new Service(
         node,
         id,

@@ -3,8 +3,10 @@ package org.consulkv.state.codec;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -12,10 +14,12 @@ import org.consulkv.runtime.Bytes;
 import org.consulkv.runtime.Invariant;
 import org.consulkv.state.Command;
 import org.consulkv.state.Stamp;
+import org.consulkv.state.StateVersion;
 import org.consulkv.state.acl.AclCommandCodec;
 import org.consulkv.state.autopilot.AutopilotCodec;
 import org.consulkv.state.ca.CaCodec;
 import org.consulkv.state.catalog.CatalogCommandCodec;
+import org.consulkv.state.catalog.Ownership;
 import org.consulkv.state.configentry.ConfigCommandCodec;
 import org.consulkv.state.connect.ServiceCaCodec;
 import org.consulkv.state.coordinate.CoordinateCommandCodec;
@@ -30,8 +34,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Encodes and decodes commands in protobuf's wire format, so that servers of different releases
 /// can read each other's commands. A command is a message with its kind (1), whether a release that
-/// does not know the kind may skip it (2), its content (3) and optionally a [Stamp] (4 to 6).
-/// Unknown fields are skipped.
+/// does not know the kind may skip it (2), its content (3), and optionally a [Stamp] (4 to 6) and
+/// the owners of a [Command.Authorized] (7). Unknown fields are skipped.
 public final class CommandCodec {
   private static final int KIND = 1;
   private static final int IGNORABLE = 2;
@@ -39,6 +43,7 @@ public final class CommandCodec {
   private static final int TIME = 4;
   private static final int AUTHOR = 5;
   private static final int CLOCK = 6;
+  private static final int OWNER = 7;
 
   private static final CommandKind<Command.RaiseVersion> RAISE_VERSION =
       new CommandKind<>(
@@ -106,16 +111,25 @@ public final class CommandCodec {
 
   /// @param stamp null for none
   public static Bytes encode(Command command, @Nullable Stamp stamp) {
+    return command instanceof Command.Authorized authorized
+        ? encode(authorized.command(), stamp, authorized.owners())
+        : encode(command, stamp, List.of());
+  }
+
+  private static Bytes encode(Command command, @Nullable Stamp stamp, List<Ownership> owners) {
     CommandKind<?> kind = kindOf(command);
     byte[] content = kind.encode(command);
     return Bytes.owning(
         ProtobufFields.message(
-            content.length + (stamp == null ? 16 : 112),
+            content.length + (stamp == null ? 16 : 112) + 128 * owners.size(),
             out -> {
               out.writeUInt32(KIND, kind.number());
               out.writeByteArray(CONTENT, content);
               if (stamp != null) {
                 writeStamp(stamp, out);
+              }
+              for (Ownership owner : owners) {
+                out.writeByteArray(OWNER, owner.encode());
               }
             }));
   }
@@ -152,9 +166,11 @@ public final class CommandCodec {
 
   /// The [StateVersion] that the state must have before this command is proposed.
   public static int version(Command command) {
-    return command instanceof Command.Stamped stamped
-        ? version(stamped.command())
-        : kindOf(command).version(command);
+    return switch (command) {
+      case Command.Stamped stamped -> version(stamped.command());
+      case Command.Authorized _ -> 3;
+      default -> kindOf(command).version(command);
+    };
   }
 
   /// Returns the number of the command's kind without decoding the rest; -1 if it is not the first
@@ -176,7 +192,26 @@ public final class CommandCodec {
     }
   }
 
-  /// Decodes a command that another agent sent.
+  /// Decodes a request that has the format of a command. The content is decoded only if the kind is
+  /// expected, so the caller cannot choose the decoder.
+  ///
+  /// @throws IOException if it is malformed, of another kind, or has a field that only servers set
+  public static Command readRequest(Bytes encoded, Set<Class<? extends Command>> expected)
+      throws IOException {
+    CodedInputStream in = CodedInputStream.newInstance(encoded.shared());
+    int number = in.readTag() == KIND << 3 ? in.readUInt32() : 0;
+    CommandKind<?> kind = BY_NUMBER.get(number);
+    if (kind == null || !expected.contains(kind.type())) {
+      throw new IOException("unexpected command kind " + number);
+    }
+    if (ProtobufFields.field(in.readTag()) != CONTENT
+        || in.readRawVarint32() != encoded.length() - in.getTotalBytesRead()) {
+      throw new IOException("the command has other fields than its kind and content");
+    }
+    return kind.reader().read(in);
+  }
+
+  /// Decodes a command that another server sent.
   ///
   /// @throws IOException if it is malformed, or of an unknown kind that must not be skipped
   public static Command read(Bytes encoded) throws IOException {
@@ -189,6 +224,7 @@ public final class CommandCodec {
     long timeMillis = 0;
     String author = "";
     Stamp.ClockReading clock = null;
+    List<Ownership> owners = new ArrayList<>(0);
     for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
       switch (ProtobufFields.field(tag)) {
         case KIND -> number = in.readUInt32();
@@ -196,6 +232,7 @@ public final class CommandCodec {
         case TIME -> timeMillis = in.readUInt64();
         case AUTHOR -> author = in.readString();
         case CLOCK -> clock = readClock(in.readByteArray());
+        case OWNER -> owners.add(Ownership.decode(in.readByteArray()));
         case CONTENT -> { // decoded in place, without a copy
           length = in.readRawVarint32();
           start = in.getTotalBytesRead();
@@ -206,7 +243,8 @@ public final class CommandCodec {
     }
     CommandKind<?> kind = BY_NUMBER.get(number);
     if (kind != null) {
-      Command command = kind.reader().read(CodedInputStream.newInstance(array, start, length));
+      Command content = kind.reader().read(CodedInputStream.newInstance(array, start, length));
+      Command command = owners.isEmpty() ? content : new Command.Authorized(content, owners);
       return timeMillis == 0 && author.isEmpty() && clock == null
           ? command
           : new Command.Stamped(command, new Stamp(timeMillis, author, clock));

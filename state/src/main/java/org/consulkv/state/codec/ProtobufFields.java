@@ -130,6 +130,16 @@ public final class ProtobufFields {
     return list;
   }
 
+  /// Adds an element of a list whose elements need much more memory than their encoding.
+  ///
+  /// @throws IOException if the list is full
+  public static <T> void add(List<T> list, T element, int limit, String name) throws IOException {
+    if (list.size() == limit) {
+      throw new IOException("more than " + limit + " " + name);
+    }
+    list.add(element);
+  }
+
   /// Reads an entry of a map.
   ///
   /// @param before the entries that were read so far; null for none

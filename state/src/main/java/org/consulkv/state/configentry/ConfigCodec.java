@@ -3,7 +3,6 @@ package org.consulkv.state.configentry;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +32,9 @@ public final class ConfigCodec {
 
   private static final int FIELD_NAME = 1;
   private static final int FIELD_VALUE = 2;
+
+  /// More than the parsers of JSON, HCL and MessagePack accept, so every stored value is decoded.
+  private static final int MAX_DEPTH = 200;
 
   static final RowCodec<ConfigEntry> ENTRY =
       new RowCodec<>() {
@@ -124,36 +126,46 @@ public final class ConfigCodec {
 
   /// The reverse of [#encode].
   public static ConfigValue decode(byte[] encoded) throws IOException {
-    CodedInputStream in = CodedInputStream.newInstance(encoded);
+    return value(CodedInputStream.newInstance(encoded), 0);
+  }
+
+  private static ConfigValue value(CodedInputStream in, int depth) throws IOException {
+    if (depth > MAX_DEPTH) {
+      throw new IOException("a value is nested more than " + MAX_DEPTH + " levels deep");
+    }
     ConfigValue value = new Absent();
     for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
       switch (ProtobufFields.field(tag)) {
         case NUMBER -> value = new Numeric(in.readDouble());
         case TEXT -> value = new Text(in.readString());
         case FLAG -> value = new Flag(in.readBool());
-        case ITEMS -> value = new Items(List.copyOf(values(in.readByteArray()).values()));
-        case FIELDS -> value = new Fields(values(in.readByteArray()));
+        case ITEMS -> value = new Items(List.copyOf(values(in, depth).values()));
+        case FIELDS -> value = new Fields(values(in, depth));
         default -> in.skipField(tag);
       }
     }
     return value;
   }
 
-  /// Reads values by name; the names of list elements are their positions.
-  private static Map<String, ConfigValue> values(byte[] encoded) throws IOException {
-    CodedInputStream in = CodedInputStream.newInstance(encoded);
+  /// Reads values by name, without copying nested ones. The names of list elements are their
+  /// positions.
+  private static Map<String, ConfigValue> values(CodedInputStream in, int depth)
+      throws IOException {
+    int outer = in.pushLimit(in.readRawVarint32());
     Map<String, ConfigValue> values = new LinkedHashMap<>();
-    List<String> names = new ArrayList<>();
+    String name = null;
     for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
       switch (ProtobufFields.field(tag)) {
-        case FIELD_NAME -> names.add(in.readString());
+        case FIELD_NAME -> name = in.readString();
         case FIELD_VALUE -> {
-          String name = names.isEmpty() ? String.valueOf(values.size()) : names.getLast();
-          values.put(name, decode(in.readByteArray()));
+          int list = in.pushLimit(in.readRawVarint32());
+          values.put(name == null ? String.valueOf(values.size()) : name, value(in, depth + 1));
+          in.popLimit(list);
         }
         default -> in.skipField(tag);
       }
     }
+    in.popLimit(outer);
     return values;
   }
 }

@@ -43,7 +43,7 @@ public final class CommandGen {
         () -> kv.command(gen.number() >>> 1),
         () -> new KvCommand.Set(new Key(gen.bytes(9)), gen.bytes(300), gen.number()),
         () -> new SessionCommand.Create(session(gen)),
-        () -> new CatalogCommand.Deregister(text(gen), text(gen), text(gen)),
+        () -> new CatalogCommand.Deregister(text(gen), text(gen), text(gen), text(gen)),
         () ->
             new CatalogCommand.Register(
                 node(gen),

@@ -1,4 +1,4 @@
-package org.consulkv.http.access;
+package org.consulkv.agent.acl;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 ///   one.
 ///
 /// Threading: thread-safe; the answers are guarded by its own lock.
-public final class RemoteTokens implements AccessControl.TokenSource {
+public final class RemoteTokens implements TokenSource {
   /// The method that a server answers: with an encoded authorizer, or nothing if there is no such
   /// token.
   static final String METHOD = "acl.resolve";

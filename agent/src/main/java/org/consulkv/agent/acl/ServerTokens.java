@@ -1,4 +1,4 @@
-package org.consulkv.http.access;
+package org.consulkv.agent.acl;
 
 import java.util.List;
 import java.util.Optional;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// API and for agents that have no state.
 ///
 /// Threading: thread-safe.
-public final class ServerTokens implements AccessControl.TokenSource {
+public final class ServerTokens implements TokenSource {
   private final Server server;
 
   public ServerTokens(Server server) {

@@ -1,0 +1,149 @@
+package org.consulkv.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.stream.Stream;
+import org.consulkv.runtime.Bytes;
+import org.consulkv.runtime.rpc.RpcException;
+import org.consulkv.state.Command;
+import org.consulkv.state.Snapshot;
+import org.consulkv.state.Stamp;
+import org.consulkv.state.catalog.CatalogCommand.Deregister;
+import org.consulkv.state.catalog.CatalogCommand.Register;
+import org.consulkv.state.catalog.CatalogTables;
+import org.consulkv.state.catalog.Check;
+import org.consulkv.state.catalog.MeshSettings;
+import org.consulkv.state.catalog.Node;
+import org.consulkv.state.catalog.Proxy;
+import org.consulkv.state.catalog.Service;
+import org.consulkv.state.codec.CommandCodec;
+import org.consulkv.state.codec.ProtobufFields;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// The call `catalog.change` validates and authorizes like the HTTP API. The caller may write the
+/// node `evil` and the service `own`.
+@Timeout(120)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class CatalogChangeCallTest {
+  private static final Node EVIL = new Node("", "evil", "10.0.0.6", "dc1", null, null, 0, 0);
+  private static final Service OWN = Service.of("evil", "own", "own", 80);
+
+  @SuppressWarnings("NullAway.Init") // by the method below
+  private SecuredServer secured;
+
+  private String token = "";
+
+  @BeforeAll
+  void start() throws IOException {
+    secured = new SecuredServer(true, "");
+    token =
+        secured
+            .token("node \"evil\" { policy = \"write\" } service \"own\" { policy = \"write\" }")
+            .secret();
+    assertThat(send(CommandCodec.encode(service(OWN)))).isEmpty();
+  }
+
+  @AfterAll
+  void close() throws IOException {
+    secured.close();
+  }
+
+  private static Register service(Service service) {
+    return new Register(EVIL, false, Optional.of(service), List.of());
+  }
+
+  private static Register checks(List<Check> checks) {
+    return new Register(EVIL, false, Optional.empty(), checks);
+  }
+
+  private static Register proxyConfig(String config) {
+    Proxy proxy = Proxy.NONE.toBuilder().config(config).build();
+    return service(OWN.withMesh(new MeshSettings(false, proxy)));
+  }
+
+  static Stream<Named<Command>> invalid() {
+    Node badId = new Node("x", "evil", "10.0.0.6", "dc1", null, null, 0, 0);
+    return Stream.of(
+        Named.of("check of another node", checks(List.of(Check.of("n", "protected", "", "")))),
+        Named.of("service of another node", service(Service.of("n", "web", "own", 1))),
+        Named.of("check without an id", checks(List.of(Check.of("evil", "", "", "")))),
+        Named.of("invalid node id", new Register(badId, false, Optional.empty(), List.of())),
+        Named.of("invalid meta", service(OWN.toBuilder().meta(Map.of("a b", "")).build())),
+        Named.of("invalid proxy", service(OWN.toBuilder().kind(Service.PROXY).build())),
+        Named.of("configuration that is not JSON", proxyConfig("{")),
+        Named.of("deep configuration", proxyConfig("{\"a\":".repeat(900) + 1 + "}".repeat(900))),
+        Named.of(
+            "too many tags",
+            service(OWN.toBuilder().tags(Collections.nCopies(100_000, "")).build())),
+        Named.of(
+            "too many checks", checks(Collections.nCopies(9_999, Check.of("evil", "c", "", "")))),
+        Named.of(
+            "stamp", new Command.Stamped(new Deregister("evil", "", ""), new Stamp(1, "x", null))));
+  }
+
+  @ParameterizedTest
+  @MethodSource("invalid")
+  void refusesWhatTheHttpApiRefuses(Command command) {
+    List<Object> before = catalog();
+
+    assertThat(send(CommandCodec.encode(command))).isNotEmpty();
+
+    assertThat(catalog()).isEqualTo(before);
+  }
+
+  /// The checks of a node have an empty service id, and would be removed with such a service.
+  @Test
+  void aServiceWithoutAnIdGetsItsName() {
+    assertThat(send(CommandCodec.encode(service(OWN.withId(""))))).isEmpty();
+
+    assertThat(secured.server.reads().snapshot().rows(CatalogTables.SERVICES).toList())
+        .noneMatch(service -> service.id().isEmpty());
+  }
+
+  @Test
+  void doesNotDecodeOtherKindsOfCommands() {
+    Bytes configEntry = Bytes.owning(new byte[] {1 << 3, 1, 3 << 3 | 2, 1, -1});
+
+    assertThat(send(configEntry)).contains("unexpected command kind");
+  }
+
+  private List<Object> catalog() {
+    Snapshot now = secured.server.reads().snapshot();
+    return Stream.of(CatalogTables.NODES, CatalogTables.SERVICES, CatalogTables.CHECKS)
+        .<Object>map(table ->
+            now.rows(table).toList().stream()
+                .filter(row -> !row.toString().contains("node1"))
+                .toList())
+        .toList();
+  }
+
+  /// Returns the reason of a refusal; empty if the change was made.
+  private String send(Bytes command) {
+    byte[] request =
+        ProtobufFields.message(
+            command.length() + 64,
+            out -> {
+              ProtobufFields.bytes(out, 1, command);
+              ProtobufFields.text(out, 3, token);
+            });
+    try {
+      var handler = secured.agent.agent.rpc().handler("catalog.change").orElseThrow();
+      return handler.answer(Bytes.owning(request)).join().toUtf8();
+    } catch (RpcException | CompletionException e) {
+      return String.valueOf(e.getMessage());
+    }
+  }
+}

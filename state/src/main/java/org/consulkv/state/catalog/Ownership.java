@@ -1,0 +1,92 @@
+package org.consulkv.state.catalog;
+
+import com.google.protobuf.CodedInputStream;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import org.consulkv.state.StateView;
+import org.consulkv.state.WatchSet;
+import org.consulkv.state.catalog.CatalogTables.NodeScopedId;
+import org.consulkv.state.codec.DecodedFields;
+import org.consulkv.state.codec.ProtobufFields;
+import org.jspecify.annotations.Nullable;
+
+/// The owner of a catalog entry, which decides the permission that a change of the entry needs.
+///
+/// @param node the node's name; empty for [Kind#NODE_ID]
+/// @param id of the service, check or node; empty for [Kind#NODE]
+/// @param owner null if the entry does not exist
+public record Ownership(Kind kind, String node, String id, @Nullable String owner) {
+
+  /// The kind of entry. The order is part of the log's format.
+  public enum Kind {
+    /// A node by its name. The owner is empty.
+    NODE,
+    /// A node by its UUID. The owner is the node's name.
+    NODE_ID,
+    /// A service instance. The owner is the name of the service.
+    SERVICE,
+    /// A check. The owner is the current name of its service, or empty for a check of the node.
+    CHECK
+  }
+
+  /// Looks up the current owner.
+  public static Ownership of(StateView state, Kind kind, String node, String id) {
+    Optional<String> owner =
+        switch (kind) {
+          case NODE -> state.first(CatalogTables.NODE_NAME, node, WatchSet.NONE).map(_ -> "");
+          case NODE_ID ->
+              Optional.ofNullable(state.all(CatalogTables.NODE_ID, id, WatchSet.NONE).next())
+                  .map(Node::name);
+          case SERVICE -> serviceName(state, node, id);
+          case CHECK ->
+              state
+                  .first(CatalogTables.CHECK_ID, new NodeScopedId(node, id), WatchSet.NONE)
+                  .map(check -> ownerOf(state, check));
+        };
+    return new Ownership(kind, node, id, owner.orElse(null));
+  }
+
+  /// A check keeps the old name of a service that was renamed.
+  private static String ownerOf(StateView state, Check check) {
+    return check.serviceId().isEmpty()
+        ? ""
+        : serviceName(state, check.node(), check.serviceId()).orElse(check.serviceName());
+  }
+
+  private static Optional<String> serviceName(StateView state, String node, String id) {
+    return state
+        .first(CatalogTables.SERVICE_ID, new NodeScopedId(node, id), WatchSet.NONE)
+        .map(Service::name);
+  }
+
+  /// Whether the entry has the same owner in this state.
+  public boolean holdsIn(StateView state) {
+    return equals(of(state, kind, node, id));
+  }
+
+  public byte[] encode() {
+    return ProtobufFields.message(
+        128,
+        out -> {
+          ProtobufFields.number(out, 1, List.of(Kind.values()).indexOf(kind));
+          ProtobufFields.text(out, 2, node);
+          ProtobufFields.text(out, 3, id);
+          ProtobufFields.flag(out, 4, owner != null);
+          ProtobufFields.text(out, 5, owner == null ? "" : owner);
+        });
+  }
+
+  public static Ownership decode(byte[] encoded) throws IOException {
+    DecodedFields fields = DecodedFields.read(CodedInputStream.newInstance(encoded));
+    long kind = fields.number(1);
+    if (kind < 0 || kind >= Kind.values().length) {
+      throw new IOException("unknown kind of catalog entry " + kind);
+    }
+    return new Ownership(
+        Kind.values()[(int) kind],
+        fields.text(2),
+        fields.text(3),
+        fields.number(4) == 0 ? null : fields.text(5));
+  }
+}
