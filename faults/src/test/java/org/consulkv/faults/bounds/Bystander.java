@@ -1,0 +1,68 @@
+package org.consulkv.faults.bounds;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.consulkv.faults.node.Credentials;
+
+/// A client that writes and reads a key while others attack the server. Each request has a new
+/// connection, so that all event loops of the server get some.
+///
+/// Threading: sends requests on its own thread, which owns its state; the methods are thread-safe.
+final class Bystander implements AutoCloseable {
+  /// The short form shares its machine with a build.
+  private static final Duration SLOWEST_ANSWER =
+      Duration.ofMillis(
+          Integer.getInteger("faults.answer_millis", LoadedServer.LONG ? 1000 : 3000));
+
+  private static final Request WRITE = new Request("PUT", "/v1/kv/bystander", "value");
+  private static final Request READ = new Request("GET", "/v1/kv/bystander?raw", "");
+
+  private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
+  private final int port;
+  private Optional<String> complaint = Optional.empty();
+
+  Bystander(int port) {
+    this.port = port;
+    var _ = thread.scheduleWithFixedDelay(this::ask, 0, 50, TimeUnit.MILLISECONDS);
+  }
+
+  private void ask() {
+    measure(WRITE, "true");
+    measure(READ, "value");
+  }
+
+  private void measure(Request request, String expected) {
+    long startNanos = System.nanoTime();
+    Request.Response response = request.send(port, Credentials.TOKEN);
+    Duration time = Duration.ofNanos(System.nanoTime() - startNanos);
+    if (complaint.isEmpty()
+        && (!response.text().startsWith(expected) || time.compareTo(SLOWEST_ANSWER) > 0)) {
+      complaint =
+          Optional.of(
+              "another client's %s got %s after %d ms"
+                  .formatted(request.method(), response, time.toMillis()));
+    }
+  }
+
+  /// Waits for the requests in progress, and returns the first wrong or slow response since the
+  /// last call.
+  Optional<String> takeComplaint() {
+    return CompletableFuture.supplyAsync(
+            () -> {
+              Optional<String> taken = complaint;
+              complaint = Optional.empty();
+              return taken;
+            },
+            thread)
+        .join();
+  }
+
+  @Override
+  public void close() {
+    thread.close();
+  }
+}
