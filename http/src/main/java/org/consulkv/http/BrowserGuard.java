@@ -90,7 +90,7 @@ final class BrowserGuard {
   }
 
   private static String normalized(String name) {
-    return Ascii.lower((name.endsWith(".") ? name.substring(0, name.length() - 1) : name));
+    return Ascii.lower(name.endsWith(".") ? name.substring(0, name.length() - 1) : name);
   }
 
   private boolean isKnown(String name) {

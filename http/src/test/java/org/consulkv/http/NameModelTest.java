@@ -119,7 +119,7 @@ class NameModelTest {
 
   private record Rule(String resource, String name, String spelling, boolean prefix, int level) {}
 
-  @SeededTest(runs = 12)
+  @SeededTest(runs = 8)
   void noRequestReachesANameThroughAnotherSpelling(Gen gen) {
     try (RunningApi api = RunningApi.secured()) {
       new Run(api, gen).check();

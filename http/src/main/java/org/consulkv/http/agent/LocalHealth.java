@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.consulkv.agent.local.LocalState;
+import org.consulkv.base.text.FoldedName;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Service;
 
@@ -41,8 +42,8 @@ record LocalHealth(Service service, List<Check> checks, Status status) {
     }
 
     private static Status of(Check check) {
-      if (check.id().equals(Check.NODE_MAINTENANCE)
-          || check.id().startsWith(Check.SERVICE_MAINTENANCE)) {
+      if (FoldedName.same(check.id(), Check.NODE_MAINTENANCE)
+          || FoldedName.fold(check.id()).startsWith(Check.SERVICE_MAINTENANCE)) {
         return MAINTENANCE;
       }
       return switch (check.status()) {
