@@ -20,7 +20,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.consulkv.cli.Cli;
 import org.consulkv.cli.client.Client;
@@ -31,12 +33,15 @@ import org.consulkv.testkit.machine.FreePort;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Migrates from and to HashiCorp Consul with the commands of `docs/migration.md`.
 class MigrationTest {
   private static final Path RECORDED = Path.of("../conformance/snapshots");
   private static final String SNAPSHOT = RECORDED.resolve("consul-1.10.12.snap").toString();
   private static final String TOKEN = "11111111-2222-3333-4444-555555555555";
+  private static final String ACCESSOR = "aaaaaaaa-2222-3333-4444-555555555555";
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final Map<String, String> ANSWERS =
       Map.ofEntries(
@@ -293,6 +298,9 @@ class MigrationTest {
       Thread thread = Thread.ofPlatform().daemon().start(command);
       try {
         awaitOutput(out, "Up to date");
+        // What agents synchronize does not stop the command.
+        send(next.client(), "PUT", "agent/service/register", "{'Name': 'local'}");
+        Await.until(() -> get(next.client(), "catalog/services").contains("local"));
         send(old.client(), "DELETE", "kv/deleted", "");
         send(old.client(), "PUT", "kv/later", "2");
         Await.until(() -> get(next.client(), "kv/later?raw").equals("2"));
@@ -317,10 +325,24 @@ class MigrationTest {
     }
   }
 
-  @Test
-  void stopsFollowingInsteadOfUndoingWritesToTheNewCluster() throws Exception {
+  @ParameterizedTest
+  @CsvSource({
+    "PUT, kv/early, kvs",
+    "DELETE, acl/token/" + ACCESSOR + ", acl-tokens",
+    "PUT, session/create, sessions"
+  })
+  void stopsFollowingInsteadOfUndoingWritesToTheNewCluster(String method, String path, String table)
+      throws Exception {
     try (TestAgent old = secured("old-1", TOKEN);
         TestAgent next = secured("new-1", TOKEN)) {
+      send(old.client(), "PUT", "acl/token", "{'AccessorID': '" + ACCESSOR + "'}");
+      Supplier<String> state =
+          () ->
+              Stream.of("kv/?recurse", "acl/tokens", "session/list")
+                  .map(list -> get(next.client(), list))
+                  .toList()
+                  .toString();
+      var written = new AtomicReference<>("");
       var out = new ByteArrayOutputStream();
       // Writes between two copies: the command prints this line on its own thread.
       var writing =
@@ -328,7 +350,8 @@ class MigrationTest {
             @Override
             public void flush() throws IOException {
               if (toString(UTF_8).startsWith("Following")) {
-                send(next.client(), "PUT", "kv/early", "1");
+                send(next.client(), method, path, "{}");
+                written.set(state.get());
               }
               writeTo(out);
               reset();
@@ -345,8 +368,18 @@ class MigrationTest {
               writing);
 
       assertThat(status).isEqualTo(1);
-      assertThat(out.toString(UTF_8)).contains("keys were written to the new cluster");
-      assertThat(get(next.client(), "kv/early?raw")).isEqualTo("1");
+      assertThat(out.toString(UTF_8)).contains("Stopped: the new cluster was changed", table);
+      assertThat(state.get()).isEqualTo(written.get());
+      assertThat(
+              next.consul(
+                  "migrate",
+                  "follow",
+                  "-switch",
+                  "-overwrite",
+                  "-token=" + TOKEN,
+                  "-from=127.0.0.1:" + old.port,
+                  "-from-token-file=" + Files.writeString(folder.resolve("token"), TOKEN)))
+          .contains("changes of " + table, "Switched");
     }
   }
 

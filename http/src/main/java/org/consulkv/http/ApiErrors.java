@@ -49,6 +49,7 @@ public final class ApiErrors {
       case BAD_REQUEST -> 400;
       case FORBIDDEN -> 403;
       case NOT_FOUND -> 404;
+      case CONFLICT -> 409;
       case GONE -> 410;
       case TOO_LARGE -> 413;
       case TOO_MANY_REQUESTS -> 429;

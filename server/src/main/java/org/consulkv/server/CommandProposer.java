@@ -28,6 +28,7 @@ public final class CommandProposer {
   private final CommandStamper stamper;
   private final LeaderRetry leaderWait;
   private final LeaderRetry withoutWaiting;
+  private final boolean automatic;
 
   CommandProposer(
       ReplicatedLog<Outcome> log,
@@ -41,6 +42,23 @@ public final class CommandProposer {
     this.stamper = stamper;
     this.leaderWait = leaderWait.unless(() -> othersLead(log));
     withoutWaiting = leaderWait.unless(() -> true);
+    automatic = false;
+  }
+
+  private CommandProposer(CommandProposer other) {
+    log = other.log;
+    memory = other.memory;
+    upgrade = other.upgrade;
+    stamper = other.stamper;
+    leaderWait = other.leaderWait;
+    withoutWaiting = other.withoutWaiting;
+    automatic = true;
+  }
+
+  /// A proposer for commands that agents repeat if their effect is lost, like those of
+  /// [#proposeAsLeader]. They do not prevent the next copy from a followed cluster.
+  CommandProposer automatic() {
+    return new CommandProposer(this);
   }
 
   /// Whether another server leads, so that waiting for this one to lead is useless.
@@ -72,7 +90,7 @@ public final class CommandProposer {
     } catch (ApiException refused) {
       return CompletableFuture.failedFuture(refused);
     }
-    return submit(logged, encoded, leaderWait);
+    return submit(logged, automatic ? CommandCodec.automatic(encoded) : encoded, leaderWait);
   }
 
   /// Authorizes and proposes a command again while its outcome is [Outcome.OwnerChanged].
@@ -101,8 +119,8 @@ public final class CommandProposer {
   /// Like [#propose], for commands that the leader decides itself. It never waits for a leader: the
   /// next leader has to decide again.
   public CompletableFuture<Outcome> proposeAsLeader(Command command) {
-    return submit(
-        command, CommandCodec.encode(command, stamper.stamp(command, NO_AUTHOR)), withoutWaiting);
+    Bytes encoded = CommandCodec.encode(command, stamper.stamp(command, NO_AUTHOR));
+    return submit(command, CommandCodec.automatic(encoded), withoutWaiting);
   }
 
   private CompletableFuture<Outcome> submit(Command command, Bytes encoded, LeaderRetry wait) {

@@ -11,6 +11,8 @@ public enum ErrorKind {
   NOT_FOUND,
   /// The request refers to a past state that is no longer retained.
   GONE,
+  /// The request would undo changes that its sender may not know of; nothing was changed.
+  CONFLICT,
   /// The request, or a part of it, is larger than a limit.
   TOO_LARGE,
   /// This client sends too many requests or uses too many resources; it can retry later.

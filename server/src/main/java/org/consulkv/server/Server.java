@@ -105,7 +105,7 @@ public final class Server implements AutoCloseable {
         new BlockingQueries(store::snapshot, Thread::startVirtualThread, config.limits().parked());
     kv = new KvWrites(writes, lockDelays);
     catalog = new CatalogWrites(writes, store::snapshot);
-    coordinates = new CoordinateBatcher(writes, timers);
+    coordinates = new CoordinateBatcher(writes.automatic(), timers);
     transactions =
         new Transactions(writes, store::snapshot, lockDelays, config.limits().txnOperations());
     sessions =
@@ -259,6 +259,11 @@ public final class Server implements AutoCloseable {
     return catalog;
   }
 
+  /// Like [#catalog], for the changes of anti-entropy, which agents repeat if they are lost.
+  public CatalogWrites catalogSync() {
+    return new CatalogWrites(writes.automatic(), store::snapshot);
+  }
+
   public LockDelays lockDelays() {
     return lockDelays;
   }
@@ -394,6 +399,7 @@ public final class Server implements AutoCloseable {
     }
     var _ =
         writes
+            .automatic()
             .propose(new KvCommand.ReapTombstones(upToIndex))
             .whenComplete((_, failure) -> {
               if (failure != null) {

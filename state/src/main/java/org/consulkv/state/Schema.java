@@ -18,6 +18,7 @@ import org.consulkv.state.kv.ExpiryTables;
 import org.consulkv.state.kv.FenceTable;
 import org.consulkv.state.kv.KvTable;
 import org.consulkv.state.query.QueryTable;
+import org.consulkv.state.restore.CopyGuard;
 import org.consulkv.state.restore.UploadTable;
 import org.consulkv.state.session.SessionTable;
 
@@ -51,7 +52,8 @@ final class Schema {
           FenceTable.TABLE,
           HistoryTables.CHANGES,
           HistoryTables.STATUS,
-          Gap.TABLE);
+          Gap.TABLE,
+          CopyGuard.TABLE);
 
   static final Map<String, Table<?>> BY_NAME =
       TABLES.stream().collect(Collectors.toUnmodifiableMap(Table::name, Function.identity()));

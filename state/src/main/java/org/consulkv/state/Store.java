@@ -14,6 +14,7 @@ import org.consulkv.state.history.HistoryUsage;
 import org.consulkv.state.kv.ExpiryApply;
 import org.consulkv.state.kv.ExpiryTables;
 import org.consulkv.state.kv.KvTable;
+import org.consulkv.state.restore.CopyGuard;
 
 /// The state of a server: applies commands and provides snapshots. Its index counts commands: each
 /// applied command takes the next index, except [Command.RaiseVersion].
@@ -117,7 +118,12 @@ public final class Store implements StateMachine<Outcome> {
         publish(txn);
         txn = new Transaction(current, hasher, historyUsage);
       }
-      outcomes.add(apply(txn, CommandCodec.decode(encoded)));
+      long before = txn.index();
+      Outcome outcome = apply(txn, CommandCodec.decode(encoded));
+      if (txn.index() > before && txn.index() != txn.restoreIndex()) {
+        CopyGuard.record(txn, encoded);
+      }
+      outcomes.add(outcome);
     }
     publish(txn);
     for (Outcome outcome : outcomes) {

@@ -96,7 +96,7 @@ public final class LeaderCatalogClient implements CatalogClient {
 
   private CompletableFuture<Void> propose(CatalogCommand command, String token) {
     try {
-      return server.catalog().change(authorizer(token), command);
+      return server.catalogSync().change(authorizer(token), command);
     } catch (ApiException e) {
       return CompletableFuture.failedFuture(e);
     }

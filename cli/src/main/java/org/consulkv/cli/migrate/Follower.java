@@ -53,8 +53,8 @@ final class Follower {
   private List<String> copiedIndexes = List.of();
   private String snapshotIndex = "";
 
-  /// The index of the new cluster's keys after the last copy; empty if its outcome is unknown.
-  private String targetKeysIndex = "";
+  /// Whether the next copy may discard changes of the new cluster; true only for the first.
+  private boolean overwriting;
 
   /// The new cluster has all changes that the old one had at this time.
   private long currentAsOfNanos = System.nanoTime();
@@ -81,6 +81,7 @@ final class Follower {
           "The old cluster uses access control; enable it in the new one, or anybody could read the"
               + " copy");
     }
+    overwriting = overwrite;
     if (overwrite) {
       return;
     }
@@ -154,22 +155,24 @@ final class Follower {
 
   private void upload(InputStream snapshot, long bytes) {
     selectToken();
-    if (!targetKeysIndex.isEmpty() && !targetKeysIndex.equals(index(target, KEYS))) {
-      throw new CommandError(
-          "Stopped: keys were written to the new cluster, and the next copy would undo that. Start"
-              + " again with -overwrite to discard these writes.");
-    }
-    String before = targetKeysIndex;
-    targetKeysIndex = "";
-    try (Response response = target.put("/v1/snapshot/follow").body(snapshot, bytes).send()) {
+    try (Response response =
+        target
+            .put("/v1/snapshot/follow")
+            .param("overwrite", String.valueOf(overwriting))
+            .body(snapshot, bytes)
+            .send()) {
+      if (response.status() == 409) {
+        throw new CommandError(
+            "Stopped: "
+                + response.text().strip()
+                + ". Repeat these changes in the old cluster if you need them, then start again"
+                + " with -overwrite.");
+      }
       if (response.status() == 404 || response.status() == 405) {
         throw new CommandError(
             "The agent at -http-addr cannot follow: it must be an agent of consul-kv");
       }
       if (response.status() != 200) {
-        if (response.status() < 500) {
-          targetKeysIndex = before; // The copy was refused.
-        }
         throw response.unexpected();
       }
       if (!(response.json() instanceof JsonObject report)) {
@@ -181,8 +184,8 @@ final class Follower {
               List.of())
           .print(terminal);
     }
+    overwriting = false;
     selectToken();
-    targetKeysIndex = index(target, KEYS);
   }
 
   private Map<String, Long> unreported(JsonObject counts) {

@@ -56,7 +56,9 @@ public final class MigrateFollow extends ClientCommand {
           "Time limit of each request, such as the transfer of a snapshot.");
   private final Flag overwrite =
       flags.toggle(
-          "overwrite", "Starts even if the new cluster has keys or services. They are deleted.");
+          "overwrite",
+          "Starts even if the new cluster has keys or services, or was changed since the last copy."
+              + " That is discarded.");
   private final Flag switchNow =
       flags.toggle("switch", "Makes the switch at once, without reading standard input.");
 

@@ -97,13 +97,16 @@ public final class SnapshotRoutes {
     call.send(reply.longBody(archive::writeTo).uncompressed());
   }
 
+  private static boolean flag(ApiCall call, String name) {
+    return switch (call.query().value(name).orElse("false")) {
+      case "", "true" -> true;
+      case "false" -> false;
+      default -> throw ApiCall.badRequest(name + " must be true or false");
+    };
+  }
+
   private void restore(ApiCall call) {
-    boolean force =
-        switch (call.query().value("force").orElse("false")) {
-          case "", "true" -> true;
-          case "false" -> false;
-          default -> throw ApiCall.badRequest("force must be true or false");
-        };
+    boolean force = flag(call, "force");
     call.follow(
         receive(
             call,
@@ -115,8 +118,9 @@ public final class SnapshotRoutes {
   }
 
   private void follow(ApiCall call) {
+    boolean overwrite = flag(call, "overwrite");
     call.follow(
-        receive(call, body -> snapshots.follow(body, spool)),
+        receive(call, body -> snapshots.follow(body, spool, overwrite)),
         report ->
             call.json(json -> {
               json.writeStartObject();

@@ -34,6 +34,7 @@ import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.kv.KvTable;
 import org.consulkv.state.query.QueryTable;
 import org.consulkv.state.radix.TreeScan;
+import org.consulkv.state.restore.CopyGuard;
 import org.consulkv.state.restore.UploadTable;
 import org.consulkv.state.session.SessionTable;
 
@@ -52,6 +53,7 @@ public final class ConsulExport {
           CatalogTables.SERVICE_CHANGES,
           KvTable.REAPED,
           UploadTable.TABLE,
+          CopyGuard.TABLE,
           ExpiryTables.CLOCK,
           Gap.TABLE,
           HistoryTables.STATUS);

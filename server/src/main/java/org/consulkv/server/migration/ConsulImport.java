@@ -428,6 +428,7 @@ public final class ConsulImport {
               || (table == AutopilotTable.TABLE && !filled.contains(table));
       if (keep) {
         out.copy(target.state(), table);
+        report.keep(table.name());
       }
     }
     out.finish();

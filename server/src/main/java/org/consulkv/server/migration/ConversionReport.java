@@ -1,5 +1,6 @@
 package org.consulkv.server.migration;
 
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -17,6 +18,21 @@ public final class ConversionReport {
   private final Map<String, Long> included = new LinkedHashMap<>();
   private final Map<String, Long> omitted = new LinkedHashMap<>();
   private final Set<String> lostProtections = new LinkedHashSet<>();
+  private final List<String> keptTables = new ArrayList<>();
+
+  void keep(String table) {
+    keptTables.add(table);
+  }
+
+  /// Reports that what clients have changed in a table is discarded.
+  public void overwrite(String table) {
+    omit("changes of " + table + " in the new cluster", "they are overwritten");
+  }
+
+  /// The names of the tables that were taken from the present state instead of the snapshot.
+  public List<String> keptTables() {
+    return List.copyOf(keptTables);
+  }
 
   void include(String what, long count) {
     included.merge(what, count, Long::sum);

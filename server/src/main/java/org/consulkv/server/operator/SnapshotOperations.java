@@ -33,7 +33,10 @@ import org.consulkv.state.Outcome;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.StateImage;
 import org.consulkv.state.Store;
+import org.consulkv.state.restore.CopyGuard;
 import org.consulkv.state.restore.RestoreCommand;
+import org.consulkv.state.restore.RestoreOutcome;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -112,7 +115,8 @@ public final class SnapshotOperations {
             archive,
             spool,
             received ->
-                received.convertFromConsul(ConsulImport.Target.replacing(store.snapshot()), force))
+                received.convertFromConsul(ConsulImport.Target.replacing(store.snapshot()), force),
+            _ -> null)
         .ifPresent(report ->
             report
                 .omitted()
@@ -125,7 +129,11 @@ public final class SnapshotOperations {
 
   /// Like [#restore], for a snapshot of a Consul cluster that continues to run; see
   /// [ConsulImport.Target].
-  public ConversionReport follow(InputStream archive, Path spool) {
+  ///
+  /// @param overwrite whether to discard what clients have changed here since the previous copy
+  /// @throws ApiException also if there are such changes, and they must not be discarded
+  public ConversionReport follow(InputStream archive, Path spool, boolean overwrite) {
+    Snapshot present = store.snapshot();
     Set<String> members =
         pool.members().stream()
             .filter(ClusterMember::isAlive)
@@ -136,15 +144,22 @@ public final class SnapshotOperations {
         spool,
         received ->
             received
-                .convertFromConsul(new ConsulImport.Target(store.snapshot(), true, members), false)
+                .convertFromConsul(new ConsulImport.Target(present, true, members), false)
                 .orElseThrow(() ->
                     new ApiException(
                         ErrorKind.BAD_REQUEST,
-                        "the snapshot does not have the format of HashiCorp Consul")));
+                        "the snapshot does not have the format of HashiCorp Consul")),
+        report -> {
+          CopyGuard.lostChanges(present, report.keptTables()).forEach(report::overwrite);
+          return new RestoreCommand.Copy(overwrite, report.keptTables(), present.index());
+        });
   }
 
   private <R> R replaceState(
-      InputStream archive, Path spool, Function<UploadedSnapshot, R> convert) {
+      InputStream archive,
+      Path spool,
+      Function<UploadedSnapshot, R> convert,
+      Function<R, RestoreCommand.@Nullable Copy> conditions) {
     if (!restoring.compareAndSet(false, true)) {
       throw new ApiException(
           ErrorKind.TOO_MANY_REQUESTS, "another snapshot is being restored; try again later");
@@ -155,7 +170,7 @@ public final class SnapshotOperations {
       long upload = randomSource.below(Long.MAX_VALUE);
       try {
         Runnable ended = observer.started(Operation.RESTORE);
-        upload(received, upload);
+        upload(received, upload, conditions.apply(converted));
         ended.run();
         return converted;
       } catch (ApiException refused) {
@@ -181,7 +196,7 @@ public final class SnapshotOperations {
     await(writes.requireStateVersion(version));
   }
 
-  private void upload(UploadedSnapshot received, long upload) {
+  private void upload(UploadedSnapshot received, long upload, RestoreCommand.@Nullable Copy copy) {
     await(writes.propose(new RestoreCommand.Begin(upload)));
     Deque<CompletableFuture<Outcome>> sent = new ArrayDeque<>();
     long sequence = 0;
@@ -197,7 +212,7 @@ public final class SnapshotOperations {
       throw new ApiException(ErrorKind.STORAGE, "failed to read the received snapshot: " + e, e);
     }
     sent.forEach(SnapshotOperations::await);
-    await(writes.propose(new RestoreCommand.Commit(upload, sequence)));
+    await(writes.propose(new RestoreCommand.Commit(upload, sequence, copy)));
   }
 
   private static Bytes next(InputStream state) throws IOException {
@@ -210,6 +225,13 @@ public final class SnapshotOperations {
       outcome = proposed.join();
     } catch (CompletionException failed) {
       throw failed.getCause() instanceof ApiException api ? api : failed;
+    }
+    if (outcome instanceof RestoreOutcome.Conflict conflict) {
+      throw new ApiException(
+          ErrorKind.CONFLICT,
+          "the new cluster was changed since the last copy, and the next one would undo that:"
+              + " tables="
+              + String.join(",", conflict.tables()));
     }
     if (outcome instanceof Outcome.Failed failed) {
       throw new ApiException(ErrorKind.REFUSED, "failed to restore snapshot: " + failed.message());

@@ -44,6 +44,7 @@ public final class CommandCodec {
   private static final int AUTHOR = 5;
   private static final int CLOCK = 6;
   private static final int OWNER = 7;
+  private static final int AUTOMATIC = 8;
 
   private static final CommandKind<Command.RaiseVersion> RAISE_VERSION =
       new CommandKind<>(
@@ -162,6 +163,34 @@ public final class CommandCodec {
         fields.number(4) == 0 ? null : new Stamp.Predecessor(fields.number(4), fields.number(5));
     return new Stamp.ClockReading(
         fields.number(1), fields.number(2), fields.number(3), predecessor);
+  }
+
+  /// Marks an encoded command as one that no client has requested: an agent repeats it if its
+  /// effect is lost.
+  public static Bytes automatic(Bytes encoded) {
+    return Bytes.owning(
+        ProtobufFields.message(
+            encoded.length() + 2,
+            out -> {
+              out.writeRawBytes(encoded.shared());
+              out.writeBool(AUTOMATIC, true);
+            }));
+  }
+
+  /// Whether a command of the log has the mark of [#automatic].
+  public static boolean isAutomatic(Bytes encoded) {
+    CodedInputStream in = CodedInputStream.newInstance(encoded.shared());
+    try {
+      for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
+        if (ProtobufFields.field(tag) == AUTOMATIC) {
+          return in.readBool();
+        }
+        in.skipField(tag);
+      }
+      return false;
+    } catch (IOException e) {
+      throw new Invariant.Broken("cannot decode a command in the log: " + e.getMessage());
+    }
   }
 
   /// The [StateVersion] that the state must have before this command is proposed.

@@ -10,10 +10,12 @@ import java.util.Optional;
 import org.consulkv.runtime.Bytes;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.StateImage;
+import org.consulkv.state.Table;
 import org.consulkv.state.Transaction;
 import org.consulkv.state.restore.RestoreCommand.Begin;
 import org.consulkv.state.restore.RestoreCommand.Chunk;
 import org.consulkv.state.restore.RestoreCommand.Commit;
+import org.consulkv.state.restore.RestoreCommand.Copy;
 import org.consulkv.state.restore.UploadTable.Part;
 import org.consulkv.state.restore.UploadTable.PartId;
 
@@ -47,6 +49,12 @@ public final class RestoreApply {
   }
 
   private static Outcome replace(Transaction txn, Commit commit) {
+    Copy copy = commit.copy();
+    Optional<Outcome> refusal = copy == null ? Optional.empty() : refusal(txn, copy);
+    if (refusal.isPresent()) {
+      removeUploads(txn);
+      return refusal.get();
+    }
     List<InputStream> parts = new ArrayList<>();
     for (long sequence = 0; sequence < commit.chunks(); sequence++) {
       Optional<Part> part = part(txn, commit.upload(), sequence);
@@ -57,13 +65,30 @@ public final class RestoreApply {
     }
     try {
       StateImage image = StateImage.read(new SequenceInputStream(Collections.enumeration(parts)));
+      boolean replacesCopy = CopyGuard.hasCopy(txn);
       txn.restore(image);
+      if (copy != null || replacesCopy) {
+        CopyGuard.reset(txn, copy == null ? List.of("all tables") : List.of());
+      }
       removeUploads(txn);
       return new RestoreOutcome.Restored();
     } catch (IOException e) {
       removeUploads(txn);
       return new Outcome.Failed("failed to restore the snapshot: " + e.getMessage());
     }
+  }
+
+  private static Optional<Outcome> refusal(Transaction txn, Copy copy) {
+    List<String> lost = CopyGuard.lostChanges(txn, copy.kept());
+    if (!lost.isEmpty() && !copy.overwrite()) {
+      return Optional.of(new RestoreOutcome.Conflict(lost));
+    }
+    return Table.all().stream()
+        .filter(table ->
+            copy.kept().contains(table.name()) && txn.lastIndex(table) > copy.keptAtIndex())
+        .findFirst()
+        .map(table ->
+            new Outcome.Failed("the table " + table + " changed during the copy; try again"));
   }
 
   private static void removeUploads(Transaction txn) {

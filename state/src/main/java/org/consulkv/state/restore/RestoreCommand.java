@@ -1,7 +1,9 @@
 package org.consulkv.state.restore;
 
+import java.util.List;
 import org.consulkv.runtime.Bytes;
 import org.consulkv.state.Command;
+import org.jspecify.annotations.Nullable;
 
 /// The steps that replace the whole state by an uploaded snapshot. Its parts are written to the log
 /// and stored in a table, so that a log snapshot that is taken in between is complete. The last
@@ -24,5 +26,21 @@ public sealed interface RestoreCommand extends Command {
   /// Replaces the state, if all parts are present and the snapshot is valid.
   ///
   /// @param chunks number of parts
-  record Commit(long upload, long chunks) implements RestoreCommand {}
+  /// @param copy null unless the snapshot is of a cluster that this one follows
+  record Commit(long upload, long chunks, @Nullable Copy copy) implements RestoreCommand {
+    public Commit(long upload, long chunks) {
+      this(upload, chunks, null);
+    }
+  }
+
+  /// The conditions for replacing the state by that of a followed cluster; see [CopyGuard].
+  ///
+  /// @param overwrite whether to discard what clients have changed since the previous copy
+  /// @param kept names of the tables that the snapshot has taken from this cluster
+  /// @param keptAtIndex the index of the state from which it has taken them
+  record Copy(boolean overwrite, List<String> kept, long keptAtIndex) {
+    public Copy {
+      kept = List.copyOf(kept);
+    }
+  }
 }

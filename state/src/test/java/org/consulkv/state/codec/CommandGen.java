@@ -54,6 +54,9 @@ public final class CommandGen {
         () -> new RestoreCommand.Begin(gen.number() >>> 1),
         () -> new RestoreCommand.Chunk(gen.number() >>> 1, gen.below(9), gen.bytes(2_000)),
         () -> new RestoreCommand.Commit(gen.number() >>> 1, gen.below(9)),
+        () ->
+            new RestoreCommand.Commit(
+                1, 2, new RestoreCommand.Copy(gen.onceIn(2), List.of("a", "b"), gen.below(9))),
         () -> new TxnCommand(gen.list(8, () -> operation(gen, kv))),
         () -> conditional(gen, kv),
         () ->
