@@ -3,23 +3,40 @@ package org.consulkv.checks;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /// Resolves host names with the system's resolver, which blocks, on a few threads that end when
-/// they are idle. IP addresses are returned at once.
+/// they are idle. IP addresses are returned at once. Probes share the look-up of a name, so that
+/// one that hangs occupies only one thread.
 ///
-/// Threading: thread-safe.
+/// Threading: thread-safe; the map is guarded by this object's lock.
 final class HostResolver implements AutoCloseable {
-  private static final int MAX_THREADS = 8;
+  private static final int MAX_THREADS = 32;
 
   private final ThreadPoolExecutor threads;
 
+  private final NameService names;
+  private final Map<String, CompletableFuture<InetAddress[]>> inProgress = new HashMap<>();
+
+  /// Looks a name up; may block.
+  interface NameService {
+    InetAddress[] addressesOf(String host) throws UnknownHostException;
+  }
+
   HostResolver() {
-    // The queue contains at most one entry for each check.
+    this(InetAddress::getAllByName);
+  }
+
+  HostResolver(NameService names) {
+    this.names = names;
+    // The queue contains at most one entry for each name.
     threads =
         new ThreadPoolExecutor(
             MAX_THREADS,
@@ -43,20 +60,41 @@ final class HostResolver implements AutoCloseable {
         failed.accept(e);
       }
     } else {
-      threads.execute(() -> lookUp(host, found, failed));
+      var _ =
+          lookUp(host)
+              .whenComplete((addresses, failure) -> {
+                if (failure == null) {
+                  found.accept(List.of(addresses));
+                } else {
+                  failed.accept(failure);
+                }
+              });
     }
   }
 
-  private static void lookUp(
-      String host, Consumer<List<InetAddress>> found, Consumer<Throwable> failed) {
-    List<InetAddress> addresses;
+  private synchronized CompletableFuture<InetAddress[]> lookUp(String host) {
+    return inProgress.computeIfAbsent(
+        host,
+        _ -> {
+          var result = new CompletableFuture<InetAddress[]>();
+          threads.execute(() -> run(host, result));
+          return result;
+        });
+  }
+
+  private void run(String host, CompletableFuture<InetAddress[]> result) {
     try {
-      addresses = List.of(InetAddress.getAllByName(host));
-    } catch (UnknownHostException e) {
-      failed.accept(e);
-      return;
+      InetAddress[] addresses = names.addressesOf(host);
+      end(host);
+      result.complete(addresses);
+    } catch (UnknownHostException | RuntimeException e) {
+      end(host);
+      result.completeExceptionally(e);
     }
-    found.accept(addresses);
+  }
+
+  private synchronized void end(String host) {
+    inProgress.remove(host);
   }
 
   @Override

@@ -35,9 +35,12 @@ public final class DnsLimits {
   public static final long CACHED_BYTES =
       HeapShare.DNS_ANSWERS.bytes() / Runtime.getRuntime().availableProcessors();
 
-  /// Questions that wait for other servers, and those that wait for a recursor, for each event
-  /// loop.
+  /// Questions that wait for the servers of one datacenter, and those that wait for a recursor, for
+  /// each event loop.
   public static final int RECURSIONS = 1024;
+
+  /// Questions that wait for all other datacenters together, for each event loop.
+  public static final int REMOTE_QUESTIONS = 4 * RECURSIONS;
 
   /// Open TCP connections. A further one replaces one that is idle.
   public static final int CONNECTIONS = 1024;

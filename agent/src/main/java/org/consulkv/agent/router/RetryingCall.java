@@ -50,6 +50,11 @@ abstract class RetryingCall<T> {
     return router.backoff(attempt);
   }
 
+  /// Whether it calls another datacenter.
+  boolean isRemote() {
+    return false;
+  }
+
   /// Handles the answer.
   abstract void complete(Bytes answer);
 
@@ -107,7 +112,7 @@ abstract class RetryingCall<T> {
   /// Retries after a pause, or fails if the time is up.
   void retryOrFail(String message, ErrorKind kind, @Nullable Throwable cause) {
     if (!hasWaitingPlace) {
-      if (!router.reserveWaitingPlace()) {
+      if (!router.reserveWaitingPlace(isRemote())) {
         fail(ErrorKind.OVERLOADED, "too many requests are held already; try again later", cause);
         return;
       }
@@ -138,7 +143,7 @@ abstract class RetryingCall<T> {
   void leaveWaitingPlace() {
     if (hasWaitingPlace) {
       hasWaitingPlace = false;
-      router.releaseWaitingPlace();
+      router.releaseWaitingPlace(isRemote());
     }
   }
 }

@@ -45,6 +45,10 @@ public final class Router implements AutoCloseable {
   private final CacheCounters cacheCounters;
   private final Map<String, ServerSelector> selectors = new ConcurrentHashMap<>();
   private final AtomicInteger waiting = new AtomicInteger();
+
+  /// Counted apart, so that a datacenter that is down cannot take the places of local requests.
+  private final AtomicInteger waitingForRemote = new AtomicInteger();
+
   private final List<AgentCache<?>> caches = new ArrayList<>();
   private Scheduled nextRebalance;
   private boolean closed;
@@ -174,7 +178,7 @@ public final class Router implements AutoCloseable {
   ///
   /// @return false if `rpc_hold_timeout` has passed, or too many requests are waiting
   public boolean hold(long sinceNanos, Runnable step) {
-    if (!reserveWaitingPlace()) {
+    if (!reserveWaitingPlace(false)) {
       return false;
     }
     boolean scheduled =
@@ -182,11 +186,11 @@ public final class Router implements AutoCloseable {
             leaderPause(),
             sinceNanos,
             () -> {
-              releaseWaitingPlace();
+              releaseWaitingPlace(false);
               step.run();
             });
     if (!scheduled) {
-      releaseWaitingPlace();
+      releaseWaitingPlace(false);
     }
     return scheduled;
   }
@@ -197,16 +201,22 @@ public final class Router implements AutoCloseable {
   }
 
   /// Reserves a place for a waiting request. Returns false if too many are waiting.
-  boolean reserveWaitingPlace() {
-    if (waiting.incrementAndGet() > config.maxWaiting()) {
-      waiting.decrementAndGet();
+  ///
+  /// @param remote whether it is for another datacenter
+  boolean reserveWaitingPlace(boolean remote) {
+    if ((remote ? waitingForRemote : waiting).incrementAndGet() > config.maxWaiting()) {
+      releaseWaitingPlace(remote);
       return false;
     }
     return true;
   }
 
-  void releaseWaitingPlace() {
-    waiting.decrementAndGet();
+  void releaseWaitingPlace(boolean remote) {
+    (remote ? waitingForRemote : waiting).decrementAndGet();
+  }
+
+  boolean isRemote(String datacenter) {
+    return !datacenter.equals(config.datacenter());
   }
 
   /// The pause of a server that waits for a leader.
@@ -291,7 +301,8 @@ public final class Router implements AutoCloseable {
   ///   can answer
   /// @param shuffleInterval the minimum time between two changes of the order of servers; up to
   ///   half of it is added
-  /// @param maxWaiting the maximum number of waiting requests; further ones fail at once
+  /// @param maxWaiting the maximum number of waiting requests for this datacenter, and again for
+  ///   all others; further ones fail at once
   public record RouterConfig(
       String datacenter, Duration holdTimeout, Duration shuffleInterval, int maxWaiting) {
     private static final Duration FIRST_PAUSE = Duration.ofMillis(20);

@@ -20,6 +20,7 @@ final class ServerCall extends RetryingCall<Bytes> {
   private final ServerSelector selector;
   private final RpcClient rpc;
   private final String noServersMessage;
+  private final boolean remote;
   private final Set<String> tried = new HashSet<>();
 
   /// @param noServersMessage the error message if there is no server
@@ -28,6 +29,12 @@ final class ServerCall extends RetryingCall<Bytes> {
     selector = router.selector(datacenter);
     rpc = router.rpc(datacenter);
     this.noServersMessage = noServersMessage;
+    remote = router.isRemote(datacenter);
+  }
+
+  @Override
+  boolean isRemote() {
+    return remote;
   }
 
   @Override

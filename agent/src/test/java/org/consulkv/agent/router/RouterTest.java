@@ -39,6 +39,15 @@ class RouterTest {
   }
 
   @Test
+  void keepsPlacesForThisDatacenterWhileAnotherIsDown() {
+    for (int i = 0; i < 100; i++) {
+      assertThat(router.toDatacenter("dc2", cluster.routedCall(true))).isNotDone();
+    }
+    assertThat(router.toDatacenter("dc2", cluster.routedCall(true))).isCompletedExceptionally();
+    assertThat(router.toLeader(cluster.routedCall(false))).isNotDone();
+  }
+
+  @Test
   void waitsForALeader() {
     cluster.server("s2", "dc1");
     CompletableFuture<Optional<Bytes>> answer = router.toLeader(cluster.routedCall(false));

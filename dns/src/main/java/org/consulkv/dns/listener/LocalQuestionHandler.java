@@ -9,7 +9,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.config.DnsConfig;
-import org.consulkv.dns.DnsLimits;
 import org.consulkv.dns.listener.QuestionHandler.Responder;
 import org.consulkv.dns.lookup.Answer;
 import org.consulkv.dns.lookup.Lookup;
@@ -36,19 +35,18 @@ final class LocalQuestionHandler implements QuestionHandler {
   private static final Logger LOG = LoggerFactory.getLogger("agent.dns");
 
   private final AnswerSource.Local source;
-  private final EventLoop loop;
   private final RecursionHandler recursion;
   private final ExternalAliasResolver aliases;
   private final ForwardedAnswers forwarded;
   private final AnswerCache cache = new AnswerCache();
   private @Nullable AgentConfig config;
   private Zone zone;
-  private int pending;
+  private final WaitingQuestions waiting;
 
   LocalQuestionHandler(
       AnswerSource.Local source, EventLoop loop, Recursor.Sockets sockets, RandomGenerator random) {
     this.source = source;
-    this.loop = loop;
+    waiting = new WaitingQuestions(loop);
     Recursor recursor = new Recursor(loop, sockets, random);
     recursion = new RecursionHandler(recursor);
     aliases = new ExternalAliasResolver(recursor, random);
@@ -100,21 +98,20 @@ final class LocalQuestionHandler implements QuestionHandler {
       InetAddress sender,
       boolean tcp,
       Responder responder) {
-    if (pending >= DnsLimits.RECURSIONS) {
-      fail(message, tcp, responder);
-      return;
-    }
-    pending++;
-    var _ =
-        barrier.whenComplete((_, failure) ->
-            loop.execute(() -> {
-              pending--;
-              if (failure == null) {
-                answer(source.reads().snapshot(), message, sender, tcp, responder);
-              } else {
+    boolean waits =
+        waiting.await(
+            WaitingQuestions.LOCAL,
+            () -> barrier,
+            passed -> {
+              if (passed.isCompletedExceptionally()) {
                 fail(message, tcp, responder);
+              } else {
+                answer(source.reads().snapshot(), message, sender, tcp, responder);
               }
-            }));
+            });
+    if (!waits) {
+      fail(message, tcp, responder);
+    }
   }
 
   private void fail(byte[] message, boolean tcp, Responder responder) {
@@ -170,16 +167,12 @@ final class LocalQuestionHandler implements QuestionHandler {
     if (ready.isDone() && !ready.isCompletedExceptionally()) {
       Lookup lookup = new Lookup(zone, ready.join(), source.serial().getAsLong());
       answer(snapshot, lookup, question, asked, responder);
-    } else if (pending >= DnsLimits.RECURSIONS || ready.isDone()) {
+    } else if (ready.isDone()
+        || !waiting.await(
+            WaitingQuestions.QUERIES,
+            () -> ready,
+            _ -> whenReady(snapshot, ready, question, asked, responder))) {
       responder.reply(responses().refusal(asked.query(), Rcode.SERVFAIL), asked.message());
-    } else {
-      pending++;
-      var _ =
-          ready.whenComplete((_, _) ->
-              loop.execute(() -> {
-                pending--;
-                whenReady(snapshot, ready, question, asked, responder);
-              }));
     }
   }
 
@@ -218,27 +211,32 @@ final class LocalQuestionHandler implements QuestionHandler {
 
   private void askDatacenter(
       Optional<String> datacenter, PendingQuestion asked, InetAddress sender, Responder responder) {
-    if (pending >= DnsLimits.RECURSIONS) {
-      responder.reply(responses().refusal(asked.query(), Rcode.SERVFAIL), asked.message());
-      return;
+    Runnable fail =
+        () -> responder.reply(responses().refusal(asked.query(), Rcode.SERVFAIL), asked.message());
+    boolean waits =
+        waiting.await(
+            datacenter.orElseThrow(),
+            () ->
+                source
+                    .servers()
+                    .orElseThrow()
+                    .ask(datacenter, asked.message(), asked.query().tcp(), sender),
+            answer -> {
+              if (answer.isCompletedExceptionally() || answer.join().isEmpty()) {
+                fail.run();
+              } else {
+                forwarded.relay(
+                    zone,
+                    asked.query(),
+                    asked.question(),
+                    asked.message(),
+                    answer.join(),
+                    responder);
+              }
+            });
+    if (!waits) {
+      fail.run();
     }
-    pending++;
-    var _ =
-        source
-            .servers()
-            .orElseThrow()
-            .ask(datacenter, asked.message(), asked.query().tcp(), sender)
-            .whenComplete((answer, failure) ->
-                loop.execute(() -> {
-                  pending--;
-                  if (failure == null && !answer.isEmpty()) {
-                    forwarded.relay(
-                        zone, asked.query(), asked.question(), asked.message(), answer, responder);
-                  } else {
-                    responder.reply(
-                        responses().refusal(asked.query(), Rcode.SERVFAIL), asked.message());
-                  }
-                }));
   }
 
   /// Resolves the names outside the agent's domains that the answer points to, and replies.

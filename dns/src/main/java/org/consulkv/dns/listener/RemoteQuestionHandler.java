@@ -11,7 +11,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 import org.consulkv.agent.cache.CachedResponse;
 import org.consulkv.config.AgentConfig;
-import org.consulkv.dns.DnsLimits;
 import org.consulkv.dns.listener.QuestionHandler.Responder;
 import org.consulkv.dns.lookup.Lookup;
 import org.consulkv.dns.lookup.QueryExecutor;
@@ -32,13 +31,12 @@ import org.xbill.DNS.Record;
 /// Threading: confined to its event loop.
 final class RemoteQuestionHandler implements QuestionHandler {
   private final AnswerSource.Remote source;
-  private final EventLoop loop;
   private final RecursionHandler recursion;
   private final ForwardedAnswers forwarded;
   private final RandomGenerator random;
   private AgentConfig config;
   private Zone zone;
-  private int pending;
+  private final WaitingQuestions waiting;
 
   RemoteQuestionHandler(
       AnswerSource.Remote source,
@@ -46,7 +44,7 @@ final class RemoteQuestionHandler implements QuestionHandler {
       Recursor.Sockets sockets,
       RandomGenerator random) {
     this.source = source;
-    this.loop = loop;
+    waiting = new WaitingQuestions(loop);
     this.random = random;
     Recursor recursor = new Recursor(loop, sockets, random);
     recursion = new RecursionHandler(recursor);
@@ -114,16 +112,9 @@ final class RemoteQuestionHandler implements QuestionHandler {
         source.servers().cached(asked.message(), asked.query().tcp());
     if (cached.isDone()) {
       receiveCached(cached, asked);
-    } else if (pending >= DnsLimits.RECURSIONS) {
+    } else if (!waiting.await(
+        WaitingQuestions.LOCAL, () -> cached, _ -> receiveCached(cached, asked))) {
       fail(asked);
-    } else {
-      pending++;
-      var _ =
-          cached.whenComplete((_, _) ->
-              loop.execute(() -> {
-                pending--;
-                receiveCached(cached, asked);
-              }));
     }
   }
 
@@ -156,27 +147,36 @@ final class RemoteQuestionHandler implements QuestionHandler {
   }
 
   private void askServers(PendingQuestion asked) {
-    if (pending >= DnsLimits.RECURSIONS) {
+    boolean waits =
+        waiting.await(
+            destination(asked),
+            () ->
+                source
+                    .servers()
+                    .ask(Optional.empty(), asked.message(), asked.query().tcp(), asked.sender()),
+            answer -> {
+              if (answer.isCompletedExceptionally()) {
+                fail(asked);
+              } else if (!answer.join().isEmpty()) {
+                relay(answer.join(), asked);
+              } else {
+                recursion.answer(
+                    zone, asked.query(), asked.name(), asked.message(), asked.responder());
+              }
+            });
+    if (!waits) {
       fail(asked);
-      return;
     }
-    pending++;
-    var _ =
-        source
-            .servers()
-            .ask(Optional.empty(), asked.message(), asked.query().tcp(), asked.sender())
-            .whenComplete((answer, failure) ->
-                loop.execute(() -> {
-                  pending--;
-                  if (failure != null) {
-                    fail(asked);
-                  } else if (!answer.isEmpty()) {
-                    relay(answer, asked);
-                  } else {
-                    recursion.answer(
-                        zone, asked.query(), asked.name(), asked.message(), asked.responder());
-                  }
-                }));
+  }
+
+  /// Which servers the answer may depend on, as [WaitingQuestions] names them.
+  private String destination(PendingQuestion asked) {
+    var lookup = new Lookup(zone, QueryExecutor.NONE, 0);
+    var question = new Question(asked.name(), asked.record().getType(), asked.sender());
+    return lookup
+        .otherDatacenter(question)
+        .orElseGet(() ->
+            lookup.query(question).isPresent() ? WaitingQuestions.QUERIES : WaitingQuestions.LOCAL);
   }
 
   private void fail(PendingQuestion asked) {

@@ -1,0 +1,30 @@
+package org.consulkv.checks;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.net.InetAddress;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.consulkv.testkit.machine.Await;
+import org.junit.jupiter.api.Test;
+
+class HostResolverTest {
+  private static CompletableFuture<List<InetAddress>> resolve(HostResolver resolver, String host) {
+    var result = new CompletableFuture<List<InetAddress>>();
+    resolver.resolve(host, result::complete, result::completeExceptionally);
+    return result;
+  }
+
+  @Test
+  void resolvesOtherNamesWhileOneHangs() {
+    InetAddress[] addresses = {InetAddress.getLoopbackAddress()};
+    var slow = new CompletableFuture<InetAddress[]>();
+    try (var resolver = new HostResolver(host -> host.equals("slow") ? slow.join() : addresses)) {
+      var waiting = Stream.generate(() -> resolve(resolver, "slow")).limit(100).toList();
+      Await.until(resolve(resolver, "fast")::isDone);
+      slow.complete(addresses);
+      assertThat(waiting).allMatch(result -> result.join().equals(List.of(addresses)));
+    }
+  }
+}

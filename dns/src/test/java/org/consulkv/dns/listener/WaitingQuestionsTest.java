@@ -1,0 +1,37 @@
+package org.consulkv.dns.listener;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.channel.embedded.EmbeddedChannel;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.consulkv.dns.DnsLimits;
+import org.junit.jupiter.api.Test;
+
+class WaitingQuestionsTest {
+  private final EmbeddedChannel channel = new EmbeddedChannel();
+  private final WaitingQuestions waiting = new WaitingQuestions(channel.eventLoop());
+  private final CompletableFuture<String> hanging = new CompletableFuture<>();
+  private int answered;
+
+  private boolean ask(String destination) {
+    return waiting.await(destination, () -> hanging, _ -> answered++);
+  }
+
+  @Test
+  void limitsEachDatacenterOnItsOwn() {
+    assertThat(IntStream.range(0, 5_000).filter(_ -> ask("dc2"))).hasSize(DnsLimits.RECURSIONS);
+    assertThat(ask("dc3")).isTrue();
+    hanging.complete("");
+    channel.runPendingTasks();
+    assertThat(answered).isEqualTo(DnsLimits.RECURSIONS + 1);
+    assertThat(ask("dc2")).isTrue();
+  }
+
+  @Test
+  void keepsRoomForThisDatacenterWhateverNamesAreAskedFor() {
+    assertThat(IntStream.range(0, 5_000).filter(i -> ask("dc" + i)))
+        .hasSize(DnsLimits.REMOTE_QUESTIONS);
+    assertThat(ask(WaitingQuestions.LOCAL)).isTrue();
+  }
+}
