@@ -7,7 +7,7 @@ import org.consulkv.server.connect.CaClient;
 ///
 /// @param privateKey in PEM
 /// @param index for blocking queries. Signing writes nothing to the log, so it is the time of issue
-///   in milliseconds, which also increases across restarts of the agent.
+///   in milliseconds, which also differs across restarts of the agent.
 public record Leaf(CaClient.Signed signed, String privateKey, long index) {
   public String serialNumber() {
     return signed.summary().serialNumber();

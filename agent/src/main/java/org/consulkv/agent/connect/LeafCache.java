@@ -124,15 +124,16 @@ public final class LeafCache implements AutoCloseable {
     return Optional.ofNullable(entries.get(new Key(service, token))).flatMap(this::valid);
   }
 
-  /// Returns the cached certificate if its index is greater, and otherwise the next one. Cancel the
-  /// future to stop waiting.
+  /// Returns the cached certificate if it has another index, and otherwise the next one. An index
+  /// from before a restart can be greater, because the wall clock can go back. Cancel the future to
+  /// stop waiting.
   ///
   /// @throws ApiException if the cache is full of certificates that clients wait for
   public synchronized CompletableFuture<Leaf> get(String service, String token, long index) {
     Entry entry = entry(new Key(service, token));
     entry.usedNanos = clock.nanos();
     Optional<Leaf> leaf = valid(entry);
-    if (leaf.isPresent() && leaf.get().index() > index) {
+    if (leaf.isPresent() && leaf.get().index() != index) {
       return CompletableFuture.completedFuture(leaf.get());
     }
     CompletableFuture<Leaf> waiter = new CompletableFuture<>();

@@ -147,6 +147,12 @@ class LeafCacheTest {
   }
 
   @Test
+  void answersAtOnceForAnIndexFromAClockThatWasAhead() {
+    Leaf leaf = get("web");
+    assertThat(cache.get("web", "", leaf.index() + 1_000)).isCompletedWithValue(leaf);
+  }
+
+  @Test
   void renewsInTimeIfItsClockIsBehindThatOfTheServers() {
     var delivered = new CompletableFuture<Void>();
     ca.delivery = delivered;

@@ -43,6 +43,7 @@ public final class KvMaintenance {
   private final CommandProposer writes;
   private final Supplier<Snapshot> state;
   private final Clock clock;
+  private final RetentionClock retentionClock;
   private final Timers timers;
   private final Optional<HistoryRetention> configured;
   private @Nullable Term term;
@@ -57,6 +58,7 @@ public final class KvMaintenance {
     this.writes = writes;
     this.state = state;
     this.clock = clock;
+    retentionClock = new RetentionClock(clock);
     this.timers = timers;
     this.configured = configured;
   }
@@ -84,7 +86,7 @@ public final class KvMaintenance {
     if (configured.isPresent() && !configured.get().equals(stored)) {
       return Optional.of(new HistoryCommand.Configure(configured.get(), nowMillis));
     }
-    long upToMillis = nowMillis - stored.maxAge().toMillis();
+    long upToMillis = retentionClock.nowMillis(stored.maxAge()) - stored.maxAge().toMillis();
     return HistoryQueries.reachesBackTo(snapshot, upToMillis)
         ? Optional.of(new HistoryCommand.Prune(upToMillis, BATCH))
         : Optional.empty();

@@ -11,6 +11,7 @@ import org.consulkv.runtime.LogException;
 import org.consulkv.server.Server;
 import org.consulkv.server.TestServer;
 import org.consulkv.state.Outcome;
+import org.consulkv.state.history.HistoryPoint;
 import org.consulkv.state.history.HistoryQueries;
 import org.consulkv.state.history.HistoryRetention;
 import org.consulkv.state.kv.Key;
@@ -149,6 +150,34 @@ class KvMaintenanceTest {
     node.time.advance(STEP);
     assertThat(HistoryQueries.reachesBackTo(node.store.snapshot(), Long.MAX_VALUE)).isFalse();
     assertThat(HistoryQueries.isEnabled(node.store.snapshot())).isTrue();
+  }
+
+  @Test
+  void keepsTheHistoryUntilAJumpOfTheClockHasLastedForItsMaximumAge() {
+    leadWith(MINUTE);
+    node.put("a", "1");
+    node.time.moveWallClock(Duration.ofDays(30));
+    node.time.advance(MINUTE.maxAge().minusSeconds(1));
+    assertThat(HistoryQueries.reachesBackTo(node.store.snapshot(), Long.MAX_VALUE)).isTrue();
+    node.put("a", "2");
+    node.time.advance(MINUTE.maxAge().plus(STEP));
+    assertThat(HistoryQueries.reachesBackTo(node.store.snapshot(), Long.MAX_VALUE)).isFalse();
+  }
+
+  @Test
+  void findsAndDropsChangesByTheirTimeAfterTheClockWasAhead() {
+    leadWith(MINUTE);
+    node.time.moveWallClock(Duration.ofDays(30));
+    node.put("a", "1");
+    node.time.moveWallClock(Duration.ofDays(-30));
+    node.put("a", "2");
+    long index = node.store.snapshot().index();
+    node.time.advance(Duration.ofSeconds(10));
+    node.put("a", "3");
+    HistoryPoint between = HistoryPoint.ofTime(node.time.now().minusSeconds(5).toEpochMilli());
+    assertThat(HistoryQueries.indexOf(node.store.snapshot(), between)).isEqualTo(index);
+    node.time.advance(MINUTE.maxAge().plus(STEP));
+    assertThat(HistoryQueries.reachesBackTo(node.store.snapshot(), Long.MAX_VALUE)).isFalse();
   }
 
   @Test

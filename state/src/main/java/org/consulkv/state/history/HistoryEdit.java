@@ -28,6 +28,9 @@ final class HistoryEdit {
   /// recent past of all keys is complete.
   private static final int RECENT_DIVISOR = 4;
 
+  /// A stamp may be this much older than the last one without indicating a jump of the clock.
+  private static final long MAX_SKEW_MILLIS = 60_000;
+
   private final Transaction txn;
   private final HistoryUsage usage;
   private HistoryRetention retention;
@@ -58,6 +61,9 @@ final class HistoryEdit {
   /// Records what the current command did to a key. Call it once for each key. A command records no
   /// more than the history can hold, which bounds its memory.
   void add(Key key, @Nullable KvEntry before, boolean deleted, Stamp stamp) {
+    if (stamp.timeMillis() >= startMillis && stamp.timeMillis() < lastMillis - MAX_SKEW_MILLIS) {
+      rewind(stamp.timeMillis());
+    }
     lastMillis = Math.max(lastMillis, stamp.timeMillis());
     UndoRecord newest = HistoryQueries.newest(txn, key, before);
     if (addedBytes > retention.maxBytes()) {
@@ -83,6 +89,21 @@ final class HistoryEdit {
       dropVersion(change, sequence - retention.maxVersions());
     }
     trim();
+  }
+
+  /// Corrects the times that a clock recorded while it was ahead. Otherwise all later changes would
+  /// get its time, because times never decrease along the history.
+  private void rewind(long nowMillis) {
+    txn.everything(HistoryTables.LOG, WatchSet.NONE).toList().stream()
+        .filter(change -> change.timeMillis() > nowMillis)
+        .forEach(change -> txn.put(HistoryTables.CHANGES, change.withTime(nowMillis)));
+    txn.rows(Gap.TABLE).toList().stream()
+        .filter(gap -> gap.timeMillis() > nowMillis)
+        .forEach(
+            gap -> txn.put(Gap.TABLE, new Gap(gap.key(), gap.isPrefix(), gap.index(), nowMillis)));
+    usage.clear();
+    usage.load(txn, evictableIndex);
+    lastMillis = nowMillis;
   }
 
   /// Widens the gap while no key is left under it, so that a deleted tree needs only one.

@@ -28,6 +28,10 @@ public record UndoRecord(
   /// The key itself, and an escaped copy in a leaf and in an inner node of both trees.
   private static final int KEY_COPIES = 5;
 
+  UndoRecord withTime(long millis) {
+    return new UndoRecord(key, sequence, index, previousIndex, millis, author, before, deleted);
+  }
+
   /// The memory that counts against [HistoryRetention#maxBytes]. It decides what is dropped, so
   /// another formula needs a new state version.
   int bytes() {
