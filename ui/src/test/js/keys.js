@@ -63,6 +63,38 @@ export function keyTests() {
     assert.ok((await agent.call("GET", "kv/shared")).includes(MAX_FLAGS));
   });
 
+  browserTest("keeps the TTL of keys that are saved, renamed, copied, exported and imported", async (page) => {
+    const ttls = async (folder) => (await agent.json(`kv/${folder}?recurse&details`)).map(({ TTL }) => TTL);
+    await agent.put("kv/expiring/a?ttl=1h", "first");
+    await agent.put("kv/expiring/large?ttl=3h", LARGE_VALUE);
+    await agent.put("kv/expiring/permanent", "");
+    await visit(page, "kv/expiring/a/edit");
+    await field(page, "Value").fill("second");
+    await agent.put("kv-renew/expiring/a?ttl=2h", ""); // wakes no watcher
+    await press(page, "Save");
+    await saved(page, "expiring/a", "second");
+    const expected = ["2h0m0s", "3h0m0s", undefined];
+    assert.deepEqual(await ttls("expiring/"), expected);
+    await see(page, "2h0m0s");
+
+    await press(page, "Rename");
+    await submit(page, "Rename", { "New path": "expiring/b" });
+    await see(page.locator("h1"), /^b$/);
+    await visit(page, "kv/expiring/");
+    await press(page, "Copy");
+    await submit(page, "Copy", { "New path": "copied" });
+    await see(page.locator("h1"), "copied/");
+    assert.deepEqual(await ttls("copied/"), expected);
+
+    await press(page, "Export");
+    const file = await downloaded(page, () => submit(page, "Export"));
+    await press(page, "Import");
+    await field(page, "Exported file").setInputFiles(file);
+    await submit(page, "Import", { "Into folder": "again" });
+    await gone(page, "Import keys");
+    assert.deepEqual(await ttls("again/"), expected);
+  });
+
   browserTest("does not overwrite a change that has not reached the page yet", async (page, test) => {
     await agent.put("kv/race", "old");
     proxy.holdsUpdates = true;

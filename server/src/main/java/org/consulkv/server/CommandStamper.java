@@ -1,5 +1,6 @@
 package org.consulkv.server;
 
+import org.consulkv.state.history.HistoryCommand;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
@@ -51,6 +52,7 @@ final class CommandStamper {
     Snapshot snapshot = state.get(); // before the clock is read
     Stamp.ClockReading reading =
         command instanceof ExtendedKvCommand
+                || command instanceof HistoryCommand.Rollback
                 || (command instanceof TxnCommand txn && txn.startsTtl())
             ? read(snapshot.index())
             : null;

@@ -23,8 +23,8 @@ public final class KvExport extends ClientCommand {
     return """
     Usage: consul kv export [options] [PREFIX]
 
-      Prints all keys under a prefix with their flags and values (in base64) as JSON, in
-      the format of "consul kv import".
+      Prints all keys under a prefix with their flags, values (in base64) and TTLs as
+      JSON, in the format of "consul kv import".
 
           $ consul kv export vault/ >vault.json
     """;
@@ -44,15 +44,16 @@ public final class KvExport extends ClientCommand {
     String prefix = argument.text();
     Response response =
         KvPair.orNotFound(
-            client.get("/v1/kv/" + PercentEncoding.key(prefix)).param("recurse", "").send());
+            client.get("/v1/kv/" + PercentEncoding.key(prefix)).param("recurse", "").param("details", "").send());
     List<JsonObject> entries = new ArrayList<>();
     if (response.status() != KvPair.NOT_FOUND) {
       for (KvPair pair : KvPair.read(response)) {
-        entries.add(
+        JsonObject entry =
             new JsonObject()
                 .put("key", pair.key())
                 .put("flags", pair.flags())
-                .put("value", pair.base64()));
+                .put("value", pair.base64());
+        entries.add(pair.ttl().isEmpty() ? entry : entry.put("ttl", pair.ttl()));
       }
     }
     terminal.print(JsonWriter.indented(entries, "\t"));

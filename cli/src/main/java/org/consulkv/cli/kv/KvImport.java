@@ -1,5 +1,6 @@
 package org.consulkv.cli.kv;
 
+import org.consulkv.cli.client.Request;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.consulkv.cli.client.Client;
@@ -87,7 +88,9 @@ public final class KvImport extends ClientCommand {
   private static boolean isEntry(JsonObject entry) {
     Object value = entry.find("value");
     Object keyFlags = entry.find("flags");
+    Object ttl = entry.find("ttl");
     return entry.find("key") instanceof String
+        && (ttl == null || ttl instanceof String)
         && (value == null || value instanceof String)
         && (keyFlags == null || isUnsigned(keyFlags));
   }
@@ -111,12 +114,14 @@ public final class KvImport extends ClientCommand {
     }
     long keyFlags = entry.find("flags") instanceof JsonNumber number ? number.toLong() : 0;
     String key = underPrefix(name);
+    String ttl = JsonObject.textOf(entry.find("ttl"));
     try {
       // An export may contain keys such as "/a", which only transactions can create.
       if (KvWrite.fitsInPath(prefix.text()) && !KvWrite.fitsInPath(name)) {
-        KvWrite.transaction(client, key, value.bytes(), keyFlags).sendOk().close();
+        KvWrite.transaction(client, key, value.bytes(), keyFlags, ttl).sendOk().close();
       } else {
-        KvWrite.put(client, key, value.bytes(), keyFlags).sendOk().close();
+        Request request = KvWrite.put(client, key, value.bytes(), keyFlags);
+        (ttl.isEmpty() ? request : request.param("ttl", ttl)).sendOk().close();
       }
     } catch (ClientError e) {
       terminal.error("Error! Failed writing data for key " + key + ": " + e.text());

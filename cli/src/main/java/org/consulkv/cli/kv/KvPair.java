@@ -12,6 +12,7 @@ import org.consulkv.cli.json.JsonObject;
 /// @param base64 the encoded value
 /// @param flags unsigned
 /// @param session the id of the session that holds the lock; empty if there is none
+/// @param ttl empty if there is none, or the request did not ask for details
 record KvPair(
     String key,
     String base64,
@@ -19,7 +20,8 @@ record KvPair(
     long lockIndex,
     String session,
     long createIndex,
-    long modifyIndex) {
+    long modifyIndex,
+    String ttl) {
 
   static final int NOT_FOUND = 404;
   private static final int OK = 200;
@@ -41,7 +43,7 @@ record KvPair(
               entry.number("LockIndex"),
               entry.text("Session"),
               entry.number("CreateIndex"),
-              entry.number("ModifyIndex")));
+              entry.number("ModifyIndex"), entry.text("TTL")));
     }
     return pairs;
   }

@@ -28,8 +28,8 @@ public final class KvRollback extends ClientCommand {
     return """
     Usage: consul kv rollback -at=POINT [options] KEY_OR_PREFIX
 
-      Restores former values and flags in one transaction, and deletes keys that did
-      not exist then. "consul kv diff" shows what it would undo.
+      Restores former values, flags and TTLs in one transaction, and deletes keys that
+      did not exist then. "consul kv diff" shows what it would undo.
 
           $ consul kv rollback -recurse -at=844 redis/
     """;

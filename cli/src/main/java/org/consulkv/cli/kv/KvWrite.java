@@ -32,13 +32,18 @@ final class KvWrite {
   }
 
   /// Writes a key with a transaction, which accepts keys that do not fit in a path.
-  static Request transaction(Client client, String key, byte[] value, long flags) {
+  ///
+  /// @param ttl empty for none
+  static Request transaction(Client client, String key, byte[] value, long flags, String ttl) {
     JsonObject set =
         new JsonObject()
             .put("Verb", "set")
             .put("Key", key)
             .put("Value", Base64.getEncoder().encodeToString(value))
             .put("Flags", flags);
+    if (!ttl.isEmpty()) {
+      set.put("TTL", ttl);
+    }
     String body = JsonWriter.compact(List.of(new JsonObject().put("KV", set)));
     return client.put("/v1/txn").body(body.getBytes(StandardCharsets.UTF_8));
   }

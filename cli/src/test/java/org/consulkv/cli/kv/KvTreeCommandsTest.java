@@ -48,8 +48,18 @@ class KvTreeCommandsTest {
   }
 
   @Test
+  void exportsAndImportsTtls() {
+    agent
+        .on("GET /v1/kv/a?details=&recurse=", 200, "[{\"Key\":\"a\",\"TTL\":\"30s\"}]")
+        .on("PUT /v1/kv/a?ttl=30s", 200, "true");
+    assertThat(shell.run("kv", "export", "a")).isZero();
+    assertThat(shell.run("kv", "import", shell.out())).isZero();
+    assertThat(shell.out()).isEqualTo("Imported: a\n");
+  }
+
+  @Test
   void exportsKeysAsJson() {
-    agent.on("GET /v1/kv/a/?recurse=", 200, TREE);
+    agent.on("GET /v1/kv/a/?details=&recurse=", 200, TREE);
     assertThat(shell.run("kv", "export", "a/")).isZero();
     assertThat(shell.out())
         .isEqualTo(

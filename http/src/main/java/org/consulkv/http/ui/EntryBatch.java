@@ -1,5 +1,7 @@
 package org.consulkv.http.ui;
 
+import org.consulkv.base.text.GoDuration;
+import java.time.Duration;
 import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
 import org.consulkv.http.read.ReadResult;
@@ -46,6 +48,10 @@ record EntryBatch(Key prefix, Key after) implements BlockingQuery<ReadResult<Cal
       json.writeStringField("Flags", Long.toUnsignedString(entry.flags()));
       json.writeNumberField("ModifyIndex", entry.modifyIndex());
       json.writeBooleanField("Locked", entry.session().isPresent());
+      Duration ttl = KvQueries.details(view.snapshot(), entry.key()).ttl();
+      if (!ttl.isZero()) {
+        json.writeStringField("TTL", GoDuration.format(ttl));
+      }
       json.writeEndObject();
     }
     json.writeEndArray();

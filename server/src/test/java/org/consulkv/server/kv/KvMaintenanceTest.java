@@ -1,5 +1,6 @@
 package org.consulkv.server.kv;
 
+import org.consulkv.state.history.HistoryPoint;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -178,6 +179,28 @@ class KvMaintenanceTest {
     assertThat(HistoryQueries.indexOf(node.store.snapshot(), between)).isEqualTo(index);
     node.time.advance(MINUTE.maxAge().plus(STEP));
     assertThat(HistoryQueries.reachesBackTo(node.store.snapshot(), Long.MAX_VALUE)).isFalse();
+  }
+
+  @Test
+  void rollsBackKeysWithTheTtlThatTheyHad() {
+    leadWith(new HistoryRetention(Duration.ofDays(1), 10, 1 << 20));
+    Duration ttl = Duration.ofSeconds(10);
+    List<String> keys = List.of("expired", "overwritten", "tree/deleted");
+    keys.forEach(key -> put(key, ttl));
+    node.put("permanent", "1");
+    var point = HistoryPoint.ofIndex(node.store.snapshot().index());
+    node.put("overwritten", "2");
+    node.server.kv().deleteTree(Key.of("tree/")).join();
+    put("permanent", ttl);
+    node.time.advance(Duration.ofHours(1));
+
+    node.server.kv().rollback(Key.of(""), true, point).join();
+
+    node.time.advance(ttl.minusNanos(1));
+    assertThat(keys).allMatch(key -> node.get(key).isPresent());
+    node.time.advance(STEP.multipliedBy(2));
+    assertThat(keys).allMatch(key -> node.get(key).isEmpty());
+    assertThat(node.get("permanent")).isPresent();
   }
 
   @Test

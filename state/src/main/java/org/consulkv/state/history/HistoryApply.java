@@ -1,5 +1,6 @@
 package org.consulkv.state.history;
 
+import org.consulkv.state.kv.ExtendedKvCommand;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -100,7 +101,8 @@ public final class HistoryApply {
   }
 
   private static Outcome rollback(Transaction txn, HistoryCommand.Rollback command) {
-    List<KvCommand> steps = new ArrayList<>();
+    List<KvCommand> deletions = new ArrayList<>();
+    List<ExtendedKvCommand> writes = new ArrayList<>();
     try {
       long index = HistoryQueries.indexOf(txn, command.point());
       List<Key> keys =
@@ -109,18 +111,18 @@ public final class HistoryApply {
         KvEntry past = HistoryQueries.get(txn, key, index).orElse(null);
         KvEntry current = KvApply.entry(txn, key).orElse(null);
         if (past == null && current != null) {
-          steps.add(new KvCommand.Delete(key));
+          deletions.add(new KvCommand.Delete(key));
         } else if (past != null
             && (current == null || !current.hasContent(past.value(), past.flags()))) {
-          steps.add(new KvCommand.Set(key, past.value(), past.flags()));
+          writes.add(new ExtendedKvCommand.Write(new KvCommand.Set(key, past.value(), past.flags()), HistoryQueries.replacedTtl(txn, key, index)));
         }
       }
     } catch (HistoryUnavailableException e) {
       return new HistoryOutcome.Unavailable(e.reason());
     }
-    steps.forEach(step -> KvApply.apply(txn, step));
-    int written = (int) steps.stream().filter(step -> step instanceof KvCommand.Set).count();
-    return new HistoryOutcome.Restored(written, steps.size() - written);
+    deletions.forEach(deletion -> KvApply.apply(txn, deletion));
+    writes.forEach(write -> KvApply.apply(txn, write));
+    return new HistoryOutcome.Restored(writes.size(), deletions.size());
   }
 
   private static List<Key> changedSince(StateView view, Key prefix, long index) {

@@ -14,6 +14,6 @@ public sealed interface HistoryCommand extends Command {
   /// Drops the former values of a key, also while history is disabled. The current one stays.
   record Purge(Key key) implements HistoryCommand {}
 
-  /// Gives a key, or all keys with a prefix, the values and flags that they had.
+  /// Gives a key, or all keys with a prefix, the values, flags and TTLs that they had.
   record Rollback(Key key, boolean recurse, HistoryPoint point) implements HistoryCommand {}
 }

@@ -1,5 +1,8 @@
 package org.consulkv.state.history;
 
+import org.consulkv.state.kv.KvQueries;
+import org.consulkv.state.kv.ExpiryTables;
+import org.consulkv.state.Change;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -31,6 +34,9 @@ final class HistoryEdit {
   /// A stamp may be this much older than the last one without indicating a jump of the clock.
   private static final long MAX_SKEW_MILLIS = 60_000;
 
+  /// More than the keys that one transaction can renew without changing them.
+  private static final int MAX_RENEWALS = 65_536;
+
   private final Transaction txn;
   private final HistoryUsage usage;
   private HistoryRetention retention;
@@ -45,6 +51,9 @@ final class HistoryEdit {
 
   /// Covers the last deletions of the current command that were not recorded; not stored yet.
   private @Nullable Gap unrecorded;
+
+  /// The TTLs that the current command has replaced; null until they are needed.
+  private @Nullable Map<Key, Long> replacedTtls;
 
   HistoryEdit(Transaction txn, HistoryTables.Status status) {
     this.txn = txn;
@@ -78,7 +87,7 @@ final class HistoryEdit {
         before != null ? before.modifyIndex() : newest != null ? newest.index() : 0;
     var change =
         new UndoRecord(
-            key, sequence, txn.index(), previousIndex, lastMillis, stamp.author(), before, deleted);
+            key, sequence, txn.index(), previousIndex, lastMillis, stamp.author(), before, formerTtlNanos(key), deleted);
     txn.put(HistoryTables.CHANGES, change);
     bytes += change.bytes();
     addedBytes += change.bytes();
@@ -104,6 +113,33 @@ final class HistoryEdit {
     usage.clear();
     usage.load(txn, evictableIndex);
     lastMillis = nowMillis;
+  }
+
+  /// The TTL that a key had before the current command.
+  private long formerTtlNanos(Key key) {
+    if (txn.lastIndex(ExpiryTables.DEADLINES) == 0) {
+      return 0;
+    }
+    if (replacedTtls == null) {
+      replacedTtls = readReplacedTtls();
+    }
+    Long replaced = replacedTtls.get(key);
+    return replaced != null ? replaced : KvQueries.details(txn, key).ttl().toNanos();
+  }
+
+  /// Deadlines change in the same order as their keys, of which only the first are recorded.
+  private Map<Key, Long> readReplacedTtls() {
+    long limit = retention.maxBytes() / UndoRecord.OVERHEAD_BYTES + MAX_RENEWALS;
+    Map<Key, Long> ttls = new HashMap<>();
+    for (Change change : txn.changesOfCommand(ExpiryTables.DEADLINES)) {
+      ttls.putIfAbsent(
+          new Key(change.key()),
+          change.before() instanceof ExpiryTables.Deadline before ? before.ttlNanos() : 0L);
+      if (ttls.size() > limit) {
+        break;
+      }
+    }
+    return ttls;
   }
 
   /// Widens the gap while no key is left under it, so that a deleted tree needs only one.

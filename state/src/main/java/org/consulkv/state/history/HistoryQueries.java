@@ -1,5 +1,6 @@
 package org.consulkv.state.history;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -80,6 +81,17 @@ public final class HistoryQueries {
       requireRetained(view, index);
     }
     return Optional.ofNullable(entry);
+  }
+
+  /// The TTL that the key's version at this index had when it was replaced; zero if it had none.
+  static Duration replacedTtl(StateView view, Key key, long index) {
+    long ttlNanos = 0;
+    for (UndoRecord change = newest(view, key, KvApply.entry(view, key).orElse(null));
+        change != null && change.index() > index;
+        change = previous(view, change)) {
+      ttlNanos = change.ttlNanos();
+    }
+    return Duration.ofNanos(ttlNanos);
   }
 
   /// Returns an index at which the keys were as at this point.

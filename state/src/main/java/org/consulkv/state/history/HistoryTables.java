@@ -50,6 +50,7 @@ public final class HistoryTables {
           ProtobufFields.text(out, 6, row.author());
           ProtobufFields.bytes(out, 7, encode(row.before()));
           ProtobufFields.flag(out, 8, row.deleted());
+          ProtobufFields.number(out, 9, row.ttlNanos());
         }
 
         @Override
@@ -62,6 +63,7 @@ public final class HistoryTables {
           hash = RowHasher.mix(hash, row.index());
           hash = RowHasher.mix(hash, row.previousIndex());
           hash = RowHasher.mix(hash, row.timeMillis());
+          hash = RowHasher.mix(hash, row.ttlNanos());
           hash = RowHasher.mix(hash, row.deleted() ? 1 : 0);
           return RowHasher.mix(hash, row.author().hashCode());
         }
@@ -81,6 +83,7 @@ public final class HistoryTables {
               fields.number(5),
               fields.text(6),
               before,
+              fields.number(9),
               fields.number(8) != 0);
         }
       };

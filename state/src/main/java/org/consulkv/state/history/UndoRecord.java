@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 ///   since the start of the history or since a [Gap]
 /// @param author the accessor of a token, or empty
 /// @param before null if the key did not exist
+/// @param ttlNanos the TTL that `before` had when it was replaced; 0 for none
 /// @param deleted whether the key did not exist afterwards
 public record UndoRecord(
     Key key,
@@ -21,15 +22,16 @@ public record UndoRecord(
     long timeMillis,
     String author,
     @Nullable KvEntry before,
+    long ttlNanos,
     boolean deleted) {
   /// Upper bound for the objects of a record and its nodes in both trees and in [HistoryUsage].
-  private static final int OVERHEAD_BYTES = 640;
+  static final int OVERHEAD_BYTES = 640;
 
   /// The key itself, and an escaped copy in a leaf and in an inner node of both trees.
   private static final int KEY_COPIES = 5;
 
   UndoRecord withTime(long millis) {
-    return new UndoRecord(key, sequence, index, previousIndex, millis, author, before, deleted);
+    return new UndoRecord(key, sequence, index, previousIndex, millis, author, before, ttlNanos, deleted);
   }
 
   /// The memory that counts against [HistoryRetention#maxBytes]. It decides what is dropped, so

@@ -3,8 +3,8 @@ import { ApiError, fetchJson, rule, write } from "../core/api.js";
 import { encodePath } from "../core/router.js";
 import { decodeBase64, parseWithFlags, stringifyWithFlags } from "./keys.js";
 
-/** @typedef {{ Key: string, Value: string, Flags: string, ModifyIndex: number, Locked: boolean }} Entry */
-/** @typedef {{ Verb: string, Key: string, Value?: string, Flags?: string, Index?: number }} Operation */
+/** @typedef {{ Key: string, Value: string, Flags: string, TTL?: string, ModifyIndex: number, Locked: boolean }} Entry */
+/** @typedef {{ Verb: string, Key: string, Value?: string, Flags?: string, TTL?: string, Index?: number }} Operation */
 /** @typedef {{ signal: AbortSignal, advance: (keys: number) => void }} Progress */
 
 /** Below the default limits of a transaction: 64 operations and 512 kB. */
@@ -30,6 +30,21 @@ export async function* entriesBelow(prefix, signal) {
 }
 
 /**
+ * Reads the TTL that a key has now. Renewals change it without waking watchers, so a page may show an older one.
+ * @param {string} key
+ * @returns {Promise<string | undefined>}
+ */
+export async function currentTtl(key) {
+  try {
+    const request = { path: `kv/${encodePath(key)}`, params: { details: "" }, needs: rule("key", key, "read") };
+    return (await fetchJson(request))[0].TTL;
+  } catch (error) {
+    if (error instanceof ApiError && error.status === 404) return undefined; // compare-and-set reports the deletion
+    throw error;
+  }
+}
+
+/**
  * Applies all operations or none.
  * @param {Operation[]} operations
  */
@@ -50,8 +65,12 @@ export async function transact(operations) {
  * Writes a value that is too large for a transaction, then applies the other operations.
  * @param {Operation[]} step
  */
-async function applyLarge([{ Key, Value = "", Flags, Index }, ...rest]) {
-  const request = { path: `kv/${encodePath(Key)}`, params: { flags: Flags, cas: Index }, body: decodeBase64(Value) };
+async function applyLarge([{ Key, Value = "", Flags, TTL, Index }, ...rest]) {
+  const request = {
+    path: `kv/${encodePath(Key)}`,
+    params: { flags: Flags, ttl: TTL, cas: Index },
+    body: decodeBase64(Value),
+  };
   if (!(await write({ ...request, needs: rule("key", Key, "write") })))
     throw new Error(`The key ${Key} exists already.`);
   if (rest.length > 0) await transact(rest);
@@ -115,8 +134,8 @@ export async function checkTransfer({ from, to, move }, progress) {
  */
 export async function transfer(entries, { from, to, move }, progress) {
   if (move) requireUnlocked(entries);
-  const steps = entries.map(({ Key, Value, Flags, ModifyIndex }) => {
-    const create = { Verb: "cas", Key: to + Key.slice(from.length), Value, Flags, Index: 0 };
+  const steps = entries.map(({ Key, Value, Flags, TTL, ModifyIndex }) => {
+    const create = { Verb: "cas", Key: to + Key.slice(from.length), Value, Flags, TTL, Index: 0 };
     return move ? [create, { Verb: "delete-cas", Key, Index: ModifyIndex }] : [create];
   });
   await apply(steps, progress);
@@ -131,7 +150,9 @@ export async function exportFolder(prefix, progress) {
   /** @type {Blob[]} */
   const parts = [];
   for await (const batch of entriesBelow(prefix, progress.signal)) {
-    const lines = batch.map(({ Key, Flags, Value }) => stringifyWithFlags({ key: Key, flags: Flags, value: Value }));
+    const lines = batch.map(({ Key, Flags, Value, TTL }) =>
+      stringifyWithFlags({ key: Key, flags: Flags, value: Value, ttl: TTL }),
+    );
     parts.push(new Blob([parts.length > 0 ? ",\n" : "", lines.join(",\n")]));
     progress.advance(batch.length);
   }
@@ -155,10 +176,12 @@ export async function importFile(text, { prefix, replace }, checking, writing) {
     if (!isBase64(Value)) throw new Error(`${where}: "value" must be Base64.`);
     if (!/^\d+$/.test(Flags) || BigInt(Flags) >= 2n ** 64n)
       throw new Error(`${where}: "flags" must be an unsigned 64-bit number.`);
+    const TTL = item.ttl ?? undefined;
+    if (TTL !== undefined && !isDuration(TTL)) throw new Error(`${where}: "ttl" must be a duration such as 30s.`);
     const Key = prefix + key;
     if (!replace && keys.has(Key)) throw new Error(`${where} repeats the key ${key}.`);
     keys.add(Key);
-    return [{ ...verb, Key, Value, Flags }];
+    return [{ ...verb, Key, Value, Flags, TTL }];
   });
   if (!replace) await requireAbsent([...keys], checking);
   await apply(steps, writing);
@@ -181,6 +204,9 @@ function parseExport(text) {
     Object.fromEntries(Object.entries(item ?? {}).map(([name, value]) => [name.toLowerCase(), value])),
   );
 }
+
+/** @param {unknown} value */
+const isDuration = (value) => typeof value === "string" && /^(\d+(\.\d+)?(h|m|s|ms|us|µs|ns))+$/.test(value);
 
 /** @param {unknown} value */
 const isBase64 = (value) => typeof value === "string" && value.length % 4 === 0 && /^[A-Za-z0-9+/]*={0,2}$/.test(value);

@@ -9,6 +9,7 @@ import { Debounced } from "../core/debounced.js";
 import { bytes } from "../core/format.js";
 import { encodePath, link } from "../core/router.js";
 import { View } from "../core/view.js";
+import { currentTtl } from "./bulk.js";
 import { openDelete, openTransfer } from "./dialogs.js";
 import { diff } from "./diff.js";
 import { baseName, breadcrumbs, decodeBase64, displayName, parseWithFlags } from "./keys.js";
@@ -59,7 +60,12 @@ export default class KeyPage extends View {
   }
 
   willUpdate() {
-    this.#live = this.watch({ path: this.#apiPath, needs: rule("key", this.#key, "read"), parse: parseEntry });
+    this.#live = this.watch({
+      path: this.#apiPath,
+      params: { details: "" },
+      needs: rule("key", this.#key, "read"),
+      parse: parseEntry,
+    });
     if (this.#draft?.text === this.#storedText) this.#draft = undefined;
   }
 
@@ -200,7 +206,7 @@ export default class KeyPage extends View {
   async #compareAndSet(text, seen) {
     const saved = await write({
       path: this.#apiPath,
-      params: { cas: seen?.ModifyIndex ?? 0, flags: seen?.Flags },
+      params: { cas: seen?.ModifyIndex ?? 0, flags: seen?.Flags, ttl: seen ? await currentTtl(this.#key) : undefined },
       body: seen?.hasCrLf ? text.replaceAll("\n", "\r\n") : text,
       needs: rule("key", this.#key, "write"),
     });
@@ -218,10 +224,11 @@ function lineEndWarning({ hasCrLf }) {
 }
 
 /** @param {Stored} stored */
-function details({ content, Flags, CreateIndex, ModifyIndex }) {
+function details({ content, Flags, TTL, CreateIndex, ModifyIndex }) {
   return facts({
     Size: bytes(content.length),
     Flags,
+    TTL,
     "Created at index": CreateIndex,
     "Modified at index": ModifyIndex,
   });
