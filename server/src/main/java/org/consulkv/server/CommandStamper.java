@@ -1,6 +1,5 @@
 package org.consulkv.server;
 
-import org.consulkv.state.history.HistoryCommand;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
@@ -9,6 +8,7 @@ import org.consulkv.runtime.RandomSource;
 import org.consulkv.state.Command;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.Stamp;
+import org.consulkv.state.history.HistoryCommand;
 import org.consulkv.state.history.HistoryQueries;
 import org.consulkv.state.history.HistoryRetention;
 import org.consulkv.state.kv.ExpiryTables.LoggedClock;

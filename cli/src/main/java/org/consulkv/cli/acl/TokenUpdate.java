@@ -71,29 +71,39 @@ public final class TokenUpdate extends AclWriteCommand {
       token.put("Rules", "");
     }
     update(
+        terminal,
         token,
         "Policies",
         grants.policies(client),
         mergePolicies,
         GrantFlags.links(client, AclKind.POLICY, appendPolicyIds, appendPolicyNames));
     update(
+        terminal,
         token,
         "Roles",
         grants.roles(client),
         mergeRoles,
         GrantFlags.links(client, AclKind.ROLE, appendRoleIds, appendRoleNames));
     update(
+        terminal,
         token,
         "ServiceIdentities",
         grants.services(),
         mergeServices,
         GrantFlags.services(appendServices));
-    update(token, "NodeIdentities", grants.nodes(), mergeNodes, GrantFlags.nodes(appendNodes));
+    update(
+        terminal,
+        token,
+        "NodeIdentities",
+        grants.nodes(),
+        mergeNodes,
+        GrantFlags.nodes(appendNodes));
     grants.addTemplates(token);
     return token;
   }
 
   private void update(
+      Terminal terminal,
       JsonObject token,
       String field,
       List<JsonObject> given,
@@ -102,7 +112,12 @@ public final class TokenUpdate extends AclWriteCommand {
     if (!given.isEmpty() && !appended.isEmpty()) {
       throw new CommandError("Cannot both set and append to the token's " + field);
     }
-    GrantFlags.set(token, field, given, merge.isOn() || (given.isEmpty() && keepsUnnamedLinks()));
+    boolean keeps = merge.isOn() || (given.isEmpty() && keepsUnnamedLinks());
+    if (!keeps && given.isEmpty() && !JsonObject.objectsOf(token.find(field)).isEmpty()) {
+      terminal.error(
+          "Warning: removing the token's " + field + "; -" + merge.name() + " would keep them");
+    }
+    GrantFlags.set(token, field, given, keeps);
     GrantFlags.set(token, field, appended, true);
   }
 

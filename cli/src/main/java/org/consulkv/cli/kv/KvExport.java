@@ -44,7 +44,11 @@ public final class KvExport extends ClientCommand {
     String prefix = argument.text();
     Response response =
         KvPair.orNotFound(
-            client.get("/v1/kv/" + PercentEncoding.key(prefix)).param("recurse", "").param("details", "").send());
+            client
+                .get("/v1/kv/" + PercentEncoding.key(prefix))
+                .param("recurse", "")
+                .param("details", "")
+                .send());
     List<JsonObject> entries = new ArrayList<>();
     if (response.status() != KvPair.NOT_FOUND) {
       for (KvPair pair : KvPair.read(response)) {

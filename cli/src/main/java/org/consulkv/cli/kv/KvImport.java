@@ -1,10 +1,10 @@
 package org.consulkv.cli.kv;
 
-import org.consulkv.cli.client.Request;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
+import org.consulkv.cli.client.Request;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.InputFiles;

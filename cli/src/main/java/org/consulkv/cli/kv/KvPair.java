@@ -43,7 +43,8 @@ record KvPair(
               entry.number("LockIndex"),
               entry.text("Session"),
               entry.number("CreateIndex"),
-              entry.number("ModifyIndex"), entry.text("TTL")));
+              entry.number("ModifyIndex"),
+              entry.text("TTL")));
     }
     return pairs;
   }

@@ -124,6 +124,16 @@ class AclCommandsTest {
   }
 
   @Test
+  void warnsBeforeItRemovesLinksThatWereNotNamed() {
+    agent
+        .on("GET /v1/acl/token/" + ID, 200, "{\"AccessorID\":\"a\",\"Roles\":[{\"ID\":\"1\"}]}")
+        .on("PUT /v1/acl/token/a", 200, "{}");
+    assertThat(shell.run("acl", "token", "update", "-id", ID, "-description=d")).isZero();
+    assertThat(shell.err())
+        .isEqualTo("Warning: removing the token's Roles; -merge-roles would keep them\n");
+  }
+
+  @Test
   void sendsIdentities() {
     agent.on("PUT /v1/acl/role", 200, "{}");
     assertThat(

@@ -1,9 +1,9 @@
 package org.consulkv.http.ui;
 
-import org.consulkv.base.text.GoDuration;
-import java.time.Duration;
 import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
+import java.time.Duration;
+import org.consulkv.base.text.GoDuration;
 import org.consulkv.http.read.ReadResult;
 import org.consulkv.runtime.Bytes;
 import org.consulkv.server.blocking.BlockingQuery;

@@ -1,6 +1,5 @@
 package org.consulkv.server.kv;
 
-import org.consulkv.state.history.HistoryPoint;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;

@@ -1,6 +1,5 @@
 package org.consulkv.state.history;
 
-import org.consulkv.state.kv.ExtendedKvCommand;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -14,6 +13,7 @@ import org.consulkv.state.StateView;
 import org.consulkv.state.Transaction;
 import org.consulkv.state.WatchSet;
 import org.consulkv.state.history.HistoryTables.Status;
+import org.consulkv.state.kv.ExtendedKvCommand;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvApply;
 import org.consulkv.state.kv.KvCommand;
@@ -114,7 +114,10 @@ public final class HistoryApply {
           deletions.add(new KvCommand.Delete(key));
         } else if (past != null
             && (current == null || !current.hasContent(past.value(), past.flags()))) {
-          writes.add(new ExtendedKvCommand.Write(new KvCommand.Set(key, past.value(), past.flags()), HistoryQueries.replacedTtl(txn, key, index)));
+          writes.add(
+              new ExtendedKvCommand.Write(
+                  new KvCommand.Set(key, past.value(), past.flags()),
+                  HistoryQueries.replacedTtl(txn, key, index)));
         }
       }
     } catch (HistoryUnavailableException e) {

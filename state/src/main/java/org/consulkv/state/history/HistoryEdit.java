@@ -1,8 +1,5 @@
 package org.consulkv.state.history;
 
-import org.consulkv.state.kv.KvQueries;
-import org.consulkv.state.kv.ExpiryTables;
-import org.consulkv.state.Change;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -11,13 +8,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.consulkv.runtime.Bytes;
+import org.consulkv.state.Change;
 import org.consulkv.state.Stamp;
 import org.consulkv.state.Transaction;
 import org.consulkv.state.WatchSet;
 import org.consulkv.state.history.HistoryUsage.Eviction;
+import org.consulkv.state.kv.ExpiryTables;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvApply;
 import org.consulkv.state.kv.KvEntry;
+import org.consulkv.state.kv.KvQueries;
 import org.consulkv.state.kv.KvTable;
 import org.consulkv.state.radix.TreeScan;
 import org.jspecify.annotations.Nullable;
@@ -87,7 +87,15 @@ final class HistoryEdit {
         before != null ? before.modifyIndex() : newest != null ? newest.index() : 0;
     var change =
         new UndoRecord(
-            key, sequence, txn.index(), previousIndex, lastMillis, stamp.author(), before, formerTtlNanos(key), deleted);
+            key,
+            sequence,
+            txn.index(),
+            previousIndex,
+            lastMillis,
+            stamp.author(),
+            before,
+            formerTtlNanos(key),
+            deleted);
     txn.put(HistoryTables.CHANGES, change);
     bytes += change.bytes();
     addedBytes += change.bytes();

@@ -31,7 +31,8 @@ public record UndoRecord(
   private static final int KEY_COPIES = 5;
 
   UndoRecord withTime(long millis) {
-    return new UndoRecord(key, sequence, index, previousIndex, millis, author, before, ttlNanos, deleted);
+    return new UndoRecord(
+        key, sequence, index, previousIndex, millis, author, before, ttlNanos, deleted);
   }
 
   /// The memory that counts against [HistoryRetention#maxBytes]. It decides what is dropped, so
