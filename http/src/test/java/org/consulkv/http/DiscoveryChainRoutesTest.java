@@ -6,6 +6,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.consulkv.http.listener.RawClient;
 import org.consulkv.testkit.machine.Await;
 import org.junit.jupiter.api.AfterAll;
@@ -181,5 +183,21 @@ class DiscoveryChainRoutesTest {
     assertThat(put("service-resolver", name, resolver).text()).contains(expected);
     entry("service-resolver", name + "-reversed", resolver);
     assertThat(put("service-defaults", name + "-reversed", external).text()).contains(expected);
+  }
+
+  @Test
+  void refusesAChainThatRepeatsALongNameInManyTargets() throws IOException {
+    String datacenters =
+        IntStream.range(0, 3000).mapToObj(i -> "'dc" + i + "'").collect(Collectors.joining(","));
+    entry(
+        "service-resolver",
+        "wide",
+        "'Failover':{'*':{'Service':'%s','Datacenters':[%s]}}"
+            .formatted("x".repeat(2000), datacenters));
+
+    RawClient.Answer answer = api.send(RunningApi.MANAGEMENT, "GET", CHAIN + "wide", "");
+
+    assertThat(answer.status()).isEqualTo(500);
+    assertThat(answer.text()).contains("too many splits, redirects and targets");
   }
 }

@@ -2,7 +2,9 @@ package org.consulkv.runtime;
 
 import java.time.Duration;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.SequencedMap;
 import java.util.SequencedSet;
 import org.jspecify.annotations.Nullable;
 
@@ -11,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 /// Above the limit, responses whose client has stalled are closed, and long queries wait. At twice
 /// the limit, further long responses are refused. Those that cannot be refused, because they were
 /// built already or report a write, displace the ones that have waited longest.
+///
+/// A streamed response also keeps rows in memory that are replaced while it is sent. When these
+/// exceed twice the limit, the oldest streams are closed.
 ///
 /// Threading: thread-safe; guarded by its own monitor.
 public final class OutputBudget {
@@ -32,6 +37,14 @@ public final class OutputBudget {
 
   private final IdentityHashMap<Object, Integer> sharers = new IdentityHashMap<>();
   private long heldBytes;
+  private long sharedBytes;
+
+  /// The streamed responses, the oldest first, each with the `replacedBytes` at its start.
+  private final SequencedMap<Charge, Long> streams = new LinkedHashMap<>();
+
+  private long replacedBytes;
+  private long startedStreams;
+  private volatile long newestStream;
 
   public OutputBudget(long limitBytes, Clock clock) {
     this.limitBytes = limitBytes;
@@ -55,22 +68,51 @@ public final class OutputBudget {
     return heldBytes < 2 * limitBytes;
   }
 
-  /// Blocks while the limit is exceeded, for at most two seconds.
-  public synchronized void awaitRoom() throws InterruptedException {
+  /// Blocks while the results and bodies of responses alone exceed the limit, for at most two
+  /// seconds.
+  public synchronized void awaitRoom() {
     closeStalled();
     long deadlineNanos = clock.nanos() + MAX_WAIT.toNanos();
-    while (heldBytes > limitBytes && clock.nanos() - deadlineNanos < 0) {
-      wait(POLL_MILLIS);
+    while (sharedBytes > limitBytes && clock.nanos() - deadlineNanos < 0) {
+      try {
+        wait(POLL_MILLIS);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        return;
+      }
       closeStalled();
     }
   }
 
   /// Counts a response until [Charge#end].
   public synchronized Charge charge(long ownBytes, Shared shared) {
-    heldBytes +=
-        ownBytes + (sharers.merge(shared.owner(), 1, Integer::sum) == 1 ? shared.bytes() : 0);
+    long added = sharers.merge(shared.owner(), 1, Integer::sum) == 1 ? shared.bytes() : 0;
+    sharedBytes += added;
+    heldBytes += ownBytes + added;
     closeStalled();
     return new Charge(ownBytes, shared);
+  }
+
+  /// Counts a response that is written from a snapshot of the state.
+  public synchronized Charge chargeStream(long ownBytes, Shared shared) {
+    Charge charge = charge(ownBytes, shared);
+    streams.put(charge, replacedBytes);
+    startedStreams++;
+    newestStream = startedStreams;
+    return charge;
+  }
+
+  /// A number that changes whenever a stream begins; 0 while there is none.
+  public long newestStream() {
+    return newestStream;
+  }
+
+  /// Counts a row that was replaced in the state, and that a stream may still refer to.
+  public synchronized void replaced(long bytes) {
+    replacedBytes += bytes;
+    while (!streams.isEmpty() && replacedBytes - streams.firstEntry().getValue() > 2 * limitBytes) {
+      streams.firstEntry().getKey().close();
+    }
   }
 
   private void closeStalled() {
@@ -79,8 +121,7 @@ public final class OutputBudget {
       if (heldBytes <= 3 * limitBytes && clock.nanos() - oldest.sinceNanos < STALLED.toNanos()) {
         return;
       }
-      oldest.end();
-      oldest.close.run();
+      oldest.close();
     }
   }
 
@@ -90,7 +131,7 @@ public final class OutputBudget {
   public final class Charge {
     private final long ownBytes;
     private Shared shared;
-    private Runnable close = () -> {};
+    private Runnable closer = () -> {};
     private long sinceNanos;
     private boolean ended;
 
@@ -101,14 +142,16 @@ public final class OutputBudget {
 
     /// Reports that the response waits for its client, so that it may be closed.
     ///
-    /// @param closer frees the memory soon. It runs on any thread while the budget is locked, and
+    /// @param action frees the memory soon. It runs on any thread while the budget is locked, and
     ///   never after [#endWait].
-    public void beginWait(Runnable closer) {
+    /// @return false if the response was closed
+    public boolean beginWait(Runnable action) {
       synchronized (OutputBudget.this) {
         if (!ended && waiting.add(this)) {
-          close = closer;
+          closer = action;
           sinceNanos = clock.nanos();
         }
+        return !ended;
       }
     }
 
@@ -120,16 +163,30 @@ public final class OutputBudget {
       }
     }
 
+    /// A response that does not wait finds out at its next [#beginWait].
+    private void close() {
+      boolean waits = waiting.contains(this);
+      end();
+      if (waits) {
+        closer.run();
+      }
+    }
+
     /// Removes the response from the budget. Further calls have no effect.
     public void end() {
       synchronized (OutputBudget.this) {
         if (!ended) {
           ended = true;
           waiting.remove(this);
+          if (streams.remove(this) != null && streams.isEmpty()) {
+            newestStream = 0;
+          }
           boolean last = sharers.compute(shared.owner(), (_, count) -> oneLess(count)) == null;
-          heldBytes -= ownBytes + (last ? shared.bytes() : 0);
+          long freed = last ? shared.bytes() : 0;
+          sharedBytes -= freed;
+          heldBytes -= ownBytes + freed;
           shared = Shared.NONE;
-          if (heldBytes <= limitBytes) {
+          if (freed > 0) {
             OutputBudget.this.notifyAll();
           }
         }

@@ -6,9 +6,11 @@ import java.util.function.Supplier;
 import org.consulkv.runtime.Bytes;
 import org.consulkv.runtime.LogStatus;
 import org.consulkv.runtime.ReplicatedLog;
+import org.consulkv.server.memory.CommandSize;
 import org.consulkv.server.memory.MemoryGuard;
 import org.consulkv.state.Command;
 import org.consulkv.state.Outcome;
+import org.consulkv.state.Snapshot;
 import org.consulkv.state.catalog.Ownership;
 import org.consulkv.state.codec.CommandCodec;
 
@@ -23,6 +25,7 @@ public final class CommandProposer {
   private static final int MAX_ATTEMPTS = 8;
 
   private final ReplicatedLog<Outcome> log;
+  private final Supplier<Snapshot> snapshots;
   private final MemoryGuard memory;
   private final StateUpgrade upgrade;
   private final CommandStamper stamper;
@@ -32,11 +35,13 @@ public final class CommandProposer {
 
   CommandProposer(
       ReplicatedLog<Outcome> log,
+      Supplier<Snapshot> snapshots,
       MemoryGuard memory,
       StateUpgrade upgrade,
       CommandStamper stamper,
       LeaderRetry leaderWait) {
     this.log = log;
+    this.snapshots = snapshots;
     this.memory = memory;
     this.upgrade = upgrade;
     this.stamper = stamper;
@@ -47,6 +52,7 @@ public final class CommandProposer {
 
   private CommandProposer(CommandProposer other) {
     log = other.log;
+    snapshots = other.snapshots;
     memory = other.memory;
     upgrade = other.upgrade;
     stamper = other.stamper;
@@ -83,14 +89,22 @@ public final class CommandProposer {
   public CompletableFuture<Outcome> propose(
       Command command, Supplier<String> author, List<Ownership> owners) {
     Command logged = owners.isEmpty() ? command : new Command.Authorized(command, owners);
-    Bytes encoded = CommandCodec.encode(logged, stamper.stamp(command, author));
+
+    Bytes encoded;
+    long bytes;
     try {
       NameValidator.require(command);
-      memory.admit(command, encoded.length());
+      long estimated = CommandSize.of(command, snapshots.get());
+      encoded = CommandCodec.encode(logged, stamper.stamp(command, author));
+      bytes = Math.max(estimated, encoded.length());
+      memory.admit(command, bytes);
     } catch (ApiException refused) {
       return CompletableFuture.failedFuture(refused);
     }
-    return submit(logged, automatic ? CommandCodec.automatic(encoded) : encoded, leaderWait);
+    CompletableFuture<Outcome> outcome =
+        submit(logged, automatic ? CommandCodec.automatic(encoded) : encoded, leaderWait);
+    memory.reserve(bytes, outcome);
+    return outcome;
   }
 
   /// Authorizes and proposes a command again while its outcome is [Outcome.OwnerChanged].
@@ -114,6 +128,13 @@ public final class CommandProposer {
           }
           return untilOwnersHold(attempt, attempts - 1);
         });
+  }
+
+  /// Checks that all servers can restore a state that needs so much memory.
+  ///
+  /// @throws ApiException if one cannot
+  public void requireMemoryForRestore(long bytes) {
+    memory.admitRestore(bytes);
   }
 
   /// Like [#propose], for commands that the leader decides itself. It never waits for a leader: the

@@ -7,6 +7,7 @@ import java.util.function.Supplier;
 import org.consulkv.runtime.Clock;
 import org.consulkv.runtime.Heap;
 import org.consulkv.runtime.LogStatus;
+import org.consulkv.runtime.OutputBudget;
 import org.consulkv.runtime.RandomSource;
 import org.consulkv.runtime.ReplicatedLog;
 import org.consulkv.runtime.SystemHeap;
@@ -29,6 +30,7 @@ import org.consulkv.server.kv.LockDelays;
 import org.consulkv.server.kv.TombstoneReaper;
 import org.consulkv.server.membership.Reconciler;
 import org.consulkv.server.memory.MemoryGuard;
+import org.consulkv.server.memory.PinnedRows;
 import org.consulkv.server.memory.StoreCapacity;
 import org.consulkv.server.operator.RaftOperations;
 import org.consulkv.server.operator.SnapshotOperations;
@@ -100,7 +102,7 @@ public final class Server implements AutoCloseable {
         new StateUpgrade(log, store::snapshot, leaderWait, context.pool(), context.calls());
     var stamper = new CommandStamper(store::snapshot, clock, randomSource, config.limits());
     store.observeClock(stamper::observe);
-    writes = new CommandProposer(log, memory, upgrade, stamper, leaderWait);
+    writes = new CommandProposer(log, store::snapshot, memory, upgrade, stamper, leaderWait);
     blockingQueries =
         new BlockingQueries(store::snapshot, Thread::startVirtualThread, config.limits().parked());
     kv = new KvWrites(writes, lockDelays);
@@ -149,7 +151,9 @@ public final class Server implements AutoCloseable {
     var endedSessions = new EndedSessions(sessions::ended, lockDelays::start);
     failureTimes = new FailureTimes(clock);
     store.observeRestores(failureTimes::reset);
+    var pinnedRows = new PinnedRows(OutputBudget.PROCESS);
     store.observe(change -> {
+      pinnedRows.changed(change);
       failureTimes.changed(change);
       endedSessions.changed(change);
       reconciler.changed(change);

@@ -13,8 +13,18 @@ public record Change(
     long index, Table<?> table, Bytes key, @Nullable Object before, @Nullable Object after) {
 
   /// Approximate memory that the change keeps from being freed: the previous row.
-  int retainedBytes() {
+  public int retainedBytes() {
     return before == null ? 0 : rowBytes(table, before);
+  }
+
+  /// The index at which the previous row was written; that of this change if there was none.
+  public long previousIndex() {
+    return before == null ? index : indexOf(table, before);
+  }
+
+  @SuppressWarnings("unchecked") // a change refers to a row of its table
+  private static <T> long indexOf(Table<T> table, Object row) {
+    return table.indexOf().applyAsLong((T) row);
   }
 
   /// What the change adds to the sum of the hashes of all rows, from which the checksum is made.
@@ -34,7 +44,7 @@ public record Change(
   }
 
   @SuppressWarnings("unchecked") // a change refers to a row of its table
-  private static <T> int rowBytes(Table<T> table, Object row) {
+  static <T> int rowBytes(Table<T> table, Object row) {
     return table.rowBytes((T) row);
   }
 }

@@ -17,6 +17,7 @@ public final class HeapSize {
   private static final int OBJECT_BYTES = 16;
   private static final int REFERENCE_BYTES = 4;
   private static final int MAP_ENTRY_BYTES = 40;
+  private static final int MAX_INSPECTED_CHARS = 256;
 
   /// The accessors of a record's components that refer to objects.
   private static final ClassValue<List<Method>> ACCESSORS =
@@ -48,7 +49,11 @@ public final class HeapSize {
     };
   }
 
+  /// Long texts are not inspected, because a command can repeat one many times.
   private static long bytesOf(String text) {
+    if (text.length() > MAX_INSPECTED_CHARS) {
+      return 2L * text.length();
+    }
     for (int i = 0; i < text.length(); i++) {
       if (text.charAt(i) > 0xff) {
         return 2L * text.length();

@@ -1,6 +1,7 @@
 package org.consulkv.state;
 
 import org.consulkv.state.radix.RadixTree;
+import org.consulkv.state.radix.RowMeter;
 
 /// One immutable version of the whole state.
 ///
@@ -29,6 +30,12 @@ public final class Snapshot extends StateView {
 
   /// @param hash the sum of the hashes of all rows and of the last indexes of the tables
   Snapshot(int version, long index, long restoreIndex, long hash, TableState[] tables) {
+    this(version, index, restoreIndex, hash, tables, RowMeter.NONE);
+  }
+
+  private Snapshot(
+      int version, long index, long restoreIndex, long hash, TableState[] tables, RowMeter meter) {
+    super(meter);
     this.version = version;
     this.index = index;
     this.restoreIndex = restoreIndex;
@@ -79,8 +86,13 @@ public final class Snapshot extends StateView {
   }
 
   @Override
-  public StateView frozen() {
+  public Snapshot frozen() {
     return this;
+  }
+
+  /// The same state, which counts the rows that are read from it.
+  public Snapshot metered(RowMeter meter) {
+    return new Snapshot(version, index, restoreIndex, hash, tables, meter);
   }
 
   /// Checksum of everything that queries can return. Equal on all servers at the same index.

@@ -237,6 +237,20 @@ public final class StateImage {
     void row(String table, @Nullable Object row, int bytes) throws IOException;
   }
 
+  /// Estimates the memory that restoring a file needs: for its rows, and for the file itself.
+  ///
+  /// @throws IOException if it is damaged or incomplete
+  public static long restoreBytes(InputStream source) throws IOException {
+    long[] total = {0};
+    scan(
+        source,
+        (name, row, bytes) -> {
+          Table<?> table = Schema.BY_NAME.get(name);
+          total[0] += bytes + (table == null || row == null ? 0L : Change.rowBytes(table, row));
+        });
+    return total[0];
+  }
+
   /// Reads and checks a whole file row by row, without keeping it in memory.
   ///
   /// @throws IOException if it is damaged or incomplete

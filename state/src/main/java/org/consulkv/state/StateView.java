@@ -3,10 +3,23 @@ package org.consulkv.state;
 import java.util.Optional;
 import org.consulkv.runtime.Bytes;
 import org.consulkv.state.radix.RadixTree;
+import org.consulkv.state.radix.RowMeter;
 import org.consulkv.state.radix.TreeScan;
 
 /// What queries run on: a snapshot, or the state as a transaction has changed it so far.
 public abstract sealed class StateView permits Snapshot, Transaction {
+  private final RowMeter meter;
+
+  StateView(RowMeter meter) {
+    this.meter = meter;
+  }
+
+  /// Counts work that is worth so many rows, for queries that multiply what they read.
+  ///
+  /// @throws RowMeter.Exceeded if this view is [metered][Snapshot#metered], and the limit exceeded
+  public final void visit(long rows) {
+    meter.add(rows);
+  }
 
   /// The index of the last applied command; 1 before the first. In a transaction, that of the
   /// command which is being applied.
@@ -23,23 +36,24 @@ public abstract sealed class StateView permits Snapshot, Transaction {
   public abstract long lastIndex(Table<?> table);
 
   /// The rows as they are now, for any thread to read later. Nothing is copied.
-  public abstract StateView frozen();
+  public abstract Snapshot frozen();
 
   abstract <T> RadixTree<T> tree(Index<T, ?> index);
 
   /// The row with this key in a unique index.
   public final <T, K> Optional<T> first(Index<T, K> index, K key, WatchSet watches) {
+    meter.add(1);
     return Optional.ofNullable(tree(index).get(index.encode(key), watches));
   }
 
   /// All rows that have this key, in the order of their primary keys.
   public final <T, K> TreeScan<T> all(Index<T, K> index, K key, WatchSet watches) {
-    return tree(index).scan(index.encode(key), watches);
+    return tree(index).scan(index.encode(key), watches).countedBy(meter);
   }
 
   /// All rows whose encoded key starts with these bytes, in order.
   public final <T> TreeScan<T> prefix(Index<T, ?> index, Bytes prefix, WatchSet watches) {
-    return tree(index).scan(prefix, watches);
+    return tree(index).scan(prefix, watches).countedBy(meter);
   }
 
   /// The first row whose encoded key starts with these bytes. It is not watched.
@@ -60,7 +74,7 @@ public abstract sealed class StateView permits Snapshot, Transaction {
 
   /// All rows, in the order of the index.
   public final <T> TreeScan<T> everything(Index<T, ?> index, WatchSet watches) {
-    return tree(index).scan(Bytes.EMPTY, watches);
+    return tree(index).scan(Bytes.EMPTY, watches).countedBy(meter);
   }
 
   /// The greatest index of the rows whose encoded key starts with these bytes, without visiting

@@ -18,7 +18,7 @@ public final class Table<T> {
   private final RowCodec<T> codec;
   private final ToLongFunction<T> indexOf;
   private final List<Index<T, ?>> indexes;
-  private ToIntFunction<T> rowBytes = row -> ROW_BYTES;
+  private ToIntFunction<T> rowBytes = this::estimate;
 
   private Table(
       int number,
@@ -54,7 +54,19 @@ public final class Table<T> {
     return table;
   }
 
-  /// Sets how to estimate the memory of a row, without its fixed overhead.
+  /// The memory of a row and of its keys in all indexes.
+  private int estimate(T row) {
+    long bytes = ROW_BYTES + HeapSize.of(row);
+    Bytes primaryKey = primaryKey(row);
+    for (Index<T, ?> index : indexes) {
+      Bytes key = index.treeKey(row, primaryKey);
+      bytes += key == null ? 0 : key.length();
+    }
+    return (int) Math.min(bytes, Integer.MAX_VALUE);
+  }
+
+  /// Sets a faster or better estimate of the memory of a row, without its fixed overhead. It must
+  /// include everything whose length a client chooses.
   public Table<T> withRowBytes(ToIntFunction<T> bytes) {
     rowBytes = row -> ROW_BYTES + bytes.applyAsInt(row);
     return this;

@@ -4,10 +4,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.ObjLongConsumer;
+import java.util.function.Supplier;
 import org.consulkv.runtime.Bytes;
 import org.consulkv.runtime.Invariant;
 import org.consulkv.state.history.HistoryUsage;
 import org.consulkv.state.radix.RadixTree;
+import org.consulkv.state.radix.RowMeter;
 import org.jspecify.annotations.Nullable;
 
 /// The changes of all commands in one log entry, which become visible together. Each command has
@@ -24,6 +26,8 @@ public final class Transaction extends StateView {
   /// The position of the current command's first change.
   private int commandStart;
 
+  private @Nullable Object scratch;
+
   private int version;
   private long index;
   private long restoreIndex;
@@ -34,6 +38,7 @@ public final class Transaction extends StateView {
   private long hash;
 
   Transaction(Snapshot base, RowHasher hasher, HistoryUsage historyUsage) {
+    super(RowMeter.NONE);
     this.historyUsage = historyUsage;
     this.base = base;
     this.hasher = hasher;
@@ -53,6 +58,16 @@ public final class Transaction extends StateView {
   void beginCommand() {
     index++;
     commandStart = changes.size();
+    scratch = null;
+  }
+
+  /// Returns the object in which the current command remembers its work. It is created at the first
+  /// call, and again after a rollback.
+  public <T> T scratch(Class<T> type, Supplier<T> create) {
+    if (scratch == null) {
+      scratch = create.get();
+    }
+    return type.cast(scratch);
   }
 
   /// Raises the state's version, whose rules apply to all later commands.
@@ -148,7 +163,7 @@ public final class Transaction extends StateView {
   }
 
   @Override
-  public StateView frozen() {
+  public Snapshot frozen() {
     return new Snapshot(version, index, restoreIndex, 0, tableStates());
   }
 
@@ -177,6 +192,7 @@ public final class Transaction extends StateView {
   /// Undoes all changes since the savepoint.
   public void rollback(Savepoint savepoint) {
     savepoint.undo.forEach(Runnable::run);
+    scratch = null;
   }
 
   /// Replaces the whole state by an uploaded one. Its rows and tables keep their indexes; the next

@@ -19,6 +19,7 @@ import org.consulkv.dns.message.DnsQuery;
 import org.consulkv.dns.message.DnsResponse;
 import org.consulkv.dns.message.ResponseBuilder;
 import org.consulkv.dns.recursion.Recursor;
+import org.consulkv.server.ApiException;
 import org.consulkv.server.acl.ResolvedToken;
 import org.consulkv.state.Snapshot;
 import org.jspecify.annotations.Nullable;
@@ -193,6 +194,10 @@ final class LocalQuestionHandler implements QuestionHandler {
     Optional<Answer> found;
     try {
       found = lookup.answer(snapshot, caller.authorizer(), question);
+    } catch (ApiException refused) {
+      LOG.debug("Refused a DNS question: name={} error={}", question.name(), refused.getMessage());
+      responder.reply(responses().refusal(asked.query(), Rcode.SERVFAIL), asked.message());
+      return;
     } catch (RuntimeException e) {
       LOG.error("Failed to answer a DNS question; this is a bug: name={}", question.name(), e);
       responder.reply(responses().refusal(asked.query(), Rcode.SERVFAIL), asked.message());

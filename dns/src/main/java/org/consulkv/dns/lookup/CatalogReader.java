@@ -20,10 +20,14 @@ import org.consulkv.state.catalog.Service;
 ///
 /// Threading: confined to one lookup.
 final class CatalogReader {
+  /// Aliases can lead to services whose instances are aliases again, which multiplies.
+  private static final int MAX_ROWS_FOR_ALIASES = 50_000;
+
   final Snapshot snapshot;
   private final WatchSet watches;
   private final Authorizer caller;
   private long index = 1;
+  private long rows;
 
   CatalogReader(Snapshot snapshot, WatchSet watches, Authorizer caller) {
     this.caller = caller;
@@ -34,6 +38,15 @@ final class CatalogReader {
   /// The index of the last change of anything that was read so far.
   long index() {
     return index;
+  }
+
+  void count(List<Health> instances) {
+    rows += instances.size();
+  }
+
+  /// Counts one more alias, and returns whether it may still be resolved.
+  boolean mayFollowAlias() {
+    return ++rows <= MAX_ROWS_FOR_ALIASES;
   }
 
   Optional<Node> node(String name) {
@@ -61,6 +74,7 @@ final class CatalogReader {
 
   private List<Health> readable(Indexed<List<Health>> found) {
     seen(found.index());
+    count(found.value());
     if (caller.allows(Resource.NODE, Access.READ) && caller.allows(Resource.SERVICE, Access.READ)) {
       return found.value();
     }

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.consulkv.dns.lookup.Answer.Order;
 import org.consulkv.dns.lookup.Answer.RecordGroup;
+import org.consulkv.state.HeapSize;
 import org.consulkv.state.catalog.CatalogQueries.Health;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Node;
@@ -23,13 +24,19 @@ import org.xbill.DNS.SRVRecord;
 import org.xbill.DNS.Type;
 
 /// Answers questions about service instances: addresses, or SRV records with ports and weights.
+///
+/// Threading: confined to one lookup.
 final class InstanceAnswers {
   private static final int PRIORITY = 1;
   private static final int MAX_WEIGHT = 65_535;
 
+  /// Each instance repeats the metadata of its node. A response holds far less than this.
+  private static final int MAX_META_BYTES = 2 << 20;
+
   private final Zone zone;
   private final AliasResolver aliases;
   private final Record soa;
+  private long metaBytes;
 
   InstanceAnswers(Zone zone, AliasResolver aliases, Record soa) {
     this.zone = zone;
@@ -122,9 +129,10 @@ final class InstanceAnswers {
 
   /// Adds the node's metadata under the node's name, whatever the target of the SRV record is.
   private RecordGroup withNodeMeta(RecordGroup choice, Node node, long ttl) {
-    if (!zone.config().nodeMetaTxt() || node.meta() == null) {
+    if (!zone.config().nodeMetaTxt() || node.meta() == null || metaBytes > MAX_META_BYTES) {
       return choice;
     }
+    metaBytes += HeapSize.of(node.meta());
     List<Record> extras = new ArrayList<>(choice.extras());
     zone.nodeName(node.name(), datacenter(node))
         .ifPresent(name -> extras.addAll(NodeMetaRecords.records(name, ttl, node)));

@@ -17,6 +17,7 @@ import org.consulkv.dns.lookup.ParsedName.OfQuery;
 import org.consulkv.dns.lookup.ParsedName.OfService;
 import org.consulkv.dns.lookup.ParsedName.Unknown;
 import org.consulkv.server.acl.Authorizer;
+import org.consulkv.server.blocking.QueryEvaluator;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.WatchSet;
@@ -59,8 +60,13 @@ public final class Lookup {
   /// Returns the answer; empty if the name is not in the agent's domains.
   ///
   /// @param caller what the agent's token for DNS allows
+  /// @throws org.consulkv.server.ApiException if the answer needs too many rows
   public Optional<Answer> answer(Snapshot snapshot, Authorizer caller, Question question) {
-    CatalogReader catalogReader = new CatalogReader(snapshot, WatchSet.NONE, caller);
+    return QueryEvaluator.bounded(
+        snapshot, state -> answer(new CatalogReader(state, WatchSet.NONE, caller), question));
+  }
+
+  private Optional<Answer> answer(CatalogReader catalogReader, Question question) {
     if (zone.contains(question.name())) {
       return Optional.of(answer(catalogReader, question, FOLLOWED_ALIASES));
     }
@@ -123,7 +129,13 @@ public final class Lookup {
       case Type.NS -> new ServerAnswers(zone, soa).nameServers(catalogReader);
       default -> {
         var aliases =
-            new AliasResolver(zone, depth, next -> answer(catalogReader, next, depth - 1));
+            new AliasResolver(
+                zone,
+                depth,
+                next ->
+                    catalogReader.mayFollowAlias()
+                        ? answer(catalogReader, next, depth - 1)
+                        : Answer.empty(Rcode.NOERROR));
         ParsedName subject = ParsedName.of(zone.labels(question.name()), question.type());
         yield about(catalogReader, subject, question, aliases);
       }
@@ -156,8 +168,7 @@ public final class Lookup {
               question,
               zone.serviceTtl(service),
               Order.ANY);
-      case OfQuery(var nameOrId, var _) ->
-          query(catalogReader.snapshot, nameOrId, question, instances);
+      case OfQuery(var nameOrId, var _) -> query(catalogReader, nameOrId, question, instances);
       case OfAddress(var hex) -> address(zone.inDomain(question.name()), hex);
     };
   }
@@ -184,12 +195,14 @@ public final class Lookup {
   }
 
   private Answer query(
-      Snapshot snapshot, String nameOrId, Question question, InstanceAnswers instances) {
-    Optional<QueryExecutor.Result> found = queries.run(snapshot, nameOrId, question.asker());
+      CatalogReader catalogReader, String nameOrId, Question question, InstanceAnswers instances) {
+    Optional<QueryExecutor.Result> found =
+        queries.run(catalogReader.snapshot, nameOrId, question.asker());
     if (found.isEmpty()) {
       return missing();
     }
     QueryExecutor.Result result = found.get();
+    catalogReader.count(result.instances());
     long ttl = result.ttl().orElse(NO_TTL).toSeconds();
     return instances.answer(
         result.instances(),

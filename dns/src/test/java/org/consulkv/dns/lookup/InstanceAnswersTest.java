@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.consulkv.dns.TestCatalog;
 import org.consulkv.state.catalog.Service;
 import org.junit.jupiter.api.Test;
@@ -251,5 +252,34 @@ class InstanceAnswersTest {
     assertThat(answer.completed(target, List.of(address)).choices().getFirst().extras())
         .map(TestCatalog::text)
         .containsExactly("example.com. 0 A 10.0.0.9", "m.node.dc1.consul. 0 TXT \"k=v\"");
+  }
+
+  /// Each alias leads to all instances again: 200^4 steps without a bound.
+  @Test
+  void stopsResolvingAliasesThatMultiply() {
+    for (int i = 0; i < 200; i++) {
+      catalog.instance(
+          Service.of("b", "loop" + i, "loop", 1)
+              .withAddress(new Service.Address("t" + i + ".loop.service.consul", 1))
+              .toBuilder()
+              .tags(IntStream.range(0, 200).mapToObj(tag -> "t" + tag).toList())
+              .build());
+    }
+
+    assertThat(catalog.look("loop.service.consul", Type.A).orElseThrow().choices()).hasSize(200);
+  }
+
+  @Test
+  void repeatsTheMetadataOfANodeForALimitedNumberOfInstances() {
+    catalog.nodeWithMeta("c", "10.0.0.3", Map.of("long", "x".repeat(10_000)));
+    for (int port = 1; port <= 1000; port++) {
+      catalog.instance("c", "web", port);
+    }
+
+    var choices = catalog.look("web.service.consul", Type.SRV).orElseThrow().choices();
+
+    assertThat(choices).hasSize(1000);
+    assertThat(choices.stream().filter(choice -> choice.extras().size() > 1).count())
+        .isBetween(1L, 300L);
   }
 }

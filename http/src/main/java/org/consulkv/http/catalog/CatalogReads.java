@@ -127,6 +127,7 @@ final class CatalogReads {
           connect
               ? CatalogQueries.connectNodes(snapshot, watches, service)
               : CatalogQueries.serviceNodes(snapshot, watches, service);
+      snapshot.visit((long) tags.size() * found.value().size());
       List<Instance> tagged =
           tags.isEmpty()
               ? found.value()

@@ -112,6 +112,7 @@ final class HealthReads {
           };
       Stream<Health> instances = found.value().stream();
       if (!tags.isEmpty()) {
+        snapshot.visit((long) tags.size() * found.value().size());
         instances = instances.filter(health -> CatalogReads.tagged(health.service(), tags));
       }
       List<Health> selected = listOptions.of(snapshot, instances.toList(), Health::node);

@@ -18,7 +18,7 @@ final class ChargedBody implements Response.LongBody {
   /// @param source the memory that the body is written from
   ChargedBody(Response.LongBody body, OutputBudget budget, OutputBudget.Shared source) {
     this.body = body;
-    charge = budget.charge(BUFFER_BYTES, source);
+    charge = budget.chargeStream(BUFFER_BYTES, source);
   }
 
   @Override
@@ -30,6 +30,10 @@ final class ChargedBody implements Response.LongBody {
   public void close() throws IOException {
     charge.end();
     body.close();
+  }
+
+  private static IOException closed() {
+    return new IOException("responses use too much memory, and this client is too slow");
   }
 
   private final class ToClient extends OutputStream {
@@ -55,15 +59,17 @@ final class ChargedBody implements Response.LongBody {
 
     @SuppressWarnings("ThreadPriorityCheck") // virtual threads are not preempted
     private void writePiece(byte[] bytes, int offset, int length) throws IOException {
+      if (!charge.beginWait(interrupt)) {
+        throw closed();
+      }
       boolean open;
-      charge.beginWait(interrupt);
       try {
         out.write(bytes, offset, length);
       } finally {
         open = charge.endWait();
       }
       if (!open) {
-        throw new IOException("responses use too much memory, and this client has stalled");
+        throw closed();
       }
       sinceYield += length;
       if (sinceYield >= HttpLimits.PIECE_BYTES) {

@@ -16,8 +16,11 @@ import org.consulkv.server.ApiException;
 import org.consulkv.server.blocking.BlockingQueries;
 import org.consulkv.server.blocking.BlockingQuery;
 import org.consulkv.server.blocking.ParkedQuery;
+import org.consulkv.server.blocking.QueryEvaluator;
 import org.consulkv.server.blocking.Waiter;
 import org.consulkv.state.Indexed;
+import org.consulkv.state.Snapshot;
+import org.consulkv.state.radix.RowMeter;
 import org.jspecify.annotations.Nullable;
 
 /// A blocking query of one client. There may be very many, so each uses little memory.
@@ -63,23 +66,32 @@ final class BlockedRead<T> implements Waiter<ReadResult<T>>, PendingResponse, Ru
   /// Resolves the caller's token again whenever its permissions may have changed. If they have, the
   /// wait ends: the caller gets what it may read now, or an error.
   ///
-  /// @param again evaluates the query with the new permissions
-  void watchPermissions(ApiCall call, Supplier<Indexed<ReadResult<T>>> again) {
+  /// @param again returns the query with the new permissions
+  void watchPermissions(ApiCall call, Supplier<BlockingQuery<ReadResult<T>>> again) {
     if (!ended) {
       permissions = new TokenWatch(call, () -> answerAgain(call, again));
       permissions.start();
     }
   }
 
-  private void answerAgain(ApiCall call, Supplier<Indexed<ReadResult<T>>> again) {
+  private void answerAgain(ApiCall call, Supplier<BlockingQuery<ReadResult<T>>> again) {
     try {
       call.authorize();
-      Indexed<ReadResult<T>> now = again.get();
       cancelQuery();
-      answer(now);
+      answerFromNow(call, again.get());
     } catch (ApiException refused) {
       cancelQuery();
       fail(refused);
+    }
+  }
+
+  private void answerFromNow(ApiCall call, BlockingQuery<ReadResult<T>> query) {
+    Snapshot snapshot = reading.snapshot();
+    try {
+      answer(reading.evaluate(call, query, snapshot, QueryEvaluator.Place.EVENT_LOOP));
+    } catch (RowMeter.Exceeded isLong) {
+      reading.evaluateLater(
+          call, query, () -> snapshot, new LongRead<>(call, this::answer, this::fail));
     }
   }
 

@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.consulkv.agent.metrics.Metrics.Counter;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.ApiErrors;
@@ -21,9 +22,12 @@ import org.consulkv.server.ReadBarrier;
 import org.consulkv.server.acl.Authorizer;
 import org.consulkv.server.blocking.BlockingQueries;
 import org.consulkv.server.blocking.BlockingQuery;
+import org.consulkv.server.blocking.QueryEvaluator;
+import org.consulkv.server.blocking.QueryEvaluator.Place;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.WatchSet;
+import org.consulkv.state.radix.RowMeter;
 import org.jspecify.annotations.Nullable;
 
 /// Answers reads: immediately, or as blocking queries. Handles consistency, access control, caching
@@ -127,7 +131,7 @@ public final class ReadHandler {
     queries.add(1);
     var parked = new BlockedRead<T>(this, call, options);
     parked.ask(blocking, query, times.nanos(options.maxWait()));
-    parked.watchPermissions(call, () -> query.evaluate(reads.snapshot(), WatchSet.NONE));
+    parked.watchPermissions(call, () -> query);
   }
 
   /// Adds to the options whether the response counts as cached, if the client sent `?cached`.
@@ -218,22 +222,57 @@ public final class ReadHandler {
       var parked = new BlockedRead<T>(this, call, options);
       parked.ask(blocking, query, times.nanos(options.maxWait()));
       if (call.resolvedToken().isPresent()) {
-        parked.watchPermissions(
-            call,
-            () ->
-                PermittedQuery.of(whole, filter, call.caller(), call)
-                    .evaluate(reads.snapshot(), WatchSet.NONE));
+        parked.watchPermissions(call, () -> PermittedQuery.of(whole, filter, call.caller(), call));
       }
       return;
     }
-    Snapshot snapshot = reads.snapshot();
-    Object version = query.version(snapshot);
-    Indexed<ReadResult<T>> result =
-        version == null
-            ? query.evaluate(snapshot, WatchSet.NONE)
-            : responseCache.get(
-                query, queryBytes(call), snapshot, version, call.exchange().allocator());
+    Indexed<ReadResult<T>> result;
+    try {
+      result = evaluate(call, query, reads.snapshot(), Place.EVENT_LOOP);
+    } catch (RowMeter.Exceeded isLong) {
+      var pending =
+          new LongRead<T>(
+              call, found -> sendIfStillPermitted(call, options, caller, found), call::fail);
+      evaluateLater(call, query, reads::snapshot, pending);
+      call.exchange().setPending(pending);
+      return;
+    }
     send(call, call.route(), options, result);
+  }
+
+  /// The result is from a later state than the permissions that it was filtered with.
+  private <T> void sendIfStillPermitted(
+      ApiCall call, ReadOptions options, Authorizer caller, Indexed<ReadResult<T>> result) {
+    call.authorize();
+    if (call.resolvedToken().isEmpty() || call.caller().equals(caller)) {
+      send(call, call.route(), options, result);
+    } else {
+      call.answerHere();
+    }
+  }
+
+  /// Evaluates a query on another thread, unless its client has disconnected by then.
+  ///
+  /// @throws org.consulkv.server.ApiException if too many are waiting for that
+  <T> void evaluateLater(
+      ApiCall call,
+      BlockingQuery<ReadResult<T>> query,
+      Supplier<Snapshot> state,
+      LongRead<T> read) {
+    blocking
+        .evaluator()
+        .execute(
+            queryBytes(call),
+            () -> read.run(() -> evaluate(call, query, state.get(), Place.OWN_THREAD)));
+  }
+
+  <T> Indexed<ReadResult<T>> evaluate(
+      ApiCall call, BlockingQuery<ReadResult<T>> query, Snapshot snapshot, Place place) {
+    Object version = query.version(snapshot);
+    return version == null
+        ? QueryEvaluator.evaluate(query, snapshot, WatchSet.NONE, place)
+        : responseCache.get(
+            query, queryBytes(call), snapshot, version, call.exchange().allocator(), place);
   }
 
   private <T> void send(

@@ -11,13 +11,14 @@ import org.consulkv.http.listener.Response;
 import org.consulkv.http.listener.SharedBody;
 import org.consulkv.runtime.HeapShare;
 import org.consulkv.runtime.OutputBudget;
+import org.consulkv.server.blocking.QueryEvaluator;
 import org.jspecify.annotations.Nullable;
 
 /// The result of a read and its format. The body is encoded once for all clients that get the same
 /// result, unless it is so long that it is streamed to each.
 ///
 /// Threading: thread-safe; two threads may encode the same body at the same time.
-public final class ReadResult<T> {
+public final class ReadResult<T> implements QueryEvaluator.Measured {
   /// Longer bodies are not shared by clients but streamed to each.
   private static final long MAX_SHARED_BYTES = HeapShare.SHARED_ANSWER.bytes();
 
@@ -27,8 +28,8 @@ public final class ReadResult<T> {
   private final boolean filtered;
   private volatile @Nullable SharedBody encoded;
 
-  /// The body is known to be longer than this, whatever its format has estimated.
-  private volatile long exceededBytes;
+  /// The format's estimate of the body, or more if that was too low; 0 until it is needed.
+  private volatile long expectedBytes;
 
   /// Estimated memory of the value, without the rows that it refers to.
   private volatile long valueBytes;
@@ -70,15 +71,20 @@ public final class ReadResult<T> {
 
   /// Estimated length of the body.
   long expectedBytes() {
-    return Math.max(format.expectedBytes(value), exceededBytes + 1);
+    long expected = expectedBytes;
+    if (expected == 0) {
+      expected = format.expectedBytes(value);
+      expectedBytes = expected;
+    }
+    return expected;
   }
 
   long valueBytes() {
     return valueBytes;
   }
 
-  /// Sets the memory of the value. Call it before the result is shared.
-  void valueBytes(long bytes) {
+  @Override
+  public void measured(long bytes) {
     valueBytes = bytes;
   }
 
@@ -126,7 +132,7 @@ public final class ReadResult<T> {
     ByteBuf buffer = allocator.heapBuffer((int) expected);
     try {
       if (!BoundedOutput.write(this::writeTo, new ByteBufOutputStream(buffer), limitBytes)) {
-        exceededBytes = limitBytes;
+        expectedBytes = limitBytes + 1;
         return null;
       }
       byte[] bytes = new byte[buffer.readableBytes()];

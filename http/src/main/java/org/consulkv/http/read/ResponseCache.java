@@ -6,6 +6,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.consulkv.http.listener.SharedBody;
 import org.consulkv.server.blocking.BlockingQuery;
+import org.consulkv.server.blocking.QueryEvaluator;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.WatchSet;
@@ -54,7 +55,8 @@ final class ResponseCache {
       long queryBytes,
       Snapshot snapshot,
       Object version,
-      ByteBufAllocator allocator) {
+      ByteBufAllocator allocator,
+      QueryEvaluator.Place place) {
     Entry known = entries.get(query);
     if (known != null && known.version == version) {
       if (!known.used) {
@@ -62,7 +64,7 @@ final class ResponseCache {
       }
       return (Indexed<ReadResult<T>>) known.answer;
     }
-    Indexed<ReadResult<T>> answer = query.evaluate(snapshot, WatchSet.NONE);
+    Indexed<ReadResult<T>> answer = QueryEvaluator.evaluate(query, snapshot, WatchSet.NONE, place);
     SharedBody body = answer.value().shared(allocator, limitBytes / LIMIT_DIVISOR);
     if (body == null) {
       return answer;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.consulkv.server.blocking.BlockingQuery;
+import org.consulkv.server.blocking.QueryEvaluator;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.Store;
@@ -74,6 +75,12 @@ class ResponseCacheTest {
   }
 
   private Indexed<ReadResult<String>> ask(TestQuery query, long queryBytes, Object version) {
-    return answers.get(query, queryBytes, snapshot, version, UnpooledByteBufAllocator.DEFAULT);
+    return answers.get(
+        query,
+        queryBytes,
+        snapshot,
+        version,
+        UnpooledByteBufAllocator.DEFAULT,
+        QueryEvaluator.Place.EVENT_LOOP);
   }
 }

@@ -10,9 +10,11 @@ import java.util.function.Supplier;
 import org.consulkv.runtime.HeapShare;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;
+import org.consulkv.server.blocking.QueryEvaluator.Place;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.WatchSet;
+import org.consulkv.state.radix.RowMeter;
 import org.jspecify.annotations.Nullable;
 
 /// Evaluates blocking queries, and evaluates them again when something that they read has changed.
@@ -22,11 +24,15 @@ import org.jspecify.annotations.Nullable;
 /// waiter is an object in a list and needs no thread.
 ///
 /// Threading: thread-safe. The apply thread only starts a task; queries are evaluated on the
-/// executor of one of the waiters.
+/// executor of one of the waiters, or by the [QueryEvaluator] if they are long.
 public final class BlockingQueries {
   /// Queries up to this size are limited only by their number, not by their total size.
   private static final int SHORT_BYTES = 16 * 1024;
 
+  /// The memory of a watch on one part of the state.
+  private static final int WATCH_BYTES = 48;
+
+  private final QueryEvaluator evaluator;
   private final Supplier<Snapshot> snapshots;
   private final Executor fallback;
   private final int limit;
@@ -37,7 +43,8 @@ public final class BlockingQueries {
       new ConcurrentHashMap<>();
 
   /// @param snapshots provides the latest state
-  /// @param fallback evaluates queries of groups whose own executors have been shut down
+  /// @param fallback evaluates long queries, and those of groups whose own executors have been shut
+  ///   down
   /// @param limit maximum number of waiters
   public BlockingQueries(Supplier<Snapshot> snapshots, Executor fallback, int limit) {
     this(snapshots, fallback, limit, HeapShare.BLOCKING_QUERIES.bytes());
@@ -49,6 +56,11 @@ public final class BlockingQueries {
     this.snapshots = snapshots;
     this.fallback = fallback;
     this.limit = limit;
+    evaluator = new QueryEvaluator(fallback, limitBytes);
+  }
+
+  public QueryEvaluator evaluator() {
+    return evaluator;
   }
 
   /// Like the other overload, for a query that takes little memory.
@@ -57,7 +69,7 @@ public final class BlockingQueries {
   }
 
   /// Delivers the result on this thread if it is newer than what the client has seen ([#passes]),
-  /// otherwise as soon as it is.
+  /// otherwise as soon as it is. A long query is always answered later.
   ///
   /// @param bytes memory of the query
   /// @param askedIndex the index that the client has seen
@@ -65,10 +77,23 @@ public final class BlockingQueries {
   /// @throws RuntimeException if the first evaluation fails
   public <R> ParkedQuery ask(
       BlockingQuery<R> query, long bytes, long askedIndex, Waiter<R> waiter) {
+    try {
+      return ask(query, bytes, askedIndex, waiter, Place.EVENT_LOOP);
+    } catch (RowMeter.Exceeded isLong) {
+      var deferred = new DeferredQuery<R>(waiter);
+      evaluator.execute(
+          bytes,
+          () -> deferred.start(later -> ask(query, bytes, askedIndex, later, Place.OWN_THREAD)));
+      return deferred;
+    }
+  }
+
+  private <R> ParkedQuery ask(
+      BlockingQuery<R> query, long bytes, long askedIndex, Waiter<R> waiter, Place place) {
     while (true) {
       QueryGroup<R> group = find(query);
       if (group == null) {
-        ParkedQuery opened = open(query, bytes, askedIndex, waiter);
+        ParkedQuery opened = open(query, bytes, askedIndex, waiter, place);
         if (opened != null) {
           return opened;
         }
@@ -79,7 +104,7 @@ public final class BlockingQueries {
             return member;
           }
           case PASSED -> {
-            waiter.answer(indexedFor(askedIndex, group.current()));
+            waiter.answer(indexedFor(askedIndex, group.current(place)));
             return ParkedQuery.ANSWERED;
           }
           case CLOSED -> {} // its last waiter has just left: create another group
@@ -106,16 +131,16 @@ public final class BlockingQueries {
   /// Evaluates a query that has no group yet; null if another thread has created the group
   /// meanwhile.
   private <R> @Nullable ParkedQuery open(
-      BlockingQuery<R> query, long bytes, long askedIndex, Waiter<R> waiter) {
+      BlockingQuery<R> query, long bytes, long askedIndex, Waiter<R> waiter, Place place) {
     var watches = new WatchSet();
     Snapshot snapshot = snapshots.get();
-    Indexed<R> result = query.evaluate(snapshot, watches);
+    Indexed<R> result = QueryEvaluator.evaluate(query, snapshot, watches, place);
     if (passes(result.index(), snapshot.restoreIndex(), askedIndex)) {
       waiter.answer(indexedFor(askedIndex, result));
       return ParkedQuery.ANSWERED;
     }
-    QueryGroup<R> group =
-        new QueryGroup<>(this, query, admitQueryBytes(bytes), snapshot.restoreIndex());
+    long counted = admitQueryBytes(bytes + (long) WATCH_BYTES * watches.size());
+    QueryGroup<R> group = new QueryGroup<>(this, query, counted, snapshot.restoreIndex());
     WaitingCall<R> member = new WaitingCall<>(waiter, askedIndex, group);
     try {
       group.join(member);

@@ -15,7 +15,8 @@ public interface ParkedQuery {
         public void cancel() {}
       };
 
-  /// Ends the wait and delivers the current result on the calling thread.
+  /// Ends the wait and delivers the current result on the calling thread, or later if the query is
+  /// long.
   void expire();
 
   /// Ends the wait without a result, because the client has disconnected. O(1).

@@ -1,9 +1,12 @@
 package org.consulkv.server.blocking;
 
+import java.lang.ref.SoftReference;
 import java.util.concurrent.Executor;
+import org.consulkv.server.blocking.QueryEvaluator.Place;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.WatchSet;
+import org.consulkv.state.radix.RowMeter;
 import org.consulkv.state.radix.Watch;
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +37,10 @@ final class QueryGroup<R> {
   private boolean closed;
   private long armedIndex;
   private @Nullable Watch registration;
-  private @Nullable Indexed<R> shared; // result for waits that ended without a change
+
+  /// The result for waits that ended without a change. No budget counts it, so it must give way.
+  private @Nullable SoftReference<Indexed<R>> shared;
+
   private long sharedIndex;
   private volatile @Nullable Executor runner;
   private long queryBytes;
@@ -123,17 +129,18 @@ final class QueryGroup<R> {
   }
 
   /// The current result, cached while the state does not change.
-  Indexed<R> current() {
+  Indexed<R> current(Place place) {
     Snapshot snapshot = engine.snapshot();
     synchronized (this) {
-      if (shared != null && sharedIndex == snapshot.index()) {
-        return shared;
+      Indexed<R> known = shared == null ? null : shared.get();
+      if (known != null && sharedIndex == snapshot.index()) {
+        return known;
       }
     }
-    Indexed<R> fresh = query.evaluate(snapshot, WatchSet.NONE);
+    Indexed<R> fresh = QueryEvaluator.evaluate(query, snapshot, WatchSet.NONE, place);
     synchronized (this) {
       if (!closed) {
-        shared = fresh;
+        shared = new SoftReference<>(fresh);
         sharedIndex = snapshot.index();
       }
     }
@@ -144,18 +151,21 @@ final class QueryGroup<R> {
   private void changed() {
     Executor executor = runner;
     if (executor != null) {
-      engine.run(executor, this::refresh);
+      engine.run(executor, () -> refresh(Place.EVENT_LOOP));
     }
   }
 
   /// Evaluates the query again, delivers the result to the waiters with a lower index, and arms the
   /// watches for the others.
-  private void refresh() {
+  private void refresh(Place place) {
     var watches = new WatchSet();
     Snapshot snapshot = engine.snapshot();
     Indexed<R> result;
     try {
-      result = query.evaluate(snapshot, watches);
+      result = QueryEvaluator.evaluate(query, snapshot, watches, place);
+    } catch (RowMeter.Exceeded isLong) {
+      engine.evaluator().execute(this::refreshLong);
+      return;
     } catch (RuntimeException failure) {
       fail(failure);
       return;
@@ -168,6 +178,15 @@ final class QueryGroup<R> {
     for (WaiterList<R> chain = passed; chain != null; chain = chain.next) {
       ResultDelivery.of(engine, chain, result).start();
     }
+  }
+
+  private void refreshLong() {
+    synchronized (this) {
+      if (closed) {
+        return;
+      }
+    }
+    refresh(Place.OWN_THREAD);
   }
 
   /// Removes and returns the waiters below the index; all of them if the state was restored,
@@ -222,7 +241,7 @@ final class QueryGroup<R> {
   void expireAll() {
     Indexed<R> result;
     try {
-      result = current();
+      result = current(Place.OWN_THREAD);
     } catch (RuntimeException failure) {
       fail(failure);
       return;

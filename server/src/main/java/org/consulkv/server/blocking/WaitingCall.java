@@ -1,7 +1,10 @@
 package org.consulkv.server.blocking;
 
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
+import org.consulkv.server.ApiException;
+import org.consulkv.server.blocking.QueryEvaluator.Place;
 import org.consulkv.state.Indexed;
+import org.consulkv.state.radix.RowMeter;
 import org.jspecify.annotations.Nullable;
 
 /// A waiter as an element of its group's list.
@@ -45,13 +48,30 @@ final class WaitingCall<R> implements ParkedQuery {
       group.engine().ended(1);
       Indexed<R> current;
       try {
-        current = group.current();
+        current = group.current(Place.EVENT_LOOP);
+      } catch (RowMeter.Exceeded isLong) {
+        answerLater();
+        return;
       } catch (RuntimeException failure) {
         waiter.fail(failure);
         return;
       }
       waiter.answer(current);
     }
+  }
+
+  private void answerLater() {
+    var deferred = new DeferredQuery<R>(waiter);
+    try {
+      group.engine().evaluator().execute(0, () -> deferred.start(this::answerOnOwnThread));
+    } catch (ApiException refused) {
+      waiter.fail(refused);
+    }
+  }
+
+  private ParkedQuery answerOnOwnThread(Waiter<R> deferred) {
+    deferred.answer(group.current(Place.OWN_THREAD));
+    return ParkedQuery.ANSWERED;
   }
 
   @Override

@@ -41,6 +41,12 @@ public final class ChainCompiler {
   /// Nested splitters multiply, so a few small entries could otherwise occupy a server for ever.
   private static final int MAX_STEPS = 10_000;
 
+  /// Names are repeated in every node and target, so a long one counts as several steps.
+  private static final int CHARS_PER_STEP = 256;
+
+  /// A target with its node takes the memory of so many references to rows.
+  private static final int ROWS_PER_TARGET = 128;
+
   private final StateView view;
   private final WatchSet watches;
   private final Request request;
@@ -175,8 +181,8 @@ public final class ChainCompiler {
         flat.add(share);
       }
       for (Fields split : splits.reversed()) {
-        countStep();
         Target next = share.target().with(split);
+        countSteps(1 + next.service().length() / CHARS_PER_STEP);
         open.addFirst(
             new Share(
                 next,
@@ -218,8 +224,9 @@ public final class ChainCompiler {
   private Target resolve(Target requested) {
     Target target = requested;
     while (true) {
-      countStep();
       Fields entry = resolverOf(target);
+      countSteps(
+          1 + (target.id().length() + entry.text("DefaultSubset").length()) / CHARS_PER_STEP);
       Target next = target.with(entry.object("Redirect"));
       if (next.equals(target)) {
         return new Target(
@@ -247,6 +254,7 @@ public final class ChainCompiler {
 
   /// Returns the target's id.
   private Text addTarget(Target target) {
+    view.visit(ROWS_PER_TARGET);
     Fields resolver = resolverOf(target);
     Fields defaults = entry(ConfigEntry.SERVICE_DEFAULTS, target.service());
     boolean external = defaults.has("ExternalSNI");
@@ -292,8 +300,9 @@ public final class ChainCompiler {
     return GoDuration.format(override);
   }
 
-  private void countStep() {
-    if (++steps > MAX_STEPS) {
+  private void countSteps(int count) {
+    steps += count;
+    if (steps > MAX_STEPS) {
       throw new ApiException(
           ErrorKind.REFUSED,
           "discovery chain "

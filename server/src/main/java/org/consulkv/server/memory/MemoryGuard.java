@@ -1,6 +1,8 @@
 package org.consulkv.server.memory;
 
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;
 import org.consulkv.state.Command;
@@ -11,7 +13,7 @@ import org.consulkv.state.restore.RestoreCommand;
 ///
 /// All servers store the same rows, so the smallest capacity decides.
 ///
-/// Threading: thread-safe. Far from the limit, a command costs two volatile reads.
+/// Threading: thread-safe. Far from the limit, a command costs three volatile reads.
 public final class MemoryGuard {
   /// The capacity is measured again after the state has grown by this fraction of it.
   private static final int STEPS = 32;
@@ -19,8 +21,15 @@ public final class MemoryGuard {
   /// This fraction of the capacity is reserved for [MemoryDemand#UPKEEP].
   private static final int RESERVE = 16;
 
+  /// Smaller commands are not counted while they are pending; the log limits their number.
+  private static final int SMALL_BYTES = 1024;
+
   private final String name;
   private final StoreCapacity own;
+
+  /// The memory of the commands that were admitted and are not applied yet.
+  private final AtomicLong pendingBytes = new AtomicLong();
+
   private volatile Map<String, Long> others = Map.of();
 
   /// While the state is smaller than this, no command is checked.
@@ -47,19 +56,35 @@ public final class MemoryGuard {
 
   /// Checks a command before it is proposed.
   ///
-  /// @param length size of the encoded command in bytes
+  /// @param length the memory that it adds to the state, in bytes
   /// @throws ApiException if a server does not have enough memory
-  public void admit(Command command, int length) {
+  public void admit(Command command, long length) {
     long bytes =
         command instanceof RestoreCommand.Commit commit
             ? commit.chunks() * RestoreCommand.CHUNK_BYTES // both copies exist for a moment
             : length;
-    if (own.used() + bytes < uncheckedBytes) {
+    if (own.used() + pendingBytes.get() + bytes < uncheckedBytes) {
       return;
     }
     MemoryDemand demand = MemoryDemand.of(command);
     if (demand != MemoryDemand.NONE) {
       admit(demand, bytes);
+    }
+  }
+
+  /// Checks that there is room for a restore that needs so much memory beside the present state.
+  ///
+  /// @throws ApiException if a server does not have enough memory
+  public void admitRestore(long bytes) {
+    admit(MemoryDemand.DATA, bytes);
+  }
+
+  /// Counts an admitted command until it has its outcome, so that concurrent ones cannot all be
+  /// promised the same memory.
+  public void reserve(long bytes, CompletableFuture<?> outcome) {
+    if (bytes > SMALL_BYTES) {
+      pendingBytes.addAndGet(bytes);
+      var _ = outcome.whenComplete((_, _) -> pendingBytes.addAndGet(-bytes));
     }
   }
 
@@ -76,7 +101,7 @@ public final class MemoryGuard {
     long forData = capacity - capacity / RESERVE;
     long usable = demand == MemoryDemand.DATA ? forData : capacity;
     uncheckedBytes = Math.min(forData, used + capacity / STEPS);
-    if (used + bytes > usable) {
+    if (used + pendingBytes.get() + bytes > usable) {
       throw new ApiException(
           ErrorKind.STORAGE,
           "the memory of server "

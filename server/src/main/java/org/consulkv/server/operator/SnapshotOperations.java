@@ -167,6 +167,7 @@ public final class SnapshotOperations {
     try (UploadedSnapshot received = UploadedSnapshot.receive(archive, spool)) {
       R converted = convert.apply(received);
       requireVersion(received);
+      requireMemory(received);
       long upload = randomSource.below(Long.MAX_VALUE);
       try {
         Runnable ended = observer.started(Operation.RESTORE);
@@ -194,6 +195,16 @@ public final class SnapshotOperations {
           ErrorKind.REFUSED, "failed to restore the snapshot: " + e.getMessage(), e);
     }
     await(writes.requireStateVersion(version));
+  }
+
+  /// Small rows take many times their length in the file.
+  private void requireMemory(UploadedSnapshot received) {
+    try (InputStream state = received.open()) {
+      writes.requireMemoryForRestore(StateImage.restoreBytes(state));
+    } catch (IOException e) {
+      throw new ApiException(
+          ErrorKind.REFUSED, "failed to restore the snapshot: " + e.getMessage(), e);
+    }
   }
 
   private void upload(UploadedSnapshot received, long upload, RestoreCommand.@Nullable Copy copy) {

@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Decides which instances match a prepared query.
 final class InstanceMatcher {
+  private static final int COMPARISONS_PER_ROW = 4;
+
   private InstanceMatcher() {}
 
   static boolean wants(ServiceQuery target, Health instance) {
@@ -17,6 +19,17 @@ final class InstanceMatcher {
         && hasAll(instance.node().meta(), target.nodeMeta())
         && hasAll(instance.service().meta(), target.serviceMeta())
         && isTagged(instance, target.tags());
+  }
+
+  /// The comparisons that [#wants] may need, in units of the time to visit a row.
+  static long cost(ServiceQuery target, Health instance) {
+    long tags = size(target.tags()) * (1 + size(instance.service().tags()));
+    long checks = size(target.ignoreCheckIds()) * instance.checks().size();
+    return (tags + checks) / COMPARISONS_PER_ROW;
+  }
+
+  private static long size(@Nullable List<String> list) {
+    return list == null ? 0 : list.size();
   }
 
   private static boolean isHealthy(ServiceQuery target, Health instance) {

@@ -11,7 +11,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @see "HTTP API, prepared queries, field Template"
 final class Interpolation implements UnaryOperator<String> {
-  /// An unknown or malformed placeholder.
+  /// Placeholders can repeat the name any number of times, so their values are limited together.
+  private static final int MAX_INSERTED_CHARS = 65_536;
+
+  /// An unknown or malformed placeholder, or too many of them.
   static final class Malformed extends RuntimeException {
     Malformed(String message) {
       super(message);
@@ -21,6 +24,7 @@ final class Interpolation implements UnaryOperator<String> {
   private final String prefix;
   private final String full;
   private final @Nullable Matcher match;
+  private int insertedChars;
 
   /// @param name the name by which the query is executed
   /// @param regexp null if the template has none
@@ -45,7 +49,13 @@ final class Interpolation implements UnaryOperator<String> {
       if (close < 0) {
         throw new Malformed("expected closing } after " + open);
       }
-      out.append(text, at, open).append(value(text.substring(open + 2, close).strip()));
+      String value = value(text.substring(open + 2, close).strip());
+      insertedChars += value.length();
+      if (insertedChars > MAX_INSERTED_CHARS) {
+        throw new Malformed(
+            "its variables expand to more than " + MAX_INSERTED_CHARS + " characters");
+      }
+      out.append(text, at, open).append(value);
       at = close + 1;
     }
     return out.append(text, at, text.length()).toString();

@@ -14,6 +14,7 @@ import org.consulkv.server.acl.Access;
 import org.consulkv.server.acl.AclResolver;
 import org.consulkv.server.acl.Authorizer;
 import org.consulkv.server.acl.Resource;
+import org.consulkv.server.blocking.QueryEvaluator;
 import org.consulkv.server.catalog.CatalogPermissions;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Outcome;
@@ -175,6 +176,12 @@ public final class PreparedQueries {
   }
 
   private QueryResult execute(Snapshot snapshot, PreparedQuery query, ExecuteOptions options) {
+    Authorizer caller = acl.resolve(snapshot, token(query, options)).authorizer();
+    return QueryEvaluator.bounded(snapshot, state -> execute(state, query, options, caller));
+  }
+
+  private QueryResult execute(
+      Snapshot snapshot, PreparedQuery query, ExecuteOptions options, Authorizer caller) {
     List<Health> wanted = new ArrayList<>();
     String service = query.service().service();
     boolean connect = options.connect() || query.service().connect();
@@ -182,10 +189,10 @@ public final class PreparedQueries {
         connect
             ? CatalogQueries.connectHealth(snapshot, WatchSet.NONE, service)
             : CatalogQueries.health(snapshot, WatchSet.NONE, service);
-    Authorizer caller = acl.resolve(snapshot, token(query, options)).authorizer();
     // Proxies reveal where their destination runs, so listing them needs service:read for it.
     boolean mayList = !connect || caller.allows(Resource.SERVICE, Access.READ, service);
     for (Health instance : found.value()) {
+      snapshot.visit(InstanceMatcher.cost(query.service(), instance));
       if (mayList
           && InstanceMatcher.wants(query.service(), instance)
           && CatalogPermissions.mayRead(caller, instance)) {

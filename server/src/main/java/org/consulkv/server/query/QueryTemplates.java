@@ -46,7 +46,7 @@ final class QueryTemplates {
     try {
       return query.isTemplate() ? fill(query, name) : query;
     } catch (PatternSyntaxException | RegexLimits.Exceeded | Interpolation.Malformed e) {
-      // It was stored by a release with other limits.
+      // The name is too long for it, or it was stored by a release with other limits.
       throw refused("the template of query " + query.id() + " is invalid: " + e.getMessage());
     }
   }

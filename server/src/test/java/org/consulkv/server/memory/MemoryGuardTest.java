@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.InstanceOfAssertFactories.type;
 
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.consulkv.runtime.Bytes;
 import org.consulkv.server.ApiException;
@@ -92,6 +93,17 @@ class MemoryGuardTest {
 
     guard.others(Map.of("node3", 900L * MIB));
 
+    admit(set(), MIB);
+  }
+
+  @Test
+  void countsCommandsThatAreNotAppliedYet() {
+    rows = 600L * MIB;
+    var outcome = new CompletableFuture<Void>();
+    guard.reserve(100L * MIB, outcome);
+    assertThatThrownBy(() -> admit(set(), MIB)).hasMessageContaining("nearly full");
+
+    outcome.complete(null);
     admit(set(), MIB);
   }
 

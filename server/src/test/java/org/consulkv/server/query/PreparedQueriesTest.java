@@ -194,6 +194,13 @@ class PreparedQueriesTest {
     assertThat(resolve("a".repeat(5_000) + "!").service().service()).isEmpty();
   }
 
+  @Test
+  void executingRefusesATemplateThatMultipliesItsName() {
+    template("a", "", false, ServiceQuery.of("${name.full}".repeat(100)));
+    assertThat(resolve("abc").service().service()).hasSize(300);
+    assertThatThrownBy(() -> resolve("a".repeat(10_000))).hasMessageContaining("expand to more");
+  }
+
   private void instances() {
     for (String status : List.of(Check.PASSING, Check.WARNING, Check.CRITICAL)) {
       register(status, List.of(), Map.of(), status);

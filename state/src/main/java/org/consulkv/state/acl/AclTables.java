@@ -28,37 +28,33 @@ public final class AclTables {
 
   public static final Table<Token> TOKENS =
       Table.of(
-              13,
-              "acl-tokens",
-              AclCodec.TOKEN,
-              Token::modifyIndex,
-              ACCESSOR,
-              SECRET,
-              CREATED_BY,
-              EXPIRATION)
-          .withRowBytes(token -> 512 + 2 * token.description().length());
+          13,
+          "acl-tokens",
+          AclCodec.TOKEN,
+          Token::modifyIndex,
+          ACCESSOR,
+          SECRET,
+          CREATED_BY,
+          EXPIRATION);
 
   static final Index<Policy, AclId> POLICY_ID = Index.unique("id", Policy::id, AclId::encoded);
   static final Index<Policy, String> POLICY_NAME =
       Index.unique("name", Policy::name, Index::nameKey);
 
   public static final Table<Policy> POLICIES =
-      Table.of(14, "acl-policies", AclCodec.POLICY, Policy::modifyIndex, POLICY_ID, POLICY_NAME)
-          .withRowBytes(policy -> 256 + policy.rules().length() + policy.description().length());
+      Table.of(14, "acl-policies", AclCodec.POLICY, Policy::modifyIndex, POLICY_ID, POLICY_NAME);
 
   static final Index<Role, AclId> ROLE_ID = Index.unique("id", Role::id, AclId::encoded);
   static final Index<Role, String> ROLE_NAME = Index.unique("name", Role::name, Index::nameKey);
 
   public static final Table<Role> ROLES =
-      Table.of(15, "acl-roles", AclCodec.ROLE, Role::modifyIndex, ROLE_ID, ROLE_NAME)
-          .withRowBytes(role -> 512 + role.description().length());
+      Table.of(15, "acl-roles", AclCodec.ROLE, Role::modifyIndex, ROLE_ID, ROLE_NAME);
 
   static final Index<AuthMethod, String> METHOD_NAME =
       Index.unique("name", AuthMethod::name, Index::nameKey);
 
   public static final Table<AuthMethod> AUTH_METHODS =
-      Table.of(16, "acl-auth-methods", AclCodec.AUTH_METHOD, AuthMethod::modifyIndex, METHOD_NAME)
-          .withRowBytes(method -> 4_096);
+      Table.of(16, "acl-auth-methods", AclCodec.AUTH_METHOD, AuthMethod::modifyIndex, METHOD_NAME);
 
   static final Index<BindingRule, AclId> RULE_ID =
       Index.unique("id", BindingRule::id, AclId::encoded);
@@ -67,13 +63,12 @@ public final class AclTables {
 
   public static final Table<BindingRule> BINDING_RULES =
       Table.of(
-              17,
-              "acl-binding-rules",
-              AclCodec.BINDING_RULE,
-              BindingRule::modifyIndex,
-              RULE_ID,
-              RULE_METHOD)
-          .withRowBytes(rule -> 512 + rule.selector().length());
+          17,
+          "acl-binding-rules",
+          AclCodec.BINDING_RULE,
+          BindingRule::modifyIndex,
+          RULE_ID,
+          RULE_METHOD);
 
   static final Index<Bootstrapped, Bytes> SINGLETON =
       Index.unique("only", _ -> Bytes.EMPTY, key -> key);

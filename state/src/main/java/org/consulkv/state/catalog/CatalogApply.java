@@ -9,6 +9,9 @@ import org.consulkv.state.catalog.CatalogTables.NodeScopedId;
 
 /// Applies catalog commands, and the operations on the catalog within transactions.
 public final class CatalogApply {
+  /// The most that the checks of one command may repeat of their services.
+  public static final long MAX_COPIED_BYTES = 16L << 20;
+
   private CatalogApply() {}
 
   public static Outcome apply(Transaction txn, CatalogCommand command) {

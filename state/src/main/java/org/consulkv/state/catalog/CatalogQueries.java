@@ -1,9 +1,11 @@
 package org.consulkv.state.catalog;
 
+import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.RandomAccess;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -20,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// Queries on the catalog and on health. Names are compared without case.
 public final class CatalogQueries {
   private static final int MIN_ID_PREFIX = 8;
+  private static final int MAX_COPIED_CHECKS = 8;
 
   private CatalogQueries() {}
 
@@ -72,6 +75,7 @@ public final class CatalogQueries {
     for (Service service = all.next(); service != null; service = all.next()) {
       SortedSet<String> tags = services.computeIfAbsent(service.name(), name -> new TreeSet<>());
       if (service.tags() != null) {
+        view.visit(service.tags().size());
         tags.addAll(service.tags());
       }
     }
@@ -93,19 +97,58 @@ public final class CatalogQueries {
   /// `GET /v1/health/service/:name`, in the order of nodes and ids.
   public static Indexed<List<Health>> health(StateView view, WatchSet watches, String name) {
     long index = serviceIndex(view, watches, name);
-    List<Health> instances = new ArrayList<>();
     TreeScan<Service> services = view.all(CatalogTables.SERVICE_NAME, name, WatchSet.NONE);
-    for (Service service = services.next(); service != null; service = services.next()) {
-      instances.add(healthOf(view, service));
-    }
-    return view.indexed(index, instances);
+    return view.indexed(index, healthOf(view, services.toList()));
   }
 
-  private static Health healthOf(StateView view, Service service) {
-    List<Check> checks = new ArrayList<>();
-    checksOf(view, service.node(), "").forEach(checks::add);
-    checksOf(view, service.node(), service.id()).forEach(checks::add);
-    return new Health(nodeOf(view, service), service, checks);
+  /// The instances on a node share the list of its checks: copies would multiply both numbers.
+  ///
+  /// @param services in the order of their nodes
+  @SuppressWarnings("ReferenceEquality") // the same row
+  private static List<Health> healthOf(StateView view, List<Service> services) {
+    List<Health> instances = new ArrayList<>(services.size());
+    Node previous = null;
+    List<Check> ofNode = List.of();
+    for (Service service : services) {
+      Node node = nodeOf(view, service);
+      if (node == previous) {
+        view.visit(ofNode.size());
+      } else {
+        ofNode = checksOf(view, service.node(), "").toList();
+        previous = node;
+      }
+      List<Check> own = checksOf(view, service.node(), service.id()).toList();
+      instances.add(new Health(node, service, joined(ofNode, own)));
+    }
+    return instances;
+  }
+
+  private static List<Check> joined(List<Check> first, List<Check> second) {
+    if (first.size() > MAX_COPIED_CHECKS) {
+      return new JoinedChecks(first, second);
+    }
+    second.addAll(0, first);
+    return second;
+  }
+
+  private static final class JoinedChecks extends AbstractList<Check> implements RandomAccess {
+    private final List<Check> first;
+    private final List<Check> second;
+
+    JoinedChecks(List<Check> first, List<Check> second) {
+      this.first = first;
+      this.second = second;
+    }
+
+    @Override
+    public Check get(int position) {
+      return position < first.size() ? first.get(position) : second.get(position - first.size());
+    }
+
+    @Override
+    public int size() {
+      return first.size() + second.size();
+    }
   }
 
   /// `GET /v1/health/connect/:name`: the proxies and mesh-native instances of a service, in the
@@ -117,7 +160,7 @@ public final class CatalogQueries {
     for (String one : services.stream().map(Service::name).distinct().toList()) {
       index = Math.max(index, serviceIndex(view, watches, one));
     }
-    return view.indexed(index, services.stream().map(service -> healthOf(view, service)).toList());
+    return view.indexed(index, healthOf(view, services));
   }
 
   /// `GET /v1/catalog/connect/:name`: like [#connectHealth], without checks. As in Consul, the

@@ -28,6 +28,7 @@ final class CheckApply {
       Service service =
           txn.first(CatalogTables.SERVICE_ID, new NodeScopedId(given.node(), given.serviceId()))
               .orElseThrow(() -> new CatalogConflict("Missing service registration"));
+      CatalogWork.of(txn).copy(service);
       check = given.completed(service.name(), service.tags());
     }
     long index = txn.index();
@@ -75,8 +76,8 @@ final class CheckApply {
   }
 
   private static void invalidateSessions(Transaction txn, Check check) {
-    for (Session session : txn.all(SessionTable.NODE, check.node(), WatchSet.NONE).toList()) {
-      if (session.dependsOn(check.id())) {
+    for (Session session : CatalogWork.of(txn).takeDependents(txn, check)) {
+      if (txn.first(SessionTable.ID, session.id()).isPresent()) {
         SessionApply.invalidate(txn, session);
       }
     }

@@ -3,6 +3,7 @@ package org.consulkv.state.catalog;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.consulkv.state.HeapSize;
 import org.consulkv.state.ImmutableCopies;
 import org.jspecify.annotations.Nullable;
 
@@ -103,6 +104,11 @@ public record Service(
     return kind.equals(PROXY)
         ? Optional.of(mesh.proxy().destinationServiceName())
         : Optional.empty();
+  }
+
+  /// The memory of the name and the tags, which each check of the service repeats.
+  public long bytesPerCheck() {
+    return HeapSize.of(name) + HeapSize.of(tags);
   }
 
   public ServiceBuilder toBuilder() {

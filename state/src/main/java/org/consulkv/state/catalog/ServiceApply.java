@@ -64,6 +64,9 @@ final class ServiceApply {
 
   /// Advances the index of all services on a node, after the node or one of its checks changed.
   static void markServicesChangedOn(Transaction txn, String node) {
+    if (!CatalogWork.of(txn).marksServicesOn(node)) {
+      return; // services that the command has added since were marked then
+    }
     for (Service service : servicesOn(txn, node)) {
       markChanged(txn, service.name());
     }

@@ -7,6 +7,7 @@ import static org.consulkv.state.configentry.ConfigEntry.SERVICE_RESOLVER;
 import static org.consulkv.state.configentry.ConfigEntry.SERVICE_ROUTER;
 import static org.consulkv.state.configentry.ConfigEntry.SERVICE_SPLITTER;
 
+import java.util.List;
 import java.util.Optional;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.StateView;
@@ -16,10 +17,20 @@ import org.consulkv.state.configentry.ConfigCommand.CompareAndSet;
 import org.consulkv.state.configentry.ConfigCommand.Delete;
 import org.consulkv.state.configentry.ConfigCommand.Set;
 import org.consulkv.state.configentry.ConfigOutcome.Conflict;
+import org.consulkv.state.radix.RowMeter;
 import org.jspecify.annotations.Nullable;
 
 /// Applies commands on configuration entries: the only code that changes them.
 public final class ConfigApply {
+  /// Validating a change may visit so many rows, and [#ROWS_PER_ENTRY] more for each stored entry.
+  /// Each chain is checked separately, so long or dense ones would take quadratic time.
+  private static final long BASE_ROWS = 250_000;
+
+  private static final long ROWS_PER_ENTRY = 100;
+
+  /// Deletions may take longer, so that entries can always be simplified.
+  private static final long DELETION_FACTOR = 16;
+
   private ConfigApply() {}
 
   public static Outcome apply(Transaction txn, ConfigCommand command) {
@@ -90,7 +101,18 @@ public final class ConfigApply {
   /// @return empty if the change is valid
   private static Optional<Conflict> validate(
       StateView view, ConfigEntry.Key key, @Nullable ConfigEntry after) {
-    ConfigLookup entries = new ConfigLookup(view, WatchSet.NONE, key, after);
+    long rows = BASE_ROWS + ROWS_PER_ENTRY * view.rows(ConfigTable.TABLE).count();
+    var meter = new RowMeter(after == null ? DELETION_FACTOR * rows : rows);
+    try {
+      return validate(
+          new ConfigLookup(view.frozen().metered(meter), WatchSet.NONE, key, after), key);
+    } catch (RowMeter.Exceeded e) {
+      return Optional.of(
+          new Conflict("discovery chains have too many routes, splits and redirects", List.of()));
+    }
+  }
+
+  private static Optional<Conflict> validate(ConfigLookup entries, ConfigEntry.Key key) {
     return switch (key.kind()) {
       case SERVICE_DEFAULTS, PROXY_DEFAULTS ->
           new ServiceChainValidator(entries)

@@ -24,12 +24,33 @@ record ConfigLookup(
     ConfigEntry.@Nullable Key changed,
     @Nullable ConfigEntry after) {
 
+  /// Comparing so many characters of a name costs as much as visiting a row.
+  private static final int CHARS_PER_ROW = 64;
+
   static ConfigLookup of(StateView view, WatchSet watches) {
     return new ConfigLookup(view, watches, null, null);
   }
 
   /// Returns null if there is no such entry.
   @Nullable Fields data(String kind, String name) {
+    Fields data = find(kind, name);
+    view.visit(name.length() / CHARS_PER_ROW + (data == null ? 0 : references(data)));
+    return data;
+  }
+
+  /// Counts the services that an entry names, which its reader is going to visit.
+  private static long references(Fields entry) {
+    long rows = entry.object("Failover").fields().size();
+    for (Fields split : entry.objects("Splits")) {
+      rows += 1 + split.text("Service").length() / CHARS_PER_ROW;
+    }
+    for (Fields route : entry.objects("Routes")) {
+      rows += 1 + route.object("Destination").text("Service").length() / CHARS_PER_ROW;
+    }
+    return rows;
+  }
+
+  private @Nullable Fields find(String kind, String name) {
     if (changed != null && kind.equals(changed.kind()) && FoldedName.same(name, changed.name())) {
       return after == null ? null : after.data();
     }

@@ -30,6 +30,9 @@ public final class GatewayQueries {
   private static final String ANY = "*";
   private static final String CONSUL = "consul";
 
+  /// A [GatewayService] takes the memory of so many references to rows.
+  private static final long ROWS_PER_RESULT = 16;
+
   private GatewayQueries() {}
 
   /// `GET /v1/catalog/gateway-services/:gateway`, in the order of services and ports; empty if the
@@ -86,13 +89,15 @@ public final class GatewayQueries {
   private static List<GatewayService> servicesOf(ConfigLookup entries, ConfigEntry gateway) {
     List<GatewayService> services = new ArrayList<>();
     if (gateway.kind().equals(TERMINATING_GATEWAY)) {
-      for (Fields service : gateway.data().objects("Services")) {
-        add(entries, gateway, Fields.NONE, service, gateway.data().objects("Services"), services);
+      List<Fields> listed = gateway.data().objects("Services");
+      for (Fields service : listed) {
+        add(entries, gateway, Fields.NONE, service, listed, services);
       }
     } else {
       for (Fields listener : gateway.data().objects("Listeners")) {
-        for (Fields service : listener.objects("Services")) {
-          add(entries, gateway, listener, service, listener.objects("Services"), services);
+        List<Fields> listed = listener.objects("Services");
+        for (Fields service : listed) {
+          add(entries, gateway, listener, service, listed, services);
         }
       }
     }
@@ -109,6 +114,7 @@ public final class GatewayQueries {
       Fields service,
       List<Fields> siblings,
       List<GatewayService> services) {
+    entries.view().visit(ROWS_PER_RESULT);
     String name = service.text("Name");
     if (!name.equals(ANY)) {
       services.add(of(gateway, listener, service, name, false));
@@ -116,6 +122,9 @@ public final class GatewayQueries {
     }
     Set<String> others = catalogServices(entries);
     siblings.forEach(sibling -> others.remove(sibling.text("Name")));
+    entries.view().visit(ROWS_PER_RESULT * others.size());
+    // Each result has a copy of the hosts.
+    entries.view().visit((long) others.size() * service.texts("Hosts").size());
     String protocol = listener.text("Protocol");
     for (String other : others) {
       if (protocol.isEmpty() || entries.protocol(other).equals(protocol)) {

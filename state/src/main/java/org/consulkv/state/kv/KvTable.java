@@ -36,7 +36,8 @@ public final class KvTable {
       Index.shared("index", Tombstone::index, Index::numberKey);
 
   public static final Table<Tombstone> TOMBSTONES =
-      Table.of(1, "tombstones", KvCodec.TOMBSTONE, Tombstone::index, TOMBSTONE_ID, TOMBSTONE_INDEX);
+      Table.of(1, "tombstones", KvCodec.TOMBSTONE, Tombstone::index, TOMBSTONE_ID, TOMBSTONE_INDEX)
+          .withRowBytes(tombstone -> 2 * tombstone.start().encoded().length());
 
   static final Index<Reaped, Bytes> SINGLETON =
       Index.unique("only", reaped -> Bytes.EMPTY, bytes -> bytes);

@@ -31,15 +31,14 @@ public final class QueryTable {
 
   public static final Table<PreparedQuery> TABLE =
       Table.of(
-              10,
-              "prepared-queries",
-              QueryCodec.QUERY,
-              PreparedQuery::modifyIndex,
-              ID,
-              NAME,
-              TEMPLATE,
-              SESSION)
-          .withRowBytes(query -> 512);
+          10,
+          "prepared-queries",
+          QueryCodec.QUERY,
+          PreparedQuery::modifyIndex,
+          ID,
+          NAME,
+          TEMPLATE,
+          SESSION);
 
   private static boolean named(String name) {
     return !name.isEmpty();

@@ -18,6 +18,7 @@ public final class TreeScan<V> {
 
   private WatchableNode[] stack = new WatchableNode[INITIAL_STACK_SIZE];
   private int size;
+  private RowMeter meter = RowMeter.NONE;
 
   TreeScan(@Nullable WatchableNode top) {
     if (top != null) {
@@ -25,8 +26,15 @@ public final class TreeScan<V> {
     }
   }
 
+  /// Counts each further step, and returns this scan.
+  public TreeScan<V> countedBy(RowMeter rows) {
+    meter = rows;
+    return this;
+  }
+
   /// Returns the next value; null at the end.
   public @Nullable V next() {
+    meter.add(1);
     while (size > 0) {
       WatchableNode top = stack[--size];
       if (top instanceof LeafNode<?> leaf) {

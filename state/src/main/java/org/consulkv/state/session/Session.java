@@ -3,7 +3,6 @@ package org.consulkv.state.session;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.consulkv.base.text.FoldedName;
 import org.jspecify.annotations.Nullable;
 
 /// The owner of locks. A session ends when it is destroyed, or is invalidated: when its TTL
@@ -82,11 +81,6 @@ public record Session(
     ids.addAll(nodeChecks == null ? List.of() : nodeChecks);
     ids.addAll(serviceChecks == null ? List.of() : serviceChecks);
     return ids;
-  }
-
-  /// Whether it depends on this check of its node.
-  public boolean dependsOn(String check) {
-    return dependencies().stream().anyMatch(id -> FoldedName.same(id, check));
   }
 
   /// The same session with this index as CreateIndex and ModifyIndex.

@@ -1,0 +1,130 @@
+package org.consulkv.server.blocking;
+
+import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import org.consulkv.runtime.HeapShare;
+import org.consulkv.runtime.OutputBudget;
+import org.consulkv.server.ApiException;
+import org.consulkv.server.ErrorKind;
+import org.consulkv.state.Indexed;
+import org.consulkv.state.Snapshot;
+import org.consulkv.state.WatchSet;
+import org.consulkv.state.radix.RowMeter;
+
+/// Bounds the evaluation of queries by the rows that they visit. A query is first tried on its
+/// event loop. If it is too long for that, it is evaluated again on another thread, a few at a
+/// time. If its result would not fit into memory, it is refused.
+///
+/// Threading: thread-safe.
+public final class QueryEvaluator {
+  /// About a millisecond of work.
+  private static final long SHORT_ROWS = 16_384;
+
+  /// The average memory of a result for each row that was visited.
+  private static final int ROW_BYTES = 8;
+
+  private static final long MAX_ROWS = HeapShare.OUTPUT.bytes() / ROW_BYTES;
+
+  /// The memory of a request that waits for its evaluation, without its query.
+  private static final int REQUEST_BYTES = 2048;
+
+  private final Executor mayBlock;
+  private final long limitBytes;
+  private final AtomicLong waitingBytes = new AtomicLong();
+
+  /// Leaves most processors to short requests.
+  private final Semaphore running =
+      new Semaphore(Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 4), true);
+
+  /// Where a query is evaluated, which decides how many rows it may visit.
+  public enum Place {
+    /// Longer queries throw [RowMeter.Exceeded], and must be repeated through [#execute].
+    EVENT_LOOP,
+    /// Longer queries throw an [ApiException].
+    OWN_THREAD
+  }
+
+  /// A result that accounts for its memory while it is sent.
+  public interface Measured {
+    /// Receives the estimated memory, without that of the rows, before the result is shared.
+    void measured(long bytes);
+  }
+
+  /// @param mayBlock runs each task on a thread of its own
+  /// @param limitBytes maximum memory of the requests that wait for their first evaluation
+  QueryEvaluator(Executor mayBlock, long limitBytes) {
+    this.mayBlock = mayBlock;
+    this.limitBytes = limitBytes;
+  }
+
+  public static <R> Indexed<R> evaluate(
+      BlockingQuery<R> query, Snapshot snapshot, WatchSet watches, Place place) {
+    var meter = new RowMeter(place == Place.EVENT_LOOP ? SHORT_ROWS : MAX_ROWS);
+    try {
+      Indexed<R> result = query.evaluate(snapshot.metered(meter), watches);
+      long rows = meter.stop();
+      if (result.value() instanceof Measured value) {
+        value.measured(rows * ROW_BYTES);
+      }
+      return result;
+    } catch (RowMeter.Exceeded e) {
+      throw place == Place.EVENT_LOOP ? e : tooLarge(e);
+    }
+  }
+
+  /// Runs a read that has to finish on this thread.
+  ///
+  /// @throws ApiException if it visits too many rows
+  public static <T> T bounded(Snapshot snapshot, Function<Snapshot, T> read) {
+    var meter = new RowMeter(MAX_ROWS);
+    try {
+      return read.apply(snapshot.metered(meter));
+    } catch (RowMeter.Exceeded e) {
+      throw tooLarge(e);
+    } finally {
+      var _ = meter.stop();
+    }
+  }
+
+  private static ApiException tooLarge(RowMeter.Exceeded cause) {
+    return new ApiException(
+        ErrorKind.OVERLOADED,
+        "the query reads more than "
+            + MAX_ROWS
+            + " rows; ask for less, or give the server a larger heap (-Xmx)",
+        cause);
+  }
+
+  /// Runs the first evaluation for a request, which must handle its own failures.
+  ///
+  /// @param queryBytes the memory of the query
+  /// @throws ApiException if too many requests are waiting
+  public void execute(long queryBytes, Runnable evaluation) {
+    long bytes = REQUEST_BYTES + queryBytes;
+    long before = waitingBytes.getAndAdd(bytes);
+    if (before > 0 && before + bytes > limitBytes) {
+      waitingBytes.addAndGet(-bytes);
+      throw new ApiException(
+          ErrorKind.OVERLOADED, "too many long queries are waiting; try again later");
+    }
+    execute(() -> {
+      waitingBytes.addAndGet(-bytes);
+      evaluation.run();
+    });
+  }
+
+  /// Runs an evaluation for waiters that were admitted already.
+  void execute(Runnable evaluation) {
+    mayBlock.execute(() -> {
+      running.acquireUninterruptibly();
+      try {
+        OutputBudget.PROCESS.awaitRoom();
+        evaluation.run();
+      } finally {
+        running.release();
+      }
+    });
+  }
+}

@@ -1,0 +1,44 @@
+package org.consulkv.server.memory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.consulkv.runtime.Bytes;
+import org.consulkv.runtime.OutputBudget;
+import org.consulkv.state.Store;
+import org.consulkv.state.codec.CommandCodec;
+import org.consulkv.state.kv.Key;
+import org.consulkv.state.kv.KvCommand;
+import org.consulkv.testkit.time.VirtualTime;
+import org.junit.jupiter.api.Test;
+
+class PinnedRowsTest {
+  private final OutputBudget budget = new OutputBudget(10_000, new VirtualTime());
+  private final Store store = new Store();
+  private long flags;
+
+  PinnedRowsTest() {
+    store.observe(new PinnedRows(budget)::changed);
+  }
+
+  private void write(int keys) {
+    for (int i = 0; i < keys; i++) {
+      var set = new KvCommand.Set(Key.of("k" + i), Bytes.owning(new byte[1000]), flags++);
+      store.apply(List.of(CommandCodec.encode(set)));
+    }
+  }
+
+  @Test
+  void closesAStreamThatKeepsTooManyReplacedRows() {
+    write(30);
+    OutputBudget.Charge stream = budget.chargeStream(1, OutputBudget.Shared.NONE);
+
+    for (int round = 0; round < 100; round++) {
+      write(5);
+    }
+    assertThat(stream.endWait()).as("only the first version of each key is kept").isTrue();
+
+    write(30);
+    assertThat(stream.endWait()).isFalse();
+  }
+}

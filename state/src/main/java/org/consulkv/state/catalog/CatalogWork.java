@@ -1,0 +1,65 @@
+package org.consulkv.state.catalog;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.consulkv.base.text.FoldedName;
+import org.consulkv.state.Transaction;
+import org.consulkv.state.WatchSet;
+import org.consulkv.state.session.Session;
+import org.consulkv.state.session.SessionTable;
+
+/// Remembers what one command has done to the catalog, so that its work is the sum of its checks
+/// and of the rows of their node, and not their product.
+///
+/// Threading: confined to the apply thread.
+final class CatalogWork {
+  private final Set<FoldedName> markedNodes = new HashSet<>();
+
+  /// By node, then by check. No command on the catalog creates sessions.
+  private final Map<FoldedName, Map<FoldedName, List<Session>>> dependents = new HashMap<>();
+
+  private long copiedBytes;
+
+  static CatalogWork of(Transaction txn) {
+    return txn.scratch(CatalogWork.class, CatalogWork::new);
+  }
+
+  /// Returns true at the first call for a node.
+  boolean marksServicesOn(String node) {
+    return markedNodes.add(FoldedName.of(node));
+  }
+
+  /// Returns the sessions that depend on a check, once. Some may have ended already.
+  List<Session> takeDependents(Transaction txn, Check check) {
+    List<Session> sessions =
+        dependents
+            .computeIfAbsent(FoldedName.of(check.node()), _ -> byCheck(txn, check.node()))
+            .remove(FoldedName.of(check.id()));
+    return sessions == null ? List.of() : sessions;
+  }
+
+  private static Map<FoldedName, List<Session>> byCheck(Transaction txn, String node) {
+    Map<FoldedName, List<Session>> byCheck = new HashMap<>();
+    txn.all(SessionTable.NODE, node, WatchSet.NONE)
+        .forEach(session -> {
+          for (String id : session.dependencies()) {
+            byCheck.computeIfAbsent(FoldedName.of(id), _ -> new ArrayList<>()).add(session);
+          }
+        });
+    return byCheck;
+  }
+
+  /// Counts what one more check repeats of its service.
+  ///
+  /// @throws CatalogConflict if the command copies too much
+  void copy(Service service) throws CatalogConflict {
+    copiedBytes += service.bytesPerCheck();
+    if (copiedBytes > CatalogApply.MAX_COPIED_BYTES) {
+      throw new CatalogConflict("too many checks at once for a service with so many tags");
+    }
+  }
+}

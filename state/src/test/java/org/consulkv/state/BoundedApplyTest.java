@@ -1,0 +1,110 @@
+package org.consulkv.state;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.consulkv.state.catalog.CatalogCommand;
+import org.consulkv.state.catalog.Check;
+import org.consulkv.state.catalog.Service;
+import org.consulkv.state.configentry.ConfigCommand;
+import org.consulkv.state.configentry.ConfigEntry;
+import org.consulkv.state.configentry.ConfigOutcome;
+import org.consulkv.state.configentry.ConfigValue.Fields;
+import org.consulkv.state.configentry.ConfigValue.Text;
+import org.junit.jupiter.api.Test;
+
+/// Commands whose work is the product of their own size and that of the state.
+class BoundedApplyTest {
+  private final TestStore driver = new TestStore();
+
+  private static Check[] checks(int count, String service) {
+    return IntStream.range(0, count)
+        .mapToObj(i -> TestStore.check("n", "c" + i, service, Check.CRITICAL))
+        .toArray(Check[]::new);
+  }
+
+  private static Service tagged(int tags) {
+    return Service.of("n", "web", "web", 1).toBuilder()
+        .tags(Collections.nCopies(tags, "t"))
+        .build();
+  }
+
+  @Test
+  void marksTheServicesOfANodeOnceForAllChecksOfACommand() {
+    for (int i = 0; i < 100; i++) {
+      driver.register("n", Service.of("n", "s" + i, "s" + i, 1));
+    }
+    AtomicInteger changes = new AtomicInteger();
+    driver.store.observe(_ -> changes.incrementAndGet());
+
+    driver.register("n", checks(100, ""));
+
+    assertThat(changes.get()).isEqualTo(200);
+  }
+
+  @Test
+  void countsAllThatARowRefersTo() {
+    driver.register("n", tagged(10_000));
+    assertThat(driver.store.bytes()).isGreaterThan(300_000);
+
+    driver.apply(new CatalogCommand.Deregister("n", "", ""));
+    assertThat(driver.store.bytes()).isLessThan(1000);
+  }
+
+  @Test
+  void refusesToCopyTheTagsOfAServiceIntoAnyNumberOfChecks() {
+    driver.register("n", tagged(10_000));
+    long before = driver.store.bytes();
+
+    assertThat(driver.register("n", checks(1000, "web"))).isInstanceOf(Outcome.Failed.class);
+    assertThat(driver.store.bytes()).isEqualTo(before);
+    assertThat(driver.register("n", checks(10, "web"))).isNotInstanceOf(Outcome.Failed.class);
+  }
+
+  @Test
+  void refusesEntriesWhoseChainsTakeTooLongToValidate() {
+    driver.apply(
+        new ConfigCommand.Replicate(
+            IntStream.range(0, 400).mapToObj(i -> redirect("s" + i, "s" + (i + 1))).toList(),
+            List.of()));
+
+    assertThat(driver.apply(new ConfigCommand.Set(redirect("first", "s0"))))
+        .isInstanceOfSatisfying(
+            ConfigOutcome.Conflict.class,
+            conflict -> assertThat(conflict.message()).contains("too many"));
+    assertThat(driver.apply(new ConfigCommand.Delete(ConfigEntry.SERVICE_RESOLVER, "s200")))
+        .as("a way out remains")
+        .isEqualTo(new ConfigOutcome.Deleted());
+  }
+
+  @Test
+  void validatesAnyNumberOfOrdinaryChains() {
+    driver.apply(
+        new ConfigCommand.Replicate(
+            IntStream.range(0, 20_000).mapToObj(i -> redirect("s" + i, "web")).toList(),
+            List.of()));
+
+    assertThat(driver.apply(new ConfigCommand.Set(redirect("first", "s0"))))
+        .isEqualTo(new ConfigOutcome.Stored());
+  }
+
+  @Test
+  void estimatesARestoreByItsRowsAndNotByItsLength() throws IOException {
+    driver.register("n", tagged(10_000));
+    byte[] image = driver.image();
+
+    assertThat(StateImage.restoreBytes(new ByteArrayInputStream(image)))
+        .isGreaterThan(10L * image.length)
+        .isBetween(driver.store.bytes(), driver.store.bytes() + image.length);
+  }
+
+  private static ConfigEntry redirect(String from, String to) {
+    Fields data = Fields.NONE.with("Redirect", Fields.NONE.with("Service", new Text(to)));
+    return new ConfigEntry(ConfigEntry.SERVICE_RESOLVER, from, data, 0, 0);
+  }
+}
