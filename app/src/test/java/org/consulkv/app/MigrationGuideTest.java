@@ -49,12 +49,16 @@ class MigrationGuideTest {
         (title.equals("Go back") ? next : old).put(key, title);
 
         for (String line : blockLines("```sh\n", section)) {
-          if (line.startsWith("consul migrate follow")) { // needs a cluster without keys
+          // The page says to add this flag after an earlier run, which the line before has made.
+          String flags = line.endsWith(" -switch") ? " -overwrite" : "";
+          if (line.startsWith("consul migrate follow")
+              && flags.isEmpty()) { // needs a cluster without keys
             next.answer("DELETE", key, "");
           }
           run(
               line.replace("old:8500", "127.0.0.1:" + old.port)
-                  .replace("new:8500", "127.0.0.1:" + next.port));
+                      .replace("new:8500", "127.0.0.1:" + next.port)
+                  + flags);
         }
 
         if (!title.equals("Prepare")) {
