@@ -1,5 +1,6 @@
 package org.consulkv.agent.local;
 
+import java.util.stream.Stream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -43,6 +44,7 @@ public final class Registrations {
   private final LocalState state;
   private final CheckRunners runners;
   private final CheckSettings settings;
+  private final RegistrationBudget budget;
   private final @Nullable RegistrationFiles files;
   private final @Nullable HeartbeatStore heartbeats;
 
@@ -66,6 +68,7 @@ public final class Registrations {
     this.state = state;
     this.runners = runners;
     this.settings = settings;
+    budget = new RegistrationBudget(state, Runtime.getRuntime().maxMemory() / 8, settings.outputMaxSize());
     files = directory.map(path -> new RegistrationFiles(path, state.node().name())).orElse(null);
     heartbeats = files == null ? null : new HeartbeatStore(files, clock, timers, blockingExecutor);
   }
@@ -82,6 +85,9 @@ public final class Registrations {
         definition.sidecar().map(it -> it.toDefinition(definition, port(definition.service(), it)));
     definition.checks().forEach(check -> requireAllowed(check, origin));
     sidecar.ifPresent(it -> it.checks().forEach(check -> requireAllowed(check, origin)));
+    if (origin == Origin.REMOTE) {
+      budget.admit(Stream.concat(Stream.of(definition), sidecar.stream()).toList());
+    }
     put(definition, origin, replacesChecks, false);
     sidecar.ifPresentOrElse(
         it -> put(it, origin, replacesChecks, true),
@@ -200,8 +206,11 @@ public final class Registrations {
     }
     LocalCheck check =
         withSavedState(LocalCheck.of(state.node().name(), definition, service, false, origin));
-    if (files != null && origin == Origin.REMOTE) {
-      files.save(check);
+    if (origin == Origin.REMOTE) {
+      budget.admit(check);
+      if (files != null) {
+        files.save(check);
+      }
     }
     boolean isNew = isNew(check);
     state.put(check);
@@ -320,6 +329,7 @@ public final class Registrations {
     if (!enable) {
       deregisterCheck(check.id());
     } else if (state.check(check.id()).isEmpty()) {
+      budget.admit(check);
       if (files != null) {
         files.save(check);
       }

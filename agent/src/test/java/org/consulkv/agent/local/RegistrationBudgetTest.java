@@ -1,0 +1,44 @@
+package org.consulkv.agent.local;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class RegistrationBudgetTest {
+  private final SimulatedAgent agent = new SimulatedAgent();
+  private final RegistrationBudget budget = new RegistrationBudget(agent.state, 1 << 20, 4096);
+
+  @Test
+  void refusesServicesUntilOthersAreRemoved() {
+    register("a");
+    register("b");
+    assertThatThrownBy(() -> register("c")).hasMessageContaining("would use more than 1 MB");
+    agent.registrations.deregisterService("a");
+    register("c");
+  }
+
+  @Test
+  void admitsAReplacementAtTheLimit() {
+    register("a");
+    for (int i = 0; i < 10; i++) {
+      register("b");
+    }
+    assertThat(agent.state.services()).hasSize(2);
+  }
+
+  @Test
+  void limitsTheChecksOfOneRegistration() {
+    String checks = "{\"TTL\":\"1h\"},".repeat(256) + "{\"TTL\":\"1h\"}";
+    assertThatThrownBy(() -> agent.service("{\"Name\":\"a\",\"Checks\":[" + checks + "]}"))
+        .hasMessageContaining("at most 256 checks");
+    assertThat(agent.state.services()).isEmpty();
+  }
+
+  private void register(String name) {
+    String json = "{\"Name\":\"" + name + "\",\"Address\":\"" + "a".repeat(400_000) + "\"}";
+    budget.admit(List.of(SimulatedAgent.serviceOf(json)));
+    agent.service(json);
+  }
+}
