@@ -35,6 +35,11 @@ final class UploadedSnapshot implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(UploadedSnapshot.class);
   private static final int SMALL_FILE_BYTES = 1 << 20;
   private static final int MAX_FILES = 64;
+
+  /// The decompressed size in multiples of the heap. The state must fit into the heap, but the
+  /// format of Consul is longer, and has records that are not restored.
+  private static final int MAX_HEAPS = 4;
+
   private static final int GZIP_HEADER_BYTES = 10;
   private static final int BUFFER_BYTES = 1 << 16;
 
@@ -47,6 +52,11 @@ final class UploadedSnapshot implements AutoCloseable {
   /// @param spool directory for the temporary file
   /// @throws ApiException if the archive is invalid or damaged
   static UploadedSnapshot receive(InputStream in, Path spool) {
+    return receive(in, spool, MAX_HEAPS * Runtime.getRuntime().maxMemory());
+  }
+
+  /// @param limitBytes of the decompressed archive
+  static UploadedSnapshot receive(InputStream in, Path spool, long limitBytes) {
     Path file;
     try {
       Files.createDirectories(spool);
@@ -57,7 +67,7 @@ final class UploadedSnapshot implements AutoCloseable {
     }
     boolean good = false;
     try {
-      read(decompress(in), file);
+      read(decompress(in), file, limitBytes);
       good = true;
       return new UploadedSnapshot(file);
     } catch (IOException e) {
@@ -129,7 +139,8 @@ final class UploadedSnapshot implements AutoCloseable {
     }
   }
 
-  private static void read(InputStream tar, Path stateFile) throws IOException {
+  private static void read(InputStream tar, Path stateFile, long limitBytes) throws IOException {
+    long remainingBytes = limitBytes;
     Map<String, String> sums = new HashMap<>();
     Map<String, String> expected = new HashMap<>();
     for (Optional<Tar.Header> next = Tar.readHeader(tar);
@@ -139,6 +150,13 @@ final class UploadedSnapshot implements AutoCloseable {
       if (!header.isFile() || sums.containsKey(header.name())) {
         throw new IOException("unexpected file \"" + header.name() + "\" in snapshot");
       }
+      if (header.size() > remainingBytes) {
+        throw new IOException(
+            "it expands to more than "
+                + (limitBytes >> 20)
+                + " MB, which does not fit into the memory of this server (-Xmx)");
+      }
+      remainingBytes -= header.size();
       MessageDigest digest = SnapshotArchive.sha256();
       switch (header.name()) {
         case SnapshotArchive.META -> copySmall(tar, header, digest);
@@ -179,8 +197,9 @@ final class UploadedSnapshot implements AutoCloseable {
 
   /// Reads to the end, so that gzip's checksum is verified.
   private static void drain(InputStream in) throws IOException {
-    byte[] buffer = new byte[BUFFER_BYTES];
-    while (in.read(buffer) >= 0) {}
+    if (in.readNBytes(SMALL_FILE_BYTES + 1).length > SMALL_FILE_BYTES) {
+      throw new IOException("unexpected data after the end of the archive");
+    }
   }
 
   private static String copySmall(InputStream in, Tar.Header header, MessageDigest digest)

@@ -92,6 +92,26 @@ class SnapshotArchiveTest {
             + " for \"state.bin\"");
   }
 
+  @Test
+  void isRefusedWhenItExpandsBeyondTheLimit() throws IOException {
+    InputStream in = new ByteArrayInputStream(archive());
+    assertThatThrownBy(() -> UploadedSnapshot.receive(in, spool, STATE.length - 1))
+        .hasMessageContaining("it expands to more than");
+    assertThat(spooled()).isEmpty();
+  }
+
+  @Test
+  void isRefusedWhenItContinuesAfterItsEnd() throws IOException {
+    var padded = new ByteArrayOutputStream();
+    try (var gzip = new GZIPOutputStream(padded)) {
+      new GZIPInputStream(new ByteArrayInputStream(archive())).transferTo(gzip);
+      gzip.write(new byte[2 << 20]);
+    }
+    assertRefused(
+        padded.toByteArray(),
+        "failed to read snapshot file: unexpected data after the end of the archive");
+  }
+
   private void assertRefused(byte[] archive, String message) {
     assertThatThrownBy(() -> receive(archive)).isInstanceOf(ApiException.class).hasMessage(message);
   }
