@@ -37,7 +37,7 @@ public final class NameValidator {
   private NameValidator() {}
 
   /// @throws ApiException if the command would store an invalid name
-  static void require(Command command) {
+  public static void require(Command command) {
     for (Object row : rows(command)) {
       Optional<String> problem = problem(row);
       if (problem.isPresent()) {

@@ -13,6 +13,9 @@ import org.consulkv.runtime.Bytes;
 
 /// Lists or changes the keyrings of all members of a pool.
 final class PoolKeyring {
+  /// Members report a key of the wrong size, but a much longer one does not fit into the query.
+  private static final int MAX_KEY_LENGTH = 256;
+
   private PoolKeyring() {}
 
   /// The future does not fail; errors are in the report.
@@ -24,6 +27,10 @@ final class PoolKeyring {
             : Base64Error.of(request.key());
     if (fault.isPresent()) {
       String message = Base64Error.message(fault.getAsInt());
+      return CompletableFuture.completedFuture(KeyringReport.failed(wan, datacenter, message));
+    }
+    if (request.key().length() > MAX_KEY_LENGTH) {
+      String message = "key size must be 16, 24 or 32 bytes";
       return CompletableFuture.completedFuture(KeyringReport.failed(wan, datacenter, message));
     }
     return pool.keys(operation(request), request.relays())

@@ -1,17 +1,14 @@
 package org.consulkv.agent.local;
 
-import org.consulkv.config.definition.ServiceDefinition;
-import org.consulkv.checks.CheckSettings.Origin;
-import org.consulkv.state.catalog.Service;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
-import org.consulkv.base.text.FoldedName;
 import org.consulkv.checks.CheckDefinition;
+import org.consulkv.checks.CheckSettings.Origin;
+import org.consulkv.config.definition.ServiceDefinition;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;
 import org.consulkv.state.HeapSize;
+import org.consulkv.state.catalog.Service;
 
 /// Limits the memory of the services and checks that are registered through the API. They are saved
 /// and loaded at every start, so an agent could not recover from too many by itself.
@@ -69,10 +66,7 @@ final class RegistrationBudget {
       admittedBytes = bytes(state.services(), state.checks());
       long replaced =
           bytes(
-              services.stream()
-                  .flatMap(it -> state.service(it.id()).stream())
-                  .distinct()
-                  .toList(),
+              services.stream().flatMap(it -> state.service(it.id()).stream()).distinct().toList(),
               checks.stream().flatMap(it -> state.check(it.id()).stream()).distinct().toList());
       if (bytes > replaced && admittedBytes - replaced + bytes > limitBytes) {
         throw new ApiException(

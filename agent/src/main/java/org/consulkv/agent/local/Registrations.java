@@ -1,6 +1,5 @@
 package org.consulkv.agent.local;
 
-import java.util.stream.Stream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -9,6 +8,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.stream.Stream;
 import org.consulkv.agent.local.SavedJson.Heartbeat;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.checks.CheckDefinition;
@@ -68,7 +68,9 @@ public final class Registrations {
     this.state = state;
     this.runners = runners;
     this.settings = settings;
-    budget = new RegistrationBudget(state, Runtime.getRuntime().maxMemory() / 8, settings.outputMaxSize());
+    budget =
+        new RegistrationBudget(
+            state, Runtime.getRuntime().maxMemory() / 8, settings.outputMaxSize());
     files = directory.map(path -> new RegistrationFiles(path, state.node().name())).orElse(null);
     heartbeats = files == null ? null : new HeartbeatStore(files, clock, timers, blockingExecutor);
   }

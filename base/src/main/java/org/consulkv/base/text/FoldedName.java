@@ -14,6 +14,9 @@ public final class FoldedName implements Comparable<FoldedName> {
   /// Orders spellings by their identity, for sorted maps and sets that keep a spelling.
   public static final Comparator<String> ORDER = FoldedName::compare;
 
+  /// A name is copied into index keys, and must fit into the path of the request that deletes it.
+  private static final int MAX_LENGTH = 1024;
+
   private final String text;
 
   private FoldedName(String text) {
@@ -69,6 +72,9 @@ public final class FoldedName implements Comparable<FoldedName> {
   ///
   /// @param field the name of the field, as the user wrote it
   public static Optional<String> problem(String field, String spelling) {
+    if (spelling.length() > MAX_LENGTH) {
+      return Optional.of("Invalid " + field + ": longer than " + MAX_LENGTH + " characters");
+    }
     for (int i = 0; i < spelling.length(); ) {
       int point = spelling.codePointAt(i);
       if (Character.isISOControl(point) || isSurrogate(point)) {

@@ -90,4 +90,11 @@ class FoldedNameTest {
   private static void assertForAll(IntPredicate holds) {
     assertThat(IntStream.rangeClosed(0, Character.MAX_CODE_POINT).filter(holds.negate())).isEmpty();
   }
+
+  @Test
+  void limitsTheLengthOfNames() {
+    assertThat(FoldedName.problem("Node", "a".repeat(1024))).isEmpty();
+    assertThat(FoldedName.problem("Node", "a".repeat(1025)))
+        .contains("Invalid Node: longer than 1024 characters");
+  }
 }

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @see "Consul's documentation, HTTP API, Features, Filtering"
 final class FilterParser {
+  private static final int MAX_LENGTH = 256 * 1024;
   private static final int MAX_DEPTH = 200;
   private static final int MAX_COMPARISONS = 10_000;
 
@@ -39,6 +40,9 @@ final class FilterParser {
 
   /// @param ordered whether `<`, `<=`, `>` and `>=` are operators
   static Expression parse(String text, boolean ordered) {
+    if (text.length() > MAX_LENGTH) {
+      throw Filter.tooLarge("it has more than " + MAX_LENGTH + " characters");
+    }
     var parser = new FilterParser(text, ordered);
     Expression whole = parser.whole();
     if (whole == null) {

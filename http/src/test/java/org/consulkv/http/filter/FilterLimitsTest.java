@@ -30,7 +30,7 @@ class FilterLimitsTest {
   @ParameterizedTest
   @ValueSource(strings = {"Node == a or ", "Node == a and ", "not (Node != a) and "})
   void refusesMoreComparisonsThanItsLimit(String term) {
-    refusesAsTooLarge(term.repeat(100_000) + "Node == a");
+    refusesAsTooLarge(term.repeat(10_001) + "Node == a");
   }
 
   @ParameterizedTest
@@ -53,6 +53,11 @@ class FilterLimitsTest {
   @Test
   void refusesRegularExpressionsThatAreTooLargeTogether() {
     refusesAsTooLarge("Node matches `a{1,900}` or ".repeat(100) + "Node == a");
+  }
+
+  @Test
+  void refusesLongTexts() {
+    refusesAsTooLarge("Node == " + "a".repeat(300_000));
   }
 
   @Test

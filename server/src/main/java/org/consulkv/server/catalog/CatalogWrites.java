@@ -31,6 +31,9 @@ public final class CatalogWrites {
   ///
   /// @throws ApiException if the request is invalid or not permitted
   public CompletableFuture<Void> change(Authorizer caller, CatalogCommand request) {
+    if (request instanceof Register register) {
+      RegistrationValidator.requireBounded(register);
+    }
     return CommandProposer.untilOwnersHold(() -> propose(caller, request))
         .thenAccept(CatalogWrites::requireDone);
   }

@@ -8,6 +8,7 @@ import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;
+import org.consulkv.server.NameValidator;
 import org.consulkv.state.catalog.CatalogCommand.Deregister;
 import org.consulkv.state.catalog.CatalogCommand.Register;
 import org.consulkv.state.catalog.Check;
@@ -25,6 +26,16 @@ public final class RegistrationValidator {
 
   private RegistrationValidator() {}
 
+  /// Bounds the work of authorizing a registration, which looks up its names for each check.
+  ///
+  /// @throws ApiException if it has too many checks or an invalid name
+  static void requireBounded(Register request) {
+    if (request.checks().size() > Register.MAX_CHECKS) {
+      throw refused("Checks: a registration may have at most " + Register.MAX_CHECKS + " checks");
+    }
+    NameValidator.require(request);
+  }
+
   /// Returns the registration with default values.
   ///
   /// @throws ApiException if it is invalid
@@ -32,9 +43,6 @@ public final class RegistrationValidator {
     requireNode(request.node(), request.skipNodeUpdate());
     Optional<Service> service = request.service().flatMap(RegistrationValidator::service);
     service.ifPresent(it -> requireSameNode("service", it.node(), request.node()));
-    if (request.checks().size() > Register.MAX_CHECKS) {
-      throw refused("Checks: a registration may have at most " + Register.MAX_CHECKS + " checks");
-    }
     request.checks().forEach(check -> requireSameNode("check", check.node(), request.node()));
     request.checks().forEach(RegistrationValidator::requireCheckId);
     List<Check> checks = request.checks().stream().map(RegistrationValidator::withType).toList();
