@@ -38,9 +38,8 @@ public final class Lock extends ClientCommand {
           "shell",
           FlagKind.SWITCH,
           "true",
-          "Runs the program with the shell in SHELL, or /bin/sh. Only its first word is a"
-              + " command line; further arguments are passed unchanged. With -shell=false, runs it"
-              + " directly.");
+          "Runs the program with the shell in SHELL, or /bin/sh. Its arguments are quoted if they"
+              + " contain spaces or quotes. With -shell=false, runs it directly.");
   private final Flag timeout =
       flags.declare("timeout", FlagKind.DURATION, "0s", "Deprecated name of -try.");
   private final Flag limit =

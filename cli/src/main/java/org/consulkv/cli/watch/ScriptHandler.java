@@ -66,13 +66,15 @@ public final class ScriptHandler implements WatchHandler {
 
   /// Returns the command that passes a command line to the shell.
   ///
-  /// @param words a command line, and further arguments for it, which the shell does not interpret
+  /// @param words a command line and its continuation. A further word that the shell would split,
+  ///   drop or unquote is quoted; others, such as `|` or `$HOME`, are interpreted as in Consul
   /// @param environment its SHELL selects the shell; the default is `/bin/sh`
   public static List<String> shellCommand(List<String> words, Map<String, String> environment) {
     String shell = environment.getOrDefault("SHELL", "");
     var line = new StringBuilder(words.getFirst());
     for (String argument : words.subList(1, words.size())) {
-      line.append(" '").append(argument.replace("'", "'\\''")).append('\'');
+      boolean oneWord = argument.matches("[^\\s'\"]+");
+      line.append(' ').append(oneWord ? argument : "'" + argument.replace("'", "'\\''") + "'");
     }
     return List.of(shell.isEmpty() ? "/bin/sh" : shell, "-c", line.toString());
   }

@@ -48,9 +48,8 @@ public final class Watch extends ClientCommand {
           "shell",
           FlagKind.SWITCH,
           "true",
-          "Runs the program with the shell in SHELL, or /bin/sh. Only its first word is a"
-              + " command line; further arguments are passed unchanged. With -shell=false, runs it"
-              + " directly.");
+          "Runs the program with the shell in SHELL, or /bin/sh. Its arguments are quoted if they"
+              + " contain spaces or quotes. With -shell=false, runs it directly.");
   private final Flag state =
       flags.string("state", "The state of the checks to watch, for -type=checks.");
   private final Flag tag =

@@ -7,12 +7,13 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class ScriptHandlerTest {
-  private static final List<String> WORDS = List.of("cd / && echo", "$0", "it's; true", "");
+  private static final List<String> WORDS =
+      List.of("cd / && echo", "$0", "it's; true", "", "|", "cat");
 
   @Test
   void runsTheShellOfTheEnvironment() {
     assertThat(ScriptHandler.shellCommand(WORDS, Map.of("SHELL", "/usr/bin/zsh")))
-        .containsExactly("/usr/bin/zsh", "-c", "cd / && echo '$0' 'it'\\''s; true' ''");
+        .containsExactly("/usr/bin/zsh", "-c", "cd / && echo $0 'it'\\''s; true' '' | cat");
   }
 
   @Test
