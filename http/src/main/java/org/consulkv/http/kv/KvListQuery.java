@@ -2,6 +2,7 @@ package org.consulkv.http.kv;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.consulkv.http.read.ReadResult;
@@ -21,7 +22,6 @@ import org.consulkv.state.history.HistoryQueries;
 import org.consulkv.state.history.HistoryUnavailableException;
 import org.consulkv.state.history.VersionedScan;
 import org.consulkv.state.kv.Key;
-import org.consulkv.state.kv.KvDetails;
 import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.kv.KvQueries;
 import org.jspecify.annotations.Nullable;
@@ -123,15 +123,9 @@ record KvListQuery(
             entries.stream().map(entry -> nameOf(entry.key())).toList(),
             !options.prefix().encoded().isEmpty());
       }
-      return new KvPage.Entries(
-          entries.stream()
-              .map(entry ->
-                  new KvPage.Item(
-                      entry,
-                      options.details()
-                          ? KvQueries.details(snapshot, entry.key())
-                          : KvDetails.NONE))
-              .toList());
+      return options.details()
+          ? KvPage.Entries.withDetails(entries, snapshot)
+          : new KvPage.Entries(entries, Map.of());
     }
 
     /// The next result; for a folder, its first matching entry. Null at the end.

@@ -3,13 +3,17 @@ package org.consulkv.http.kv;
 import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.consulkv.http.Headers;
 import org.consulkv.http.json.Json;
 import org.consulkv.http.read.ResponseFormat;
+import org.consulkv.state.Snapshot;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvDetails;
 import org.consulkv.state.kv.KvEntry;
+import org.consulkv.state.kv.KvQueries;
 import org.jspecify.annotations.Nullable;
 
 /// The result of a [KvListQuery].
@@ -18,9 +22,19 @@ sealed interface KvPage {
 
   record Keys(List<Key> keys, boolean notFoundIfEmpty) implements KvPage {}
 
-  record Entries(List<Item> items) implements KvPage {}
-
-  record Item(KvEntry entry, KvDetails details) {}
+  /// @param details only of the keys that have some, so that a large export needs little memory
+  record Entries(List<KvEntry> entries, Map<Key, KvDetails> details) implements KvPage {
+    static Entries withDetails(List<KvEntry> entries, Snapshot snapshot) {
+      Map<Key, KvDetails> details = new HashMap<>();
+      for (KvEntry entry : entries) {
+        KvDetails found = KvQueries.details(snapshot, entry.key());
+        if (!found.equals(KvDetails.NONE)) {
+          details.put(entry.key(), found);
+        }
+      }
+      return new Entries(entries, details);
+    }
+  }
 
   /// @param next null for the last page
   record Format(@Nullable ListCursor next) implements ResponseFormat<KvPage> {
@@ -30,7 +44,7 @@ sealed interface KvPage {
         case Count _ -> 200;
         case Keys(var keys, boolean notFoundIfEmpty) ->
             keys.isEmpty() && notFoundIfEmpty ? 404 : 200;
-        case Entries(var items) -> items.isEmpty() ? 404 : 200;
+        case Entries(var entries, _) -> entries.isEmpty() ? 404 : 200;
       };
     }
 
@@ -44,8 +58,7 @@ sealed interface KvPage {
       return switch (page) {
         case Count _ -> 64;
         case Keys(var keys, _) -> keys.stream().mapToLong(KvFormats::keyBytes).sum();
-        case Entries(var items) ->
-            items.stream().map(Item::entry).mapToLong(KvFormats::entryBytes).sum();
+        case Entries(var entries, _) -> entries.stream().mapToLong(KvFormats::entryBytes).sum();
       };
     }
 
@@ -64,10 +77,10 @@ sealed interface KvPage {
           json.writeEndObject();
         }
         case Keys(var keys, _) -> KvJson.keys(json, keys);
-        case Entries(var items) -> {
+        case Entries(var entries, var details) -> {
           json.writeStartArray();
-          for (Item item : items) {
-            KvJson.entry(json, item.entry(), item.details());
+          for (KvEntry entry : entries) {
+            KvJson.entry(json, entry, details.getOrDefault(entry.key(), KvDetails.NONE));
           }
           json.writeEndArray();
         }

@@ -77,13 +77,8 @@ final class KvReads {
     @Override
     public Indexed<ReadResult<KvPage>> evaluate(Snapshot snapshot, WatchSet watches) {
       Indexed<Optional<KvEntry>> found = KvQueries.get(snapshot, watches, key);
-      List<KvPage.Item> items =
-          found.value().stream()
-              .map(entry -> new KvPage.Item(entry, KvQueries.details(snapshot, key)))
-              .toList();
-      return new Indexed<>(
-          found.index(),
-          new ReadResult<>(new KvPage.Entries(items), new KvPage.Format(null), pretty));
+      KvPage page = KvPage.Entries.withDetails(found.value().stream().toList(), snapshot);
+      return new Indexed<>(found.index(), new ReadResult<>(page, new KvPage.Format(null), pretty));
     }
   }
 
