@@ -1,5 +1,6 @@
 package org.consulkv.state.codec;
 
+import java.io.ByteArrayOutputStream;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.CodedInputStream;
@@ -18,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 /// Reads and writes protobuf messages without generated code. Fields with a default value are
 /// omitted.
 public final class ProtobufFields {
+  /// The encoder flushes its buffer unless a tag and a number fit into it.
+  private static final int SLACK_BYTES = 32;
+
   private ProtobufFields() {}
 
   /// Writes the fields of a message.
@@ -27,20 +31,28 @@ public final class ProtobufFields {
 
   /// Encodes a message.
   ///
-  /// @param sizeHint estimated size in bytes; if it is too small, the message is encoded again
+  /// @param sizeHint estimated size in bytes; if it is too small, the bytes are copied more often
   public static byte[] message(int sizeHint, Body body) {
-    int size = Math.max(sizeHint, 32);
-    while (true) {
-      byte[] buffer = new byte[size];
-      CodedOutputStream out = CodedOutputStream.newInstance(buffer);
-      try {
-        body.writeTo(out);
-        return Arrays.copyOf(buffer, out.getTotalBytesWritten());
-      } catch (CodedOutputStream.OutOfSpaceException e) {
-        size = Math.multiplyExact(size, 2);
-      } catch (IOException e) {
-        throw new UncheckedIOException("cannot encode a message", e);
-      }
+    var encoded = new Encoded();
+    CodedOutputStream out = CodedOutputStream.newInstance(encoded, sizeHint + SLACK_BYTES);
+    try {
+      body.writeTo(out);
+      out.flush();
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot encode a message", e);
+    }
+    return encoded.bytes();
+  }
+
+  /// Collects a message. One that fits into the encoder's buffer arrives at once and is copied only
+  /// then.
+  private static final class Encoded extends ByteArrayOutputStream {
+    Encoded() {
+      super(0);
+    }
+
+    byte[] bytes() {
+      return count == buf.length ? buf : toByteArray();
     }
   }
 

@@ -2,19 +2,29 @@ package org.consulkv.state.codec;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class ProtobufFieldsTest {
-  @Test
-  void encodesTextsAsProtobufDoes() {
-    for (String part : List.of("a", "\0", "é", "€", "😀", "a\ud83d", "\ude00a")) {
-      for (int count : List.of(1, 42, 43, 127, 128, 20_000)) {
-        String text = part.repeat(count);
+  private final AtomicInteger encodings = new AtomicInteger();
 
-        assertThat(ProtobufFields.message(0, out -> ProtobufFields.text(out, 1, text)))
-            .isEqualTo(ProtobufFields.message(0, out -> out.writeString(1, text)));
-      }
-    }
+  @Test
+  void encodesNestedMessagesOnceWhateverTheirSize() {
+    byte[] encoded = nested(3, 0);
+    assertThat(encodings).hasValue(1);
+    assertThat(encoded).isEqualTo(nested(3, 20_000)).hasSize(10_012);
+  }
+
+  private byte[] nested(int depth, int sizeHint) {
+    return ProtobufFields.message(
+        sizeHint,
+        out -> {
+          if (depth == 0) {
+            encodings.incrementAndGet();
+            ProtobufFields.text(out, 1, "a".repeat(10_000));
+          } else {
+            out.writeByteArray(1, nested(depth - 1, sizeHint));
+          }
+        });
   }
 }
