@@ -125,4 +125,11 @@ class RemoteTokensTest {
     assertThat(allows(tokens, Access.WRITE)).isFalse();
     assertThat(allows(tokens, Access.WRITE)).isTrue();
   }
+
+  @Test
+  void neitherKeepsNorAsksAboutVeryLongSecrets() {
+    RemoteTokens tokens = tokens("extend-cache");
+    assertThat(tokens.refresh("t".repeat(2000))).isEmpty();
+    assertThat(asked).isZero();
+  }
 }

@@ -2,6 +2,7 @@ package org.consulkv.agent.acl;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -49,6 +50,9 @@ public final class RemoteTokens implements TokenSource {
   private final String downPolicy;
   private final long ttlNanos;
 
+  /// At least the memory of the known rules: replaced answers count until the next eviction.
+  private long answeredBytes;
+
   private final Map<String, Known> known =
       new LinkedHashMap<>(16, 0.75f, true) {
         @Override
@@ -77,6 +81,12 @@ public final class RemoteTokens implements TokenSource {
 
     private long failedNanos;
     private @Nullable CompletableFuture<Void> asking;
+
+    long memoryBytes() {
+      return answer == null
+          ? 0
+          : answer.token().map(it -> it.authorizer().memoryBytes()).orElse(0L);
+    }
   }
 
   /// @param servers asks any server
@@ -164,6 +174,9 @@ public final class RemoteTokens implements TokenSource {
 
   @Override
   public Optional<CompletableFuture<Void>> refresh(String secret) {
+    if (secret.length() > AclResolver.MAX_SECRET_LENGTH) {
+      return Optional.empty(); // anybody can send secrets, and each would be kept
+    }
     Known token;
     CompletableFuture<Void> done = new CompletableFuture<>();
     synchronized (this) {
@@ -199,6 +212,24 @@ public final class RemoteTokens implements TokenSource {
     } else {
       token.answer = answer;
       token.answeredNanos = clock.getAsLong();
+    }
+    answeredBytes += token.memoryBytes();
+    if (answeredBytes > AclResolver.KEPT_RULES_BYTES) {
+      evictRules(token);
+    }
+  }
+
+  /// Removes the least recently used tokens until the rules of the others fill at most half of
+  /// their memory.
+  private void evictRules(Known needed) {
+    answeredBytes = known.values().stream().mapToLong(Known::memoryBytes).sum();
+    Iterator<Known> eldest = known.values().iterator();
+    while (answeredBytes > AclResolver.KEPT_RULES_BYTES / 2 && eldest.hasNext()) {
+      Known token = eldest.next();
+      if (!token.equals(needed) && token.asking == null) {
+        answeredBytes -= token.memoryBytes();
+        eldest.remove();
+      }
     }
   }
 

@@ -4,15 +4,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.consulkv.agent.metrics.Metrics;
 import org.consulkv.agent.metrics.Metrics.Counter;
 
 /// Counts catalog requests by service and tags, with the names of Consul's metrics. Above a limit,
-/// new services are counted together, without labels.
+/// new services are counted together, without labels; so are those with very long names or tags.
 ///
 /// Threading: thread-safe.
 final class ServiceCounters {
   static final int MAX_COUNTERS = 2_000;
+  private static final int MAX_LABEL_LENGTH = 256;
 
   private final Metrics metrics;
   private final Map<String, Counter> byService = new ConcurrentHashMap<>();
@@ -50,7 +52,8 @@ final class ServiceCounters {
   }
 
   private <K> Counter add(Map<K, Counter> known, K key, String metric, String... labels) {
-    if (counters.get() >= MAX_COUNTERS) {
+    if (counters.get() >= MAX_COUNTERS
+        || Stream.of(labels).anyMatch(label -> label.length() > MAX_LABEL_LENGTH)) {
       return metrics.counter(metric);
     }
     return known.computeIfAbsent(

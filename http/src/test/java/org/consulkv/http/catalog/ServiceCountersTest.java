@@ -38,6 +38,17 @@ class ServiceCountersTest {
         .contains("consul.catalog.service.query{} 5", "consul.catalog.service.query-tag{} 5");
   }
 
+  @Test
+  void keepsNoLongLabels() {
+    counters.count("s".repeat(257), List.of());
+    counters.count("web", List.of("t".repeat(257)));
+    assertThat(counts())
+        .containsExactlyInAnyOrder(
+            "consul.catalog.service.query{} 1",
+            "consul.catalog.service.query{service=web} 1",
+            "consul.catalog.service.query-tag{} 1");
+  }
+
   private List<String> counts() {
     return metrics.dump().counters().stream().map(ServiceCountersTest::text).toList();
   }

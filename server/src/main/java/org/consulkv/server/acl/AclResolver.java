@@ -1,12 +1,14 @@
 package org.consulkv.server.acl;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.consulkv.runtime.Clock;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;
@@ -34,8 +36,16 @@ public final class AclResolver {
   /// The error message for a token that does not exist.
   public static final String NOT_FOUND = "ACL not found";
 
-  /// Sets of rules that are kept compiled. More than that are rare, and only cost time.
-  private static final int MOST_AUTHORIZERS = 10_000;
+  /// Memory of the parsed and compiled rules that are kept. More are rare, and only cost time.
+  public static final long KEPT_RULES_BYTES = Runtime.getRuntime().maxMemory() / 16;
+
+  /// The longest secret that is looked up on other agents.
+  public static final int MAX_SECRET_LENGTH = 1_024;
+
+  /// Limits for one token with its roles, because its rules are compiled during a request.
+  private static final int MAX_RULES = 100_000;
+
+  private static final int MAX_POLICY_CHARS = 8 << 20;
 
   private static final ResolvedToken UNRESTRICTED =
       new ResolvedToken(Optional.empty(), Authorizer.UNRESTRICTED, WatchSet.NONE);
@@ -59,10 +69,10 @@ public final class AclResolver {
   }
 
   /// What was parsed and compiled of one version of the policies.
-  private record Compiled(Map<AclId, List<Rule>> policies, Map<Set<Rule>, Authorizer> authorizers) {
-    Compiled() {
-      this(new ConcurrentHashMap<>(), new ConcurrentHashMap<>());
-    }
+  private static final class Compiled {
+    private final Map<AclId, List<Rule>> policies = new ConcurrentHashMap<>();
+    private final Map<Set<Rule>, Authorizer> authorizers = new ConcurrentHashMap<>();
+    private final AtomicLong bytes = new AtomicLong();
   }
 
   /// The results for one version of the tables: at most one for each token that exists.
@@ -121,6 +131,12 @@ public final class AclResolver {
     Results kept = resultsOf(snapshot);
     ResolvedToken resolved = kept.bySecret.get(asked);
     if (resolved == null) {
+      // Not for unknown secrets, with which anybody could cause rules to be compiled again.
+      if (kept.compiled.bytes.get() > KEPT_RULES_BYTES
+          && AclQueries.tokenBySecret(snapshot, WatchSet.NONE, asked).value().isPresent()) {
+        results = new Results(0, "", "", "", new Compiled());
+        kept = resultsOf(snapshot);
+      }
       Runnable ended = observer.started(Operation.RESOLVE_TOKEN);
       try {
         resolved = compute(snapshot, kept.compiled, asked);
@@ -200,37 +216,64 @@ public final class AclResolver {
     }
     List<Rule> rules = new ArrayList<>();
     token.ifPresent(found -> {
-      rules.addAll(RuleParser.parseLegacy(found.legacyRules()));
-      add(snapshot, watches, compiled, found.grants(), rules);
+      List<Grants> grants = new ArrayList<>(List.of(found.grants()));
       AclQueries.linkedRoles(snapshot, watches, found.roles())
-          .forEach(role -> add(snapshot, watches, compiled, role.grants(), rules));
+          .forEach(role -> grants.add(role.grants()));
+      rules.addAll(RuleParser.parseLegacy(found.legacyRules()));
+      addPolicies(snapshot, watches, compiled, grants, rules);
+      grants.forEach(each -> addIdentities(each, rules));
     });
-    if (compiled.authorizers.size() >= MOST_AUTHORIZERS) {
-      compiled.authorizers.clear();
-    }
     Authorizer authorizer =
         compiled.authorizers.computeIfAbsent(
-            Authorizer.merge(rules), merged -> Authorizer.of(merged, settings.allowByDefault()));
+            Authorizer.merge(rules),
+            merged -> {
+              Authorizer created = Authorizer.of(merged, settings.allowByDefault());
+              compiled.bytes.addAndGet(created.memoryBytes());
+              return created;
+            });
     return new ResolvedToken(token, authorizer, watches)
         .unchangedSince(token.map(found -> AclQueries.lastChange(snapshot, found)).orElse(0L));
   }
 
-  private void add(
-      Snapshot snapshot, WatchSet watches, Compiled compiled, Grants grants, List<Rule> rules) {
-    for (Policy policy : AclQueries.linkedPolicies(snapshot, watches, grants.policies())) {
-      if (isHere(policy.datacenters())) {
-        rules.addAll(compiled.policies.computeIfAbsent(policy.id(), _ -> parse(policy)));
+  private void addPolicies(
+      Snapshot snapshot, WatchSet watches, Compiled compiled, List<Grants> all, List<Rule> rules) {
+    Set<AclId> added = new HashSet<>();
+    long chars = 0;
+    for (Grants grants : all) {
+      for (Policy policy : AclQueries.linkedPolicies(snapshot, watches, grants.policies())) {
+        if (isHere(policy.datacenters()) && added.add(policy.id())) {
+          chars += policy.rules().length();
+          if (chars > MAX_POLICY_CHARS) {
+            throw tooLarge(MAX_POLICY_CHARS + " characters of policies");
+          }
+          add(compiled.policies.computeIfAbsent(policy.id(), _ -> parse(policy, compiled)), rules);
+        }
       }
     }
+  }
+
+  private void addIdentities(Grants grants, List<Rule> rules) {
     grants.services().stream()
         .filter(service -> isHere(service.datacenters()))
-        .forEach(service -> rules.addAll(IdentityRules.service(service.name())));
+        .forEach(service -> add(IdentityRules.service(service.name()), rules));
     grants.nodes().stream()
         .filter(node -> isHere(List.of(node.datacenter())))
-        .forEach(node -> rules.addAll(IdentityRules.node(node.name())));
+        .forEach(node -> add(IdentityRules.node(node.name()), rules));
     grants.templates().stream()
         .filter(template -> isHere(template.datacenters()))
-        .forEach(template -> rules.addAll(IdentityRules.template(template)));
+        .forEach(template -> add(IdentityRules.template(template), rules));
+  }
+
+  private static void add(List<Rule> more, List<Rule> rules) {
+    rules.addAll(more);
+    if (rules.size() > MAX_RULES) {
+      throw tooLarge(MAX_RULES + " rules");
+    }
+  }
+
+  private static ApiException tooLarge(String limit) {
+    return new ApiException(
+        ErrorKind.REFUSED, "the token cannot be used: with its roles it has more than " + limit);
   }
 
   private boolean isHere(List<String> datacenters) {
@@ -239,9 +282,11 @@ public final class AclResolver {
 
   /// Rules were checked when they were written. Should this release not understand what another one
   /// accepted, requests are refused, because a rule that is ignored may be one that denies.
-  private static List<Rule> parse(Policy policy) {
+  private static List<Rule> parse(Policy policy, Compiled compiled) {
     try {
-      return RuleParser.parse(policy.rules());
+      List<Rule> rules = RuleParser.parse(policy.rules());
+      compiled.bytes.addAndGet(rules.stream().mapToLong(Rule::memoryBytes).sum() / 2);
+      return rules;
     } catch (ApiException e) {
       throw new ApiException(
           ErrorKind.REFUSED, "policy \"" + policy.name() + "\": " + e.getMessage(), e);

@@ -88,6 +88,11 @@ public final class Authorizer {
     return rules;
   }
 
+  /// The approximate memory of the rules.
+  public long memoryBytes() {
+    return rules.stream().mapToLong(Rule::memoryBytes).sum();
+  }
+
   public boolean allowsByDefault() {
     return allowByDefault;
   }

@@ -28,6 +28,8 @@ final class GrantsValidator {
   static final Pattern IDENTITY = Pattern.compile("[a-z0-9]([a-z0-9_-]{0,254}[a-z0-9])?");
   private static final String ALLOWED = "Only alphanumeric characters, '-' and '_' are allowed";
 
+  private static final int MAX_ELEMENTS = 2_048;
+
   private final Snapshot snapshot;
   private final String owner;
   private final boolean local;
@@ -42,6 +44,10 @@ final class GrantsValidator {
 
   /// @throws ApiException if a policy does not exist or an identity is malformed
   Grants validate(NewGrants asked) {
+    requireFew("Policies", asked.policies());
+    requireFew("ServiceIdentities", asked.services());
+    requireFew("NodeIdentities", asked.nodes());
+    requireFew("TemplatedPolicies", asked.templates());
     List<AclId> policies =
         resolve(
             asked.policies(),
@@ -59,11 +65,20 @@ final class GrantsValidator {
 
   /// @throws ApiException if a role does not exist
   List<AclId> roles(List<Link> links) {
+    requireFew("Roles", links);
     return resolve(
         links,
         "role",
         id -> AclQueries.role(snapshot, WatchSet.NONE, id).value().map(Role::id),
         name -> AclQueries.role(snapshot, WatchSet.NONE, name).value().map(Role::id));
+  }
+
+  private void requireFew(String field, List<?> elements) {
+    if (elements.size() > MAX_ELEMENTS) {
+      throw new ApiException(
+          ErrorKind.BAD_REQUEST,
+          "Invalid " + field + ": a " + owner + " may have at most " + MAX_ELEMENTS);
+    }
   }
 
   private static List<AclId> resolve(
@@ -92,21 +107,23 @@ final class GrantsValidator {
 
   /// One identity for each service, in the order of the names: valid wherever one of them is.
   private List<ServiceIdentity> merge(List<ServiceIdentity> services) {
-    Map<String, List<String>> byName = new TreeMap<>();
+    Map<String, List<ServiceIdentity>> byName = new TreeMap<>();
     for (ServiceIdentity service : services) {
       check(service);
-      byName.merge(
-          service.name(),
-          service.datacenters(),
-          (a, b) -> {
-            TreeSet<String> both = new TreeSet<>(a);
-            both.addAll(b);
-            return a.isEmpty() || b.isEmpty() ? List.of() : List.copyOf(both);
-          });
+      byName.computeIfAbsent(service.name(), _ -> new ArrayList<>()).add(service);
     }
-    return byName.entrySet().stream()
-        .map(entry -> new ServiceIdentity(entry.getKey(), entry.getValue()))
-        .toList();
+    return byName.values().stream().map(GrantsValidator::union).toList();
+  }
+
+  private static ServiceIdentity union(List<ServiceIdentity> same) {
+    if (same.size() == 1) {
+      return same.getFirst();
+    }
+    TreeSet<String> datacenters = new TreeSet<>();
+    if (same.stream().noneMatch(identity -> identity.datacenters().isEmpty())) {
+      same.forEach(identity -> datacenters.addAll(identity.datacenters()));
+    }
+    return new ServiceIdentity(same.getFirst().name(), List.copyOf(datacenters));
   }
 
   private void check(ServiceIdentity service) {

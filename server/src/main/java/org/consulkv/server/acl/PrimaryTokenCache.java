@@ -41,7 +41,6 @@ public final class PrimaryTokenCache implements AutoCloseable {
   /// Anybody can send secrets, so those that are not known to exist have lower limits.
   static final int MAX_UNCONFIRMED = 4_096;
 
-  private static final int MAX_SECRET_LENGTH = 1_024;
   private static final Authorizer NOTHING = Authorizer.of(List.of(), false);
 
   private final PrimaryDatacenter primary;
@@ -113,7 +112,7 @@ public final class PrimaryTokenCache implements AutoCloseable {
   private boolean hasRoomFor(String secret) {
     return entries.size() < MAX_TOKENS
         && unconfirmed.size() < MAX_UNCONFIRMED
-        && secret.length() <= MAX_SECRET_LENGTH;
+        && secret.length() <= AclResolver.MAX_SECRET_LENGTH;
   }
 
   private CompletableFuture<Void> fetch(String secret, Entry entry) {

@@ -18,6 +18,11 @@ public record Rule(Resource resource, String name, boolean prefix, Access access
     return new Rule(resource, name, true, access);
   }
 
+  /// The approximate memory of the rule in an [Authorizer].
+  long memoryBytes() {
+    return 200 + 3L * name.length();
+  }
+
   /// The same rule without what it grants: rules with equal targets are merged.
   Rule target() {
     return new Rule(resource, name, prefix, Access.DENY);

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.consulkv.base.text.FoldedName;
 import org.consulkv.runtime.Timers;
 import org.consulkv.runtime.Timers.Scheduled;
 import org.consulkv.server.ApiException;
@@ -53,6 +54,11 @@ public final class CoordinateBatcher implements AutoCloseable {
     if (!coordinate.coordinate().isValid()) {
       throw new ApiException(ErrorKind.REFUSED, "incompatible coordinate");
     }
+    FoldedName.problem("Node", coordinate.node())
+        .or(() -> FoldedName.problem("Segment", coordinate.segment()))
+        .ifPresent(problem -> {
+          throw new ApiException(ErrorKind.BAD_REQUEST, problem);
+        });
     if (closed || waiting.size() >= BATCH * BATCHES) {
       return;
     }

@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.UUID;
+import org.consulkv.runtime.Bytes;
 import org.consulkv.runtime.Clock;
 import org.consulkv.state.kv.Key;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 public final class LockDelays {
   /// Longer delays are reported as given, but shortened to this.
   private static final Duration MAX_DELAY = Duration.ofSeconds(60);
+
+  private static final int MAX_KEY_BYTES = 128;
 
   private final Clock clock;
   private final int limit;
@@ -53,11 +57,12 @@ public final class LockDelays {
   }
 
   /// Starts the delay of a key whose session was invalidated.
-  public synchronized void start(Key key, Duration delay) {
+  public synchronized void start(Key locked, Duration delay) {
     if (delay.isZero() || delay.isNegative()) {
       return;
     }
     removeDue();
+    Key key = shortened(locked);
     Duration effective = delay.compareTo(MAX_DELAY) > 0 ? MAX_DELAY : delay;
     Delay added = new Delay(key, key, clock.nanos() + effective.toNanos());
     Delay shared = covering(key);
@@ -75,7 +80,18 @@ public final class LockDelays {
   /// Whether the key cannot be locked now.
   public synchronized boolean isActive(Key key) {
     removeDue();
-    return covering(key) != null;
+    return !byEnd.isEmpty() && covering(shortened(key)) != null;
+  }
+
+  /// Replaces the end of a long key by a hash. A delay outlasts its key, whose memory is then no
+  /// longer counted.
+  private static Key shortened(Key key) {
+    Bytes whole = key.encoded();
+    if (whole.length() <= MAX_KEY_BYTES) {
+      return key;
+    }
+    Bytes hash = Bytes.utf8(UUID.nameUUIDFromBytes(whole.shared()).toString());
+    return new Key(whole.slice(0, MAX_KEY_BYTES).concat(hash));
   }
 
   /// Ends all delays.

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.consulkv.server.ApiException;
@@ -278,5 +279,24 @@ class AclResolverTest {
         token.expirationTime(),
         0,
         0);
+  }
+
+  @Test
+  void refusesATokenWithTooManyRules() {
+    String rules = "service \"a\" { policy = \"read\" }\n".repeat(30_000);
+    Token one = server.token("p", rules);
+    server.token("q", rules);
+    assertThat(server.allows(one, Access.READ, "a")).isFalse();
+    Token both = server.writes.createToken(NewToken.of("", AclServer.policies("p", "q"))).join();
+    assertThatThrownBy(() -> server.allows(both, Access.READ, "a"))
+        .hasMessageContaining("more than 100000 rules");
+  }
+
+  @Test
+  void refusesATokenWithTooManyLinks() {
+    server.token("p", READ);
+    var links = AclServer.policies(Collections.nCopies(2049, "p").toArray(String[]::new));
+    assertThatThrownBy(() -> server.writes.createToken(NewToken.of("", links)).join())
+        .hasMessageContaining("Invalid Policies: a token may have at most 2048");
   }
 }

@@ -47,6 +47,12 @@ class CoordinateBatcherTest {
   }
 
   @Test
+  void refusesLongNames() {
+    assertThatThrownBy(() -> coordinates.update(at("n".repeat(2000), 0.1)))
+        .hasMessageStartingWith("Invalid Node");
+  }
+
+  @Test
   void refusesInvalidCoordinates() {
     var flat = new NodeCoordinate("node1", "", new Coordinate(List.of(0.1), 1, 0, 0));
     assertThatThrownBy(() -> coordinates.update(flat)).isInstanceOf(ApiException.class);

@@ -58,4 +58,12 @@ class LockDelaysTest {
     time.advance(Duration.ofSeconds(1));
     assertThat(delays.isActive(Key.of("many/50"))).isFalse();
   }
+
+  @Test
+  void distinguishLongKeysWithTheSameBeginning() {
+    String start = "a".repeat(100_000);
+    delays.start(Key.of(start + "1"), Duration.ofSeconds(15));
+    assertThat(delays.isActive(Key.of(start + "1"))).isTrue();
+    assertThat(delays.isActive(Key.of(start + "2"))).isFalse();
+  }
 }
