@@ -2,14 +2,15 @@ package org.consulkv.gossip.net;
 
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.ScheduledFuture;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.consulkv.base.time.Durations;
 import org.consulkv.gossip.coordinate.Coordinate;
-import org.consulkv.gossip.net.PoolConfig.MemberAdmission;
 import org.consulkv.gossip.serf.Member;
 import org.consulkv.gossip.serf.PoolEvent;
 import org.consulkv.gossip.serf.QueryListener;
@@ -19,8 +20,7 @@ import org.consulkv.gossip.serf.SerfEffect;
 import org.consulkv.gossip.serf.SerfInput;
 import org.consulkv.gossip.serf.SerfStats;
 import org.consulkv.gossip.swim.Address;
-import org.consulkv.gossip.swim.NodeRecord;
-import org.consulkv.gossip.swim.NodeState;
+import org.consulkv.gossip.swim.Node;
 import org.consulkv.gossip.swim.SwimMessage;
 import org.consulkv.gossip.swim.SwimMetrics;
 import org.consulkv.gossip.wire.StreamMessage;
@@ -44,10 +44,14 @@ import org.slf4j.LoggerFactory;
 final class GossipLoop {
   private static final Logger LOG = LoggerFactory.getLogger(GossipLoop.class);
 
+  /// The minimum time between two errors in the log about conflicts.
+  private static final int LOG_INTERVAL_SECONDS = 10;
+
   private final EventLoop loop;
   private final Serf serf;
   private final String name;
-  private final MemberAdmission admission;
+  private final JoinCheck joinCheck;
+  private final Duration pingTimeout;
   private final Clock clock;
   private final MessageCodec codec;
   private final PoolListener listener;
@@ -60,6 +64,7 @@ final class GossipLoop {
   private @Nullable ScheduledFuture<?> wake;
   private long wakeAtNanos = Long.MAX_VALUE;
   private long lastHandle;
+  private boolean loggedConflict;
   private long publishedChanges = -1;
   private volatile List<Member> members = List.of();
   private volatile Coordinate coordinate = Coordinate.ORIGIN;
@@ -76,7 +81,8 @@ final class GossipLoop {
     this.loop = loop;
     this.serf = serf;
     name = config.name();
-    admission = config.admission();
+    joinCheck = new JoinCheck(config.admission(), this::answers);
+    pingTimeout = Durations.multiply(config.serf().swim().probeTimeout(), 2);
     this.clock = clock;
     this.codec = codec;
     this.listener = listener;
@@ -204,7 +210,36 @@ final class GossipLoop {
         }
       }
       case SerfEffect.LeftPool _ -> left.complete(true);
+      case SerfEffect.Conflict(var known, var other) -> logConflict(known, other);
     }
+  }
+
+  private void logConflict(Node known, Node other) {
+    if (!loggedConflict) {
+      loggedConflict = true;
+      loop.schedule(() -> loggedConflict = false, LOG_INTERVAL_SECONDS, TimeUnit.SECONDS);
+      LOG.error(
+          "memberlist: Ignoring a member with the {} of another one: member={} address={} known={}"
+              + " known_address={}",
+          known.name().equals(other.name()) ? "node name" : "node ID",
+          other.name(),
+          other.address(),
+          known.name(),
+          known.address());
+    }
+  }
+
+  /// Pings a member over TCP.
+  private CompletableFuture<Boolean> answers(Node node) {
+    if (exchanges == null || node.name().equals(name)) {
+      return CompletableFuture.completedFuture(true);
+    }
+    return exchanges
+        .exchange(
+            node.address(),
+            new Probe(new SwimMessage.Ping(0, node.name(), null, name)),
+            pingTimeout)
+        .handle((answer, _) -> answer instanceof ProbeAnswer);
   }
 
   private Optional<QueryListener> query(long handle) {
@@ -240,19 +275,25 @@ final class GossipLoop {
     long startNanos = clock.nanos();
     return exchanges
         .exchange(with, state(join))
-        .thenAccept(answer -> {
+        .thenCompose(answer -> {
           metrics.duration(SwimMetrics.TimerName.PUSH_PULL, clock.nanos() - startNanos);
-          switch (answer) {
-            case State(_, var nodes, var delegateState) -> {
-              refusalReason(nodes)
-                  .ifPresent(reason -> {
-                    throw new IllegalStateException(reason);
-                  });
-              step(new SerfInput.StateReceived(nodes, delegateState, ignoreOld));
-            }
+          return switch (answer) {
+            case State other -> merge(other, join, ignoreOld);
             case Refused(var reason) -> throw new IllegalStateException(reason);
             default -> throw new IllegalStateException("unexpected type of answer");
+          };
+        });
+  }
+
+  /// Merges the state of another member. The future fails with the reason if it is refused.
+  private CompletableFuture<Void> merge(State other, boolean join, boolean ignoreOld) {
+    return joinCheck
+        .refusalReason(serf.state(), other.nodes(), join)
+        .thenAccept(refusal -> {
+          if (refusal.isPresent()) {
+            throw new IllegalStateException(refusal.get());
           }
+          step(new SerfInput.StateReceived(other.nodes(), other.delegateState(), ignoreOld));
         });
   }
 
@@ -270,14 +311,15 @@ final class GossipLoop {
   Optional<StreamMessage> answer(Address from, StreamMessage message) {
     metrics.count(SwimMetrics.CounterName.TCP_ACCEPT, 1);
     return switch (message) {
-      case State(_, var nodes, var delegateState) -> {
+      case State other -> {
         State own = state(false);
         // The other member rejects this one's state for the same reason, and reports it to its
         // operator.
-        refusalReason(nodes)
-            .ifPresentOrElse(
-                reason -> LOG.warn("memberlist: Failed push/pull merge: {} from={}", reason, from),
-                () -> step(new SerfInput.StateReceived(nodes, delegateState, false)));
+        merge(other, other.join(), false)
+            .exceptionally(e -> {
+              LOG.warn("memberlist: Failed push/pull merge: {} from={}", reason(e), from);
+              return null;
+            });
         yield Optional.of(own);
       }
       case Probe(var ping) ->
@@ -290,13 +332,6 @@ final class GossipLoop {
       }
       case ProbeAnswer _, Refused _ -> Optional.empty();
     };
-  }
-
-  private Optional<String> refusalReason(List<NodeRecord> nodes) {
-    return nodes.stream()
-        .filter(record -> record.state() == NodeState.ALIVE)
-        .flatMap(record -> admission.refusalReason(record.node()).stream())
-        .findFirst();
   }
 
   void query(String query, Bytes payload, QueryOptions options, QueryListener listener) {

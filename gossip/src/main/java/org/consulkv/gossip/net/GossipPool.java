@@ -46,6 +46,10 @@ import org.jspecify.annotations.Nullable;
 /// Threading: thread-safe. All work is done on one event loop that belongs to the pool.
 @SuppressWarnings("FutureReturnValueIgnored") // Failed steps are logged by the loop.
 public final class GossipPool implements AutoCloseable {
+  /// One member for 16 kB of heap; 8,192 for 128 MB.
+  private static final int MAX_MEMBERS =
+      Math.clamp(Runtime.getRuntime().maxMemory() >> 14, Swim.Dependencies.MIN_MEMBERS, 65_536);
+
   private final PoolConfig config;
   private final EventLoopGroup group;
   private final EventLoop eventLoop;
@@ -107,6 +111,8 @@ public final class GossipPool implements AutoCloseable {
               Delegate.NONE,
               SwimCodec::size,
               node -> config.admission().refusalReason(node).isEmpty(),
+              config.admission()::id,
+              MAX_MEMBERS,
               metrics);
       Serf serf = new Serf(config.serf(), self, keyring, dependencies, randomSource);
       GossipLoop loop = new GossipLoop(eventLoop, serf, config, clock, codec, listener, snapshot);
@@ -188,7 +194,7 @@ public final class GossipPool implements AutoCloseable {
     return loop.left().thenAccept(_ -> {});
   }
 
-  /// Declares a failed member to have left.
+  /// Declares a failed member to have left, also one that only other members know.
   ///
   /// @param prune whether to remove it from the list at once
   public void forceLeave(String name, boolean prune) {

@@ -78,8 +78,8 @@ final class MessageCodec {
     StreamCodec.requireEncryption(firstBytes, keyring.keys(), encryption.verifyIncoming());
   }
 
-  StreamMessage decodeStream(Bytes bytes) throws MalformedException {
-    return StreamCodec.decode(bytes, keyring.keys(), encryption.verifyIncoming());
+  StreamMessage decodeStream(Bytes bytes, int limit) throws MalformedException {
+    return StreamCodec.decode(bytes, keyring.keys(), encryption.verifyIncoming(), limit);
   }
 
   private Bytes nonce() {

@@ -124,5 +124,10 @@ public record PoolConfig(
     /// Returns why the member may not belong to the pool; empty if it may. A state exchange with a
     /// pool that has such a member fails for this reason.
     Optional<String> refusalReason(Node node);
+
+    /// Returns the id that only one living member may have; empty if the member has none.
+    default String id(Node node) {
+      return "";
+    }
   }
 }

@@ -208,7 +208,7 @@ final class StreamExchanges {
           codec.requireEncryption(piece);
         }
         if (assembler.add(piece)) {
-          StreamMessage message = codec.decodeStream(assembler.message());
+          StreamMessage message = codec.decodeStream(assembler.message(), LIMIT_BYTES);
           finish();
           complete(context, message);
         } else if (memory != null) {

@@ -10,6 +10,9 @@ import org.consulkv.runtime.Bytes;
 ///
 /// @param keys 16, 24 or 32 bytes each; an empty list disables encryption
 public record Keyring(List<Bytes> keys) {
+  /// Every key is tried on every packet that cannot be decrypted.
+  private static final int MAX_KEYS = 64;
+
   public static final Keyring NONE = new Keyring(List.of());
 
   /// The keyring does not allow the change; the message is for the operator.
@@ -56,9 +59,12 @@ public record Keyring(List<Bytes> keys) {
   }
 
   /// Adds a key that only decrypts, until [#use] makes it the primary key.
-  Keyring install(Bytes key) {
+  Keyring install(Bytes key) throws Refused {
     if (keys.contains(key)) {
       return this;
+    }
+    if (keys.size() >= MAX_KEYS) {
+      throw new Refused("The keyring already has " + MAX_KEYS + " keys; remove one first");
     }
     List<Bytes> more = new ArrayList<>(keys);
     more.add(key);

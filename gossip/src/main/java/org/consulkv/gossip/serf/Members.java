@@ -2,6 +2,7 @@ package org.consulkv.gossip.serf;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -29,13 +30,16 @@ final class Members {
 
   private final SerfContext context;
   private final LamportClock clock;
+  private final int maxMembers;
   private final Consumer<String> onReaped;
   private final Map<String, Entry> byName = new LinkedHashMap<>();
   private final Map<String, EarlyIntent> earlyIntents = new HashMap<>();
   private long changes;
 
+  /// @param maxMembers beyond this number, the member that has been gone longest is removed
   /// @param onReaped called with the name of each member that is removed
-  Members(SerfContext context, LamportClock clock, Consumer<String> onReaped) {
+  Members(SerfContext context, LamportClock clock, int maxMembers, Consumer<String> onReaped) {
+    this.maxMembers = maxMembers;
     this.context = context;
     this.clock = clock;
     this.onReaped = onReaped;
@@ -79,6 +83,7 @@ final class Members {
         entry.set(member.with(MemberStatus.LEAVING));
       }
       byName.put(node.name(), entry);
+      makeRoom();
     } else {
       if (entry.member.status() == MemberStatus.FAILED
           && context.nowNanos() - entry.goneNanos < FLAP_TIMEOUT.toNanos()) {
@@ -90,6 +95,15 @@ final class Members {
     count(SwimMetrics.CounterName.JOIN);
     context.appendToSnapshot("alive: " + node.name() + " " + node.address());
     context.publish(new PoolEvent.Joined(entry.member));
+  }
+
+  private void makeRoom() {
+    if (byName.size() > maxMembers) {
+      byName.values().stream()
+          .filter(Members::isGone)
+          .min(Comparator.comparingLong(entry -> entry.goneNanos))
+          .ifPresent(this::reap);
+    }
   }
 
   void updated(Node node) {
@@ -205,10 +219,16 @@ final class Members {
 
   private boolean storeEarly(String name, long time, boolean leave) {
     EarlyIntent old = earlyIntents.get(name);
+    if (name.length() > Node.MAX_NAME_LENGTH) {
+      return false;
+    }
     if (old == null ? earlyIntents.size() >= MAX_EARLY_INTENTS : old.time() >= time) {
       return false;
     }
     earlyIntents.put(name, new EarlyIntent(time, leave, context.nowNanos()));
+    if (leave) {
+      context.publish(new PoolEvent.UnknownLeft(name));
+    }
     return true;
   }
 

@@ -51,9 +51,13 @@ final class MessageDispatcher {
     receive(payload, false);
   }
 
-  /// Drops a relay within a relay: a long chain of them would overflow the stack.
+  /// Drops messages that are too long to be broadcast, and a relay within a relay: a long chain of
+  /// them would overflow the stack.
   private void receive(Bytes payload, boolean relayed) {
     context.metrics.size(SwimMetrics.GaugeName.RECEIVED, payload.length());
+    if (payload.length() > context.config.swim().packetLimitBytes()) {
+      return;
+    }
     try {
       SerfMessage message = SerfCodec.decode(payload);
       if (!relayed || !(message instanceof Relay)) {

@@ -17,6 +17,10 @@ public sealed interface PoolEvent {
   /// The member was gone for so long, or was pruned, that it is removed from the list.
   record Reaped(Member member) implements PoolEvent {}
 
+  /// A member that this one does not know has left, or an operator declared it to have left. It may
+  /// have failed before this member started.
+  record UnknownLeft(String name) implements PoolEvent {}
+
   /// @param time the pool's event time; two events may have the same
   /// @param coalesce whether only the last of several events with this name matters
   record User(long time, String name, Bytes payload, boolean coalesce) implements PoolEvent {}

@@ -24,8 +24,14 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threading: confined to the gossip loop.
 final class Queries {
-  /// Limits the queries that wait for this member's answer, and the ids remembered for each time.
+  /// Limits the queries that wait for this member's answer.
   private static final int MAX_QUERIES = 1024;
+
+  /// Limits the ids that are remembered for each time.
+  private static final int MAX_PER_TIME = 64;
+
+  /// How many more responses a query accepts than the pool had members at its start.
+  private static final int SPARE_RESPONSES = 1024;
 
   private final SerfContext context;
   private final LamportClock clock = new LamportClock();
@@ -57,7 +63,8 @@ final class Queries {
   ///
   /// @param acked names of the members that acked it; each is reported once
   /// @param answered names of the members that answered it; each is reported once
-  private record OwnQuery(QueryListener listener, Set<String> acked, Set<String> answered) {}
+  private record OwnQuery(
+      QueryListener listener, Set<String> acked, Set<String> answered, int maxResponses) {}
 
   long time() {
     return clock.time();
@@ -108,7 +115,7 @@ final class Queries {
       slot = new Slot(time, new HashSet<>());
       recent[at] = slot;
     }
-    if (slot.ids().size() < MAX_QUERIES && slot.ids().add(query.id())) {
+    if (slot.ids().size() < MAX_PER_TIME && slot.ids().add(query.id())) {
       context.metrics.count(SwimMetrics.CounterName.QUERIES, 1);
       context.appendToSnapshot("query-clock: " + time);
       return true;
@@ -187,7 +194,8 @@ final class Queries {
             name,
             payload);
     Key key = new Key(query.time(), id);
-    own.put(key, new OwnQuery(listener, new HashSet<>(), new HashSet<>()));
+    own.put(
+        key, new OwnQuery(listener, new HashSet<>(), new HashSet<>(), members + SPARE_RESPONSES));
     context.timers.schedule(
         context.nowNanos() + timeout.toNanos(),
         () -> {
@@ -199,7 +207,8 @@ final class Queries {
 
   void receive(QueryResponse response) {
     OwnQuery query = own.get(new Key(response.time(), response.id()));
-    if (query == null) {
+    if (query == null
+        || (response.ack() ? query.acked() : query.answered()).size() >= query.maxResponses()) {
       return;
     }
     if (response.ack()) {

@@ -69,9 +69,11 @@ public final class Serf {
             new SerfBroadcasts(context, coordinates),
             dependencies.encodedSize(),
             dependencies.admission(),
+            dependencies.ids(),
+            dependencies.maxMembers(),
             dependencies.metrics());
     swim = new Swim(config.swim(), self, ofSwim, randomSource);
-    members = new Members(context, clock, coordinates::forget);
+    members = new Members(context, clock, dependencies.maxMembers(), coordinates::forget);
     events = new UserEvents(context);
     queries = new Queries(context, swim::randomOthers);
     queries.setTags(TagCodec.decode(self.meta()));
@@ -96,10 +98,14 @@ public final class Serf {
       case StreamAcked(var sequence) -> stepSwim(new SwimInput.StreamAcked(sequence));
       case StreamReceived(_, var payload) -> dispatcher.receive(payload);
       case StateReceived(var nodes, var delegateState, var ignoreOld) -> {
+        nameConflict.stateReceived(nodes);
         stepSwim(new SwimInput.StateReceived(nodes));
         dispatcher.merge(delegateState, ignoreOld);
       }
-      case JoinedPool _ -> dispatcher.originate(new JoinIntent(clock.time(), context.self));
+      case JoinedPool _ -> {
+        dispatcher.originate(new JoinIntent(clock.time(), context.self));
+        nameConflict.joined();
+      }
       case TagsChanged(var tags) -> updateTags(tags);
       case FireEvent(var name, var payload, var coalesce) ->
           dispatcher.originate(new UserEvent(events.time(), name, payload, coalesce));
@@ -107,7 +113,8 @@ public final class Serf {
           startQuery(name, payload, options, new Queries.ReportingListener(context, handle));
       case Answer(var query, var payload) -> queries.answer(query, payload);
       case Leave _ -> gracefulLeave.start();
-      case ForceLeave(var name, var prune) -> forceLeave(name, prune);
+      case ForceLeave(var name, var prune) ->
+          dispatcher.originate(new LeaveIntent(clock.time(), name, prune));
       case Restored(var time, var eventTime, var queryTime) -> {
         clock.witness(time);
         events.witness(eventTime, true);
@@ -242,14 +249,17 @@ public final class Serf {
       case SwimEffect.Updated(var node) -> members.updated(node);
       case SwimEffect.MemberGone(var node, var left) -> members.gone(node, left);
       case SwimEffect.LeaveBroadcast _ -> gracefulLeave.leftBroadcast();
-      case SwimEffect.NameTaken(var known, _) -> {
-        if (known.name().equals(context.self)) {
-          nameConflict.resolve(listener ->
-              startQuery(
-                  InternalQueries.CONFLICT,
-                  Bytes.utf8(context.self),
-                  QueryOptions.DEFAULT,
-                  listener));
+      case SwimEffect.Conflict(var known, var other) -> {
+        context.emit(new SerfEffect.Conflict(known, other));
+        if (other.name().equals(context.self)) {
+          nameConflict.resolve(
+              other.address(),
+              listener ->
+                  startQuery(
+                      InternalQueries.CONFLICT,
+                      Bytes.utf8(context.self),
+                      QueryOptions.DEFAULT,
+                      listener));
         }
       }
       case SwimEffect.RoundTrip(var node, var time, var payload) ->
@@ -266,12 +276,6 @@ public final class Serf {
   private void updateTags(Map<String, String> tags) {
     queries.setTags(tags);
     stepSwim(new SwimInput.MetaChanged(TagCodec.encode(tags)));
-  }
-
-  private void forceLeave(String name, boolean prune) {
-    if (members.find(name).isPresent()) {
-      dispatcher.originate(new LeaveIntent(clock.time(), name, prune));
-    }
   }
 
   private void snapshotTime() {

@@ -3,6 +3,7 @@ package org.consulkv.gossip.serf;
 import java.time.Duration;
 import java.util.List;
 import org.consulkv.gossip.swim.Address;
+import org.consulkv.gossip.swim.Node;
 import org.consulkv.gossip.swim.SwimMessage;
 import org.consulkv.runtime.Bytes;
 
@@ -40,4 +41,7 @@ public sealed interface SerfEffect {
 
   /// This member has left; nothing follows.
   record LeftPool() implements SerfEffect {}
+
+  /// A second member uses the name or the id of a known one, and is ignored.
+  record Conflict(Node known, Node other) implements SerfEffect {}
 }

@@ -3,6 +3,7 @@ package org.consulkv.gossip.serf;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
+import org.consulkv.gossip.swim.Node;
 import org.consulkv.runtime.Bytes;
 import org.consulkv.runtime.msgpack.MalformedException;
 import org.consulkv.runtime.msgpack.MsgMap;
@@ -12,7 +13,7 @@ import org.consulkv.runtime.msgpack.MsgWriter;
 /// Encodes tags as the meta data of a member: a marker byte and a map.
 public final class TagCodec {
   /// The maximum length of encoded tags in bytes.
-  public static final int LIMIT = 512;
+  public static final int LIMIT = Node.MAX_META_BYTES;
 
   private static final int MARKER = 0xff;
 

@@ -28,6 +28,9 @@ public final class BroadcastQueue<M> {
   private int size;
   private int takenBytes;
 
+  /// How many messages were replaced since obsolete ones were last removed.
+  private int replaced;
+
   private static final class Broadcast<M> {
     private final @Nullable String subject;
     private final M message;
@@ -56,6 +59,10 @@ public final class BroadcastQueue<M> {
       if (old != null) {
         old.obsolete = true;
         finish(old);
+        if (++replaced > MAX_SIZE) {
+          replaced = 0;
+          byTransmits.forEach(queue -> queue.removeIf(queued -> queued.obsolete));
+        }
       }
     }
     transmitted(0).addFirst(item);

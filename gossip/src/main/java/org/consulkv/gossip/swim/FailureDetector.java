@@ -4,11 +4,13 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.consulkv.gossip.swim.SwimEffect.RoundTrip;
 import org.consulkv.gossip.swim.SwimEffect.SendPacket;
 import org.consulkv.gossip.swim.SwimEffect.StreamPing;
 import org.consulkv.gossip.swim.SwimMessage.Ack;
+import org.consulkv.gossip.swim.SwimMessage.Alive;
 import org.consulkv.gossip.swim.SwimMessage.IndirectPing;
 import org.consulkv.gossip.swim.SwimMessage.Nack;
 import org.consulkv.gossip.swim.SwimMessage.Ping;
@@ -21,6 +23,12 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threading: confined to the gossip loop.
 final class FailureDetector {
+  /// Limits the pings that wait for an ack; further requests of other members are dropped.
+  private static final int MAX_PENDING = 4096;
+
+  /// How often [#confirm] pings, within two probe timeouts.
+  private static final int CONFIRMING_PINGS = 8;
+
   private final SwimContext context;
   private final MembershipUpdates updates;
   private final Map<Integer, PendingPing> pending = new HashMap<>();
@@ -131,6 +139,37 @@ final class FailureDetector {
             () -> pending.remove(number));
   }
 
+  /// Finds out whether a member answers at an address, without changing its state.
+  ///
+  /// @param expected sent with each ping, so that a member does not answer at a former address that
+  ///   still reaches it; null to send only the ping
+  void confirm(Node node, @Nullable Alive expected, Consumer<Boolean> result) {
+    int number = ++sequence;
+    MemberEntry target = new MemberEntry(node, 0, NodeState.ALIVE, context.nowNanos());
+    PendingPing waiting = new PendingPing(target, context.nowNanos(), _ -> result.accept(true));
+    pending.put(number, waiting);
+    Ping ping = new Ping(number, node.name(), ownAddress(), context.self);
+    long timeoutNanos = 2 * context.config.probeTimeout().toNanos();
+    List<SwimMessage> messages = expected == null ? List.of(ping) : List.of(expected, ping);
+    repeat(
+        new SendPacket(node.address(), false, messages), waiting, timeoutNanos / CONFIRMING_PINGS);
+    waiting.expiryTimer =
+        context.timers.schedule(
+            context.nowNanos() + timeoutNanos,
+            () -> {
+              pending.remove(number);
+              waiting.cancelTimers();
+              result.accept(false);
+            });
+  }
+
+  private void repeat(SendPacket packet, PendingPing ping, long pauseNanos) {
+    context.emit(packet);
+    ping.retryTimer =
+        context.timers.schedule(
+            context.nowNanos() + Math.max(1, pauseNanos), () -> repeat(packet, ping, pauseNanos));
+  }
+
   /// Asks other members to ping the target, and pings it over TCP in case UDP is blocked.
   private void pingIndirectly(int number, PendingPing probe) {
     MemberEntry target = probe.target;
@@ -173,7 +212,9 @@ final class FailureDetector {
   }
 
   void receive(Address from, Ping ping) {
-    if (!ping.node().isEmpty() && !ping.node().equals(context.self)) {
+    boolean own =
+        ping.sourceNode().equals(context.self) && Objects.equals(ping.source(), ownAddress());
+    if (own || (!ping.node().isEmpty() && !ping.node().equals(context.self))) {
       return;
     }
     Address to = ping.source() == null ? from : ping.source();
@@ -182,6 +223,9 @@ final class FailureDetector {
 
   /// Pings a member on behalf of another one, and forwards the ack.
   void receive(Address from, IndirectPing request) {
+    if (pending.size() >= MAX_PENDING || request.node().length() > Node.MAX_NAME_LENGTH) {
+      return;
+    }
     MemberEntry known = context.memberList.find(request.node());
     Address replyTo = request.source() == null ? from : request.source();
     int number = ++sequence;

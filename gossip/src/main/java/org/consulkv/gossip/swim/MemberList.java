@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.consulkv.runtime.RandomSource;
 import org.jspecify.annotations.Nullable;
@@ -15,10 +16,16 @@ import org.jspecify.annotations.Nullable;
 final class MemberList {
   private final Map<String, MemberEntry> byName = new HashMap<>();
   private final List<MemberEntry> order = new ArrayList<>();
+
+  /// The member that announced each id last.
+  private final Map<String, MemberEntry> byId = new HashMap<>();
+
+  private final Function<Node, String> ids;
   private final RandomSource randomSource;
   private int next;
 
-  MemberList(RandomSource randomSource) {
+  MemberList(Function<Node, String> ids, RandomSource randomSource) {
+    this.ids = ids;
     this.randomSource = randomSource;
   }
 
@@ -26,10 +33,31 @@ final class MemberList {
     return byName.get(name);
   }
 
+  /// Returns the member with this node's id and another name, unless it is gone.
+  @Nullable MemberEntry findOtherWithId(Node node) {
+    MemberEntry holder = byId.get(ids.apply(node));
+    return holder == null || holder.isGone() || holder.name().equals(node.name()) ? null : holder;
+  }
+
+  /// Replaces the description of a member.
+  void update(MemberEntry entry, Node node, long incarnation) {
+    byId.remove(ids.apply(entry.node()), entry);
+    entry.update(node, incarnation);
+    index(entry);
+  }
+
+  private void index(MemberEntry entry) {
+    String id = ids.apply(entry.node());
+    if (!id.isEmpty()) {
+      byId.put(id, entry);
+    }
+  }
+
   /// Inserts the member at a random position, so that the others probe a new member at different
   /// times.
   void add(MemberEntry entry) {
     byName.put(entry.name(), entry);
+    index(entry);
     order.add(entry);
     int last = order.size() - 1;
     swap(last, (int) randomSource.below(last + 1L));
@@ -63,6 +91,7 @@ final class MemberList {
       boolean remove = expired.test(entry);
       if (remove) {
         byName.remove(entry.name());
+        byId.remove(ids.apply(entry.node()), entry);
       }
       return remove;
     });

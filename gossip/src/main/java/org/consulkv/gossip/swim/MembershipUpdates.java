@@ -5,7 +5,6 @@ import java.util.function.Consumer;
 import org.consulkv.base.time.Durations;
 import org.consulkv.gossip.swim.SwimEffect.Joined;
 import org.consulkv.gossip.swim.SwimEffect.MemberGone;
-import org.consulkv.gossip.swim.SwimEffect.NameTaken;
 import org.consulkv.gossip.swim.SwimEffect.Updated;
 import org.consulkv.gossip.swim.SwimMessage.Alive;
 import org.consulkv.gossip.swim.SwimMessage.Dead;
@@ -50,7 +49,7 @@ final class MembershipUpdates {
   void updateSelf(Node self) {
     MemberEntry entry = self();
     incarnation++;
-    entry.update(self, incarnation);
+    context.memberList.update(entry, self, incarnation);
     context.broadcast(new Alive(incarnation, self));
     context.emit(new Updated(self));
   }
@@ -64,52 +63,67 @@ final class MembershipUpdates {
     return leaving;
   }
 
-  void receive(Alive update) {
+  /// Applies an update, or passes it to `conflicts` if another member has its name or its id.
+  void receive(Alive update, ConflictChecks conflicts) {
     Node node = update.node();
     if (!isAcceptable(node) || (leaving && node.name().equals(context.self))) {
       return;
     }
     MemberEntry entry = context.memberList.find(node.name());
-    if (entry == null) {
-      entry = new MemberEntry(node, 0, NodeState.DEAD, context.nowNanos());
-      context.memberList.add(entry);
-    } else if (!entry.node().address().equals(node.address())) {
-      if (!mayChangeAddress(entry)) {
-        context.emit(new NameTaken(entry.node(), node));
-        return;
+    boolean moved = entry != null && !entry.node().address().equals(node.address());
+    if (entry != null && context.isSelf(entry)) {
+      if (moved) {
+        conflicts.check(update, entry, _ -> {}, this::receiveAboutSelf);
+      } else {
+        receiveAboutSelf(update);
       }
-    } else if (update.incarnation() <= entry.incarnation() && !context.isSelf(entry)) {
       return;
     }
-    if (context.isSelf(entry)) {
-      receiveAboutSelf(update, entry);
-    } else {
+    if (entry != null && !moved && update.incarnation() <= entry.incarnation()) {
+      return;
+    }
+    MemberEntry sameId = context.memberList.findOtherWithId(node);
+    if (sameId != null) {
+      conflicts.check(update, sameId, claim -> rename(sameId, claim, conflicts), _ -> {});
+    } else if (entry != null && moved && !mayChangeAddress(entry)) {
+      conflicts.check(update, entry, claim -> accept(claim, entry), _ -> {});
+    } else if (entry != null) {
       accept(update, entry);
+    } else if (context.memberList.size() < context.dependencies.maxMembers()) {
+      MemberEntry added = new MemberEntry(node, 0, NodeState.DEAD, context.nowNanos());
+      context.memberList.add(added);
+      accept(update, added);
     }
   }
 
+  /// The death of the former name is not broadcast: every member checks the claim itself.
+  private void rename(MemberEntry former, Alive claim, ConflictChecks conflicts) {
+    if (!former.isGone()) {
+      former.setState(NodeState.DEAD, former.incarnation(), context.nowNanos());
+      context.emit(new MemberGone(former.node(), false));
+    }
+    receive(claim, conflicts);
+  }
+
   private boolean isAcceptable(Node node) {
-    int ipLength = node.address().ip().length();
-    return !node.name().isEmpty()
-        && (ipLength == 4 || ipLength == 16)
+    return node.isWellFormed()
         && context.versions.understands(node.versions())
         && context.dependencies.admission().test(node);
   }
 
-  /// A member may change its address once it is known to be gone from the old one.
+  /// A member may change its address without a check once it is known to be gone from the old one.
   private boolean mayChangeAddress(MemberEntry entry) {
-    return !context.isSelf(entry)
-        && (entry.state() == NodeState.LEFT
-            || (entry.state() == NodeState.DEAD
-                && entry.isInStateFor(
-                    context.config.deadNameReclaim().toNanos(), context.nowNanos())));
+    return entry.state() == NodeState.LEFT
+        || (entry.state() == NodeState.DEAD
+            && entry.isInStateFor(context.config.deadNameReclaim().toNanos(), context.nowNanos()));
   }
 
   /// Refutes what others still believe of this member from before it restarted.
-  private void receiveAboutSelf(Alive update, MemberEntry entry) {
+  private void receiveAboutSelf(Alive update) {
+    MemberEntry entry = self();
     boolean same =
         update.incarnation() == entry.incarnation() && update.node().equals(entry.node());
-    if (update.incarnation() >= entry.incarnation() && !same) {
+    if (update.incarnation() >= entry.incarnation() && !same && !leaving) {
       refute(update.incarnation());
     }
   }
@@ -118,10 +132,10 @@ final class MembershipUpdates {
     Node before = entry.node();
     boolean wasGone = entry.isGone();
     context.count(SwimMetrics.CounterName.ALIVE);
-    entry.update(update.node(), update.incarnation());
+    context.memberList.update(entry, update.node(), update.incarnation());
     entry.setState(NodeState.ALIVE, update.incarnation(), context.nowNanos());
     context.broadcast(update);
-    if (wasGone) {
+    if (wasGone || !before.address().equals(update.node().address())) {
       context.emit(new Joined(update.node()));
     } else if (!before.equals(update.node())) {
       context.emit(new Updated(update.node()));
@@ -222,11 +236,11 @@ final class MembershipUpdates {
 
   /// Applies the member list of another member. A member that is dead there becomes only suspect
   /// here, so that it has the chance to refute.
-  void merge(List<NodeRecord> nodes) {
+  void merge(List<NodeRecord> nodes, ConflictChecks conflicts) {
     for (NodeRecord record : nodes) {
       String name = record.node().name();
       switch (record.state()) {
-        case ALIVE -> receive(new Alive(record.incarnation(), record.node()));
+        case ALIVE -> receive(new Alive(record.incarnation(), record.node()), conflicts);
         case LEFT -> receive(new Dead(record.incarnation(), name, name));
         case SUSPECT, DEAD -> receive(new Suspect(record.incarnation(), name, context.self));
       }

@@ -3,6 +3,7 @@ package org.consulkv.gossip.swim;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import org.consulkv.gossip.swim.SwimEffect.ExchangeState;
@@ -33,15 +34,32 @@ public final class Swim {
   ///
   /// @param encodedSize returns the length of an encoded message in bytes
   /// @param admission decides which members may belong to the pool
+  /// @param ids returns the id that only one living member may have; empty if a member has none
+  /// @param maxMembers further members are ignored
   public record Dependencies(
       Delegate delegate,
       ToIntFunction<SwimMessage> encodedSize,
       Predicate<Node> admission,
-      SwimMetrics metrics) {}
+      Function<Node, String> ids,
+      int maxMembers,
+      SwimMetrics metrics) {
+    /// The limit of members on a small heap.
+    public static final int MIN_MEMBERS = 8192;
+
+    /// For members without ids.
+    public Dependencies(
+        Delegate delegate,
+        ToIntFunction<SwimMessage> encodedSize,
+        Predicate<Node> admission,
+        SwimMetrics metrics) {
+      this(delegate, encodedSize, admission, _ -> "", MIN_MEMBERS, metrics);
+    }
+  }
 
   private final SwimContext context;
   private final MembershipUpdates updates;
   private final FailureDetector prober;
+  private final ConflictChecks conflicts;
   private Node self;
 
   /// @param self how this member describes itself to others
@@ -50,6 +68,7 @@ public final class Swim {
     context = new SwimContext(config, self, dependencies, randomSource);
     updates = new MembershipUpdates(context);
     prober = new FailureDetector(context, updates);
+    conflicts = new ConflictChecks(context, prober);
   }
 
   /// Executes one step.
@@ -62,7 +81,7 @@ public final class Swim {
       case TimePassed _ -> context.timers.runDue(nowNanos);
       case Received(var from, var messages) -> receive(from, messages);
       case StreamAcked(var sequence) -> prober.receiveStreamAck(sequence);
-      case StateReceived(var nodes) -> updates.merge(nodes);
+      case StateReceived(var nodes) -> updates.merge(nodes, conflicts);
       case MetaChanged(var meta) -> {
         self = self.withMeta(meta);
         updates.updateSelf(self);
@@ -115,15 +134,21 @@ public final class Swim {
   }
 
   /// Applies the membership updates of a packet before it answers the pings in it, so that the ack
-  /// can already carry this member's refutation.
+  /// can already carry this member's refutation. A ping is not answered if its packet places this
+  /// member at another address: it is meant for the process that ran there.
   private void receive(Address from, List<SwimMessage> messages) {
+    boolean misplaced = false;
     for (SwimMessage message : messages) {
       if (message instanceof SwimMessage.Update) {
+        misplaced |=
+            message instanceof Alive(_, var node)
+                && node.name().equals(self.name())
+                && !node.address().equals(self.address());
         receive(from, message);
       }
     }
     for (SwimMessage message : messages) {
-      if (!(message instanceof SwimMessage.Update)) {
+      if (!(message instanceof SwimMessage.Update) && !(misplaced && message instanceof Ping)) {
         receive(from, message);
       }
     }
@@ -135,7 +160,7 @@ public final class Swim {
       case IndirectPing request -> prober.receive(from, request);
       case Ack ack -> prober.receive(ack);
       case Nack nack -> prober.receive(nack);
-      case Alive alive -> updates.receive(alive);
+      case Alive alive -> updates.receive(alive, conflicts);
       case Suspect suspect -> updates.receive(suspect);
       case Dead dead -> updates.receive(dead);
       case User(var payload) -> context.emit(new UserReceived(from, payload));

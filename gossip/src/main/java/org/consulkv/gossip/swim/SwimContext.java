@@ -42,7 +42,7 @@ final class SwimContext {
     versions = self.versions();
     this.dependencies = dependencies;
     this.randomSource = randomSource;
-    memberList = new MemberList(randomSource);
+    memberList = new MemberList(dependencies.ids(), randomSource);
     localHealth = new LocalHealth(config.awarenessMax() - 1);
   }
 

@@ -21,7 +21,8 @@ public sealed interface SwimEffect {
   /// Exchange the full state with a member, and report its state as [SwimInput.StateReceived].
   record ExchangeState(Node with) implements SwimEffect {}
 
-  /// A new member is alive, or one that was dead or had left is alive again.
+  /// A new member is alive, one that was dead or had left is alive again, or one has restarted at
+  /// another address.
   record Joined(Node node) implements SwimEffect {}
 
   /// A member changed its description of itself.
@@ -35,8 +36,9 @@ public sealed interface SwimEffect {
   /// The announcement that this member leaves was transmitted often enough.
   record LeaveBroadcast() implements SwimEffect {}
 
-  /// A second member uses the name of a known one; its messages are ignored.
-  record NameTaken(Node known, Node other) implements SwimEffect {}
+  /// A second member uses the name or the id of a known one, and both answer. The second one's
+  /// messages are ignored.
+  record Conflict(Node known, Node other) implements SwimEffect {}
 
   /// A member acked a direct ping.
   ///

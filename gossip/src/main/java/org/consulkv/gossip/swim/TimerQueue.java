@@ -7,8 +7,12 @@ import java.util.PriorityQueue;
 ///
 /// Threading: confined to the owner's loop.
 public final class TimerQueue {
+  /// Cancelled entries are removed when the queue has doubled, but not below this size.
+  private static final int MIN_PURGE_SIZE = 4096;
+
   private final PriorityQueue<Entry> entries = new PriorityQueue<>(TimerQueue::compare);
   private long order;
+  private int purgeAtSize = MIN_PURGE_SIZE;
 
   /// A scheduled action.
   public static final class Entry {
@@ -32,6 +36,10 @@ public final class TimerQueue {
   public Entry schedule(long timeNanos, Runnable action) {
     Entry entry = new Entry(timeNanos, order++, action);
     entries.add(entry);
+    if (entries.size() >= purgeAtSize) {
+      entries.removeIf(queued -> queued.cancelled);
+      purgeAtSize = Math.max(MIN_PURGE_SIZE, 2 * entries.size());
+    }
     return entry;
   }
 

@@ -17,8 +17,8 @@ public final class PacketCodec {
   /// The number of messages is encoded in one byte.
   private static final int MAX_MESSAGES = 255;
 
-  /// Maximum length of an expanded packet. A regular packet has at most 64 kB.
-  private static final int MAX_EXPANDED_BYTES = 1 << 20;
+  /// Maximum length of all expanded parts of a packet together. A regular packet has at most 64 kB.
+  private static final int MAX_EXPANDED_BYTES = 1 << 17;
 
   /// Maximum nesting of compound, compressed and checksummed parts.
   private static final int MAX_DEPTH = 6;
@@ -75,11 +75,13 @@ public final class PacketCodec {
   /// @throws MalformedException if any part is malformed; then the whole packet must be dropped
   public static List<SwimMessage> decode(Bytes packet) throws MalformedException {
     List<SwimMessage> messages = new ArrayList<>();
-    decode(packet, messages, MAX_DEPTH);
+    int _ = decode(packet, messages, MAX_DEPTH, MAX_EXPANDED_BYTES);
     return messages;
   }
 
-  private static void decode(Bytes packet, List<SwimMessage> into, int depth)
+  /// @param room how many bytes may still be expanded
+  /// @return the room that is left
+  private static int decode(Bytes packet, List<SwimMessage> into, int depth, int room)
       throws MalformedException {
     if (depth == 0) {
       throw new MalformedException("the packet is nested too deeply");
@@ -88,6 +90,7 @@ public final class PacketCodec {
       throw MalformedException.truncated();
     }
     MsgReader in = new MsgReader(packet);
+    int left = room;
     switch (packet.at(0)) {
       case MessageTypes.COMPOUND -> {
         in.type();
@@ -96,7 +99,7 @@ public final class PacketCodec {
           lengths[i] = (int) in.number(2);
         }
         for (int length : lengths) {
-          decode(in.bytes(length), into, depth - 1);
+          left = decode(in.bytes(length), into, depth - 1, left);
         }
       }
       case MessageTypes.CHECKSUM -> {
@@ -106,13 +109,15 @@ public final class PacketCodec {
         if (crc(content) != expected) {
           throw new MalformedException("wrong checksum");
         }
-        decode(content, into, depth - 1);
+        left = decode(content, into, depth - 1, left);
       }
       case MessageTypes.COMPRESSED -> {
         in.type();
-        decode(expanded(in, MAX_EXPANDED_BYTES), into, depth - 1);
+        Bytes content = expanded(in, left);
+        left = decode(content, into, depth - 1, left - content.length());
       }
       default -> into.add(SwimCodec.decode(packet));
     }
+    return left;
   }
 }

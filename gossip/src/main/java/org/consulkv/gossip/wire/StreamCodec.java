@@ -76,8 +76,15 @@ public final class StreamCodec {
   /// @throws MalformedException if the message is malformed or incomplete
   public static StreamMessage decode(Bytes bytes, List<Bytes> keys, boolean strict)
       throws MalformedException {
+    return decode(bytes, keys, strict, LIMIT);
+  }
+
+  /// Decodes a message whose expanded form has at most `limit` bytes.
+  public static StreamMessage decode(Bytes bytes, List<Bytes> keys, boolean strict, int limit)
+      throws MalformedException {
     requireEncryption(bytes, keys, strict);
-    return message(bytes.at(0) == MessageTypes.ENCRYPTED ? decrypted(bytes, keys) : bytes, false);
+    return message(
+        bytes.at(0) == MessageTypes.ENCRYPTED ? decrypted(bytes, keys) : bytes, false, limit);
   }
 
   /// Checks by the first byte of a message whether it is encrypted if, and only if, it must be.
@@ -109,11 +116,12 @@ public final class StreamCodec {
     return GossipCipher.decrypt(keys, in.bytes((int) length), bytes.slice(0, HEADER_BYTES));
   }
 
-  private static StreamMessage message(Bytes bytes, boolean expanded) throws MalformedException {
+  private static StreamMessage message(Bytes bytes, boolean expanded, int limit)
+      throws MalformedException {
     MsgReader in = new MsgReader(bytes);
     int type = in.type();
     if (type == MessageTypes.COMPRESSED && !expanded) {
-      return message(PacketCodec.expanded(in, LIMIT), true);
+      return message(PacketCodec.expanded(in, limit), true, limit);
     }
     return switch (type) {
       case MessageTypes.STATE -> state(in);

@@ -83,6 +83,7 @@ final class TestMember implements AutoCloseable {
       case PoolEvent.User user -> user.name();
       case PoolEvent.QueryReceived(var query) -> query.name();
       case PoolEvent.NameLost() -> "";
+      case PoolEvent.UnknownLeft(var name) -> name;
     };
   }
 

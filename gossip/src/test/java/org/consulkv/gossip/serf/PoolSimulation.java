@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.consulkv.gossip.swim.Address;
@@ -54,19 +55,34 @@ final class PoolSimulation {
     final List<String> snapshot = new ArrayList<>();
     boolean running = true;
     boolean left;
+    final Node node;
+
+    /// A second address, as with a socket that is bound to all of them.
+    Address alsoListensOn;
+
+    /// Observes the messages of Serf that this member sends.
+    Consumer<SerfMessage> onSend = _ -> {};
+
     private long wakeAt = Long.MAX_VALUE;
 
     private Host(String name, int number, Map<String, String> tags) {
       this.name = name;
       byte[] ip = {10, 0, (byte) (number >> 8), (byte) number};
       address = new Address(Bytes.owning(ip), 8301);
-      Node self = new Node(name, address, TagCodec.encode(tags), ProtocolVersions.OURS);
+      alsoListensOn = address;
+      node = new Node(name, address, TagCodec.encode(tags), ProtocolVersions.OURS);
       serf =
           new Serf(
               config,
-              self,
+              node,
               Keyring.NONE,
-              new Swim.Dependencies(Delegate.NONE, SwimCodec::size, _ -> true, metrics),
+              new Swim.Dependencies(
+                  Delegate.NONE,
+                  SwimCodec::size,
+                  _ -> true,
+                  member -> TagCodec.decode(member.meta()).getOrDefault("id", ""),
+                  Swim.Dependencies.MIN_MEMBERS,
+                  metrics),
               randomSource);
     }
 
@@ -107,12 +123,15 @@ final class PoolSimulation {
 
   /// Adds a member, which joins through one that is running.
   Host start(String name) {
-    Host host = new Host(name, hosts.size() + 1, Map.of("name", name));
+    return start(name, Map.of("name", name));
+  }
+
+  Host start(String name, Map<String, String> tags) {
+    Host host = new Host(name, hosts.size() + 1, tags);
     host.step(new SerfInput.Started());
     if (!hosts.isEmpty()) {
       Host seed = hosts.stream().filter(h -> h.running).findFirst().orElseThrow();
-      exchange(host, seed);
-      later(() -> host.step(new SerfInput.JoinedPool()));
+      exchange(host, seed, () -> host.step(new SerfInput.JoinedPool()));
     }
     hosts.add(host);
     return host;
@@ -168,16 +187,18 @@ final class PoolSimulation {
   private void act(Host from, SerfEffect effect) {
     switch (effect) {
       case SerfEffect.SendPacket(var to, var checksum, var messages) -> {
+        timers.schedule(nowNanos, () -> messages.forEach(message -> observe(from, message)));
         Bytes packet = PacketCodec.encode(messages, checksum, true);
         hosts.stream()
-            .filter(host -> host.address.equals(to) && connected(from, host))
+            .filter(host -> host.address.equals(to) || host.alsoListensOn.equals(to))
+            .filter(host -> connected(from, host))
             .filter(_ -> randomSource.below(100) >= lossPercent)
             .forEach(host -> later(() -> receive(host, from.address, packet)));
       }
       case SerfEffect.ExchangeState(var with) ->
           hosts.stream()
               .filter(host -> host.address.equals(with) && connected(from, host))
-              .forEach(host -> exchange(from, host));
+              .forEach(host -> exchange(from, host, () -> {}));
       case SerfEffect.EventOccurred(var event) -> from.events.add(event);
       case SerfEffect.Acked(_, var who) -> from.answers.add(who);
       case SerfEffect.Answered(_, var who, var payload) ->
@@ -186,6 +207,16 @@ final class PoolSimulation {
       case SerfEffect.LeftPool _ -> from.left = true;
       case SerfEffect.AppendToSnapshot(var line) -> from.snapshot.add(line);
       default -> {}
+    }
+  }
+
+  private static void observe(Host from, SwimMessage message) {
+    if (message instanceof SwimMessage.User(var payload)) {
+      try {
+        from.onSend.accept(SerfCodec.decode(payload));
+      } catch (MalformedException e) {
+        throw new AssertionError("sent a malformed message", e);
+      }
     }
   }
 
@@ -206,13 +237,14 @@ final class PoolSimulation {
     return Bytes.owning(bytes);
   }
 
-  private void exchange(Host a, Host b) {
+  private void exchange(Host a, Host b, Runnable then) {
     later(() -> {
       if (a.running && b.running && connected(a, b)) {
         var ofA = new SerfInput.StateReceived(a.serf.state(), a.serf.delegateState(), false);
         var ofB = new SerfInput.StateReceived(b.serf.state(), b.serf.delegateState(), false);
         a.step(ofB);
         b.step(ofA);
+        then.run();
       }
     });
   }

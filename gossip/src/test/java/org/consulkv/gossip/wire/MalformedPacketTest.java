@@ -1,8 +1,10 @@
 package org.consulkv.gossip.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.consulkv.gossip.swim.Address;
 import org.consulkv.gossip.swim.Node;
@@ -12,8 +14,10 @@ import org.consulkv.gossip.swim.ProtocolVersions;
 import org.consulkv.gossip.swim.SwimMessage;
 import org.consulkv.runtime.Bytes;
 import org.consulkv.runtime.msgpack.MalformedException;
+import org.consulkv.runtime.msgpack.MsgWriter;
 import org.consulkv.testkit.seed.Gen;
 import org.consulkv.testkit.seed.SeededTest;
+import org.junit.jupiter.api.Test;
 
 class MalformedPacketTest {
   @SeededTest(runs = 2000)
@@ -100,5 +104,32 @@ class MalformedPacketTest {
 
   private static String name(Gen gen) {
     return gen.text("abcdefé-.", 40);
+  }
+
+  @Test
+  void limitsTheExpandedLengthOfAllPartsOfAPacketTogether() {
+    Bytes part =
+        PacketCodec.encode(
+            List.of(new SwimMessage.User(Bytes.owning(new byte[60_000]))), false, true);
+    MsgWriter packet = new MsgWriter().type(MessageTypes.COMPOUND).number(100, 1);
+    Collections.nCopies(100, part).forEach(one -> packet.number(one.length(), 2));
+    Collections.nCopies(100, part).forEach(packet::append);
+
+    assertThatThrownBy(() -> PacketCodec.decode(packet.toBytes()))
+        .isInstanceOf(MalformedException.class);
+  }
+
+  @Test
+  void limitsTheValuesAndTheExpandedLengthOfAStream() {
+    MsgWriter ping = new MsgWriter().type(MessageTypes.PING).map(1).text("x").array(300_000);
+    for (int i = 0; i < 300_000; i++) {
+      ping.map(0);
+    }
+    Bytes stream = PacketCodec.compressed(ping.toBytes());
+
+    assertThatThrownBy(() -> StreamCodec.decode(stream, List.of(), true))
+        .hasMessage("more than 262144 values");
+    assertThatThrownBy(() -> StreamCodec.decode(stream, List.of(), true, 1000))
+        .hasMessageContaining("1000");
   }
 }

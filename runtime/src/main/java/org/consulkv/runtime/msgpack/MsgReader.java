@@ -16,20 +16,33 @@ public final class MsgReader {
   /// Default maximum nesting of lists and maps.
   private static final int MAX_DEPTH = 16;
 
+  /// Default maximum number of values within one value. A value of one byte can occupy a hundred
+  /// bytes of memory.
+  private static final int MAX_VALUES = 1 << 18;
+
   /// Longer lists grow while they are read, because the message may claim more values than it has.
   private static final int MAX_PREALLOCATED = 64;
 
   private final byte[] array;
   private final int end;
   private final int maxDepth;
+  private final int maxValues;
   private int at;
+  private int valuesRead;
 
   public MsgReader(Bytes bytes) {
-    this(bytes, MAX_DEPTH);
+    this(bytes, MAX_DEPTH, MAX_VALUES);
   }
 
+  /// Reads any number of values.
+  ///
   /// @param maxDepth maximum nesting of lists and maps
   public MsgReader(Bytes bytes, int maxDepth) {
+    this(bytes, maxDepth, Integer.MAX_VALUE);
+  }
+
+  private MsgReader(Bytes bytes, int maxDepth, int maxValues) {
+    this.maxValues = maxValues;
     this.maxDepth = maxDepth;
     array = bytes.shared();
     end = array.length;
@@ -105,6 +118,10 @@ public final class MsgReader {
   private @Nullable Object value(int depth) throws MalformedException {
     if (depth > maxDepth) {
       throw new MalformedException("the values are nested too deeply");
+    }
+    valuesRead = depth == 0 ? 1 : valuesRead + 1;
+    if (valuesRead > maxValues) {
+      throw new MalformedException("more than " + maxValues + " values");
     }
     int type = type();
     if (type < 0x80) {
