@@ -76,8 +76,9 @@ public interface Agent extends AutoCloseable {
   /// Marks a failed member as left.
   ///
   /// @param prune whether to remove the member from the list at once
+  /// @param token of the caller, with which a client agent looks for an unknown node in the catalog
   /// @throws AgentException if there is no such member
-  void forceLeave(String node, boolean prune, boolean wan);
+  void forceLeave(String node, boolean prune, boolean wan, String token);
 
   /// The user events that this node received, and a way to fire one.
   UserEvents events();

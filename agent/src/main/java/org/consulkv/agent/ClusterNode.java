@@ -11,6 +11,7 @@ import org.consulkv.agent.acl.ServerTokens;
 import org.consulkv.agent.acl.TokenSource;
 import org.consulkv.agent.cache.CacheCounters;
 import org.consulkv.agent.cluster.ClusterMembership;
+import org.consulkv.agent.cluster.ServerDirectory;
 import org.consulkv.agent.limit.RequestLimiter;
 import org.consulkv.agent.local.CatalogCheckSource;
 import org.consulkv.agent.metrics.Metrics;
@@ -108,15 +109,23 @@ final class ClusterNode implements AutoCloseable {
       ReloadableConfig reloadable,
       AgentTokens tokens) {
     Server server = node.server();
-    Leadership leadership = new ServerLeadership(server, cluster);
+    Leadership leadership = new ServerLeadership(server, node.servers());
     Router router =
-        router(config, dependencies, cluster, node.rpc(), leadership, RpcRateLimiter.NONE, metrics);
+        router(
+            config,
+            dependencies,
+            node.servers(),
+            node.rpc(),
+            leadership,
+            RpcRateLimiter.NONE,
+            metrics);
     RequestLimiter limiter =
         new RequestLimiter(() -> reloadable.limits().requests(), dependencies.clock(), metrics);
     new CatalogRpcHandler(server, router, dependencies.timers(), limiter).addTo(node.rpcMethods());
     new AutoEncryptHandler(server, reloadable.agentTls(), config.node(), dependencies.clock())
         .addTo(node.rpcMethods());
     new RemoteQueryHandler(server).addTo(node.rpcMethods());
+    ForceLeave.addMethod(node.rpcMethods(), server);
     ReplicationRpc.start(
         server, node.rpcMethods(), router, tokens, dependencies.clock(), dependencies.timers());
     server
@@ -151,7 +160,7 @@ final class ClusterNode implements AutoCloseable {
     RpcRateLimiter rateLimiter =
         RpcRateLimiter.of(reloadable::limits, dependencies.clock(), metrics);
     Router router =
-        router(config, dependencies, cluster, rpc, Leadership.NONE, rateLimiter, metrics);
+        router(config, dependencies, cluster.servers(), rpc, Leadership.NONE, rateLimiter, metrics);
     return new ClusterNode(
         null,
         rpc,
@@ -167,14 +176,14 @@ final class ClusterNode implements AutoCloseable {
   private static Router router(
       AgentConfig config,
       AgentDependencies dependencies,
-      ClusterMembership cluster,
+      ServerDirectory servers,
       RpcClient rpc,
       Leadership leadership,
       RpcRateLimiter rateLimiter,
       Metrics metrics) {
     return new Router(
         rpc,
-        cluster.servers(),
+        servers,
         leadership,
         RouterConfig.of(config.node().datacenter(), config.raft().rpcHoldTimeout()),
         dependencies.clock(),
@@ -252,10 +261,8 @@ final class ClusterNode implements AutoCloseable {
   }
 
   /// Leaves the Raft group, if this agent is a server. Never fails.
-  CompletableFuture<Void> leave(AddressBook addresses, Timers timers) {
-    return server == null
-        ? CompletableFuture.completedFuture(null)
-        : server.leave(addresses, timers);
+  CompletableFuture<Void> leave(Timers timers) {
+    return server == null ? CompletableFuture.completedFuture(null) : server.leave(timers);
   }
 
   @Override

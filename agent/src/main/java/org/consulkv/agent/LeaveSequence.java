@@ -40,7 +40,7 @@ final class LeaveSequence {
     // for the next start.
     Duration drain = server && cluster.hasOthers() ? config.raft().leaveDrainTime() : Duration.ZERO;
     var _ =
-        node.leave(cluster, timers)
+        node.leave(timers)
             .thenCompose(_ -> cluster.leave())
             .whenComplete((_, failure) -> {
               if (failure != null) {

@@ -122,8 +122,21 @@ public final class RunningAgent implements Agent {
     RunningAgent agent =
         new RunningAgent(config, dependencies, metrics, cluster, node, local, ended);
     agent.registerGauges();
-    var _ = cluster.nameLost().thenRun(() -> ended.complete(1));
+    var _ = cluster.nameLost().thenRun(agent::nameLost);
     return agent;
+  }
+
+  /// A server that works with its cluster is no newcomer: another member took its name while it was
+  /// stopped.
+  private void nameLost() {
+    if (node.server()
+        .filter(server -> server.leader().isPresent() && server.status().peers().size() > 1)
+        .isPresent()) {
+      SERVER_LOG.error(
+          "Another member has this server's name; continuing as a member of the Raft group");
+    } else {
+      ended.complete(1);
+    }
   }
 
   private static ClusterMembership startCluster(
@@ -325,8 +338,8 @@ public final class RunningAgent implements Agent {
   }
 
   @Override
-  public void forceLeave(String node, boolean prune, boolean wan) {
-    cluster.forceLeave(node, prune, wan);
+  public void forceLeave(String name, boolean prune, boolean wan, String token) {
+    new ForceLeave(cluster, node.router(), node.server()).run(name, prune, wan, token);
   }
 
   @Override

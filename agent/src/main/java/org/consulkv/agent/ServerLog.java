@@ -13,8 +13,8 @@ import org.consulkv.agent.bootstrap.ClusterRpc;
 import org.consulkv.agent.bootstrap.ClusterStateFile;
 import org.consulkv.agent.bootstrap.PeersFile;
 import org.consulkv.agent.bootstrap.RecoveryDetector;
-import org.consulkv.agent.cluster.ClusterMembership;
 import org.consulkv.agent.cluster.ServerInfo;
+import org.consulkv.agent.cluster.VerifiedServers;
 import org.consulkv.agent.lifecycle.DataDirectory;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.config.LimitConfig;
@@ -59,7 +59,7 @@ record ServerLog(
       AgentDependencies dependencies,
       StateMachine<Outcome> store,
       Consumer<? super Throwable> fatal,
-      ClusterMembership cluster,
+      VerifiedServers servers,
       RpcMethods rpcMethods,
       RpcClient rpc,
       RaftObserver observer) {
@@ -90,7 +90,7 @@ record ServerLog(
     RecoveryDetector recovery =
         RecoveryDetector.of(
             file,
-            new ClusterRpc(rpc, cluster.servers(), file),
+            new ClusterRpc(rpc, servers, file),
             dependencies.timers(),
             reason -> fatal.accept(new AgentException(reason)));
     ClusterRpc.addIdentityMethod(rpcMethods, file, recovery);
@@ -99,7 +99,7 @@ record ServerLog(
           RatisLogConfig settings =
               settings(config, reloadable, nodeId, directory, members, observer);
           RatisLog<Outcome> log =
-              RatisLog.open(settings, store, fatal, cluster, rpcMethods, recovery);
+              RatisLog.open(settings, store, fatal, servers, rpcMethods, recovery);
           return new BootstrapLog.Opened<>(log, log.membership());
         };
     // A read replica starts as a non-voter, or it would start an election before it is a member.
@@ -114,8 +114,8 @@ record ServerLog(
           boolean _ = file.adopt(dependencies.randomSource().uuid().toString());
         }
       });
-      recovery.start(() -> otherServers(nodeId, cluster.servers().servers(), log.rawStatus()));
-      cluster.servers().onChange(recovery::compareSoon);
+      recovery.start(() -> otherServers(nodeId, servers.servers(), log.rawStatus()));
+      servers.onChange(recovery::compareSoon);
       return new ServerLog(log, log, file, Optional.of(log), Optional.of(recovery));
     } catch (IOException e) {
       throw new AgentException(

@@ -11,6 +11,7 @@ import org.consulkv.agent.bootstrap.ClusterBootstrap;
 import org.consulkv.agent.bootstrap.ClusterRpc;
 import org.consulkv.agent.bootstrap.ServerBootstrapState;
 import org.consulkv.agent.cluster.ClusterMembership;
+import org.consulkv.agent.cluster.VerifiedServers;
 import org.consulkv.agent.lifecycle.LostStateCheck;
 import org.consulkv.agent.lifecycle.ServerMetadataFile;
 import org.consulkv.agent.lifecycle.ServerPort;
@@ -25,7 +26,6 @@ import org.consulkv.config.RaftConfig.SnapshotSchedule;
 import org.consulkv.consensus.rpc.RpcConnections;
 import org.consulkv.consensus.rpc.RpcLimits;
 import org.consulkv.consensus.rpc.RpcServer;
-import org.consulkv.runtime.AddressBook;
 import org.consulkv.runtime.AsyncErrors;
 import org.consulkv.runtime.HeapShare;
 import org.consulkv.runtime.SystemHeap;
@@ -58,6 +58,7 @@ final class ServerNode implements AutoCloseable {
 
   private final RpcMethods rpcMethods;
   private final RpcClient rpc;
+  private final VerifiedServers servers;
   private final @Nullable RpcServer port;
   private final ServerLog log;
   private final Server server;
@@ -72,6 +73,7 @@ final class ServerNode implements AutoCloseable {
   private ServerNode(
       RpcMethods rpcMethods,
       RpcClient rpc,
+      VerifiedServers servers,
       @Nullable RpcServer port,
       ServerLog log,
       Server server,
@@ -83,6 +85,7 @@ final class ServerNode implements AutoCloseable {
       GracefulShutdown shutdown) {
     this.rpcMethods = rpcMethods;
     this.rpc = rpc;
+    this.servers = servers;
     this.port = port;
     this.log = log;
     this.server = server;
@@ -119,7 +122,8 @@ final class ServerNode implements AutoCloseable {
     RpcMethods rpcMethods = new RpcMethods(meters);
     RpcClient rpc =
         RpcConnections.start(
-            "rpc-client", reloadable::tls, RpcLimits.DEFAULT, cluster::isReachable);
+            "rpc-client", reloadable::tls, RpcLimits.DEFAULT, dependencies.reachable());
+    VerifiedServers servers = VerifiedServers.start(cluster, dependencies, rpc, rpcMethods);
     BootstrapVote vote = new BootstrapVote(dependencies.clock());
     RpcServer port = config.role().dev() ? listen(config, reloadable, rpcMethods) : null;
     var instrumentedStore = new InstrumentedStateMachine<>(store, metrics);
@@ -130,13 +134,14 @@ final class ServerNode implements AutoCloseable {
             dependencies,
             instrumentedStore,
             fatal,
-            cluster,
+            servers,
             rpcMethods,
             rpc,
             meters);
-    ClusterRpc clusterRpc = new ClusterRpc(rpc, cluster.servers(), log.file());
-    Server server =
-        server(config, reloadable, dependencies, metrics, cluster, store, log, clusterRpc);
+    ClusterRpc clusterRpc = new ClusterRpc(rpc, servers, log.file());
+    LanMembers pool =
+        new LanMembers(cluster, servers, config, reloadable::nodeMeta, dependencies.timers());
+    Server server = server(config, dependencies, metrics, pool, store, log, clusterRpc);
     metrics.counter("raft.state.follower").add(1);
     log.log()
         .onLeadership(leads -> {
@@ -168,7 +173,7 @@ final class ServerNode implements AutoCloseable {
               return ClusterBootstrap.start(
                   dependencies.identity().nodeId(),
                   config.role().bootstrapExpect(),
-                  cluster.servers(),
+                  servers,
                   clusterRpc,
                   vote,
                   bootstrapState,
@@ -180,6 +185,7 @@ final class ServerNode implements AutoCloseable {
     return new ServerNode(
         rpcMethods.behind(gate).openTo(CallerRole.AGENT),
         rpc,
+        servers,
         port,
         log,
         server,
@@ -223,16 +229,14 @@ final class ServerNode implements AutoCloseable {
 
   private static Server server(
       AgentConfig config,
-      ReloadableConfig reloadable,
       AgentDependencies dependencies,
       Metrics metrics,
-      ClusterMembership cluster,
+      LanMembers pool,
       Store store,
       ServerLog log,
       ClusterRpc clusterRpc) {
     ServerConfig server = serverConfig(config, dependencies.identity().nodeId());
-    LanMembers pool =
-        new LanMembers(cluster, server.nodeName(), server.taggedAddresses(), reloadable::nodeMeta);
+
     return Server.start(
         new InstrumentedLog<>(log.log(), metrics),
         store,
@@ -343,6 +347,10 @@ final class ServerNode implements AutoCloseable {
     return rpcMethods;
   }
 
+  VerifiedServers servers() {
+    return servers;
+  }
+
   /// For calls to other agents.
   RpcClient rpc() {
     return rpc;
@@ -356,9 +364,9 @@ final class ServerNode implements AutoCloseable {
   }
 
   /// Prepares the stop and leaves the Raft group; never fails.
-  CompletableFuture<Void> leave(AddressBook addresses, Timers timers) {
+  CompletableFuture<Void> leave(Timers timers) {
     return prepareStop()
-        .thenCompose(_ -> new RaftPeerRemoval(server, clusterRpc, addresses, timers).leave());
+        .thenCompose(_ -> new RaftPeerRemoval(server, clusterRpc, servers, timers).leave());
   }
 
   @Override
@@ -367,6 +375,7 @@ final class ServerNode implements AutoCloseable {
     metadata.ifPresent(ServerMetadataFile::close);
     snapshots.ifPresent(ScheduledSnapshots::close);
     bootstrap.ifPresent(ClusterBootstrap::close);
+    servers.close();
     rpc.close();
     server.close();
     log.close();

@@ -75,6 +75,7 @@ class RpcPermissionsTest {
           "cluster.adopt",
           "cluster.leave",
           "cluster.checksums",
+          "cluster.describe",
           "cluster.identity");
 
   private static final String GOSSIP_KEY = "pUqJrVyVRj5jsiYEkM/tFQYfWyJIv4s3XkvDwy7Cu5s=";
@@ -124,6 +125,8 @@ class RpcPermissionsTest {
     String both = READ_NODE + READ_SERVICE;
     return switch (method) {
       case "api", "api.stream" -> new Call(READ_KEY, RpcPermissionsTest::http, "protected");
+      case "members.is-agent" ->
+          new Call("operator = \"write\"", secret -> message(1, secret, 2, "node1"), "yes");
       case "acl.resolve" -> new Call(READ_KEY, Bytes::utf8, "key");
       case "acl.global-token" -> new Call(READ_KEY, secret -> message(1, secret, 7, "dc2"), "key");
       case "acl.changes" ->

@@ -9,7 +9,7 @@ import java.util.Map;
 import org.consulkv.testkit.machine.FreePort;
 
 /// Agents of one datacenter with data directories, each of which joins the first one. A restarted
-/// agent keeps its ports: others would otherwise report a conflict of names.
+/// agent keeps its ports, unless [#move] was called.
 ///
 /// Threading: confined to the thread of the test.
 final class TestCluster implements AutoCloseable {
@@ -59,6 +59,11 @@ final class TestCluster implements AutoCloseable {
                     name, data(name), others, own.lan(), own.wan(), own.server(), TIMINGS, more));
     agents.add(started);
     return started;
+  }
+
+  /// Gives an agent other ports at its next start.
+  void move(String name) {
+    ports.remove(name);
   }
 
   Path data(String name) {

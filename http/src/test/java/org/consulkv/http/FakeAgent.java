@@ -159,7 +159,7 @@ final class FakeAgent implements Agent {
   public void join(String address, boolean wan) {}
 
   @Override
-  public void forceLeave(String node, boolean prune, boolean wan) {}
+  public void forceLeave(String node, boolean prune, boolean wan, String token) {}
 
   @Override
   public AgentSelf self() {

@@ -28,6 +28,7 @@ import org.consulkv.server.kv.KvMaintenance;
 import org.consulkv.server.kv.KvWrites;
 import org.consulkv.server.kv.LockDelays;
 import org.consulkv.server.kv.TombstoneReaper;
+import org.consulkv.server.membership.AbsentMembers;
 import org.consulkv.server.membership.Reconciler;
 import org.consulkv.server.memory.MemoryGuard;
 import org.consulkv.server.memory.PinnedRows;
@@ -79,6 +80,7 @@ public final class Server implements AutoCloseable {
   private final RaftOperations raft;
   private final LeaderDuties duties;
   private final Supplier<String> cluster;
+  private final AbsentMembers members;
 
   private Server(
       ReplicatedLog<Outcome> log,
@@ -138,9 +140,10 @@ public final class Server implements AutoCloseable {
             config.tombstoneGranularity(),
             () -> store.snapshot().index(),
             this::reap);
+    members = new AbsentMembers(context.pool(), store::snapshot, clock, timers);
     var reconciler =
         new Reconciler(
-            context.pool(),
+            members,
             writes,
             store::snapshot,
             clock,
@@ -170,7 +173,7 @@ public final class Server implements AutoCloseable {
             timers);
     autopilot =
         new Autopilot(
-            context.pool(),
+            members,
             context.membership(),
             context.calls(),
             log::status,
@@ -208,15 +211,18 @@ public final class Server implements AutoCloseable {
       Timers timers,
       RandomSource randomSource,
       ServerConfig config) {
-    return start(
-        log,
-        store,
-        clock,
-        timers,
-        randomSource,
-        new SystemHeap(),
-        config,
-        ClusterContext.none(config));
+    Server server =
+        new Server(
+            log,
+            store,
+            clock,
+            timers,
+            randomSource,
+            new SystemHeap(),
+            config,
+            ClusterContext.none(config));
+    log.onLeadership(server.duties);
+    return server;
   }
 
   /// Starts a server. The log must apply its commands to the same store.
@@ -230,6 +236,7 @@ public final class Server implements AutoCloseable {
       ServerConfig config,
       ClusterContext context) {
     Server server = new Server(log, store, clock, timers, randomSource, heap, config, context);
+    server.members.start();
     log.onLeadership(server.duties);
     return server;
   }
@@ -394,6 +401,7 @@ public final class Server implements AutoCloseable {
     coordinates.close();
     aclResolver.disconnect();
     duties.stop();
+    members.close();
   }
 
   private void reap(long upToIndex) {

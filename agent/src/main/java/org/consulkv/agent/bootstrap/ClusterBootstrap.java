@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
-import org.consulkv.agent.cluster.ServerDirectory;
 import org.consulkv.agent.cluster.ServerInfo;
+import org.consulkv.agent.cluster.VerifiedServers;
 import org.consulkv.base.text.AddressFormat;
 import org.consulkv.runtime.AsyncErrors;
 import org.consulkv.runtime.LogStatus.Peer;
@@ -92,7 +92,7 @@ public final class ClusterBootstrap implements AutoCloseable {
   public static ClusterBootstrap start(
       String self,
       int expect,
-      ServerDirectory servers,
+      VerifiedServers servers,
       ClusterRpc clusterRpc,
       BootstrapVote vote,
       ServerBootstrapState bootstrapState,
@@ -102,7 +102,7 @@ public final class ClusterBootstrap implements AutoCloseable {
         new ClusterBootstrap(
             self,
             expect,
-            servers::servers,
+            servers::withUnverified,
             clusterRpc,
             vote,
             bootstrapState,

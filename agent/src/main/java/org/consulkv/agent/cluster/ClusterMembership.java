@@ -1,6 +1,5 @@
 package org.consulkv.agent.cluster;
 
-import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -8,7 +7,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import org.consulkv.agent.AgentDependencies;
 import org.consulkv.agent.AgentException;
 import org.consulkv.agent.Member;
@@ -23,7 +21,6 @@ import org.consulkv.config.JoinConfig;
 import org.consulkv.gossip.net.GossipPool;
 import org.consulkv.gossip.serf.MemberStatus;
 import org.consulkv.gossip.serf.PoolEvent;
-import org.consulkv.runtime.AddressBook;
 import org.consulkv.runtime.Bytes;
 import org.consulkv.runtime.Timers;
 import org.consulkv.server.ApiException;
@@ -34,7 +31,7 @@ import org.consulkv.state.coordinate.Coordinate;
 /// the WAN pool of all datacenters' servers.
 ///
 /// Threading: thread-safe.
-public final class ClusterMembership implements AddressBook, AutoCloseable {
+public final class ClusterMembership implements AutoCloseable {
   private final GossipServerDirectory servers;
   private final MemberEventPublisher events;
   private final String datacenter;
@@ -43,12 +40,11 @@ public final class ClusterMembership implements AddressBook, AutoCloseable {
   private final List<RetryJoin> retryJoins = new CopyOnWriteArrayList<>();
   private final Optional<WanAutoJoin> wanAutoJoin;
   private final String name;
-  private final Predicate<InetSocketAddress> reachable;
 
   private ClusterMembership(AgentConfig config, AgentDependencies parts, Metrics metrics) {
     datacenter = config.node().datacenter();
     name = config.node().name();
-    reachable = parts.reachable();
+
     servers = new GossipServerDirectory(datacenter);
     events = new MemberEventPublisher(new MemberEventLog(config.role().server()));
     lan = Pool.start(config, parts, metrics, this::onPoolEvent, false);
@@ -129,14 +125,19 @@ public final class ClusterMembership implements AddressBook, AutoCloseable {
     return lan.self();
   }
 
-  /// The servers that this agent knows.
+  String datacenter() {
+    return datacenter;
+  }
+
+  /// The servers according to gossip. A server uses [VerifiedServers] instead.
   public ServerDirectory servers() {
     return servers;
   }
 
-  @Override
-  public Optional<InetSocketAddress> addressOf(String nodeId) {
-    return servers.byId(nodeId).map(ServerInfo::address);
+  /// Registers a listener for the names of unknown members that left the LAN pool. It runs on the
+  /// gossip loop and must not block.
+  public void onUnknownLeft(Consumer<String> listener) {
+    events.onUnknownLeft(listener);
   }
 
   /// Registers a listener for changes of members in the LAN pool. It runs on the gossip loop and
@@ -174,16 +175,20 @@ public final class ClusterMembership implements AddressBook, AutoCloseable {
   /// @param name of the node; in the WAN pool, the datacenter may be omitted
   /// @param prune whether to remove the member from the list at once
   /// @param onlyWan whether to change only the WAN pool
-  /// @throws AgentException if there is no such member
-  public void forceLeave(String name, boolean prune, boolean onlyWan) {
+  /// @return whether this agent knows the member; if not, nothing is changed
+  public boolean forceLeave(String name, boolean prune, boolean onlyWan) {
     String full = name.endsWith("." + datacenter) ? name : name + "." + datacenter;
     boolean found = !onlyWan && forceLeave(lan, name, prune);
     if (wan.isPresent()) {
       found |= forceLeave(wan.get(), name, prune) || forceLeave(wan.get(), full, prune);
     }
-    if (!found) {
-      throw new AgentException("agent: No node found with name '" + name + "'");
-    }
+    return found;
+  }
+
+  /// Announces to the other members that a member which this agent does not know has left.
+  public void forceLeaveUnknown(String name, boolean prune) {
+    lan.await().forceLeave(name, prune);
+    wan.ifPresent(pool -> pool.await().forceLeave(name + "." + datacenter, prune));
   }
 
   private static boolean forceLeave(Pool pool, String name, boolean prune) {
@@ -293,11 +298,6 @@ public final class ClusterMembership implements AddressBook, AutoCloseable {
   }
 
   /// Stops without leaving the pools.
-  @Override
-  public boolean isReachable(InetSocketAddress address) {
-    return reachable.test(address);
-  }
-
   @Override
   public void close() {
     retryJoins.forEach(RetryJoin::close);

@@ -31,7 +31,11 @@ final class GossipServerDirectory implements ServerDirectory {
           case PoolEvent.Failed(var member) -> put(member, inWan);
           case PoolEvent.Updated(var member) -> put(member, inWan);
           case PoolEvent.Reaped(var member) -> remove(member.name(), inWan);
-          case PoolEvent.User _, PoolEvent.QueryReceived _, PoolEvent.NameLost _ -> false;
+          case PoolEvent.User _,
+              PoolEvent.QueryReceived _,
+              PoolEvent.NameLost _,
+              PoolEvent.UnknownLeft _ ->
+              false;
         };
     if (changed) {
       listeners.forEach(Runnable::run);
@@ -39,7 +43,7 @@ final class GossipServerDirectory implements ServerDirectory {
   }
 
   private boolean put(Member member, boolean inWan) {
-    Optional<ServerInfo> server = MemberTags.server(member);
+    Optional<ServerInfo> server = MemberTags.server(member, inWan);
     if (server.isEmpty()) {
       return remove(member.name(), inWan);
     }

@@ -21,6 +21,7 @@ final class MemberEventPublisher {
   private final List<Consumer<MemberEvent>> memberListeners = new CopyOnWriteArrayList<>();
   private final List<Consumer<UserEvent>> eventListeners = new CopyOnWriteArrayList<>();
   private final CompletableFuture<Void> nameLost = new CompletableFuture<>();
+  private final List<Consumer<String>> unknownListeners = new CopyOnWriteArrayList<>();
   private final MemberEventLog log;
 
   MemberEventPublisher(MemberEventLog log) {
@@ -35,6 +36,10 @@ final class MemberEventPublisher {
     eventListeners.add(listener);
   }
 
+  void onUnknownLeft(Consumer<String> listener) {
+    unknownListeners.add(listener);
+  }
+
   /// Completes when another member took this agent's name in any pool.
   CompletableFuture<Void> nameLost() {
     return nameLost;
@@ -46,7 +51,14 @@ final class MemberEventPublisher {
     }
     Optional<MemberEvent> change = memberEvent(event);
     change.ifPresent(one -> log.log(one, inWan));
+    if (event instanceof PoolEvent.Joined(var member)
+        && MemberTags.isForeignServer(member.tags())) {
+      log.foreignServer(Pool.toMember(member), inWan);
+    }
     if (!inWan) {
+      if (event instanceof PoolEvent.UnknownLeft(var name)) {
+        unknownListeners.forEach(listener -> listener.accept(name));
+      }
       change.ifPresent(one -> memberListeners.forEach(listener -> listener.accept(one)));
       if (event instanceof PoolEvent.User user) {
         if (user.name().equals(NEW_LEADER)) {
@@ -64,7 +76,11 @@ final class MemberEventPublisher {
       case PoolEvent.Failed(var member) -> event(MemberEvent.Kind.FAILED, member);
       case PoolEvent.Updated(var member) -> event(MemberEvent.Kind.UPDATED, member);
       case PoolEvent.Reaped(var member) -> event(MemberEvent.Kind.REAPED, member);
-      case PoolEvent.User _, PoolEvent.QueryReceived _, PoolEvent.NameLost _ -> Optional.empty();
+      case PoolEvent.User _,
+          PoolEvent.QueryReceived _,
+          PoolEvent.NameLost _,
+          PoolEvent.UnknownLeft _ ->
+          Optional.empty();
     };
   }
 
@@ -87,6 +103,17 @@ final class MemberEventPublisher {
     /// @param name the name of the leader's node
     void newLeader(String name) {
       agent.atInfo().addKeyValue("payload", name).log("New leader elected");
+    }
+
+    void foreignServer(org.consulkv.agent.Member member, boolean inWan) {
+      agent
+          .atWarn()
+          .addKeyValue("server", member.name())
+          .addKeyValue("address", member.address())
+          .addKeyValue("pool", inWan ? "WAN" : "LAN")
+          .log(
+              "Ignoring a server of HashiCorp Consul, which uses another protocol; check the"
+                  + " addresses to join");
     }
 
     void log(MemberEvent event, boolean inWan) {

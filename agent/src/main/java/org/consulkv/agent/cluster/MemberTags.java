@@ -2,7 +2,6 @@ package org.consulkv.agent.cluster;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -16,12 +15,17 @@ import org.consulkv.gossip.serf.MemberStatus;
 import org.jspecify.annotations.Nullable;
 
 /// The tags of members in a gossip pool, under Consul's names.
-final class MemberTags {
+public final class MemberTags {
+
   private static final String SERVER = "consul";
   private static final String CLIENT = "node";
 
   /// Consul's tag for the time after which other members remove this agent if it has failed.
   private static final String RECONNECT_TIMEOUT = "rc_tm";
+
+  /// Marks the servers of this program, whose server port speaks another protocol than Consul's.
+  /// Consul's agents take no member for a server if one of its tags `ft_…` is not a number.
+  private static final String OWN_PROTOCOL = "ft_consul_kv";
 
   private MemberTags() {}
 
@@ -48,6 +52,7 @@ final class MemberTags {
   }
 
   private static void addServer(Map<String, String> tags, AgentConfig config, boolean wan) {
+    tags.put(OWN_PROTOCOL, "yes");
     tags.put("ft_fs", "1");
     tags.put("ft_si", "1");
     tags.put("port", Integer.toString(config.ports().server()));
@@ -69,49 +74,70 @@ final class MemberTags {
 
   /// How long to wait before removing the member if it has failed; empty if the tag is missing or
   /// invalid.
-  static Optional<Duration> reconnectTimeout(Member member) {
-    String text = member.tags().getOrDefault(RECONNECT_TIMEOUT, "");
+  public static Optional<Duration> reconnectTimeout(Map<String, String> tags) {
+    String text = tags.getOrDefault(RECONNECT_TIMEOUT, "");
     try {
-      return Optional.of(text).filter(value -> !value.isEmpty()).map(GoDuration::parse);
+      return Optional.of(text)
+          .filter(value -> !value.isEmpty())
+          .map(GoDuration::parse)
+          .filter(Duration::isPositive);
     } catch (IllegalArgumentException _) {
       return Optional.empty();
     }
   }
 
-  static boolean isServer(Map<String, String> tags) {
+  /// The tags as the API shows them, which are the same as Consul's.
+  static SortedMap<String, String> shown(Map<String, String> tags) {
+    SortedMap<String, String> shown = new TreeMap<>(tags);
+    shown.remove(OWN_PROTOCOL);
+    return shown;
+  }
+
+  /// Whether the member is a server of HashiCorp Consul.
+  static boolean isForeignServer(Map<String, String> tags) {
+    return isServer(tags) && !tags.containsKey(OWN_PROTOCOL);
+  }
+
+  /// Whether the member claims to be a server, of this program or of Consul.
+  public static boolean isServer(Map<String, String> tags) {
     return SERVER.equals(tags.get("role"));
   }
 
-  /// The server that a member describes; empty if it is not a server or its tags are incomplete.
-  static Optional<ServerInfo> server(Member member) {
-    Map<String, String> tags = member.tags();
+  /// The server that a member describes; empty if it is not a server of this program, or its tags
+  /// are incomplete.
+  static Optional<ServerInfo> server(Member member, boolean inWan) {
+    String suffix = "." + member.tags().get("dc");
+    String name = member.name();
+    return server(
+        inWan && name.endsWith(suffix) ? name.substring(0, name.length() - suffix.length()) : name,
+        member.address().toSocketAddress().getAddress(),
+        member.status() == MemberStatus.ALIVE,
+        member.tags());
+  }
+
+  static Optional<ServerInfo> server(
+      String name, InetAddress ip, boolean alive, Map<String, String> tags) {
     String datacenter = tags.getOrDefault("dc", "");
     int port = number(tags.get("port"));
-    if (!isServer(tags) || datacenter.isEmpty() || port <= 0) {
+    if (!isServer(tags)
+        || isForeignServer(tags)
+        || datacenter.isEmpty()
+        || port <= 0
+        || port > 65535) {
       return Optional.empty();
     }
-    String suffix = "." + datacenter;
-    String name = member.name();
     return Optional.of(
         new ServerInfo(
             tags.getOrDefault("id", ""),
-            name.endsWith(suffix) ? name.substring(0, name.length() - suffix.length()) : name,
+            name,
             datacenter,
-            socketAddress(member, port),
-            member.status() == MemberStatus.ALIVE,
+            new InetSocketAddress(ip, port),
+            alive,
             !tags.containsKey("read_replica") && !tags.containsKey("nonvoter"),
             Math.max(0, number(tags.get("expect"))),
             tags.containsKey("bootstrap"),
             tags.getOrDefault("build", ""),
             new TreeMap<>(tags)));
-  }
-
-  private static InetSocketAddress socketAddress(Member member, int port) {
-    try {
-      return new InetSocketAddress(InetAddress.getByAddress(member.address().ip().toArray()), port);
-    } catch (UnknownHostException e) {
-      throw new IllegalArgumentException("not an address: " + member.address(), e);
-    }
   }
 
   private static int number(@Nullable String text) {

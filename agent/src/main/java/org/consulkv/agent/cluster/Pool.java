@@ -211,7 +211,7 @@ final class Pool implements AutoCloseable {
         member.name(),
         member.address().host(),
         member.address().port(),
-        new TreeMap<>(member.tags()),
+        MemberTags.shown(member.tags()),
         member.status().number(),
         versions.protocolMin(),
         versions.protocolMax(),

@@ -5,6 +5,7 @@ import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.consulkv.base.text.FoldedName;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.config.address.IpAddresses;
 import org.consulkv.gossip.net.PoolConfig.MemberAdmission;
@@ -17,6 +18,9 @@ import org.consulkv.gossip.swim.Node;
 ///
 /// Threading: immutable.
 final class PoolAdmission implements MemberAdmission {
+  /// Limits the memory of a member. Agents have about 20 tags.
+  private static final int MAX_TAGS = 48;
+
   private final String datacenter;
   private final boolean wan;
   private final List<String> networks;
@@ -34,6 +38,9 @@ final class PoolAdmission implements MemberAdmission {
           "Member '" + node.name() + "' has address " + node.address().host() + ", not allowed");
     }
     Map<String, String> tags = TagCodec.decode(node.meta());
+    if (tags.size() > MAX_TAGS) {
+      return Optional.of("Member '" + node.name() + "' has more than " + MAX_TAGS + " tags");
+    }
     if (wan) {
       return MemberTags.isServer(tags)
           ? Optional.empty()
@@ -44,6 +51,14 @@ final class PoolAdmission implements MemberAdmission {
         ? Optional.empty()
         : Optional.of(
             "Member '" + node.name() + "' part of wrong datacenter '" + memberDatacenter + "'");
+  }
+
+  /// Node ids are unique within a datacenter.
+  @Override
+  public String id(Node node) {
+    Map<String, String> tags = TagCodec.decode(node.meta());
+    String id = FoldedName.fold(tags.getOrDefault("id", ""));
+    return wan && !id.isEmpty() ? id + "." + tags.get("dc") : id;
   }
 
   private boolean isAllowed(Address address) {

@@ -75,7 +75,7 @@ final class PoolSettings {
         defaults.reapInterval(),
         defaults.reconnectInterval(),
         pool.reconnectTimeout(),
-        MemberTags::reconnectTimeout,
+        member -> MemberTags.reconnectTimeout(member.tags()),
         defaults.tombstoneTimeout(),
         defaults.intentTimeout(),
         defaults.broadcastTimeout(),

@@ -21,6 +21,6 @@ public interface ServerDirectory {
   /// Returns the server of this datacenter with a node id, preferably one that is alive.
   Optional<ServerInfo> byId(String id);
 
-  /// Registers a listener for changes. It runs on the gossip loop and must not block.
+  /// Registers a listener for changes. It must not block.
   void onChange(Runnable listener);
 }

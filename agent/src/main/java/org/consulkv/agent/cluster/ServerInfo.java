@@ -29,4 +29,14 @@ public record ServerInfo(
   public ServerInfo {
     tags = Collections.unmodifiableSortedMap(new TreeMap<>(tags));
   }
+
+  ServerInfo notAlive() {
+    return new ServerInfo(
+        id, name, datacenter, address, false, voter, expect, bootstrap, build, tags);
+  }
+
+  ServerInfo withoutVote() {
+    return new ServerInfo(
+        id, name, datacenter, address, alive, false, expect, bootstrap, build, tags);
+  }
 }

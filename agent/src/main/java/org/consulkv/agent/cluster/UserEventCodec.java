@@ -23,24 +23,25 @@ final class UserEventCodec {
     return PREFIX + event.name();
   }
 
-  /// Omits empty filters, because the pool limits the length of events.
+  /// Uses Consul's keys and, like Consul, omits an empty payload and empty filters.
   static Bytes encode(UserEvent event) {
     Map<String, String> filters = new LinkedHashMap<>();
-    filters.put("NodeFilter", event.nodeFilter());
-    filters.put("ServiceFilter", event.serviceFilter());
-    filters.put("TagFilter", event.tagFilter());
+    filters.put("nf", event.nodeFilter());
+    filters.put("sf", event.serviceFilter());
+    filters.put("tf", event.tagFilter());
     filters.values().removeIf(String::isEmpty);
     MsgWriter out =
         new MsgWriter()
-            .map(4 + filters.size())
+            .map((event.payload().isEmpty() ? 3 : 4) + filters.size())
             .text("ID")
             .text(event.id().toString())
-            .text("Name")
-            .text(event.name())
-            .text("Payload")
-            .raw(event.payload());
+            .text("n")
+            .text(event.name());
+    if (!event.payload().isEmpty()) {
+      out.text("p").raw(event.payload());
+    }
     filters.forEach((name, filter) -> out.text(name).text(filter));
-    return out.text("Version").integer(UserEvent.VERSION).toBytes();
+    return out.text("v").integer(UserEvent.VERSION).toBytes();
   }
 
   /// Decodes a user event; empty for other events and malformed ones.
@@ -53,11 +54,11 @@ final class UserEventCodec {
       return Optional.of(
           new UserEvent(
               UUID.fromString(map.text("ID")),
-              map.text("Name"),
-              map.raw("Payload"),
-              map.text("NodeFilter"),
-              map.text("ServiceFilter"),
-              map.text("TagFilter"),
+              map.text("n"),
+              map.raw("p"),
+              map.text("nf"),
+              map.text("sf"),
+              map.text("tf"),
               event.time()));
     } catch (MalformedException | IllegalArgumentException _) {
       return Optional.empty();

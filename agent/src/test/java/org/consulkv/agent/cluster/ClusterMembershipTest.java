@@ -2,7 +2,6 @@ package org.consulkv.agent.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.consulkv.gossip.serf.MemberStatus.ALIVE;
 
 import java.time.Duration;
 import java.util.List;
@@ -66,8 +65,7 @@ class ClusterMembershipTest {
               "1 error occurred:\n\t* Failed to join 127.0.0.1:1: dial tcp 127.0.0.1:1: connect:"
                   + " connection refused\n\n");
       assertThat(one.cluster.join(one.address(false), false)).isZero();
-      assertThatThrownBy(() -> one.cluster.forceLeave("n9", false, false))
-          .hasMessage("agent: No node found with name 'n9'");
+      assertThat(one.cluster.forceLeave("n9", false, false)).isFalse();
     }
   }
 
@@ -93,9 +91,9 @@ class ClusterMembershipTest {
   @Test
   void refusesEventsOfMoreThan512EncodedBytes() throws Exception {
     try (TestClusterMember one = new TestClusterMember("n1", "")) {
-      one.cluster.fire(event("", 428)).get(10, TimeUnit.SECONDS);
-      one.cluster.fire(event("n".repeat(20), 396)).get(10, TimeUnit.SECONDS);
-      for (UserEvent large : List.of(event("", 429), event("n".repeat(20), 397))) {
+      one.cluster.fire(event("", 443)).get(10, TimeUnit.SECONDS);
+      one.cluster.fire(event("n".repeat(20), 419)).get(10, TimeUnit.SECONDS);
+      for (UserEvent large : List.of(event("", 444), event("n".repeat(20), 420))) {
         assertThatThrownBy(() -> one.cluster.fire(large).get(10, TimeUnit.SECONDS))
             .isInstanceOf(ExecutionException.class)
             .cause()
@@ -183,10 +181,8 @@ class ClusterMembershipTest {
               .orElseThrow()
               .tags();
       assertThat(tags).containsEntry("rc_tm", "15m0s");
-      assertThat(MemberTags.reconnectTimeout(PoolMember.of("n2", "127.0.0.1", tags, ALIVE)))
-          .hasValue(Duration.ofMinutes(15));
-      assertThat(MemberTags.reconnectTimeout(PoolMember.of("n2", "127.0.0.1", Map.of(), ALIVE)))
-          .isEmpty();
+      assertThat(MemberTags.reconnectTimeout(tags)).hasValue(Duration.ofMinutes(15));
+      assertThat(MemberTags.reconnectTimeout(Map.of())).isEmpty();
     }
   }
 

@@ -87,4 +87,25 @@ class GossipServerDirectoryTest {
     servers.onPoolEvent(PoolMember.joined("c1", "10.0.0.7", Map.of()), false);
     assertThat(changes).isEqualTo(1);
   }
+
+  @Test
+  void ignoresServersOfConsulInBothPools() {
+    Map<String, String> tags = PoolMember.server("dc1", "id1");
+    tags.remove("ft_consul_kv");
+    servers.onPoolEvent(PoolMember.joined("n1", "10.0.0.1", tags), false);
+    tags.put("dc", "dc2");
+    servers.onPoolEvent(PoolMember.joined("n1.dc2", "10.0.0.1", tags), true);
+
+    assertThat(servers.servers()).isEmpty();
+    assertThat(servers.datacenters()).containsExactly("dc1");
+  }
+
+  @Test
+  void ignoresAServerWithAnInvalidPort() {
+    Map<String, String> tags = PoolMember.server("dc1", "id1");
+    tags.put("port", "65536");
+    servers.onPoolEvent(PoolMember.joined("n1", "10.0.0.1", tags), false);
+
+    assertThat(servers.servers()).isEmpty();
+  }
 }

@@ -16,6 +16,8 @@ final class PoolMember {
         Map.of(
             "role",
             "consul",
+            "ft_consul_kv",
+            "yes",
             "dc",
             datacenter,
             "id",

@@ -42,6 +42,8 @@ record CallInput(Bytes bytes, int calls) {
           "catalog.change",
           "cluster.report",
           "cluster.checksums",
+          "cluster.describe",
+          "members.is-agent",
           "cluster.promise",
           "cluster.release",
           "cluster.adopt",

@@ -42,7 +42,8 @@ public final class MembershipRoutes {
     String node = call.restText();
     boolean prune = call.query().has("prune");
     boolean wan = call.query().has("wan");
-    change(call, () -> agent.forceLeave(node, prune, wan));
+    String token = call.effectiveToken();
+    change(call, () -> agent.forceLeave(node, prune, wan, token));
   }
 
   private void change(ApiCall call, Runnable change) {

@@ -1,5 +1,6 @@
 package org.consulkv.server.membership;
 
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// @param taggedAddresses as in the catalog; null if only the node itself knows them
 /// @param meta the node's metadata; null if only the node itself knows it
 /// @param server its properties as a server; empty for a client agent
+/// @param reconnectTimeout its `advertise_reconnect_timeout`; zero if not set
 public record ClusterMember(
     String name,
     String id,
@@ -19,7 +21,20 @@ public record ClusterMember(
     @Nullable Map<String, String> taggedAddresses,
     @Nullable Map<String, String> meta,
     Status status,
-    Optional<ServerPart> server) {
+    Optional<ServerPart> server,
+    Duration reconnectTimeout) {
+
+  /// A member without a reconnect timeout of its own.
+  public ClusterMember(
+      String name,
+      String id,
+      String address,
+      @Nullable Map<String, String> taggedAddresses,
+      @Nullable Map<String, String> meta,
+      Status status,
+      Optional<ServerPart> server) {
+    this(name, id, address, taggedAddresses, meta, status, server, Duration.ZERO);
+  }
 
   /// The status in the pool, ordered from present to removed.
   public enum Status {
@@ -59,6 +74,7 @@ public record ClusterMember(
 
   /// The same member with another status.
   public ClusterMember with(Status changed) {
-    return new ClusterMember(name, id, address, taggedAddresses, meta, changed, server);
+    return new ClusterMember(
+        name, id, address, taggedAddresses, meta, changed, server, reconnectTimeout);
   }
 }

@@ -1,6 +1,8 @@
 package org.consulkv.server.membership;
 
+import java.time.Duration;
 import java.util.List;
+import java.util.function.Consumer;
 
 /// The members of this datacenter's LAN pool, as this agent sees them.
 ///
@@ -11,6 +13,15 @@ public interface ClusterMembers {
 
   /// Registers a listener that is called after changes. It must not block.
   void onChange(Runnable listener);
+
+  /// Registers a listener for the names of members that left and that this agent does not know. It
+  /// must not block.
+  default void onUnknownLeft(Consumer<String> listener) {}
+
+  /// The time after which a failed member is removed.
+  default Duration reconnectTimeout() {
+    return Duration.ofDays(3);
+  }
 
   /// A pool with only this agent.
   static ClusterMembers alone(ClusterMember self) {

@@ -1,7 +1,9 @@
 package org.consulkv.server.membership;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.server.membership.ClusterMember.ServerPart;
@@ -49,10 +51,16 @@ final class MemberRegistration {
         known != null
             && health(view, member.name())
                 .filter(check -> check.status().equals(Check.PASSING))
-                .isPresent();
+                .isPresent()
+            && reconnectTimeout(view, member.name()).equals(member.reconnectTimeout());
     boolean sameService = service == null || (registered != null && same(service, registered));
     if (!leaveNode || !passing || !sameService) {
-      changes.add(register(node, leaveNode, service, passing(member.name())));
+      changes.add(
+          register(
+              node,
+              leaveNode,
+              service,
+              check(member.name(), Check.PASSING, ALIVE, member.reconnectTimeout())));
     }
     if (service == null && registered != null && registered.name().equals(SERVICE)) {
       changes.add(new CatalogCommand.Deregister(member.name(), SERVICE, ""));
@@ -90,12 +98,29 @@ final class MemberRegistration {
     // Without the id: if the machine was renamed before this is applied, the old name must not
     // take the id back.
     Node unnamed = new Node("", node.name(), node.address(), node.datacenter(), null, null, 0, 0);
-    return known ? List.of() : List.of(register(unnamed, true, null, critical(node.name())));
+    Check critical = check(node.name(), Check.CRITICAL, GONE, reconnectTimeout(view, node.name()));
+    return known ? List.of() : List.of(register(unnamed, true, null, critical));
   }
 
   /// Returns the command that removes the node with everything on it.
   static List<CatalogCommand> gone(Node node) {
     return List.of(new CatalogCommand.Deregister(node.name(), "", ""));
+  }
+
+  /// The member that a node belonged to, after it was removed from the pool.
+  static ClusterMember reaped(StateView view, Node node) {
+    Optional<ServerPart> server =
+        Optional.ofNullable(serverEntry(view, node.name()))
+            .map(service -> new ServerPart(node.address(), service.port(), true, 0, "", Map.of()));
+    return new ClusterMember(
+        node.name(), node.id(), node.address(), null, null, ClusterMember.Status.REAPED, server);
+  }
+
+  /// The agent's `advertise_reconnect_timeout`; zero if it has none. It is stored in the definition
+  /// of `serfHealth` for servers that start after the agent has failed.
+  static Duration reconnectTimeout(StateView view, String node) {
+    return Duration.ofNanos(
+        health(view, node).map(check -> check.definition().deregisterAfterNanos()).orElse(0L));
   }
 
   /// The node's check `serfHealth`.
@@ -150,15 +175,7 @@ final class MemberRegistration {
         0);
   }
 
-  private static Check passing(String node) {
-    return check(node, Check.PASSING, ALIVE);
-  }
-
-  private static Check critical(String node) {
-    return check(node, Check.CRITICAL, GONE);
-  }
-
-  private static Check check(String node, String status, String output) {
+  private static Check check(String node, String status, String output, Duration reconnectTimeout) {
     return new Check(
         node,
         Check.SERF_HEALTH,
@@ -173,7 +190,7 @@ final class MemberRegistration {
         "",
         "",
         0,
-        Check.Definition.NONE,
+        new Check.Definition("", "", false, null, "", "", "", 0, 0, reconnectTimeout.toNanos()),
         0,
         0);
   }

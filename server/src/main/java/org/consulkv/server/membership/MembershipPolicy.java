@@ -18,42 +18,38 @@ import org.consulkv.state.catalog.Node;
 
 /// Decides how the catalog has to change to match the pool:
 ///
-/// 1. The pool decides which members exist. A name belongs to the member that has it. 2. A member
-///    that is alive has a node with its id, its address and passing health. If the agent has
-///    registered another address since the pool last reported a new one, the agent's address is
-///    kept, because the pool may be behind. 3. A member that failed keeps its node, with critical
-///    health. It never gets a new one. 4. A member that left or was removed has no node; see
-///    [DepartedNodes]. 5. An id belongs to one member. If two members that seem alive have the same
-///    id, one of them is the other's former name. The one whose agent registers itself gets the id.
-///    6. An agent that is missing from the pool gets time to appear; see [AbsentNodes].
+/// - The pool decides which members exist. A name belongs to the member that has it.
+/// - A member that is alive has a node with its id, its address and passing health. If the agent
+///   has registered another address since the pool last reported a new one, the agent's address is
+///   kept, because the pool may be behind.
+/// - A member that failed keeps its node, with critical health. It never gets a new one.
+/// - A member that left or was removed has no node; see [DepartedNodes].
+/// - An id belongs to one member. If two members that seem alive have the same id, one of them is
+///   the other's former name. The one whose agent registers itself gets the id.
 ///
 /// Threading: confined to its owner.
 final class MembershipPolicy {
-  /// How long the node of a missing agent is kept.
-  private static final Duration REAP = Duration.ofDays(3);
 
   /// How long the pool may take to report a change to this server.
   private static final Duration GRACE = Duration.ofSeconds(5);
 
   private final String self;
   private final String datacenter;
-  private final AbsentNodes absent;
+
   private final DepartedNodes departedNodes = new DepartedNodes(GRACE);
 
   /// The addresses that were last registered for members, by name.
   private final Map<String, String> addresses = new HashMap<>();
 
   /// @param self name of this server's node
-  /// @param maxWait how long an agent may be missing from the pool before it counts as failed
-  MembershipPolicy(String self, String datacenter, Duration maxWait) {
+  MembershipPolicy(String self, String datacenter) {
     this.self = self;
     this.datacenter = datacenter;
-    absent = new AbsentNodes(maxWait, REAP);
   }
 
   /// Forgets everything, because another server may have been the leader in between.
   void forget() {
-    absent.forget();
+
     departedNodes.forget();
     addresses.clear();
   }
@@ -87,7 +83,7 @@ final class MembershipPolicy {
       }
     });
     addresses.keySet().retainAll(byName.keySet());
-    changes.addAll(absent.changes(view, byName.keySet(), nowNanos));
+
     return changes;
   }
 

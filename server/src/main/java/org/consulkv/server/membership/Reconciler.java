@@ -41,7 +41,7 @@ public final class Reconciler {
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
   private static final int BATCH = 64;
 
-  private final ClusterMembers pool;
+  private final AbsentMembers pool;
   private final CommandProposer writes;
   private final ServerObserver observer;
   private final Supplier<Snapshot> snapshots;
@@ -58,7 +58,7 @@ public final class Reconciler {
 
   /// @param self name of this server's node
   public Reconciler(
-      ClusterMembers pool,
+      AbsentMembers pool,
       CommandProposer writes,
       Supplier<Snapshot> snapshots,
       Clock clock,
@@ -72,7 +72,7 @@ public final class Reconciler {
     this.snapshots = snapshots;
     this.clock = clock;
     this.timers = timers;
-    policy = new MembershipPolicy(self, datacenter, PERIOD);
+    policy = new MembershipPolicy(self, datacenter);
     pool.onChange(this::round);
   }
 
@@ -133,6 +133,7 @@ public final class Reconciler {
       again = false;
       startedIn = term;
       roundEnded = observer.started(Operation.RECONCILE);
+      pool.update();
       changes = policy.changes(snapshots.get(), pool.members(), clock.nanos());
     }
     write(changes, 0, false, startedIn);

@@ -1,10 +1,12 @@
 package org.consulkv.server.membership;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.consulkv.server.membership.ClusterMember.ServerPart;
 import org.consulkv.server.membership.ClusterMember.Status;
 
@@ -12,10 +14,22 @@ import org.consulkv.server.membership.ClusterMember.Status;
 public final class FakeClusterMembers implements ClusterMembers {
   private final Map<String, ClusterMember> members = new LinkedHashMap<>();
   private final List<Runnable> listeners = new ArrayList<>();
+  Duration reconnectTimeout = Duration.ofDays(3);
+  Consumer<String> unknownLeft = _ -> {};
 
   @Override
   public List<ClusterMember> members() {
     return List.copyOf(members.values());
+  }
+
+  @Override
+  public Duration reconnectTimeout() {
+    return reconnectTimeout;
+  }
+
+  @Override
+  public void onUnknownLeft(Consumer<String> listener) {
+    unknownLeft = listener;
   }
 
   @Override

@@ -142,6 +142,59 @@ class ReconcilerTest {
   }
 
   @Test
+  void removesAMissingNodeAfterTheReconnectTimeoutDespiteLeaderChanges() {
+    pool.reconnectTimeout = Duration.ofHours(8);
+    pool.put(FakeClusterMembers.client("web1", ID, "10.0.0.7"));
+    leader.log.lead(false);
+    pool.forget("web1");
+
+    leader.time.advance(Duration.ofHours(7));
+    leader.log.lead(true);
+    assertThat(health("web1")).isEqualTo("critical");
+    leader.time.advance(Duration.ofMinutes(65));
+
+    assertThat(found("web1")).isEmpty();
+  }
+
+  @Test
+  void removesAMissingNodeAfterItsOwnReconnectTimeout() {
+    pool.put(
+        new ClusterMember(
+            "web1",
+            ID,
+            "10.0.0.7",
+            null,
+            null,
+            Status.ALIVE,
+            Optional.empty(),
+            Duration.ofMinutes(15)));
+    pool.forget("web1");
+
+    leader.time.advance(Duration.ofMinutes(14));
+    assertThat(health("web1")).isEqualTo("critical");
+    leader.time.advance(Duration.ofMinutes(2));
+
+    assertThat(found("web1")).isEmpty();
+  }
+
+  @Test
+  void reportsAMissingServerThatWasForcedToLeave() {
+    var members = new AbsentMembers(pool, leader.store::snapshot, leader.time, leader.time);
+    members.start();
+    pool.put(FakeClusterMembers.server("srv2", 3));
+    pool.forget("srv2");
+
+    pool.unknownLeft.accept("srv2");
+    leader.time.advance(Duration.ofSeconds(1));
+
+    assertThat(members.members())
+        .anyMatch(member ->
+            member.id().equals("srv2")
+                && member.status() == Status.REAPED
+                && member.server().isPresent());
+  }
+
+  @Test
   void ignoresNodesWithoutAnAgent() {
     Node external = new Node("", "external", "192.0.2.1", "dc1", null, null, 0, 0);
     leader
