@@ -436,9 +436,13 @@ public final class ApiCall implements RequestHandler {
   }
 
   public void json(Response reply, Json.Content content) {
+    json(reply, 256, content);
+  }
+
+  public void json(Response reply, long expectedBytes, Json.Content content) {
     boolean pretty = pretty();
     reply.headerLines(Headers.JSON);
-    send(reply.body(exchange().allocator(), 256, out -> Json.write(out, pretty, content)));
+    send(reply.body(exchange().allocator(), expectedBytes, out -> Json.write(out, pretty, content)));
   }
 
   /// Responds with status 200 and no body.

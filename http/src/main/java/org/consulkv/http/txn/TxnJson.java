@@ -1,5 +1,7 @@
 package org.consulkv.http.txn;
 
+import java.io.UncheckedIOException;
+import org.consulkv.http.listener.HttpLimits;
 import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
 import java.util.List;
@@ -14,7 +16,9 @@ import org.consulkv.state.txn.TxnOutcome;
 
 /// Writes the outcomes of transactions as JSON, without the results that the caller may not read.
 final class TxnJson {
-  private TxnJson() {}
+  private static final int RESULT_BYTES = 128;
+
+ private TxnJson() {}
 
   /// Writes the outcome of a transaction with writes.
   static void written(JsonGenerator json, TxnOutcome outcome, Authorizer caller)
@@ -38,13 +42,35 @@ final class TxnJson {
     json.writeEndObject();
   }
 
+  /// Estimates the length of the body, so that a long one is not encoded on the event loop first. It
+  /// stops counting when the body has to be streamed anyway.
+  static long expectedBytes(TxnOutcome outcome, Authorizer caller) {
+    long[] bytes = {RESULT_BYTES};
+    if (outcome instanceof TxnOutcome.Committed committed) {
+      TxnPermissions.forEachReadable(
+          caller,
+          committed,
+          result -> {
+            bytes[0] += RESULT_BYTES;
+            if (result instanceof TxnOutcome.KvResult(var entry, _)) {
+              bytes[0] += entry.key().encoded().length() + entry.value().length() * 4L / 3;
+            }
+            return bytes[0] <= HttpLimits.WHOLE_ANSWER_BYTES;
+          });
+    }
+    return bytes[0];
+  }
+
   private static void outcome(JsonGenerator json, TxnOutcome outcome, Authorizer caller)
       throws IOException {
     switch (outcome) {
       case TxnOutcome.Committed committed -> {
         Boolean succeeded = committed.succeeded();
         json.writeArrayFieldStart("Results");
-        TxnPermissions.forEachReadable(caller, committed, result -> result(json, result));
+        TxnPermissions.forEachReadable(caller, committed, result -> {
+ result(json, result);
+ return true;
+ });
         json.writeEndArray();
         json.writeNullField("Errors");
         if (succeeded != null) {

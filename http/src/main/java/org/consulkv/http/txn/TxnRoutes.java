@@ -91,7 +91,7 @@ public final class TxnRoutes {
   }
 
   private static void answerWrite(ApiCall call, TxnOutcome outcome, Authorizer caller) {
-    call.json(call.reply(status(outcome)), json -> TxnJson.written(json, outcome, caller));
+    call.json(call.reply(status(outcome)), TxnJson.expectedBytes(outcome, caller), json -> TxnJson.written(json, outcome, caller));
   }
 
   private void read(ApiCall call, TxnCommand transaction) {
@@ -115,7 +115,7 @@ public final class TxnRoutes {
           readTime.record(System.nanoTime() - startNanos);
           call.json(
               reading.leaderHeaders(call.reply(status(outcome)), options).reportsWrite(false),
-              json -> TxnJson.read(json, outcome, caller, NO_INDEX));
+              TxnJson.expectedBytes(outcome, caller), json -> TxnJson.read(json, outcome, caller, NO_INDEX));
         });
   }
 

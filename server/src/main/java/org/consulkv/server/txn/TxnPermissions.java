@@ -80,44 +80,48 @@ public final class TxnPermissions {
   }
 
   /// Receives the results of a transaction.
-  public interface ResultSink {
-    void accept(Result result) throws IOException;
+  public interface ResultSink<E extends Exception> {
+ /// Returns whether it wants more.
+ boolean accept(Result result) throws E;
   }
 
   /// Passes on the results that the caller may read, one at a time. Any thread may call it, and
   /// every call yields the same.
-  public static void forEachReadable(Authorizer caller, Committed outcome, ResultSink sink)
-      throws IOException {
+  public static <E extends Exception> void forEachReadable(
+      Authorizer caller, Committed outcome, ResultSink<E> sink) throws E {
     for (TxnOutcome.Item item : outcome.results()) {
-      switch (item) {
-        case TxnOutcome.KvTree tree -> forEachReadable(caller, tree, sink);
-        case Result result -> {
-          if (mayRead(caller, result)) {
-            sink.accept(result);
-          }
-        }
+      boolean wantsMore =
+          switch (item) {
+            case TxnOutcome.KvTree tree -> passOn(caller, tree, sink);
+            case Result result -> !mayRead(caller, result) || sink.accept(result);
+          };
+      if (!wantsMore) {
+        return;
       }
     }
   }
 
   /// Skips denied keys without visiting them, so that they cost no time.
-  private static void forEachReadable(Authorizer caller, TxnOutcome.KvTree tree, ResultSink sink)
-      throws IOException {
+  private static <E extends Exception> boolean passOn(
+      Authorizer caller, TxnOutcome.KvTree tree, ResultSink<E> sink) throws E {
     TreeScan<KvEntry> scan =
         tree.state().prefix(KvTable.ID, tree.prefix().encoded(), WatchSet.NONE);
     for (KvEntry entry = scan.next(); entry != null; entry = scan.next()) {
       if (caller.allows(Resource.KEY, Access.READ, entry.key().encoded())) {
         KvDetails details =
             tree.details() ? KvQueries.details(tree.state(), entry.key()) : KvDetails.NONE;
-        sink.accept(new TxnOutcome.KvResult(entry, details));
+        if (!sink.accept(new TxnOutcome.KvResult(entry, details))) {
+ return false;
+ }
         continue;
       }
       Optional<Bytes> boundary = caller.nextKeyBoundary(entry.key().encoded());
       if (boundary.isEmpty()) {
-        return;
-      }
-      scan.skipTo(boundary.get());
-    }
+ break;
+ }
+ scan.skipTo(boundary.get());
+ }
+ return true;
   }
 
   private static boolean mayRead(Authorizer caller, Result result) {

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 
 class TxnPermissionsTest {
   @SeededTest(runs = 300)
-  void listsExactlyTheReadableKeysOfATree(Gen gen) throws IOException {
+  void listsExactlyTheReadableKeysOfATree(Gen gen) {
     Store store = new Store();
     store.apply(
         gen.list(
