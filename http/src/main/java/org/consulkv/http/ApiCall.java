@@ -424,7 +424,7 @@ public final class ApiCall implements RequestHandler {
   }
 
   public void send(Response reply) {
-    exchange().send(reply);
+    exchange().send(reply.reportsWrite(isWrite()));
     if (method != null && origin == null && streamRequest == null) {
       method.recorder().record(System.nanoTime() - startNanos, reply.status());
     }
@@ -442,7 +442,8 @@ public final class ApiCall implements RequestHandler {
   public void json(Response reply, long expectedBytes, Json.Content content) {
     boolean pretty = pretty();
     reply.headerLines(Headers.JSON);
-    send(reply.body(exchange().allocator(), expectedBytes, out -> Json.write(out, pretty, content)));
+    send(
+        reply.body(exchange().allocator(), expectedBytes, out -> Json.write(out, pretty, content)));
   }
 
   /// Responds with status 200 and no body.

@@ -193,7 +193,7 @@ class DiscoveryChainRoutesTest {
         "service-resolver",
         "wide",
         "'Failover':{'*':{'Service':'%s','Datacenters':[%s]}}"
-            .formatted("x".repeat(2000), datacenters));
+            .formatted("x".repeat(1000), datacenters));
 
     RawClient.Answer answer = api.send(RunningApi.MANAGEMENT, "GET", CHAIN + "wide", "");
 

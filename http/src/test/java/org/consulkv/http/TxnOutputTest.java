@@ -6,6 +6,8 @@ import java.io.IOException;
 import java.util.Collections;
 import org.consulkv.http.listener.RawClient;
 import org.consulkv.http.listener.RawClient.Answer;
+import org.consulkv.runtime.HeapShare;
+import org.consulkv.runtime.OutputBudget;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -80,5 +82,31 @@ class TxnOutputTest {
 
       assertThat(text.replaceAll("(?s).*?\"(t/.)\"|.+", "$1")).isEqualTo("t/1t/1t/2t/2");
     }
+  }
+
+  @Test
+  void forwardsReadsAsStreamsWhileResponsesUseMuchMemory() throws IOException {
+    var much = OutputBudget.PROCESS.charge(HeapShare.OUTPUT.bytes() + 1, OutputBudget.Shared.NONE);
+    try (RawClient client = agents.toClientAgent()) {
+      Answer answer = client.put("/v1/txn", "[" + operation("get", "long") + "]").answer();
+
+      assertThat(answer.header("Transfer-Encoding")).isEqualTo("chunked");
+      assertThat(answer.text().length()).isGreaterThan(500_000);
+    } finally {
+      much.end();
+    }
+  }
+
+  @Test
+  void neverRepeatsAWriteToStreamItsResponse() throws IOException {
+    String body = "[" + operation("get", "long") + "," + operation("cas", "mine") + "]";
+    long index = agents.leader.index();
+    var much = OutputBudget.PROCESS.charge(HeapShare.OUTPUT.bytes() + 1, OutputBudget.Shared.NONE);
+    try (RawClient client = agents.toClientAgent()) {
+      assertThat(client.put("/v1/txn", body).answer().status()).isEqualTo(200);
+    } finally {
+      much.end();
+    }
+    assertThat(agents.leader.index()).isEqualTo(index + 1);
   }
 }

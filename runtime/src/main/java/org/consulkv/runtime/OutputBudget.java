@@ -68,6 +68,11 @@ public final class OutputBudget {
     return heldBytes < 2 * limitBytes;
   }
 
+  /// Whether the limit is exceeded, so that responses should avoid copies.
+  public synchronized boolean isExceeded() {
+    return heldBytes > limitBytes;
+  }
+
   /// Blocks while the results and bodies of responses alone exceed the limit, for at most two
   /// seconds.
   public synchronized void awaitRoom() {

@@ -418,6 +418,8 @@ public final class Server implements AutoCloseable {
                 LOG.atWarn()
                     .addKeyValue("error", LogErrors.translate(failure).getMessage())
                     .log("failed to reap tombstones, will retry");
+              } else {
+                reap(upToIndex); // a command removes a limited number
               }
             });
   }

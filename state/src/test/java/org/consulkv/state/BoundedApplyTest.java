@@ -8,6 +8,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.consulkv.runtime.Bytes;
 import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Service;
@@ -16,6 +18,9 @@ import org.consulkv.state.configentry.ConfigEntry;
 import org.consulkv.state.configentry.ConfigOutcome;
 import org.consulkv.state.configentry.ConfigValue.Fields;
 import org.consulkv.state.configentry.ConfigValue.Text;
+import org.consulkv.state.kv.Key;
+import org.consulkv.state.kv.KvCommand;
+import org.consulkv.state.kv.KvQueries;
 import org.junit.jupiter.api.Test;
 
 /// Commands whose work is the product of their own size and that of the state.
@@ -101,6 +106,22 @@ class BoundedApplyTest {
     assertThat(StateImage.restoreBytes(new ByteArrayInputStream(image)))
         .isGreaterThan(10L * image.length)
         .isBetween(driver.store.bytes(), driver.store.bytes() + image.length);
+  }
+
+  @Test
+  void reapsManyTombstonesInSeveralCommands() {
+    driver.apply(
+        IntStream.range(0, 20_000)
+            .mapToObj(i -> Key.of("k" + i))
+            .flatMap(
+                key -> Stream.of(new KvCommand.Set(key, Bytes.EMPTY, 0), new KvCommand.Delete(key)))
+            .toArray(Command[]::new));
+    var reap = new KvCommand.ReapTombstones(driver.index());
+
+    driver.apply(reap);
+    assertThat(KvQueries.oldestTombstone(driver.store.snapshot())).isPresent();
+    driver.apply(reap);
+    assertThat(KvQueries.oldestTombstone(driver.store.snapshot())).isEmpty();
   }
 
   private static ConfigEntry redirect(String from, String to) {

@@ -1,6 +1,7 @@
 package org.consulkv.consensus.rpc;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import java.time.Duration;
@@ -9,6 +10,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.consulkv.runtime.Bytes;
+import org.consulkv.runtime.MemoryBudget;
+import org.consulkv.runtime.OutputBudget;
 import org.consulkv.runtime.rpc.CallerRole;
 import org.consulkv.runtime.rpc.RpcException;
 import org.consulkv.runtime.rpc.RpcException.Reason;
@@ -187,6 +190,14 @@ final class ServerCallHandler extends SimpleChannelInboundHandler<ByteBuf> {
           context,
           call,
           new RpcException(Reason.REFUSED, "the response exceeds the maximum message length"));
+    } else if (answer.length() > MemoryBudget.SMALL_BYTES) {
+      ByteBuf frame = Frame.response(context.alloc(), call, answer);
+      var charge = OutputBudget.PROCESS.charge(answer.length(), OutputBudget.Shared.NONE);
+      var _ =
+          context
+              .writeAndFlush(frame)
+              .addListener(_ -> charge.end())
+              .addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE);
     } else {
       write(context, Frame.response(context.alloc(), call, answer));
     }

@@ -9,12 +9,14 @@ import java.net.SocketAddress;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import org.consulkv.http.listener.Exchange;
+import org.consulkv.http.listener.HttpLimits;
 import org.consulkv.http.listener.PendingResponse;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.listener.ResponseStream;
 import org.consulkv.runtime.Bytes;
 import org.consulkv.runtime.HeapShare;
 import org.consulkv.runtime.MemoryBudget;
+import org.consulkv.runtime.OutputBudget;
 import org.consulkv.runtime.rpc.RequestGate;
 import org.consulkv.runtime.rpc.RpcException;
 import org.consulkv.runtime.rpc.RpcException.Reason;
@@ -129,13 +131,23 @@ final class ForwardedExchange implements Exchange {
       rejectRetryable();
       return;
     }
-    if (!reply.isLong()) {
+    if (isTooCostlyAsMessage(reply)) {
+      reply.release();
+      answer.complete(ForwardedResponse.LONG.encoded());
+    } else if (!reply.isLong()) {
       answer.complete(ForwardedResponse.of(reply, readYourWrites.applied()).encoded());
     } else if (!reply.reportsWrite() && returnForStreaming()) {
       reply.release();
     } else {
       Thread.startVirtualThread(() -> sendWhole(reply));
     }
+  }
+
+  /// Each message is a copy, and any number can be queued. Streams are fewer and share their body.
+  private static boolean isTooCostlyAsMessage(Response reply) {
+    return (reply.isLong() || reply.bodyLength() > HttpLimits.PIECE_BYTES)
+        && !reply.reportsWrite()
+        && OutputBudget.PROCESS.isExceeded();
   }
 
   /// Sends a long response in one message: for caches, and after a write, which must not be

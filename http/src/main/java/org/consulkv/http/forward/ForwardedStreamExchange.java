@@ -104,6 +104,7 @@ final class ForwardedStreamExchange implements Exchange {
   @Override
   public void send(Response reply) {
     memory.end();
+    reply.streamInPieces();
     if (!answer.complete(reply)) {
       reply.release();
     }

@@ -46,6 +46,7 @@ public final class Response {
   private boolean compressible = true;
   private boolean close;
   private boolean reportsWrite;
+  private boolean readOnly;
 
   private Response(int status) {
     this.status = status;
@@ -157,7 +158,7 @@ public final class Response {
 
   /// @param source the memory that the body keeps from being freed
   public Response longBody(LongBody body, OutputBudget.Shared source) {
-    if (reportsWrite || OutputBudget.PROCESS.hasRoom()) {
+    if (reportsWrite() || OutputBudget.PROCESS.hasRoom()) {
       longBody = new ChargedBody(body, OutputBudget.PROCESS, source);
       return this;
     }
@@ -185,7 +186,13 @@ public final class Response {
   }
 
   public boolean reportsWrite() {
-    return reportsWrite;
+    return reportsWrite && !readOnly;
+  }
+
+  /// Declares that the request has changed nothing, although its method is that of a write.
+  public Response readOnly() {
+    readOnly = true;
+    return this;
   }
 
   /// Omits the headers that the listener adds to responses of routes, except the configured ones.
@@ -284,19 +291,28 @@ public final class Response {
     return shared == null ? new byte[0] : shared.plain();
   }
 
+  /// The length of a body that is not streamed.
+  public int bodyLength() {
+    return owned != null ? owned.readableBytes() : shared != null ? shared.length() : 0;
+  }
+
+  /// Streams a body that is in memory and longer than a piece, so that it counts in the budget. As
+  /// for [#longBody], the response can become a refusal.
+  public void streamInPieces() {
+    if (longBody == null && bodyLength() > HttpLimits.PIECE_BYTES) {
+      byte[] bytes = takeBody();
+      longBody(out -> out.write(bytes), new OutputBudget.Shared(bytes, bytes.length));
+    }
+  }
+
   /// Streams the body that the response owns if compressing it would occupy the event loop, and
   /// there is room.
   void compressElsewhereIfLong() {
     if (owned != null
         && owned.readableBytes() > HttpLimits.AHEAD_BYTES
         && isCompressible()
-        && OutputBudget.PROCESS.hasRoom()) {
-      byte[] bytes = takeBody();
-      longBody =
-          new ChargedBody(
-              out -> out.write(bytes),
-              OutputBudget.PROCESS,
-              new OutputBudget.Shared(bytes, bytes.length));
+        && !OutputBudget.PROCESS.isExceeded()) {
+      streamInPieces();
     }
   }
 

@@ -1,12 +1,11 @@
 package org.consulkv.http.txn;
 
-import java.io.UncheckedIOException;
-import org.consulkv.http.listener.HttpLimits;
 import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
 import java.util.List;
 import org.consulkv.http.catalog.CatalogJson;
 import org.consulkv.http.kv.KvJson;
+import org.consulkv.http.listener.HttpLimits;
 import org.consulkv.runtime.Bytes;
 import org.consulkv.server.acl.Authorizer;
 import org.consulkv.server.txn.TxnPermissions;
@@ -18,7 +17,7 @@ import org.consulkv.state.txn.TxnOutcome;
 final class TxnJson {
   private static final int RESULT_BYTES = 128;
 
- private TxnJson() {}
+  private TxnJson() {}
 
   /// Writes the outcome of a transaction with writes.
   static void written(JsonGenerator json, TxnOutcome outcome, Authorizer caller)
@@ -42,8 +41,8 @@ final class TxnJson {
     json.writeEndObject();
   }
 
-  /// Estimates the length of the body, so that a long one is not encoded on the event loop first. It
-  /// stops counting when the body has to be streamed anyway.
+  /// Estimates the length of the body, so that a long one is not encoded on the event loop first.
+  /// It stops counting when the body has to be streamed anyway.
   static long expectedBytes(TxnOutcome outcome, Authorizer caller) {
     long[] bytes = {RESULT_BYTES};
     if (outcome instanceof TxnOutcome.Committed committed) {
@@ -67,10 +66,13 @@ final class TxnJson {
       case TxnOutcome.Committed committed -> {
         Boolean succeeded = committed.succeeded();
         json.writeArrayFieldStart("Results");
-        TxnPermissions.forEachReadable(caller, committed, result -> {
- result(json, result);
- return true;
- });
+        TxnPermissions.forEachReadable(
+            caller,
+            committed,
+            result -> {
+              result(json, result);
+              return true;
+            });
         json.writeEndArray();
         json.writeNullField("Errors");
         if (succeeded != null) {

@@ -91,7 +91,10 @@ public final class TxnRoutes {
   }
 
   private static void answerWrite(ApiCall call, TxnOutcome outcome, Authorizer caller) {
-    call.json(call.reply(status(outcome)), TxnJson.expectedBytes(outcome, caller), json -> TxnJson.written(json, outcome, caller));
+    call.json(
+        call.reply(status(outcome)),
+        TxnJson.expectedBytes(outcome, caller),
+        json -> TxnJson.written(json, outcome, caller));
   }
 
   private void read(ApiCall call, TxnCommand transaction) {
@@ -114,8 +117,9 @@ public final class TxnRoutes {
                   : new TxnOutcome.RolledBack(denied);
           readTime.record(System.nanoTime() - startNanos);
           call.json(
-              reading.leaderHeaders(call.reply(status(outcome)), options).reportsWrite(false),
-              TxnJson.expectedBytes(outcome, caller), json -> TxnJson.read(json, outcome, caller, NO_INDEX));
+              reading.leaderHeaders(call.reply(status(outcome)), options).readOnly(),
+              TxnJson.expectedBytes(outcome, caller),
+              json -> TxnJson.read(json, outcome, caller, NO_INDEX));
         });
   }
 

@@ -4,6 +4,7 @@ import org.consulkv.base.text.FoldedName;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.Routes;
 import org.consulkv.http.access.Permission;
+import org.consulkv.http.access.ResultFilter;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.request.QueryString;
 import org.consulkv.server.acl.Access;
@@ -33,8 +34,11 @@ public final class BrowsingRoutes {
   }
 
   private void health(ApiCall call) {
-    reading.answer(
-        call, reading.options(call), new HealthSummary.Query(failureTimes), CallerView.CATALOG);
+    answer(call, new HealthSummary.Query(failureTimes));
+  }
+
+  private void answer(ApiCall call, CallerView.Source source) {
+    reading.answer(call, reading.options(call), CallerView.query(source), ResultFilter.none());
   }
 
   private void folder(ApiCall call) {
@@ -48,12 +52,12 @@ public final class BrowsingRoutes {
       throw ApiCall.badRequest("Invalid search: longer than " + MAX_SEARCH_CHARS + " characters");
     }
     var page = new FolderPage(prefix(call), search, query.has("values"), Long.parseLong(offset));
-    reading.answer(call, reading.options(call), page, CallerView.KEYS);
+    answer(call, page);
   }
 
   private void entries(ApiCall call) {
     var batch = new EntryBatch(prefix(call), Key.of(call.query().first("after")));
-    reading.answer(call, reading.options(call), batch, CallerView.KEYS);
+    answer(call, batch);
   }
 
   private static Key prefix(ApiCall call) {

@@ -1,44 +1,51 @@
 package org.consulkv.http.ui;
 
-import org.consulkv.http.access.ResultFilter;
+import java.util.List;
+import org.consulkv.http.json.Json;
 import org.consulkv.http.read.ReadResult;
 import org.consulkv.http.read.ResponseFormat;
+import org.consulkv.http.read.SelfFilteringQuery;
 import org.consulkv.server.acl.Access;
 import org.consulkv.server.acl.Authorizer;
 import org.consulkv.server.acl.Resource;
+import org.consulkv.server.blocking.BlockingQuery;
+import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.kv.KvEntry;
-import org.consulkv.state.radix.TreeScan;
-import org.jspecify.annotations.Nullable;
+import org.consulkv.state.WatchSet;
 
 /// A state snapshot and the permissions to read it with. Summaries and pages cannot be filtered
-/// after they were computed, so this is the result of their query, and [StreamedJson] computes
-/// them.
+/// after they were computed, so they are computed from this.
 record CallerView(Snapshot snapshot, Authorizer caller) {
-  static final ResultFilter<CallerView> CATALOG =
-      ResultFilter.of(CallerView::restrict, Resource.NODE, Resource.SERVICE);
-  static final ResultFilter<CallerView> KEYS = ResultFilter.of(CallerView::restrict, Resource.KEY);
+  private static final ResponseFormat<Json.Content> FORMAT =
+      ResponseFormat.json((json, content) -> content.write(json));
 
-  /// A result that must pass [#CATALOG] or [#KEYS], which set the caller's permissions.
-  static ReadResult<CallerView> result(
-      Snapshot snapshot, ResponseFormat.JsonWriter<CallerView> writer) {
-    return new ReadResult<>(
-        new CallerView(snapshot, Authorizer.UNRESTRICTED), new StreamedJson<>(writer), false);
+  /// A summary or page. Implement it as a record, like a [BlockingQuery].
+  interface Source {
+    /// The kinds of resources that it shows.
+    List<Resource> resources();
+
+    /// Selects what to show. Writing the result must not read the state any more.
+    Indexed<Json.Content> evaluate(CallerView view, WatchSet watches);
   }
 
-  private static CallerView restrict(Authorizer caller, CallerView view) {
-    return new CallerView(view.snapshot, caller);
+  static SelfFilteringQuery<Json.Content> query(Source source) {
+    return new Query(source, Authorizer.UNRESTRICTED);
   }
 
-  /// The next entry of the scan that the caller may read; null at the end.
-  @Nullable KvEntry nextReadable(TreeScan<KvEntry> scan) {
-    boolean readsAll = caller.allows(Resource.KEY, Access.READ);
-    KvEntry entry = scan.next();
-    while (entry != null
-        && !readsAll
-        && !caller.allows(Resource.KEY, Access.READ, entry.key().encoded())) {
-      entry = scan.next();
+  private record Query(Source source, Authorizer caller)
+      implements SelfFilteringQuery<Json.Content> {
+    /// Callers that may read everything share one query.
+    @Override
+    public Query forCaller(Authorizer other) {
+      boolean readsAll = source.resources().stream().allMatch(it -> other.allows(it, Access.READ));
+      return new Query(source, readsAll ? Authorizer.UNRESTRICTED : other);
     }
-    return entry;
+
+    @Override
+    public Indexed<ReadResult<Json.Content>> evaluate(Snapshot snapshot, WatchSet watches) {
+      Indexed<Json.Content> found = source.evaluate(new CallerView(snapshot, caller), watches);
+      boolean filtered = !caller.equals(Authorizer.UNRESTRICTED);
+      return new Indexed<>(found.index(), new ReadResult<>(found.value(), FORMAT, false, filtered));
+    }
   }
 }

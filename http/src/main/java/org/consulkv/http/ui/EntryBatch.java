@@ -3,10 +3,11 @@ package org.consulkv.http.ui;
 import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import org.consulkv.base.text.GoDuration;
-import org.consulkv.http.read.ReadResult;
-import org.consulkv.runtime.Bytes;
-import org.consulkv.server.blocking.BlockingQuery;
+import org.consulkv.http.json.Json;
+import org.consulkv.server.acl.Resource;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.WatchSet;
@@ -20,27 +21,39 @@ import org.consulkv.state.radix.TreeScan;
 /// browser can copy or export a folder of any size in parts. An empty list is the end.
 ///
 /// @param after the last key of the previous batch; empty for the first
-record EntryBatch(Key prefix, Key after) implements BlockingQuery<ReadResult<CallerView>> {
+record EntryBatch(Key prefix, Key after) implements CallerView.Source {
   private static final int MAX_ENTRIES = 2000;
   private static final long MAX_BYTES = 2L << 20;
 
+  private record Row(KvEntry entry, Duration ttl) {}
+
   @Override
-  public Indexed<ReadResult<CallerView>> evaluate(Snapshot snapshot, WatchSet watches) {
-    return snapshot.indexed(
-        KvQueries.watch(snapshot, watches, prefix), CallerView.result(snapshot, this::write));
+  public List<Resource> resources() {
+    return List.of(Resource.KEY);
   }
 
-  private void write(JsonGenerator json, CallerView view) throws IOException {
-    TreeScan<KvEntry> scan = view.snapshot().prefix(KvTable.ID, prefix.encoded(), WatchSet.NONE);
-    scan.skipTo(after.encoded().concat(Bytes.owning(new byte[1])));
-    json.writeStartArray();
+  @Override
+  public Indexed<Json.Content> evaluate(CallerView view, WatchSet watches) {
+    Snapshot state = view.snapshot();
+    TreeScan<KvEntry> scan = state.prefix(KvTable.ID, prefix.encoded(), WatchSet.NONE);
+    scan.skipTo(after.successor().encoded());
+    List<Row> rows = new ArrayList<>();
     long bytes = 0;
-    for (int count = 0; count < MAX_ENTRIES && bytes < MAX_BYTES; count++) {
-      KvEntry entry = view.nextReadable(scan);
+    while (rows.size() < MAX_ENTRIES && bytes < MAX_BYTES) {
+      KvEntry entry = view.caller().nextReadable(scan);
       if (entry == null) {
         break;
       }
       bytes += entry.value().length();
+      rows.add(new Row(entry, KvQueries.details(state, entry.key()).ttl()));
+    }
+    return state.indexed(KvQueries.watch(state, watches, prefix), json -> write(json, rows));
+  }
+
+  private static void write(JsonGenerator json, List<Row> rows) throws IOException {
+    json.writeStartArray();
+    for (Row row : rows) {
+      KvEntry entry = row.entry();
       json.writeStartObject();
       json.writeStringField("Key", entry.key().text());
       json.writeBinaryField("Value", entry.value().shared());
@@ -48,9 +61,8 @@ record EntryBatch(Key prefix, Key after) implements BlockingQuery<ReadResult<Cal
       json.writeStringField("Flags", Long.toUnsignedString(entry.flags()));
       json.writeNumberField("ModifyIndex", entry.modifyIndex());
       json.writeBooleanField("Locked", entry.session().isPresent());
-      Duration ttl = KvQueries.details(view.snapshot(), entry.key()).ttl();
-      if (!ttl.isZero()) {
-        json.writeStringField("TTL", GoDuration.format(ttl));
+      if (!row.ttl().isZero()) {
+        json.writeStringField("TTL", GoDuration.format(row.ttl()));
       }
       json.writeEndObject();
     }

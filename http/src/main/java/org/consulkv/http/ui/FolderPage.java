@@ -2,19 +2,21 @@ package org.consulkv.http.ui;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.base.text.TextSearch;
-import org.consulkv.http.read.ReadResult;
+import org.consulkv.http.json.Json;
 import org.consulkv.runtime.Bytes;
-import org.consulkv.server.blocking.BlockingQuery;
+import org.consulkv.server.acl.Resource;
 import org.consulkv.state.Indexed;
-import org.consulkv.state.Snapshot;
 import org.consulkv.state.WatchSet;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.kv.KvQueries;
 import org.consulkv.state.kv.KvTable;
 import org.consulkv.state.radix.TreeScan;
+import org.jspecify.annotations.Nullable;
 
 /// `GET /v1/internal/ui/folder`: one page of the keys and subfolders of a folder, or of the keys
 /// below it that contain a text.
@@ -22,26 +24,36 @@ import org.consulkv.state.radix.TreeScan;
 /// @param search lower case; empty to list the folder
 /// @param inValues whether values are searched, too
 record FolderPage(Key prefix, String search, boolean inValues, long offset)
-    implements BlockingQuery<ReadResult<CallerView>> {
+    implements CallerView.Source {
   private static final int ROWS = 100;
   private static final int PREVIEW_CHARS = 100;
   private static final int CHARS_BEFORE_MATCH = 20;
+
+  /// Searching so many bytes takes as long as visiting a row.
+  private static final int BYTES_PER_ROW = 128;
 
   /// The byte that follows the slash.
   private static final Bytes AFTER_SLASH = Bytes.utf8("0");
 
   @Override
-  public Indexed<ReadResult<CallerView>> evaluate(Snapshot snapshot, WatchSet watches) {
-    return snapshot.indexed(
-        KvQueries.watch(snapshot, watches, prefix), CallerView.result(snapshot, this::write));
+  public List<Resource> resources() {
+    return List.of(Resource.KEY);
   }
 
-  private void write(JsonGenerator json, CallerView view) throws IOException {
-    json.writeStartObject();
-    json.writeArrayFieldStart("Rows");
+  @Override
+  public Indexed<Json.Content> evaluate(CallerView view, WatchSet watches) {
+    List<Json.Content> rows = new ArrayList<>();
     long total = 0;
     TreeScan<KvEntry> scan = view.snapshot().prefix(KvTable.ID, prefix.encoded(), WatchSet.NONE);
-    for (KvEntry entry = view.nextReadable(scan); entry != null; entry = view.nextReadable(scan)) {
+    for (KvEntry entry = view.caller().nextReadable(scan);
+        entry != null;
+        entry = view.caller().nextReadable(scan)) {
+      if (!search.isEmpty()) {
+        view.snapshot()
+            .visit(
+                (entry.key().encoded().length() + (inValues ? entry.value().length() : 0))
+                    / BYTES_PER_ROW);
+      }
       if (!matches(entry)) {
         continue;
       }
@@ -52,11 +64,24 @@ record FolderPage(Key prefix, String search, boolean inValues, long offset)
       if (slash >= 0) {
         scan.skipTo(key.slice(0, slash).concat(AFTER_SLASH));
         if (isOnPage) {
-          writeFolder(json, key.slice(0, slash + 1));
+          rows.add(json -> writeFolder(json, key.slice(0, slash + 1)));
         }
       } else if (isOnPage) {
-        writeKey(json, entry);
+        rows.add(keyRow(entry));
       }
+    }
+    long found = total;
+    return view.snapshot()
+        .indexed(
+            KvQueries.watch(view.snapshot(), watches, prefix), json -> write(json, rows, found));
+  }
+
+  private static void write(JsonGenerator json, List<Json.Content> rows, long total)
+      throws IOException {
+    json.writeStartObject();
+    json.writeArrayFieldStart("Rows");
+    for (Json.Content row : rows) {
+      row.write(json);
     }
     json.writeEndArray();
     json.writeNumberField("Total", total);
@@ -94,15 +119,23 @@ record FolderPage(Key prefix, String search, boolean inValues, long offset)
   }
 
   /// Values may be secrets, so only a search in values shows a part of them.
-  private void writeKey(JsonGenerator json, KvEntry entry) throws IOException {
+  private Json.Content keyRow(KvEntry entry) {
+    int match = inValues && !search.isEmpty() ? find(entry.value()) : -1;
+    String excerpt =
+        match < 0
+            ? null
+            : Excerpts.of(entry.value().toUtf8(), match - CHARS_BEFORE_MATCH, PREVIEW_CHARS);
+    return json -> writeKey(json, entry, excerpt);
+  }
+
+  private static void writeKey(JsonGenerator json, KvEntry entry, @Nullable String excerpt)
+      throws IOException {
     json.writeStartObject();
     json.writeStringField("Key", entry.key().text());
     json.writeNumberField("Size", entry.value().length());
     json.writeBooleanField("Locked", entry.session().isPresent());
-    int match = inValues && !search.isEmpty() ? find(entry.value()) : -1;
-    if (match >= 0) {
-      json.writeStringField(
-          "Match", Excerpts.of(entry.value().toUtf8(), match - CHARS_BEFORE_MATCH, PREVIEW_CHARS));
+    if (excerpt != null) {
+      json.writeStringField("Match", excerpt);
     }
     json.writeEndObject();
   }

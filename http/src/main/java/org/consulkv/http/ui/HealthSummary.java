@@ -11,9 +11,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.consulkv.base.text.FoldedName;
-import org.consulkv.http.read.ReadResult;
+import org.consulkv.http.json.Json;
 import org.consulkv.server.acl.Authorizer;
-import org.consulkv.server.blocking.BlockingQuery;
+import org.consulkv.server.acl.Resource;
 import org.consulkv.server.catalog.CatalogPermissions;
 import org.consulkv.server.catalog.FailureTimes;
 import org.consulkv.state.Indexed;
@@ -30,16 +30,26 @@ final class HealthSummary {
   /// Longer output is cut. The endpoints of health return all of it.
   private static final int OUTPUT_CHARS = 1024;
 
+  /// The memory of a row, and of an element of one of its sets, in references to rows of the state.
+  private static final int ROW_WEIGHT = 32;
+
+  private static final int ELEMENT_WEIGHT = 5;
+
   private final Map<String, NodeRow> nodes = new LinkedHashMap<>();
   private final Map<String, ServiceRow> services = new LinkedHashMap<>();
   private final List<Check> failing = new ArrayList<>();
 
-  record Query(FailureTimes times) implements BlockingQuery<ReadResult<CallerView>> {
+  record Query(FailureTimes times) implements CallerView.Source {
     @Override
-    public Indexed<ReadResult<CallerView>> evaluate(Snapshot snapshot, WatchSet watches) {
+    public List<Resource> resources() {
+      return List.of(Resource.NODE, Resource.SERVICE);
+    }
+
+    @Override
+    public Indexed<Json.Content> evaluate(CallerView view, WatchSet watches) {
+      var summary = new HealthSummary(view);
       return new Indexed<>(
-          UiReads.index(snapshot, watches),
-          CallerView.result(snapshot, (json, view) -> new HealthSummary(view).write(json, times)));
+          UiReads.index(view.snapshot(), watches), json -> summary.write(json, times));
     }
   }
 
@@ -83,6 +93,7 @@ final class HealthSummary {
         .everything(CatalogTables.NODE_NAME, WatchSet.NONE)
         .forEach(node -> {
           if (CatalogPermissions.mayRead(caller, node)) {
+            state.visit(ROW_WEIGHT);
             nodes.put(FoldedName.fold(node.name()), new NodeRow(node, nodes.size()));
           }
         });
@@ -90,6 +101,7 @@ final class HealthSummary {
         .everything(CatalogTables.CHECK_ID, WatchSet.NONE)
         .forEach(check -> {
           if (FailureTimes.isFailing(check) && CatalogPermissions.mayRead(caller, check)) {
+            state.visit(ROW_WEIGHT);
             add(check);
           }
         });
@@ -97,7 +109,7 @@ final class HealthSummary {
         .everything(CatalogTables.SERVICE_NAME, WatchSet.NONE)
         .forEach(service -> {
           if (CatalogPermissions.mayRead(caller, service)) {
-            add(service);
+            state.visit(add(service));
           }
         });
   }
@@ -112,15 +124,18 @@ final class HealthSummary {
     }
   }
 
-  private void add(Service instance) {
+  /// Returns the weight of what it has added.
+  private long add(Service instance) {
     NodeRow node = nodes.get(FoldedName.fold(instance.node()));
     if (node == null) {
-      return; // the caller may not read the node
+      return 0; // the caller may not read the node
     }
     node.instances++;
     ServiceRow row =
         services.computeIfAbsent(
             FoldedName.fold(instance.name()), _ -> new ServiceRow(instance.name()));
+    boolean isNew = row.nodes.isEmpty();
+    int tags = row.tags.size();
     row.nodes.add(node.position);
     if (instance.tags() != null) {
       row.tags.addAll(instance.tags());
@@ -135,6 +150,8 @@ final class HealthSummary {
     } else {
       row.critical++;
     }
+    return (isNew ? ROW_WEIGHT : 0)
+        + ELEMENT_WEIGHT * (1L + row.tags.size() - tags + failures.size());
   }
 
   private void write(JsonGenerator json, FailureTimes times) throws IOException {

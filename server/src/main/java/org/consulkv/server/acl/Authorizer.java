@@ -11,11 +11,12 @@ import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.runtime.Bytes;
+import org.consulkv.state.kv.KvEntry;
+import org.consulkv.state.radix.TreeScan;
 import org.jspecify.annotations.Nullable;
 
 /// What a caller may do: the rules of all its policies, compiled once. The rule for the very name
@@ -146,10 +147,21 @@ public final class Authorizer {
         || rules(resource).grants(access);
   }
 
-  /// The least key above this one to which the caller may have another access; empty if all greater
-  /// keys have the same. A scan can skip to it from a key that it must leave out.
-  public Optional<Bytes> nextKeyBoundary(Bytes key) {
-    return Optional.ofNullable(rules(Resource.KEY).nextBoundary(key));
+  /// The next entry of the scan that the caller may read; null at the end. It skips denied keys
+  /// without visiting them, so that they cost no time.
+  public @Nullable KvEntry nextReadable(TreeScan<KvEntry> scan) {
+    for (KvEntry entry = scan.next(); entry != null; entry = scan.next()) {
+      Bytes key = entry.key().encoded();
+      if (allows(Resource.KEY, Access.READ, key)) {
+        return entry;
+      }
+      Bytes boundary = rules(Resource.KEY).nextBoundary(key);
+      if (boundary == null) {
+        return null;
+      }
+      scan.skipTo(boundary);
+    }
+    return null;
   }
 
   /// A hash of the rules for keys, which is the same on all servers.

@@ -1,9 +1,7 @@
 package org.consulkv.server.txn;
 
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import org.consulkv.runtime.Bytes;
 import org.consulkv.server.acl.Access;
 import org.consulkv.server.acl.Authorizer;
@@ -81,8 +79,8 @@ public final class TxnPermissions {
 
   /// Receives the results of a transaction.
   public interface ResultSink<E extends Exception> {
- /// Returns whether it wants more.
- boolean accept(Result result) throws E;
+    /// Returns whether it wants more.
+    boolean accept(Result result) throws E;
   }
 
   /// Passes on the results that the caller may read, one at a time. Any thread may call it, and
@@ -101,27 +99,20 @@ public final class TxnPermissions {
     }
   }
 
-  /// Skips denied keys without visiting them, so that they cost no time.
   private static <E extends Exception> boolean passOn(
       Authorizer caller, TxnOutcome.KvTree tree, ResultSink<E> sink) throws E {
     TreeScan<KvEntry> scan =
         tree.state().prefix(KvTable.ID, tree.prefix().encoded(), WatchSet.NONE);
-    for (KvEntry entry = scan.next(); entry != null; entry = scan.next()) {
-      if (caller.allows(Resource.KEY, Access.READ, entry.key().encoded())) {
-        KvDetails details =
-            tree.details() ? KvQueries.details(tree.state(), entry.key()) : KvDetails.NONE;
-        if (!sink.accept(new TxnOutcome.KvResult(entry, details))) {
- return false;
- }
-        continue;
+    for (KvEntry entry = caller.nextReadable(scan);
+        entry != null;
+        entry = caller.nextReadable(scan)) {
+      KvDetails details =
+          tree.details() ? KvQueries.details(tree.state(), entry.key()) : KvDetails.NONE;
+      if (!sink.accept(new TxnOutcome.KvResult(entry, details))) {
+        return false;
       }
-      Optional<Bytes> boundary = caller.nextKeyBoundary(entry.key().encoded());
-      if (boundary.isEmpty()) {
- break;
- }
- scan.skipTo(boundary.get());
- }
- return true;
+    }
+    return true;
   }
 
   private static boolean mayRead(Authorizer caller, Result result) {

@@ -2,9 +2,9 @@ package org.consulkv.server.txn;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.consulkv.runtime.Bytes;
 import org.consulkv.server.acl.Access;
 import org.consulkv.server.acl.Authorizer;
@@ -17,6 +17,7 @@ import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvCommand;
 import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.kv.KvQueries;
+import org.consulkv.state.radix.RowMeter;
 import org.consulkv.state.txn.KvVerb;
 import org.consulkv.state.txn.TxnApply;
 import org.consulkv.state.txn.TxnCommand;
@@ -66,11 +67,21 @@ class TxnPermissionsTest {
   }
 
   @Test
-  void skipsADeniedTreeInOneStep() {
+  void doesNotVisitTheKeysOfADeniedTree() {
+    Store store = new Store();
+    store.apply(
+        IntStream.range(0, 1000)
+            .mapToObj(
+                i -> new KvCommand.Set(Key.of((i % 2 == 0 ? "a/" : "z/") + i), Bytes.EMPTY, 0))
+            .map(CommandCodec::encode)
+            .toList());
     Authorizer caller =
         Authorizer.of(List.of(new Rule(Resource.KEY, "mine", false, Access.WRITE)), false);
+    var meter = new RowMeter(Long.MAX_VALUE);
+    var tree = new TxnOutcome.KvTree(store.snapshot().metered(meter), Key.of(""), false);
 
-    assertThat(caller.nextKeyBoundary(Bytes.utf8("a/1"))).contains(Bytes.utf8("mine"));
-    assertThat(caller.nextKeyBoundary(Bytes.utf8("z/1"))).isEmpty();
+    TxnPermissions.forEachReadable(caller, new TxnOutcome.Committed(List.of(tree)), _ -> true);
+
+    assertThat(meter.stop()).isEqualTo(2);
   }
 }

@@ -5,6 +5,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import org.consulkv.runtime.Bytes;
 import org.consulkv.state.Change;
 import org.consulkv.state.Outcome;
@@ -132,11 +134,12 @@ public final class HistoryApply {
     HistoryQueries.requireAllChangedKeys(view, prefix, index);
     TreeScan<UndoRecord> changes = view.everything(HistoryTables.LOG, WatchSet.NONE);
     changes.skipTo(HistoryTables.indexKey(index + 1));
-    return changes.toList().stream()
-        .map(UndoRecord::key)
-        .filter(key -> key.encoded().startsWith(prefix.encoded()))
-        .distinct()
-        .sorted()
-        .toList();
+    SortedSet<Key> keys = new TreeSet<>();
+    for (UndoRecord change = changes.next(); change != null; change = changes.next()) {
+      if (change.key().encoded().startsWith(prefix.encoded())) {
+        keys.add(change.key());
+      }
+    }
+    return List.copyOf(keys);
   }
 }

@@ -11,6 +11,10 @@ import org.consulkv.state.codec.ProtobufFields;
 
 /// The fencing numbers of locked keys.
 public final class FenceTable {
+  /// The memory that releasing a lock needs for a moment. It is counted from the start, because a
+  /// session releases all its locks in one command, which cannot be refused.
+  private static final int RELEASE_BYTES = 384;
+
   private FenceTable() {}
 
   /// @param index the index at which the lock was acquired
@@ -35,5 +39,5 @@ public final class FenceTable {
 
   public static final Table<Fence> TABLE =
       Table.of(23, "kv-fences", CODEC, Fence::index, ID)
-          .withRowBytes(row -> row.key().encoded().length());
+          .withRowBytes(row -> RELEASE_BYTES + row.key().encoded().length());
 }

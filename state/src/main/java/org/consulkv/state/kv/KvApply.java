@@ -29,6 +29,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Applies key-value commands: the only code that changes the key-value tables.
 public final class KvApply {
+  /// The most tombstones that one command removes. The leader repeats it for the rest.
+  private static final int MAX_REAPED = 16_384;
+
   private KvApply() {}
 
   public static Outcome apply(Transaction txn, KvCommand command) {
@@ -216,7 +219,9 @@ public final class KvApply {
     long upTo = 0;
     TreeScan<Tombstone> oldest = txn.everything(KvTable.TOMBSTONE_INDEX, WatchSet.NONE);
     java.util.List<Tombstone> reaped = new java.util.ArrayList<>();
-    for (Tombstone t = oldest.next(); t != null && t.index() <= upToIndex; t = oldest.next()) {
+    for (Tombstone t = oldest.next();
+        t != null && t.index() <= upToIndex && reaped.size() < MAX_REAPED;
+        t = oldest.next()) {
       reaped.add(t);
       upTo = t.index();
     }

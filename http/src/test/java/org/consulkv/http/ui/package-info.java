@@ -1,0 +1,4 @@
+@NullMarked
+package org.consulkv.http.ui;
+
+import org.jspecify.annotations.NullMarked;
