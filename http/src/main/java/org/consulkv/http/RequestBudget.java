@@ -25,7 +25,7 @@ final class RequestBudget {
   private static final int SMALL_VALUES = 4096;
 
   /// The memory of a parsed JSON value and of the object that an endpoint makes of it.
-  private static final int BYTES_PER_VALUE = 128;
+  private static final int BYTES_PER_VALUE = 256;
 
   private static final CompletableFuture<Void> GRANTED = CompletableFuture.completedFuture(null);
 
@@ -122,8 +122,7 @@ final class RequestBudget {
       }
       refuseIf(!hasPermission(caller.get()));
     }
-    // The reader refuses a body with too many values before it builds any.
-    long built = values > JsonReader.maxValues(body.length) ? 0 : values;
+    long built = Math.min(values, JsonReader.MAX_VALUES);
     if (!call.exchange().reserve(2L * body.length + built * BYTES_PER_VALUE)) {
       throw new ApiException(
           ErrorKind.OVERLOADED, "too many large requests are in progress, try again later");

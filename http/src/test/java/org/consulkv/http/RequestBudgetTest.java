@@ -1,9 +1,11 @@
 package org.consulkv.http;
 
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.consulkv.http.listener.RawClient;
 import org.consulkv.http.listener.RawClient.Answer;
 import org.consulkv.server.acl.AclSettings;
@@ -92,9 +94,21 @@ class RequestBudgetTest {
   @Test
   void limitsWhatIsBuiltForEveryCaller() {
     String checks = "{\"Checks\":[" + "{},".repeat(600_000) + "{}]}";
-    assertRefused(api.send(ROOT, "PUT", "/v1/catalog/register", checks), 400, "100000 values");
+    assertRefused(api.send(ROOT, "PUT", "/v1/catalog/register", checks), 400, "32768 values");
     assertRefused(api.send(ROOT, "PUT", "/v1/config", "[".repeat(101)), 400, "nesting depth");
     assertRefused(api.send(ROOT, "GET", "/v1/kv/a?" + "a&".repeat(1001), ""), 400, "parameters");
+  }
+
+  @Test
+  void limitsTheProblemsThatAreListedForAConfigurationEntry() {
+    String unknown =
+        IntStream.range(0, 3000).mapToObj(i -> "\"a" + i + "\":1").collect(joining(","));
+    String body =
+        "{\"Kind\":\"service-resolver\",\"Subsets\":{\"%s\":{%s}}}"
+            .formatted("a".repeat(30_000), unknown);
+    Answer answer = api.send("", "PUT", "/v1/config", body);
+    assertRefused(answer, 400, "3000 errors occurred");
+    assertThat(answer.text()).hasSizeLessThan(body.length());
   }
 
   @Test

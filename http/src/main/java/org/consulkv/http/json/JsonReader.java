@@ -17,7 +17,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.consulkv.http.listener.HttpLimits;
 import org.consulkv.server.hcl.JsonSyntaxParser;
 
 /// Parses request bodies as Go does: anything after the first JSON value is ignored, and errors
@@ -29,15 +28,10 @@ public final class JsonReader {
               new SimpleModule().addDeserializer(JsonNode.class, new TreeDeserializer()));
   private static final Pattern CHARACTER = Pattern.compile("\\('(.)' \\(code");
 
-  private static final int MAX_VALUES = 100_000;
+  /// Enough for a configuration entry with 5,000 intentions.
+  public static final int MAX_VALUES = 32_768;
 
   private JsonReader() {}
-
-  /// The number of values that a body of this length may have. Only a transaction with a raised
-  /// `limits.txn_max_req_len` can be longer than [HttpLimits#BODY_BYTES].
-  public static long maxValues(int bytes) {
-    return MAX_VALUES + Math.max(0, bytes - HttpLimits.BODY_BYTES) / 8;
-  }
 
   /// Counts the values in a body without building them. Malformed JSON has at most that many.
   public static int countValues(byte[] body) {
@@ -77,7 +71,11 @@ public final class JsonReader {
 
   /// Parses the first value of the body.
   public static JsonNode read(byte[] body) throws JsonDecodeException {
-    long maxValues = maxValues(body.length);
+    return read(body, MAX_VALUES);
+  }
+
+  /// The same with another limit for the number of values.
+  public static JsonNode read(byte[] body, int maxValues) throws JsonDecodeException {
     if (body.length > maxValues && countValues(body) > maxValues) {
       throw new JsonDecodeException("json: the body has more than " + maxValues + " values");
     }

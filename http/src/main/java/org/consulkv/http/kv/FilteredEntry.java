@@ -38,6 +38,8 @@ final class FilteredEntry {
           .json("JSON", FilteredEntry::json)
           .build();
 
+  private static final int MAX_JSON_VALUES = 100_000;
+
   private final KvEntry entry;
   private @Nullable String text;
   private @Nullable JsonNode json;
@@ -65,7 +67,7 @@ final class FilteredEntry {
     if (json == null) {
       try {
         byte[] value = entry.value().shared();
-        if (JsonReader.countValues(value) > JsonReader.maxValues(0)) {
+        if (JsonReader.countValues(value) > MAX_JSON_VALUES) {
           throw Filter.tooLarge("a value has too many JSON values to select from");
         }
         json = MAPPER.readTree(text());

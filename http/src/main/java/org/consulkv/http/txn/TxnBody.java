@@ -44,7 +44,8 @@ final class TxnBody {
 
   /// @param details whether results include TTLs and fencing numbers
   TxnCommand read(byte[] body, boolean details) throws JsonDecodeException {
-    JsonNode root = JsonReader.read(body);
+    // The number of values grows with `limits.txn_max_req_len`.
+    JsonNode root = JsonReader.read(body, Math.max(JsonReader.MAX_VALUES, body.length / 8));
     if (root.isObject()) {
       JsonObject fields = JsonObject.of(root, "Txn", "Txn");
       if (BRANCHES.stream().anyMatch(fields::mentions)) {

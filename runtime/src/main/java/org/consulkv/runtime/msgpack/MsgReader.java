@@ -16,8 +16,8 @@ public final class MsgReader {
   /// Default maximum nesting of lists and maps.
   private static final int MAX_DEPTH = 16;
 
-  /// Default maximum number of values within one value. A value of one byte can occupy a hundred
-  /// bytes of memory.
+  /// Maximum number of values within one value. A value of one byte can occupy a hundred bytes of
+  /// memory.
   private static final int MAX_VALUES = 1 << 18;
 
   /// Longer lists grow while they are read, because the message may claim more values than it has.
@@ -26,23 +26,15 @@ public final class MsgReader {
   private final byte[] array;
   private final int end;
   private final int maxDepth;
-  private final int maxValues;
   private int at;
   private int valuesRead;
 
   public MsgReader(Bytes bytes) {
-    this(bytes, MAX_DEPTH, MAX_VALUES);
+    this(bytes, MAX_DEPTH);
   }
 
-  /// Reads any number of values.
-  ///
   /// @param maxDepth maximum nesting of lists and maps
   public MsgReader(Bytes bytes, int maxDepth) {
-    this(bytes, maxDepth, Integer.MAX_VALUE);
-  }
-
-  private MsgReader(Bytes bytes, int maxDepth, int maxValues) {
-    this.maxValues = maxValues;
     this.maxDepth = maxDepth;
     array = bytes.shared();
     end = array.length;
@@ -120,8 +112,8 @@ public final class MsgReader {
       throw new MalformedException("the values are nested too deeply");
     }
     valuesRead = depth == 0 ? 1 : valuesRead + 1;
-    if (valuesRead > maxValues) {
-      throw new MalformedException("more than " + maxValues + " values");
+    if (valuesRead > MAX_VALUES) {
+      throw new MalformedException("more than " + MAX_VALUES + " values");
     }
     int type = type();
     if (type < 0x80) {

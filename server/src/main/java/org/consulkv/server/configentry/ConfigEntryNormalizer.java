@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.server.configentry.FieldType.Field;
@@ -40,18 +41,33 @@ final class ConfigEntryNormalizer {
 
   private static final Set<String> FOREIGN = Set.of("namespace", "partition");
 
-  private final List<String> problems = new ArrayList<>();
+  /// Each problem repeats the names on its path.
+  private static final int MAX_LISTED_PROBLEMS = 100;
 
-  /// Every problem, in the form that clients know; empty if there is none.
+  private static final int MAX_SHOWN_NAME = 256;
+
+  /// The names of the fields of all kinds, as they are compared.
+  private static final Map<String, String> PLAIN_NAMES = new ConcurrentHashMap<>();
+
+  private final List<String> problems = new ArrayList<>();
+  private int problemCount;
+
+  /// The problems, in the form that clients know; empty if there is none.
   String problems() {
     if (problems.isEmpty()) {
       return "";
     }
     StringBuilder text = new StringBuilder();
-    text.append(problems.size()).append(problems.size() == 1 ? " error" : " errors");
+    text.append(problemCount).append(problemCount == 1 ? " error" : " errors");
     text.append(" occurred:\n");
     problems.forEach(problem -> text.append("\t* ").append(problem).append('\n'));
     return text.append('\n').toString();
+  }
+
+  private void report(String problem) {
+    if (++problemCount <= MAX_LISTED_PROBLEMS) {
+      problems.add(problem);
+    }
   }
 
   Fields normalize(Struct struct, Fields given) {
@@ -63,7 +79,7 @@ final class ConfigEntryNormalizer {
     given.fields().forEach((name, value) -> byName.put(plain(name), value));
     Map<String, ConfigValue> result = new LinkedHashMap<>();
     for (Field field : struct.fields()) {
-      ConfigValue value = byName.get(plain(field.name()));
+      ConfigValue value = byName.get(plain(field));
       ConfigValue converted =
           value == null || value instanceof Absent
               ? null
@@ -85,11 +101,11 @@ final class ConfigEntryNormalizer {
         .forEach((name, value) -> {
           String plain = plain(name);
           boolean known =
-              struct.fields().stream().anyMatch(field -> plain(field.name()).equals(plain))
+              struct.fields().stream().anyMatch(field -> plain(field).equals(plain))
                   || (path.isEmpty() && INDEXES.contains(plain))
                   || (FOREIGN.contains(plain) && isDefault(value));
           if (!known) {
-            problems.add("invalid config key \"" + path + name + "\"");
+            report("invalid config key \"" + path + name + "\"");
           }
         });
   }
@@ -97,6 +113,10 @@ final class ConfigEntryNormalizer {
   private static boolean isDefault(ConfigValue value) {
     return value instanceof Absent
         || (value instanceof Text text && (text.text().isEmpty() || text.text().equals("default")));
+  }
+
+  private static String plain(Field field) {
+    return PLAIN_NAMES.computeIfAbsent(field.name(), ConfigEntryNormalizer::plain);
   }
 
   private static String plain(String name) {
@@ -136,7 +156,8 @@ final class ConfigEntryNormalizer {
         given
             .fields()
             .forEach((name, each) -> {
-              ConfigValue entry = convert(map.value(), each, path + "[" + name + "]");
+              String shown = name.substring(0, Math.min(name.length(), MAX_SHOWN_NAME));
+              ConfigValue entry = convert(map.value(), each, path + "[" + shown + "]");
               if (entry != null) {
                 entries.put(name, entry);
               }
@@ -178,7 +199,7 @@ final class ConfigEntryNormalizer {
           yield mismatch(path, "a map", value);
         }
         if (isDeeper(value, MAX_DEPTH)) {
-          problems.add("'" + path + "' is nested more than " + MAX_DEPTH + " levels deep");
+          report("'" + path + "' is nested more than " + MAX_DEPTH + " levels deep");
         }
         yield value;
       }
@@ -213,7 +234,7 @@ final class ConfigEntryNormalizer {
       try {
         return new Text(GoDuration.format(GoDuration.parse(text.text())));
       } catch (IllegalArgumentException e) {
-        problems.add("error decoding '" + path + "': " + e.getMessage());
+        report("error decoding '" + path + "': " + e.getMessage());
         return null;
       }
     }
@@ -234,7 +255,7 @@ final class ConfigEntryNormalizer {
   }
 
   private @Nullable ConfigValue mismatch(String path, String expected, ConfigValue value) {
-    problems.add("'" + path + "' expected " + expected + ", got " + nameOf(value));
+    report("'" + path + "' expected " + expected + ", got " + nameOf(value));
     return null;
   }
 

@@ -1,5 +1,7 @@
 package org.consulkv.state.configentry;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import java.io.IOException;
@@ -32,6 +34,9 @@ public final class ConfigCodec {
 
   private static final int FIELD_NAME = 1;
   private static final int FIELD_VALUE = 2;
+
+  /// Measuring a value would visit all that it contains, again at each level.
+  private static final int SIZE_HINT = 64;
 
   /// More than the parsers of JSON, HCL and MessagePack accept, so every stored value is decoded.
   private static final int MAX_DEPTH = 200;
@@ -70,8 +75,7 @@ public final class ConfigCodec {
 
   private ConfigCodec() {}
 
-  /// Approximate memory of a value. Never less than its encoded size, so that nested values are
-  /// encoded only once.
+  /// Approximate memory of a value.
   static int bytes(ConfigValue value) {
     return switch (value) {
       case Absent _, Flag _, Numeric _ -> 24;
@@ -89,20 +93,20 @@ public final class ConfigCodec {
   }
 
   public static byte[] encode(ConfigValue value) {
-    return ProtobufFields.message(bytes(value), out -> write(value, out));
+    return ProtobufFields.message(SIZE_HINT, out -> write(value, out));
   }
 
   private static void write(ConfigValue value, CodedOutputStream out) throws IOException {
     switch (value) {
       case Absent _ -> {}
       case Numeric number -> out.writeDouble(NUMBER, number.number());
-      case Text text -> out.writeString(TEXT, text.text());
+      case Text text -> out.writeByteArray(TEXT, text.text().getBytes(UTF_8));
       case Flag flag -> out.writeBool(FLAG, flag.flag());
       case Items list -> {
         out.writeByteArray(
             ITEMS,
             ProtobufFields.message(
-                bytes(list),
+                SIZE_HINT,
                 inner -> {
                   for (ConfigValue item : list.items()) {
                     inner.writeByteArray(FIELD_VALUE, encode(item));
@@ -113,10 +117,10 @@ public final class ConfigCodec {
         out.writeByteArray(
             FIELDS,
             ProtobufFields.message(
-                bytes(map),
+                SIZE_HINT,
                 inner -> {
                   for (Map.Entry<String, ConfigValue> field : map.fields().entrySet()) {
-                    inner.writeString(FIELD_NAME, field.getKey());
+                    inner.writeByteArray(FIELD_NAME, field.getKey().getBytes(UTF_8));
                     inner.writeByteArray(FIELD_VALUE, encode(field.getValue()));
                   }
                 }));
