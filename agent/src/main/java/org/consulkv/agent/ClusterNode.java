@@ -121,7 +121,8 @@ final class ClusterNode implements AutoCloseable {
             metrics);
     RequestLimiter limiter =
         new RequestLimiter(() -> reloadable.limits().requests(), dependencies.clock(), metrics);
-    new CatalogRpcHandler(server, router, dependencies.timers(), limiter).addTo(node.rpcMethods());
+    var catalog = new ServerCatalogClient(server, router, node.rpcMethods().audit());
+    new CatalogRpcHandler(server, catalog, dependencies.timers(), limiter).addTo(node.rpcMethods());
     new AutoEncryptHandler(server, reloadable.agentTls(), config.node(), dependencies.clock())
         .addTo(node.rpcMethods());
     new RemoteQueryHandler(server).addTo(node.rpcMethods());
@@ -137,7 +138,7 @@ final class ClusterNode implements AutoCloseable {
         node.rpcMethods(),
         router,
         limiter,
-        new ServerCatalogClient(server, router),
+        catalog,
         CatalogCheckSource.of(server, dependencies.timers()),
         reloadable,
         tokens);

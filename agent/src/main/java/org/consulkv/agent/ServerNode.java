@@ -120,6 +120,9 @@ final class ServerNode implements AutoCloseable {
     Store store = new Store(HeapShare.CHANGE_LOG.bytes());
     RpcMetrics meters = new RpcMetrics(metrics);
     RpcMethods rpcMethods = new RpcMethods(meters);
+    if (config.audit().enabled()) {
+      rpcMethods.audit().enable();
+    }
     RpcClient rpc =
         RpcConnections.start(
             "rpc-client", reloadable::tls, RpcLimits.DEFAULT, dependencies.reachable());

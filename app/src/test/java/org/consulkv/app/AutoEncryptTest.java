@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
+import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import org.consulkv.agent.tls.AgentTls;
@@ -96,6 +97,7 @@ class AutoEncryptTest {
     ca_file = "%1$s/ca.pem" cert_file = "%1$s/server.pem" key_file = "%1$s/server-key.pem"
     verify_incoming = true verify_outgoing = true verify_server_hostname = true
     auto_encrypt { allow_tls = true ca_generation = %2$d }
+    audit { enabled = true sink "s" { path = "%1$s/audit/" delivery_guarantee = "enforced" } }
     telemetry { prometheus_retention_time = "1h" disable_hostname = true }
     """
         .formatted(folder, generation);
@@ -129,6 +131,15 @@ class AutoEncryptTest {
                 false));
 
     assertThat(https.get("/v1/kv/a").param("raw", "").sendOk().text()).isEqualTo("b");
+  }
+
+  @Test
+  void theAuditLogHasTheCertificateOfTheForwardingAgent() throws IOException {
+    try (Stream<Path> files = Files.list(folder.resolve("audit"))) {
+      assertThat(Files.readAllLines(files.findFirst().orElseThrow()))
+          .anyMatch(line -> line.contains("auto-encrypt.sign") && line.contains("node:web"))
+          .anyMatch(line -> line.contains("/v1/kv/a") && line.contains("\"subject\":\"CN=web\""));
+    }
   }
 
   @Test

@@ -9,6 +9,7 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 import org.consulkv.testkit.machine.Await;
 import org.junit.jupiter.api.Test;
@@ -55,15 +56,27 @@ class ForwardedAuditTest {
                     .getBytes(UTF_8));
         assertThat(socket.getInputStream().readAllBytes()).asString(UTF_8).contains("true");
       }
+      client.put("/v1/agent/service/register?token=" + ROOT, "{\"Name\":\"web\"}");
+      Await.until(() -> server.get("/v1/catalog/services?token=" + ROOT).contains("web"));
+      client.agent.synced().join();
     }
-    assertThat(lastEvent("client")).contains(accessor, "\"remote_addr\":\"127.0.0.7:", "success");
-    assertThat(lastEvent("server"))
-        .contains(accessor, "\"remote_addr\":\"127.0.0.7\"", "\"forwarded_by\":\"c1\"", "success");
+    assertThat(events("client", "DELETE").getLast())
+        .contains(accessor, "\"remote_addr\":\"127.0.0.7:", "success");
+    assertThat(events("server", "DELETE").getLast())
+        .contains(accessor, "\"remote_addr\":\"127.0.0.1:", "success")
+        .contains("\"reported\":{\"node\":\"c1\",\"client_addr\":\"127.0.0.7\"}");
+    assertThat(events("server", "service:web").getLast())
+        .contains(accessor, "catalog.change", "node:c1", "\"remote_addr\":\"127.0.0.1:", "success");
+    assertThat(events("server", "node:c1"))
+        .as("the agent has no token")
+        .anyMatch(event -> event.contains("denied"));
   }
 
-  private String lastEvent(String name) throws IOException {
+  private List<String> events(String name, String containing) throws IOException {
     try (Stream<Path> files = Files.list(folder.resolve(name))) {
-      return Files.readAllLines(files.findFirst().orElseThrow()).getLast();
+      return Files.readAllLines(files.findFirst().orElseThrow()).stream()
+          .filter(line -> line.contains(containing))
+          .toList();
     }
   }
 }

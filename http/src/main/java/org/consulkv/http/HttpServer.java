@@ -30,6 +30,7 @@ import org.consulkv.http.agent.MetricsStreamRoute;
 import org.consulkv.http.agent.MonitorRoute;
 import org.consulkv.http.agent.ServiceRoutes;
 import org.consulkv.http.audit.AuditLog;
+import org.consulkv.http.audit.AuditedCalls;
 import org.consulkv.http.catalog.CatalogRoutes;
 import org.consulkv.http.catalog.HealthRoutes;
 import org.consulkv.http.catalog.MeshRoutes;
@@ -50,6 +51,7 @@ import org.consulkv.http.forward.ReadYourWrites;
 import org.consulkv.http.forward.RequestForwarder;
 import org.consulkv.http.keyring.KeyringRoutes;
 import org.consulkv.http.kv.KvRoutes;
+import org.consulkv.http.listener.HttpLimits;
 import org.consulkv.http.listener.HttpListener;
 import org.consulkv.http.listener.ListenerConfig;
 import org.consulkv.http.openapi.OpenApiRoute;
@@ -72,11 +74,15 @@ import org.consulkv.runtime.SystemClock;
 import org.consulkv.runtime.SystemRandomSource;
 import org.consulkv.server.Server;
 import org.consulkv.server.intention.IntentionWrites;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The HTTP API of one agent: assembles the routes and listens on the configured addresses.
 ///
 /// Threading: thread-safe.
 public final class HttpServer implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger("agent");
+
   private final HttpListener listener;
   private final AuditLog audit;
   private final Optional<KeyManager> autoCertificate;
@@ -130,8 +136,16 @@ public final class HttpServer implements AutoCloseable {
       throw e;
     }
     new ForwardedRequestHandler(api, listener::loop, new ReadYourWrites(agent.server()))
-        .addTo(agent.rpc());
+        .addTo(
+            agent.rpc(),
+            Math.max(
+                HttpLimits.BODY_BYTES,
+                Math.max(api.config().maxValueBytes(), api.config().maxTxnBytes())));
+    if (audit.isEnabled()) {
+      agent.rpc().audit().connect(new AuditedCalls(audit, api.access()));
+    }
     agent.server().ifPresent(server -> new ServerTokens(server).addTo(agent.rpc()));
+    LOG.debug("Serving the calls of other agents: methods={}", agent.rpc().names());
     return new HttpServer(listener, audit, agent.autoCertificate());
   }
 

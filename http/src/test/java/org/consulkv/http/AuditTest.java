@@ -72,9 +72,31 @@ class AuditTest {
     JsonNode event = events("Complete").getFirst();
     assertThat(event.at("/auth/accessor_id").asText()).isEqualTo(token.path("AccessorID").asText());
     assertThat(event.at("/request/remote_addr").asText()).startsWith("127.0.0.1:");
-    assertThat(event.at("/request/query_params").toString()).isEqualTo("{\"recurse\":\"\"}");
+    assertThat(event.at("/request/query_params").toString())
+        .isEqualTo("{\"recurse\":\"\",\"token\":\"<hidden>\"}");
     assertThat(Instant.parse(event.path("timestamp").asText())).isAfter(Instant.EPOCH);
     assertThat(events("Start").getFirst().path("id").asText()).isEqualTo(event.path("id").asText());
+  }
+
+  @Test
+  void recordsAllParametersExceptSecrets() throws IOException {
+    try (RunningApi api = start("best-effort", true)) {
+      api.send(MANAGEMENT, "PUT", "/v1/kv/a?flags=7&ttl=1h&X-Consul-Token=s", "");
+      api.send(MANAGEMENT, "GET", "/v1/health/service/web?tag=a&tag=b&passing", "");
+    }
+    assertThat(events("Complete"))
+        .map(event -> event.at("/request/query_params").toString().replace('"', '\''))
+        .containsExactly(
+            "{'flags':'7','ttl':'1h','X-Consul-Token':'<hidden>'}",
+            "{'tag':['a','b'],'passing':''}");
+  }
+
+  @Test
+  void refusesARequestWhoseParametersCannotBeRecorded() throws IOException {
+    try (RunningApi api = start("best-effort", false)) {
+      api.send(MANAGEMENT, "DELETE", "/v1/kv/a?x=" + "x".repeat(20_000) + "&recurse", "");
+    }
+    assertThat(outcomes()).containsExactly("DELETE /v1/kv/a 400 error");
   }
 
   @Test

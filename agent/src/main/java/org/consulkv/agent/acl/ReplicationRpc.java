@@ -3,11 +3,13 @@ package org.consulkv.agent.acl;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.consulkv.agent.router.CallWorkers;
 import org.consulkv.agent.router.RoutedCall;
 import org.consulkv.agent.router.Router;
 import org.consulkv.agent.router.RpcErrors;
 import org.consulkv.runtime.Bytes;
 import org.consulkv.runtime.Clock;
+import org.consulkv.runtime.HeapShare;
 import org.consulkv.runtime.Timers;
 import org.consulkv.runtime.rpc.RpcMethods;
 import org.consulkv.server.Server;
@@ -28,6 +30,9 @@ public final class ReplicationRpc implements PrimaryDatacenter {
   private static final String CHANGES = "acl.changes";
   private static final String GLOBAL_TOKEN = "acl.global-token";
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+  /// The longest request with the hashes of a replica. Decoded, it takes several times as much.
+  public static final long MAX_DIGEST_BYTES = HeapShare.INPUT.bytes() / 8;
 
   private final Router router;
   private final String primary;
@@ -50,8 +55,10 @@ public final class ReplicationRpc implements PrimaryDatacenter {
     if (!settings.enabled()) {
       return;
     }
-    var source = new ReplicationSource(server, clock, timers, Thread::startVirtualThread);
-    methods.on(CHANGES, request -> RpcErrors.translate(() -> answerChanges(source, request)));
+    var source = new ReplicationSource(server, clock, timers, CallWorkers::execute);
+    methods
+        .accepting(MAX_DIGEST_BYTES)
+        .on(CHANGES, request -> RpcErrors.translate(() -> answerChanges(source, request)));
     methods.on(GLOBAL_TOKEN, request -> RpcErrors.translate(() -> answerToken(source, request)));
     if (settings.secondary().isPresent()) {
       var client = new ReplicationRpc(router, settings.secondary().get().primary());

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.consulkv.agent.connect.CaMessages.Request;
@@ -13,7 +14,9 @@ import org.consulkv.agent.router.RpcErrors;
 import org.consulkv.runtime.AsyncErrors;
 import org.consulkv.runtime.Bytes;
 import org.consulkv.runtime.Timers;
+import org.consulkv.runtime.rpc.CallAudit;
 import org.consulkv.runtime.rpc.RpcMethods;
+import org.consulkv.runtime.rpc.RpcPeer;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.Consistency;
 import org.consulkv.server.ErrorKind;
@@ -44,6 +47,7 @@ final class CaRpcHandler {
   private final Timers timers;
   private final Executor background;
   private final boolean enabled;
+  private final CallAudit audit;
 
   /// @param background signs renewals that are not urgent
   /// @param enabled `connect.enabled`
@@ -53,7 +57,9 @@ final class CaRpcHandler {
       Router router,
       Timers timers,
       Executor background,
-      boolean enabled) {
+      boolean enabled,
+      CallAudit audit) {
+    this.audit = audit;
     this.server = server;
     this.authority = authority;
     this.router = router;
@@ -75,6 +81,24 @@ final class CaRpcHandler {
           new ApiException(ErrorKind.REFUSED, ServiceIdentities.DISABLED));
     }
     Request request = CaMessages.request(encoded);
+    CompletableFuture<Bytes> answer =
+        method.equals(CaMessages.SIGN_INTERMEDIATE)
+            ? audit.run(
+                new CallAudit.Call(method, "sign", RpcPeer.current(), request.token(), List::of),
+                () -> answer(method, request))
+            : answer(method, request);
+    return method.equals(CaMessages.ROOTS) ? answer : answer.exceptionally(CaRpcHandler::refusal);
+  }
+
+  private static Bytes refusal(Throwable failure) {
+    Throwable cause = AsyncErrors.cause(failure);
+    if (cause instanceof ApiException error) {
+      return CaMessages.refusal(error);
+    }
+    throw new CompletionException(cause);
+  }
+
+  private CompletableFuture<Bytes> answer(String method, Request request) {
     return server
         .reads()
         .barrier(Consistency.DEFAULT)
@@ -116,17 +140,13 @@ final class CaRpcHandler {
     if (method.equals(CaMessages.ROOTS)) {
       return CaMessages.encode(authority.getOrCreate());
     }
-    try {
-      if (method.equals(CaMessages.SIGN_LEAF)) {
-        requireWrite(request.token(), Resource.SERVICE, request.subject());
-        return CaMessages.encode(
-            authority.signLeaf(request.subject(), request.publicKey(), RenewalThread::pause));
-      }
-      requireWrite(request.token(), Resource.OPERATOR, "");
-      return CaMessages.encode(authority.signIntermediate(request.subject(), request.publicKey()));
-    } catch (ApiException e) {
-      return CaMessages.refusal(e);
+    if (method.equals(CaMessages.SIGN_LEAF)) {
+      requireWrite(request.token(), Resource.SERVICE, request.subject());
+      return CaMessages.encode(
+          authority.signLeaf(request.subject(), request.publicKey(), RenewalThread::pause));
     }
+    requireWrite(request.token(), Resource.OPERATOR, "");
+    return CaMessages.encode(authority.signIntermediate(request.subject(), request.publicKey()));
   }
 
   private void requireWrite(String token, Resource resource, String name) {

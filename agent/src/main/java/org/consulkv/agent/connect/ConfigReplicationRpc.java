@@ -4,6 +4,7 @@ import com.google.protobuf.CodedInputStream;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.consulkv.agent.acl.ReplicationRpc;
 import org.consulkv.agent.router.RoutedCall;
 import org.consulkv.agent.router.Router;
 import org.consulkv.agent.router.RpcErrors;
@@ -33,7 +34,9 @@ record ConfigReplicationRpc(Router router, String primary) implements ConfigRepl
   private static final int INDEX = 2;
 
   static void serve(ConfigReplicationSource source, RpcMethods methods) {
-    methods.on(METHOD, request -> RpcErrors.translate(() -> answer(source, request)));
+    methods
+        .accepting(ReplicationRpc.MAX_DIGEST_BYTES)
+        .on(METHOD, request -> RpcErrors.translate(() -> answer(source, request)));
   }
 
   private static CompletableFuture<Bytes> answer(ConfigReplicationSource source, Bytes encoded) {

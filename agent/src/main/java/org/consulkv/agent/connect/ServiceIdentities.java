@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import org.consulkv.agent.acl.AgentTokens;
+import org.consulkv.agent.router.CallWorkers;
 import org.consulkv.agent.router.Router;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.config.ConnectConfig;
@@ -72,7 +73,13 @@ public final class ServiceIdentities implements AutoCloseable {
       }
       var handler =
           new CaRpcHandler(
-              server.get(), authority, router, timers, renewalThread, connect.enabled());
+              server.get(),
+              authority,
+              router,
+              timers,
+              renewalThread,
+              connect.enabled(),
+              methods.audit());
       handler.addTo(methods);
       client = new CaRpcClient(call -> handler.answer(call.method(), call.request()), router);
     }
@@ -98,7 +105,8 @@ public final class ServiceIdentities implements AutoCloseable {
       Timers timers) {
     Executor worker = Thread::startVirtualThread;
     if (node.isInPrimaryDatacenter()) {
-      ConfigReplicationRpc.serve(new ConfigReplicationSource(server, timers, worker), methods);
+      ConfigReplicationRpc.serve(
+          new ConfigReplicationSource(server, timers, CallWorkers::execute), methods);
       return Optional.empty();
     }
     var replicator =

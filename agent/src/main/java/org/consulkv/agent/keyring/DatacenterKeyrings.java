@@ -10,11 +10,14 @@ import org.consulkv.agent.keyring.KeyringOperations.KeyringRequest;
 import org.consulkv.agent.keyring.KeyringOperations.KeyringRequest.KeyringAction;
 import org.consulkv.agent.router.RoutedCall;
 import org.consulkv.agent.router.Router;
+import org.consulkv.agent.router.RpcErrors;
+import org.consulkv.base.text.Ascii;
 import org.consulkv.runtime.Bytes;
-import org.consulkv.runtime.rpc.RpcException;
-import org.consulkv.runtime.rpc.RpcException.Reason;
+import org.consulkv.runtime.rpc.CallAudit;
 import org.consulkv.runtime.rpc.RpcMethods;
+import org.consulkv.runtime.rpc.RpcPeer;
 import org.consulkv.server.ApiException;
+import org.consulkv.server.ErrorKind;
 import org.consulkv.server.Server;
 import org.consulkv.server.acl.Access;
 import org.consulkv.server.acl.Authorizer;
@@ -46,26 +49,37 @@ public final class DatacenterKeyrings implements KeyringOperations {
         METHOD,
         encoded -> {
           KeyringRequest request = KeyringCodec.request(encoded);
-          return server.withToken(
-              request.token(),
-              () -> {
-                requireAllowed(server, request);
-                return cluster.keyring(request, false).thenApply(KeyringCodec::encode);
-              });
+          var call =
+              new CallAudit.Call(
+                  METHOD,
+                  Ascii.lower(request.action().name()),
+                  RpcPeer.current(),
+                  request.token(),
+                  List::of);
+          return RpcErrors.translate(() -> rpc.audit().run(call, () -> answer(server, request)));
+        });
+  }
+
+  private CompletableFuture<Bytes> answer(Server server, KeyringRequest request) {
+    return server.withToken(
+        request.token(),
+        () -> {
+          requireAllowed(server, request);
+          if (request.relays() > KeyringRequest.MAX_RELAYS) {
+            throw new ApiException(
+                ErrorKind.BAD_REQUEST,
+                "the relay factor must be at most " + KeyringRequest.MAX_RELAYS);
+          }
+          return cluster.keyring(request, false).thenApply(KeyringCodec::encode);
         });
   }
 
   private static void requireAllowed(Server server, KeyringRequest request) {
     Access needed = request.action() == KeyringAction.LIST ? Access.READ : Access.WRITE;
-    Authorizer caller;
-    try {
-      caller =
-          server.aclResolver().resolve(server.reads().snapshot(), request.token()).authorizer();
-    } catch (ApiException e) {
-      throw new RpcException(Reason.REFUSED, String.valueOf(e.getMessage()), e);
-    }
+    Authorizer caller =
+        server.aclResolver().resolve(server.reads().snapshot(), request.token()).authorizer();
     if (!caller.allows(Resource.KEYRING, needed)) {
-      throw new RpcException(Reason.REFUSED, "Permission denied");
+      throw new ApiException(ErrorKind.FORBIDDEN, "Permission denied");
     }
   }
 

@@ -59,6 +59,8 @@ public interface KeyringOperations {
   /// @param token the secret of the caller's ACL token, for other datacenters; empty for none
   record KeyringRequest(
       KeyringAction action, String key, int relays, boolean localOnly, String token) {
+    public static final int MAX_RELAYS = 5;
+
     /// Without the key and the token, because the text may be logged.
     @Override
     public String toString() {

@@ -5,17 +5,21 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import org.consulkv.agent.router.CallWorkers;
+import org.consulkv.agent.router.RpcErrors;
 import org.consulkv.runtime.Bytes;
 import org.consulkv.runtime.rpc.RpcException;
 import org.consulkv.runtime.rpc.RpcException.Reason;
 import org.consulkv.runtime.rpc.RpcMethods;
-import org.consulkv.server.ApiException;
 import org.consulkv.server.Server;
 import org.consulkv.server.query.ExecuteOptions;
 import org.consulkv.server.query.PreparedQueries;
 import org.consulkv.state.catalog.CatalogCommand.Register;
 import org.consulkv.state.catalog.CatalogQueries.Health;
+import org.consulkv.state.catalog.Check;
+import org.consulkv.state.catalog.Service;
 import org.consulkv.state.codec.CommandCodec;
 import org.consulkv.state.codec.ProtobufFields;
 import org.consulkv.state.query.PreparedQuery;
@@ -25,6 +29,8 @@ import org.consulkv.state.query.QueryCommand;
 ///
 /// Threading: thread-safe.
 public final class RemoteQueryHandler {
+  private static final int MAX_REQUEST_BYTES = 32 << 10;
+
   private final Server server;
 
   public RemoteQueryHandler(Server server) {
@@ -32,7 +38,9 @@ public final class RemoteQueryHandler {
   }
 
   public void addTo(RpcMethods services) {
-    services.on(RemoteQueryMessage.METHOD, this::answer);
+    services
+        .accepting(MAX_REQUEST_BYTES)
+        .on(RemoteQueryMessage.METHOD, request -> RpcErrors.translate(() -> answer(request)));
   }
 
   private CompletableFuture<Bytes> answer(Bytes request) {
@@ -42,15 +50,13 @@ public final class RemoteQueryHandler {
   }
 
   private CompletableFuture<Bytes> execute(RemoteQueryMessage call) {
-    try {
-      return CompletableFuture.completedFuture(
-          RemoteQueryMessage.encodeAnswer(
-              server
-                  .queries()
-                  .executeHere(server.reads().snapshot(), call.query(), call.options())));
-    } catch (ApiException e) {
-      throw new RpcException(Reason.REFUSED, String.valueOf(e.getMessage()), e);
-    }
+    return CompletableFuture.supplyAsync(
+        () ->
+            RemoteQueryMessage.encodeAnswer(
+                server
+                    .queries()
+                    .executeHere(server.reads().snapshot(), call.query(), call.options())),
+        CallWorkers::execute);
   }
 
   /// A prepared query for another datacenter, and its result, in protobuf's wire format.
@@ -87,7 +93,9 @@ public final class RemoteQueryHandler {
         for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
           switch (ProtobufFields.field(tag)) {
             case QUERY -> {
-              if (CommandCodec.read(ProtobufFields.readBytes(in)) instanceof QueryCommand.Put put) {
+              if (CommandCodec.readRequest(
+                      ProtobufFields.readBytes(in), Set.of(QueryCommand.Put.class))
+                  instanceof QueryCommand.Put put) {
                 query = Optional.of(put.query());
               }
             }
@@ -106,16 +114,23 @@ public final class RemoteQueryHandler {
           options);
     }
 
-    /// Encodes each instance as the registration that creates it.
+    /// Encodes each instance as the registrations that create it. Only the first has its service.
     static Bytes encodeAnswer(List<Health> found) {
       return Bytes.owning(
           ProtobufFields.message(
               512 * found.size(),
               out -> {
                 for (Health one : found) {
-                  Register instance =
-                      new Register(one.node(), false, Optional.of(one.service()), one.checks());
-                  ProtobufFields.bytes(out, INSTANCE, CommandCodec.encode(instance));
+                  int start = 0;
+                  do {
+                    int end = Math.min(start + Register.MAX_CHECKS, one.checks().size());
+                    Optional<Service> service =
+                        start == 0 ? Optional.of(one.service()) : Optional.empty();
+                    var part =
+                        new Register(one.node(), false, service, one.checks().subList(start, end));
+                    ProtobufFields.bytes(out, INSTANCE, CommandCodec.encode(part));
+                    start = end;
+                  } while (start < one.checks().size());
                 }
               }));
     }
@@ -128,7 +143,14 @@ public final class RemoteQueryHandler {
           if (ProtobufFields.field(tag) != INSTANCE) {
             in.skipField(tag);
           } else if (CommandCodec.read(ProtobufFields.readBytes(in)) instanceof Register one) {
-            found.add(new Health(one.node(), one.service().orElseThrow(), one.checks()));
+            if (one.service().isPresent()) {
+              found.add(new Health(one.node(), one.service().get(), one.checks()));
+            } else {
+              Health last = found.removeLast();
+              List<Check> checks = new ArrayList<>(last.checks());
+              checks.addAll(one.checks());
+              found.add(new Health(last.node(), last.service(), checks));
+            }
           }
         }
       } catch (IOException e) {

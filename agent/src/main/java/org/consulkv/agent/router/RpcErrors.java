@@ -13,16 +13,47 @@ import org.consulkv.server.ErrorKind;
 public final class RpcErrors {
   private RpcErrors() {}
 
-  /// Runs a handler. Its failures show the caller whether another server may be tried.
+  /// Runs a handler. Its failures show the caller whether another server may be tried. The result
+  /// cannot be cancelled, so that the call's memory is counted until its work has ended.
   public static CompletableFuture<Bytes> translate(Supplier<CompletableFuture<Bytes>> call) {
-    CompletableFuture<Bytes> answer;
+    return translated(
+        start(call),
+        new CompletableFuture<>() {
+          @Override
+          public boolean cancel(boolean mayInterrupt) {
+            return false;
+          }
+        });
+  }
+
+  /// Like [#translate], for a handler whose work ends when its result is cancelled.
+  public static CompletableFuture<Bytes> translateCancellable(
+      Supplier<CompletableFuture<Bytes>> call) {
+    CompletableFuture<Bytes> answer = start(call);
+    CompletableFuture<Bytes> result = translated(answer, new CompletableFuture<>());
+    var _ = result.whenComplete((_, _) -> answer.cancel(false));
+    return result;
+  }
+
+  private static CompletableFuture<Bytes> start(Supplier<CompletableFuture<Bytes>> call) {
     try {
-      answer = call.get();
+      return call.get();
     } catch (ApiException e) {
       throw toRpcException(e);
     }
-    return answer.exceptionallyCompose(
-        failure -> CompletableFuture.failedFuture(toRpcException(failure)));
+  }
+
+  private static CompletableFuture<Bytes> translated(
+      CompletableFuture<Bytes> answer, CompletableFuture<Bytes> result) {
+    var _ =
+        answer.whenComplete((bytes, failure) -> {
+          if (failure == null) {
+            result.complete(bytes);
+          } else {
+            result.completeExceptionally(toRpcException(failure));
+          }
+        });
+    return result;
   }
 
   private static RpcException toRpcException(Throwable failure) {

@@ -10,16 +10,20 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.consulkv.agent.limit.RequestLimiter;
 import org.consulkv.agent.local.CatalogView;
-import org.consulkv.agent.router.Router;
+import org.consulkv.agent.router.CallWorkers;
 import org.consulkv.agent.router.RpcErrors;
+import org.consulkv.consensus.LogLimits;
 import org.consulkv.runtime.AsyncErrors;
 import org.consulkv.runtime.Bytes;
+import org.consulkv.runtime.MemoryBudget;
 import org.consulkv.runtime.Timers;
 import org.consulkv.runtime.Timers.Scheduled;
 import org.consulkv.runtime.rpc.RpcException;
 import org.consulkv.runtime.rpc.RpcException.Reason;
 import org.consulkv.runtime.rpc.RpcMethods;
+import org.consulkv.runtime.rpc.RpcPeer;
 import org.consulkv.server.ApiException;
+import org.consulkv.server.Consistency;
 import org.consulkv.server.ErrorKind;
 import org.consulkv.server.Server;
 import org.consulkv.server.acl.Access;
@@ -45,16 +49,19 @@ public final class CatalogRpcHandler {
   static final String ENTRY = "catalog.entry";
   static final String PROXY_DEFAULTS = "catalog.proxy-defaults";
 
+  private static final int MAX_COORDINATE_BYTES = 2_048;
+
   private final Server server;
   private final LeaderCatalogClient catalog;
   private final ServerCatalogClient cluster;
   private final Timers timers;
   private final RequestLimiter limiter;
 
-  public CatalogRpcHandler(Server server, Router router, Timers timers, RequestLimiter limiter) {
+  public CatalogRpcHandler(
+      Server server, ServerCatalogClient cluster, Timers timers, RequestLimiter limiter) {
     this.server = server;
     catalog = new LeaderCatalogClient(server);
-    cluster = new ServerCatalogClient(server, router);
+    this.cluster = cluster;
     this.timers = timers;
     this.limiter = limiter;
   }
@@ -65,8 +72,14 @@ public final class CatalogRpcHandler {
         request ->
             RpcErrors.translate(
                 () -> withToken(NodeChecksMessage.decodeView(request), this::view)));
-    methods.on(
-        CHANGE, request -> RpcErrors.translate(() -> change(CatalogChangeMessage.decode(request))));
+    methods
+        .accepting(LogLimits.DEFAULT.commandBytes())
+        .on(
+            CHANGE,
+            request ->
+                RpcErrors.translate(() ->
+                    admit(CatalogChangeMessage.decode(request))
+                        .exceptionallyCompose(CatalogRpcHandler::denied)));
     methods.on(
         ALIAS,
         request ->
@@ -76,11 +89,12 @@ public final class CatalogRpcHandler {
     methods.on(
         ENTRY,
         request ->
-            RpcErrors.translate(() -> withToken(NodeChecksMessage.decode(request), this::entry)));
+            RpcErrors.translateCancellable(
+                () -> withToken(NodeChecksMessage.decode(request), this::entry)));
     methods.on(
         PROXY_DEFAULTS,
         request ->
-            RpcErrors.translate(
+            RpcErrors.translateCancellable(
                 () -> withToken(NodeChecksMessage.decode(request), this::proxyDefaults)));
   }
 
@@ -98,22 +112,28 @@ public final class CatalogRpcHandler {
 
   private CompletableFuture<Bytes> view(NodeChecksMessage call) {
     limiter.admit(RequestLimiter.Kind.READ, VIEW, () -> "agent");
-    return catalog
-        .view(call.query().node())
-        .thenApply(found -> CatalogViewCodec.encode(readable(call.token(), found)));
+    return server
+        .reads()
+        .barrier(Consistency.DEFAULT)
+        .thenApplyAsync(_ -> CatalogViewCodec.encode(readable(call)), CallWorkers::execute);
   }
 
-  /// A token that does not exist can read nothing. This is not an error, so that the agent
-  /// continues and registers services that have tokens of their own.
-  private CatalogView readable(String token, CatalogView found) {
+  /// As in the HTTP API, a token that may not read the node reads nothing on it. This is not an
+  /// error, so that the agent continues and registers services that have tokens of their own.
+  private CatalogView readable(NodeChecksMessage call) {
+    CatalogView nothing = new CatalogView(Optional.empty(), List.of(), List.of());
     Authorizer caller;
     try {
-      caller = authorizer(token);
+      caller = authorizer(call.token());
     } catch (ApiException _) {
-      return new CatalogView(Optional.empty(), List.of(), List.of());
+      return nothing; // The token does not exist.
     }
+    if (!CatalogPermissions.mayReadNode(caller, call.query().node())) {
+      return nothing;
+    }
+    CatalogView found = catalog.read(call.query().node());
     return new CatalogView(
-        found.node().filter(node -> CatalogPermissions.mayRead(caller, node)),
+        found.node(),
         found.services().stream()
             .filter(service -> CatalogPermissions.mayRead(caller, service))
             .toList(),
@@ -150,7 +170,9 @@ public final class CatalogRpcHandler {
               var _ = catalog.awaitProxyDefaults(0).thenAccept(found::complete);
             });
     CompletableFuture<Bytes> answer =
-        found.thenApply(all -> ProxyDefaultsQuery.encode(readable(authorizer(call.token()), all)));
+        found.thenApplyAsync(
+            all -> ProxyDefaultsQuery.encode(readable(authorizer(call.token()), all)),
+            CallWorkers::execute);
     var _ =
         answer.whenComplete((_, _) -> {
           expiry.cancel();
@@ -171,7 +193,8 @@ public final class CatalogRpcHandler {
             .toList());
   }
 
-  private CompletableFuture<Bytes> change(CatalogChangeMessage request) {
+  /// A long change is decoded only for a token that may write some node or service.
+  private CompletableFuture<Bytes> admit(CatalogChangeMessage request) {
     if (request.onlyLeader() && !server.leads()) {
       throw new RpcException(Reason.NO_LEADER, "not the leader");
     }
@@ -179,18 +202,38 @@ public final class CatalogRpcHandler {
         server.leads() ? RequestLimiter.Kind.LEADER_WRITE : RequestLimiter.Kind.WRITE,
         CHANGE,
         () -> "agent");
-    CatalogClient client = request.onlyLeader() ? catalog : cluster;
+    RpcPeer peer = RpcPeer.current();
+    if (request.command().length() <= MemoryBudget.SMALL_BYTES) {
+      return change(peer, request);
+    }
+    return server
+        .reads()
+        .barrier(Consistency.DEFAULT)
+        .thenCompose(_ -> server.aclResolver().load(server.reads().snapshot(), request.token()))
+        .thenComposeAsync(
+            _ -> {
+              Authorizer caller = authorizer(request.token());
+              if (!caller.allowsAny(Resource.NODE, Access.WRITE)
+                  && !caller.allowsAny(Resource.SERVICE, Access.WRITE)) {
+                throw new ApiException(ErrorKind.FORBIDDEN, "Permission denied");
+              }
+              return change(peer, request);
+            },
+            CallWorkers::execute);
+  }
+
+  private CompletableFuture<Bytes> change(RpcPeer peer, CatalogChangeMessage request) {
     return switch (command(request)) {
       case CatalogCommand change ->
-          client
-              .change(change, request.token())
-              .thenApply(_ -> Bytes.EMPTY)
-              .exceptionallyCompose(CatalogRpcHandler::denied);
-      case CoordinateCommand.Update(var coordinates) -> {
-        coordinates.forEach(coordinate -> client.updateCoordinate(coordinate, request.token()));
+          cluster
+              .change(peer, change, request.token(), request.onlyLeader())
+              .thenApply(_ -> Bytes.EMPTY);
+      case CoordinateCommand.Update(var coordinates) when coordinates.size() == 1 -> {
+        CatalogClient client = request.onlyLeader() ? catalog : cluster;
+        client.updateCoordinate(coordinates.getFirst(), request.token());
         yield CompletableFuture.completedFuture(Bytes.EMPTY);
       }
-      default -> throw new RpcException(Reason.REFUSED, "not a catalog command");
+      default -> throw new RpcException(Reason.REFUSED, "a call may update only one coordinate");
     };
   }
 
@@ -207,10 +250,12 @@ public final class CatalogRpcHandler {
     try {
       return CommandCodec.readRequest(
           request.command(),
-          Set.of(
-              CatalogCommand.Register.class,
-              CatalogCommand.Deregister.class,
-              CoordinateCommand.Update.class));
+          request.command().length() <= MAX_COORDINATE_BYTES
+              ? Set.of(
+                  CatalogCommand.Register.class,
+                  CatalogCommand.Deregister.class,
+                  CoordinateCommand.Update.class)
+              : Set.of(CatalogCommand.Register.class, CatalogCommand.Deregister.class));
     } catch (IOException e) {
       throw new RpcException(Reason.REFUSED, "malformed catalog change: " + e.getMessage(), e);
     }

@@ -42,7 +42,7 @@ public final class LeaderCatalogClient implements CatalogClient {
     return server.reads().barrier(Consistency.DEFAULT).thenApply(_ -> read(node));
   }
 
-  private CatalogView read(String node) {
+  CatalogView read(String node) {
     Snapshot snapshot = server.reads().snapshot();
     Optional<NodeServices> found = CatalogQueries.node(snapshot, WatchSet.NONE, node).value();
     List<Check> checks = CatalogQueries.nodeChecks(snapshot, WatchSet.NONE, node).value();

@@ -5,7 +5,10 @@ import java.util.concurrent.CompletableFuture;
 import org.consulkv.agent.local.CatalogView;
 import org.consulkv.agent.router.Router;
 import org.consulkv.runtime.Bytes;
+import org.consulkv.runtime.rpc.CallAudit;
+import org.consulkv.runtime.rpc.RpcPeer;
 import org.consulkv.server.Server;
+import org.consulkv.server.catalog.CatalogResources;
 import org.consulkv.state.Command;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.catalog.CatalogCommand;
@@ -21,8 +24,10 @@ import org.consulkv.state.coordinate.NodeCoordinate;
 public final class ServerCatalogClient implements CatalogClient {
   private final LeaderCatalogClient local;
   private final Router router;
+  private final CallAudit audit;
 
-  public ServerCatalogClient(Server server, Router router) {
+  public ServerCatalogClient(Server server, Router router, CallAudit audit) {
+    this.audit = audit;
     local = new LeaderCatalogClient(server);
     this.router = router;
   }
@@ -44,6 +49,22 @@ public final class ServerCatalogClient implements CatalogClient {
 
   @Override
   public CompletableFuture<Void> change(CatalogCommand command, String token) {
+    return change(RpcPeer.SELF, command, token, false);
+  }
+
+  /// Makes a change for an agent, and records it in the audit log.
+  ///
+  /// @param onlyHere whether it must not be forwarded
+  CompletableFuture<Void> change(
+      RpcPeer peer, CatalogCommand command, String token, boolean onlyHere) {
+    String operation = command instanceof CatalogCommand.Register ? "register" : "deregister";
+    return audit.run(
+        new CallAudit.Call(
+            CatalogRpcHandler.CHANGE, operation, peer, token, () -> CatalogResources.of(command)),
+        () -> onlyHere ? local.change(command, token) : onLeader(command, token));
+  }
+
+  private CompletableFuture<Void> onLeader(CatalogCommand command, String token) {
     if (router.leads()) {
       return local.change(command, token);
     }

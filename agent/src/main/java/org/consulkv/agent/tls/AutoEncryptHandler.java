@@ -6,9 +6,11 @@ import java.security.KeyFactory;
 import java.security.PublicKey;
 import java.security.spec.X509EncodedKeySpec;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.stream.Stream;
+import org.consulkv.agent.router.RpcErrors;
 import org.consulkv.config.AutoEncryptConfig;
 import org.consulkv.config.ConfigException;
 import org.consulkv.config.NodeConfig;
@@ -16,10 +18,13 @@ import org.consulkv.consensus.rpc.RpcTls;
 import org.consulkv.pki.CertificateRequest;
 import org.consulkv.runtime.Bytes;
 import org.consulkv.runtime.Clock;
+import org.consulkv.runtime.rpc.CallAudit;
 import org.consulkv.runtime.rpc.CallerRole;
 import org.consulkv.runtime.rpc.RpcException;
 import org.consulkv.runtime.rpc.RpcMethods;
+import org.consulkv.runtime.rpc.RpcPeer;
 import org.consulkv.server.ApiException;
+import org.consulkv.server.ErrorKind;
 import org.consulkv.server.Server;
 import org.consulkv.server.acl.Access;
 import org.consulkv.server.acl.Authorizer;
@@ -54,10 +59,14 @@ public final class AutoEncryptHandler {
   /// Registers the method, and makes the server accept the certificates that it returns.
   public void addTo(RpcMethods methods) {
     tls.trust(authority);
-    methods.openTo(CallerRole.ANONYMOUS).on(SignRequest.METHOD, this::answer);
+    methods
+        .openTo(CallerRole.ANONYMOUS)
+        .on(
+            SignRequest.METHOD,
+            request -> RpcErrors.translate(() -> answer(methods.audit(), request)));
   }
 
-  private CompletableFuture<Bytes> answer(Bytes encoded) {
+  private CompletableFuture<Bytes> answer(CallAudit audit, Bytes encoded) {
     if (!tls.autoEncrypt().allowTls()) {
       throw refused("auto_encrypt.allow_tls is not set on this server");
     }
@@ -67,7 +76,14 @@ public final class AutoEncryptHandler {
     } catch (IOException e) {
       throw new RpcException(RpcException.Reason.REFUSED, "malformed certificate request", e);
     }
-    return server.withToken(request.token(), () -> answer(request));
+    return audit.run(
+        new CallAudit.Call(
+            SignRequest.METHOD,
+            "sign",
+            RpcPeer.current(),
+            request.token(),
+            () -> List.of("node:" + request.node())),
+        () -> server.withToken(request.token(), () -> answer(request)));
   }
 
   private CompletableFuture<Bytes> answer(SignRequest request) {
@@ -86,11 +102,13 @@ public final class AutoEncryptHandler {
       Authorizer caller =
           server.aclResolver().resolve(server.reads().snapshot(), request.token()).authorizer();
       if (!caller.allows(Resource.NODE, Access.WRITE, request.node())) {
-        throw refused("Permission denied: the agent's token needs node:write for its node");
+        throw new ApiException(
+            ErrorKind.FORBIDDEN,
+            "Permission denied: the agent's token needs node:write for its node");
       }
       requireValidNames(request);
 
-    } catch (ApiException | ConfigException e) {
+    } catch (ConfigException e) {
       throw refused(String.valueOf(e.getMessage()));
     }
   }

@@ -11,13 +11,18 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.handler.timeout.ReadTimeoutHandler;
 import io.netty.util.concurrent.Future;
+import java.net.InetSocketAddress;
+import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import org.consulkv.base.text.AddressFormat;
 import org.consulkv.runtime.MemoryBudget;
 import org.consulkv.runtime.rpc.CallerRole;
 import org.consulkv.runtime.rpc.RpcMethods;
+import org.consulkv.runtime.rpc.RpcPeer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -139,10 +144,16 @@ final class ConnectionProtocolDetector extends ByteToMessageDecoder {
       case Frame.CALLS ->
           serve(
               context,
-              new ServerCallHandler(methods, limits, caller),
-              anonymous ? ANONYMOUS_REQUEST_BYTES : limits.messageBytes());
+              new CallDecoder(
+                  HEADER_BYTES + (anonymous ? ANONYMOUS_REQUEST_BYTES : limits.messageBytes()),
+                  method -> methods.maxRequestBytes(caller, method)),
+              new ServerCallHandler(
+                  methods, limits, caller, peer(context, caller), CallMemory.PROCESS));
       case Frame.STREAM ->
-          serve(context, new ServerStreamHandler(methods, streams, caller), 2 * Frame.CHUNK);
+          serve(
+              context,
+              new FrameDecoder(HEADER_BYTES + 2 * Frame.CHUNK, 4, MemoryBudget.INPUT),
+              new ServerStreamHandler(methods, streams, caller, peer(context, caller)));
       default -> reject(context, in, kind);
     }
   }
@@ -155,6 +166,27 @@ final class ConnectionProtocolDetector extends ByteToMessageDecoder {
     return encryption == null
         ? CallerRole.ANONYMOUS
         : tls.get().roleOf(encryption.engine().getSession());
+  }
+
+  /// The certificate of an anonymous caller is not trusted, so it proves nothing.
+  private RpcPeer peer(ChannelHandlerContext context, CallerRole caller) {
+    String address =
+        context.channel().remoteAddress() instanceof InetSocketAddress remote
+            ? AddressFormat.hostPort(AddressFormat.ip(remote.getAddress()), remote.getPort())
+            : "";
+    SslHandler encryption = context.pipeline().get(SslHandler.class);
+    if (encryption == null
+        || caller == CallerRole.ANONYMOUS
+        || !tls.orElseThrow().verifyIncoming()) {
+      return new RpcPeer(address, "", "");
+    }
+    try {
+      var leaf = (X509Certificate) encryption.engine().getSession().getPeerCertificates()[0];
+      return new RpcPeer(
+          address, leaf.getSubjectX500Principal().getName(), leaf.getSerialNumber().toString(16));
+    } catch (SSLPeerUnverifiedException e) {
+      throw new IllegalStateException("a caller with a role has no certificate", e);
+    }
   }
 
   private static void limitLifetime(Channel channel) {
@@ -170,11 +202,11 @@ final class ConnectionProtocolDetector extends ByteToMessageDecoder {
     var _ = channel.closeFuture().addListener(_ -> end.cancel(false));
   }
 
-  private void serve(ChannelHandlerContext context, ChannelHandler server, int frameBytes) {
+  private void serve(ChannelHandlerContext context, FrameDecoder frames, ChannelHandler server) {
     context
         .pipeline()
         .addLast(new FlushConsolidationHandler(MAX_UNFLUSHED_WRITES, true))
-        .addLast(new FrameDecoder(frameBytes + HEADER_BYTES, 4, MemoryBudget.INPUT))
+        .addLast(frames)
         .addLast(server)
         .remove(this);
   }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// incomplete counts as unfinished input; the [MemoryBudget] may close its connection.
 ///
 /// Threading: confined to the event loop of the connection.
-public final class FrameDecoder extends LengthFieldBasedFrameDecoder {
+public class FrameDecoder extends LengthFieldBasedFrameDecoder {
   private final MemoryBudget input;
   private MemoryBudget.@Nullable Transfer memory;
   private int waitingBytes;

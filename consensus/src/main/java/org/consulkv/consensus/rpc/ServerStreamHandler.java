@@ -16,6 +16,7 @@ import org.consulkv.runtime.rpc.RpcException;
 import org.consulkv.runtime.rpc.RpcException.Reason;
 import org.consulkv.runtime.rpc.RpcMethods;
 import org.consulkv.runtime.rpc.RpcMethods.RpcStreamHandler;
+import org.consulkv.runtime.rpc.RpcPeer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,13 +33,15 @@ final class ServerStreamHandler extends SimpleChannelInboundHandler<ByteBuf> {
   private final RpcMethods methods;
   private final Semaphore streams;
   private final CallerRole caller;
+  private final RpcPeer peer;
   private @Nullable RequestStream request;
   private @Nullable ResponseStream response;
   private @Nullable Future<?> heartbeats;
   private boolean requestEnded;
   private boolean responseEnded;
 
-  ServerStreamHandler(RpcMethods methods, Semaphore streams, CallerRole caller) {
+  ServerStreamHandler(RpcMethods methods, Semaphore streams, CallerRole caller, RpcPeer peer) {
+    this.peer = peer;
     this.caller = caller;
     this.methods = methods;
     this.streams = streams;
@@ -97,7 +100,11 @@ final class ServerStreamHandler extends SimpleChannelInboundHandler<ByteBuf> {
       RpcStreamHandler handler =
           methods.stream(method)
               .orElseThrow(() -> new RpcException(Reason.UNREACHABLE, "unknown method " + method));
-      handler.answer(in, out);
+      var _ =
+          peer.calls(() -> {
+            handler.answer(in, out);
+            return true;
+          });
       out.end();
     } catch (RpcException expected) {
       out.fail(expected);

@@ -44,6 +44,8 @@ record ForwardedQuestion(
   private static final int TRANSLATES_FOR = 10;
   private static final int TOKEN = 11;
 
+  private static final int MAX_NUMBERS = 64;
+
   private static final int FLAG_STALE = 1;
   private static final int FLAG_PASSING = 2;
   private static final int FLAG_TRUNCATION = 4;
@@ -158,7 +160,7 @@ record ForwardedQuestion(
         case MAY_FORWARD -> mayForward = in.readBool();
         case DOMAIN -> domain = in.readString();
         case ALT_DOMAIN -> altDomain = in.readString();
-        case NUMBERS -> numbers.add(in.readSInt64());
+        case NUMBERS -> ProtobufFields.add(numbers, in.readSInt64(), MAX_NUMBERS, "settings");
         case TRANSLATES_FOR -> translatesFor = in.readString();
         case SERVICE_TTL -> readTtl(CodedInputStream.newInstance(in.readByteArray()), ttls);
         default -> in.skipField(tag);

@@ -6,7 +6,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
+import org.consulkv.agent.router.CallWorkers;
+import org.consulkv.agent.router.RpcErrors;
 import org.consulkv.dns.lookup.Lookup;
 import org.consulkv.dns.lookup.QueryExecutor;
 import org.consulkv.dns.lookup.Question;
@@ -23,12 +26,16 @@ import org.consulkv.server.Server;
 import org.consulkv.server.acl.Authorizer;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.WatchSet;
+import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.Record;
 
 /// Answers questions that other agents forward to this server.
 ///
 /// Threading: thread-safe.
 public final class ForwardedQuestionHandler {
+  /// The longest DNS message, and the agent's settings.
+  private static final int MAX_REQUEST_BYTES = 128 << 10;
+
   private final Server server;
   private final ReadBarrier reads;
   private final BiFunction<String, String, QueryExecutor> queries;
@@ -50,8 +57,10 @@ public final class ForwardedQuestionHandler {
   }
 
   public void addTo(RpcMethods services) {
-    services.on(RemoteServers.METHOD, this::answer);
-    services.on(RemoteServers.WATCH, this::watch);
+    services
+        .accepting(MAX_REQUEST_BYTES)
+        .on(RemoteServers.METHOD, this::answer)
+        .on(RemoteServers.WATCH, this::watch);
   }
 
   private CompletableFuture<Bytes> watch(Bytes encoded) {
@@ -67,9 +76,9 @@ public final class ForwardedQuestionHandler {
       return new ServiceWatchWait(() -> caller(reads.snapshot(), asked).equals(question.caller()))
           .ask(server.blockingQueries(), question, call.index());
     }
-    return StalenessPolicy.barrier(reads, asked.config())
-        .thenApply(
-            _ -> ServiceWatchMessage.answer(question.evaluate(reads.snapshot(), WatchSet.NONE)));
+    return when(
+        StalenessPolicy.barrier(reads, asked.config()),
+        _ -> ServiceWatchMessage.answer(question.evaluate(reads.snapshot(), WatchSet.NONE)));
   }
 
   private String datacenter() {
@@ -103,10 +112,21 @@ public final class ForwardedQuestionHandler {
     if (otherDatacenter.filter(servers::knows).isPresent()) {
       return servers.ask(otherDatacenter, asked.withoutForwarding().encoded());
     }
-    return StalenessPolicy.barrier(reads, asked.config())
-        .thenCompose(_ -> server.withToken(asked.token(), () -> ready(lookup, runner, question)))
-        .thenApply(ready -> new Lookup(zone, ready, serial.getAsLong()))
-        .thenApply(prepared -> answer(prepared, question, query.get(), record, asked));
+    return when(
+        StalenessPolicy.barrier(reads, asked.config())
+            .thenCompose(
+                _ -> server.withToken(asked.token(), () -> ready(lookup, runner, question))),
+        ready ->
+            answer(
+                new Lookup(zone, ready, serial.getAsLong()), question, query.get(), record, asked));
+  }
+
+  /// Answers at once if nothing has to be awaited, and otherwise not on a thread of the log.
+  private static <T extends @Nullable Object> CompletableFuture<Bytes> when(
+      CompletableFuture<T> ready, Function<T, Bytes> answer) {
+    return ready.isDone()
+        ? ready.thenApply(answer)
+        : RpcErrors.translate(() -> ready.thenApplyAsync(answer, CallWorkers::execute));
   }
 
   private CompletableFuture<QueryExecutor> ready(

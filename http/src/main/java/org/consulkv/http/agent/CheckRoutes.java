@@ -94,7 +94,10 @@ public final class CheckRoutes {
 
   private void register(ApiCall call) {
     CheckDefinition definition = DefinitionBodyReader.check(call);
-    call.auditResources(() -> List.of("check:" + definition.id()));
+    call.auditResources(() ->
+        definition.serviceId().isEmpty()
+            ? List.of("check:" + definition.id())
+            : List.of("check:" + definition.id(), "service:" + definition.serviceId()));
     changes.apply(
         call,
         () -> permissions.requireWrite(call, definition),

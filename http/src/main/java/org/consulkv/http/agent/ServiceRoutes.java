@@ -3,6 +3,7 @@ package org.consulkv.http.agent;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.consulkv.agent.local.LocalService;
 import org.consulkv.agent.local.LocalState;
 import org.consulkv.agent.local.Registrations;
@@ -10,6 +11,7 @@ import org.consulkv.base.text.GoDuration;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.checks.CheckSettings.Origin;
 import org.consulkv.config.definition.ServiceDefinition;
+import org.consulkv.config.definition.Sidecar;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.GoNumberParser;
 import org.consulkv.http.Route;
@@ -21,6 +23,7 @@ import org.consulkv.http.filter.Filter;
 import org.consulkv.http.read.WaitTimes;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;
+import org.consulkv.server.catalog.CatalogResources;
 import org.consulkv.state.catalog.Service;
 
 /// The services of the local agent, and maintenance mode: `/v1/agent/services`,
@@ -94,7 +97,16 @@ public final class ServiceRoutes {
 
   private void register(ApiCall call) {
     ServiceDefinition definition = DefinitionBodyReader.service(call);
-    call.auditResources(() -> List.of("service:" + definition.service().id()));
+    call.auditResources(() ->
+        Stream.of(
+                CatalogResources.of(definition.service()).stream(),
+                definition.checks().stream().map(check -> "check:" + check.id()),
+                definition
+                    .sidecar()
+                    .map(_ -> "service:" + Sidecar.idFor(definition.service().id()))
+                    .stream())
+            .flatMap(names -> names)
+            .toList());
 
     Optional<String> replace = call.query().value("replace-existing-checks");
     boolean replaces =

@@ -1,5 +1,6 @@
 package org.consulkv.http.audit;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.net.InetSocketAddress;
@@ -7,39 +8,73 @@ import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
 import java.util.regex.Pattern;
+import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.HostPort;
 import org.consulkv.http.ApiCall;
+import org.consulkv.http.request.QueryString;
+import org.consulkv.runtime.rpc.CallAudit;
+import org.consulkv.runtime.rpc.RpcPeer;
 
 /// What the audit log records about a request, in the JSON layout of Consul Enterprise. Bodies and
 /// other places that can hold a secret are left out.
 ///
 /// @param time when the request arrived
 /// @param accessor of the caller's token; empty if it is unknown
-record AuditEvent(UUID id, Instant time, String accessor, ObjectNode request) {
+record AuditEvent(UUID id, String type, Instant time, String accessor, ObjectNode request) {
+  static final String HTTP = "HTTPEvent";
+  static final String CALL = "RPCEvent";
+
   private static final int MAX_TEXT_LENGTH = 1_024;
+
+  /// The parameters of a query up to this length are recorded completely.
+  private static final int MAX_QUERY_LENGTH = 16_384;
+
   private static final String HIDDEN = "<hidden>";
 
   /// A token after the wrong separator, as in `/v1/kv/a&token=` or `?cas=0?token=`.
   private static final Pattern MISPLACED_TOKEN = Pattern.compile("([?&;]token=)[\\w-]+");
 
-  /// The parameters that select what is read or changed.
-  private static final List<String> PARAMETERS =
-      List.of(
-          "dc",
-          "datacenter",
-          "recurse",
-          "keys",
-          "cas",
-          "acquire",
-          "release",
-          "id",
-          "address",
-          "enable",
-          "prune",
-          "wan",
-          "node",
-          "service",
-          "tag");
+  /// Parameters that hold a secret, also under a name that the API does not know.
+  private static final Pattern SECRET_NAME = Pattern.compile("token|secret|password|authorization");
+
+  /// Whether all parameters are recorded. Otherwise meaningless ones could displace the others.
+  static boolean hasRoomFor(QueryString query) {
+    return query.raw().length() <= MAX_QUERY_LENGTH;
+  }
+
+  static ObjectNode requestOf(CallAudit.Call call) {
+    ObjectNode request =
+        JsonNodeFactory.instance
+            .objectNode()
+            .put("operation", call.operation())
+            .put("endpoint", call.method());
+    putPeer(request, call.peer());
+    return request;
+  }
+
+  private static void putPeer(ObjectNode request, RpcPeer peer) {
+    request.put("remote_addr", peer.address());
+    if (!peer.serial().isEmpty()) {
+      request
+          .putObject("certificate")
+          .put("subject", sanitized(peer.certificate()))
+          .put("serial", peer.serial());
+    }
+  }
+
+  /// A parameter that is repeated has an array of values.
+  private static void putParameter(ObjectNode parameters, String name, String value) {
+    String key = withoutToken(name);
+    String shown = SECRET_NAME.matcher(Ascii.lower(name)).find() ? HIDDEN : withoutToken(value);
+    JsonNode before = parameters.get(key);
+    if (before == null) {
+      parameters.put(key, shown);
+    } else if (before.isArray()) {
+      parameters.withArrayProperty(key).add(shown);
+    } else {
+      parameters.putArray(key).add(before).add(shown);
+    }
+  }
 
   /// Describes the request of a call.
   static ObjectNode requestOf(ApiCall call) {
@@ -49,9 +84,11 @@ record AuditEvent(UUID id, Instant time, String accessor, ObjectNode request) {
             .put("operation", sanitized(call.methodName()))
             .put("endpoint", sanitized(call.route().path() + withoutSecrets(call)));
     if (call.origin().isPresent()) {
+      putPeer(request, call.exchange().peer());
       request
-          .put("remote_addr", sanitized(call.clientIp()))
-          .put("forwarded_by", sanitized(call.nodeName()));
+          .putObject("reported")
+          .put("node", sanitized(call.nodeName()))
+          .put("client_addr", sanitized(call.clientIp()));
     } else {
       String address =
           call.exchange().client() instanceof InetSocketAddress client
@@ -62,11 +99,9 @@ record AuditEvent(UUID id, Instant time, String accessor, ObjectNode request) {
           .put("user_agent", sanitized(call.header("User-Agent")))
           .put("host", sanitized(call.header("Host")));
     }
-    for (String name : PARAMETERS) {
-      call.query()
-          .value(name)
-          .ifPresent(
-              value -> request.withObjectProperty("query_params").put(name, sanitized(value)));
+    if (!call.query().isEmpty() && hasRoomFor(call.query())) {
+      ObjectNode parameters = request.putObject("query_params");
+      call.query().forEach((name, value) -> putParameter(parameters, name, value));
     }
     return request;
   }
@@ -87,34 +122,37 @@ record AuditEvent(UUID id, Instant time, String accessor, ObjectNode request) {
   }
 
   private static String sanitized(String text) {
-    String cut =
-        text.length() <= MAX_TEXT_LENGTH ? text : text.substring(0, MAX_TEXT_LENGTH) + "...";
-    return cut.contains("token=") ? MISPLACED_TOKEN.matcher(cut).replaceAll("$1" + HIDDEN) : cut;
+    return withoutToken(
+        text.length() <= MAX_TEXT_LENGTH ? text : text.substring(0, MAX_TEXT_LENGTH) + "...");
   }
 
-  String start() {
-    return line(time, payload("OperationStart"));
+  private static String withoutToken(String text) {
+    return text.contains("token=") ? MISPLACED_TOKEN.matcher(text).replaceAll("$1" + HIDDEN) : text;
   }
 
-  /// @param status 0 if no response was sent
+  String start(List<String> resources) {
+    return line(time, payload("OperationStart", resources));
+  }
+
+  /// @param status 0 if no HTTP response was sent
   String complete(Instant now, int status, String outcome, List<String> resources) {
-    ObjectNode payload = payload("OperationComplete");
-    resources.forEach(resource -> payload.withArrayProperty("resources").add(sanitized(resource)));
+    ObjectNode payload = payload("OperationComplete", resources);
     payload.putObject("response").put("status", Integer.toString(status)).put("outcome", outcome);
     return line(now, payload);
   }
 
-  private ObjectNode payload(String stage) {
+  private ObjectNode payload(String stage, List<String> resources) {
     ObjectNode payload =
         JsonNodeFactory.instance
             .objectNode()
             .put("id", id.toString())
             .put("version", "1")
-            .put("type", "HTTPEvent")
+            .put("type", type)
             .put("timestamp", time.toString())
             .put("stage", stage);
     payload.putObject("auth").put("accessor_id", accessor);
     payload.set("request", request);
+    resources.forEach(resource -> payload.withArrayProperty("resources").add(sanitized(resource)));
     return payload;
   }
 

@@ -1,7 +1,6 @@
 package org.consulkv.http.audit;
 
 import java.util.List;
-import java.util.stream.Stream;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.state.acl.AclEntry;
 import org.consulkv.state.acl.AuthMethod;
@@ -9,7 +8,7 @@ import org.consulkv.state.acl.BindingRule;
 import org.consulkv.state.acl.Policy;
 import org.consulkv.state.acl.Role;
 import org.consulkv.state.acl.Token;
-import org.consulkv.state.catalog.CatalogCommand;
+import org.consulkv.state.query.PreparedQuery;
 import org.consulkv.state.txn.TxnOp;
 
 /// Names what a request body concerns, as `kind:name`, without values and secrets.
@@ -39,20 +38,9 @@ public final class AuditResources {
     };
   }
 
-  public static List<String> of(CatalogCommand command) {
-    return switch (command) {
-      case CatalogCommand.Register register ->
-          Stream.concat(
-                  Stream.of("node:" + register.node().name()),
-                  register.service().map(service -> "service:" + service.id()).stream())
-              .toList();
-      case CatalogCommand.Deregister(String node, String service, String check, _) -> {
-        if (!service.isEmpty()) {
-          yield List.of("node:" + node, "service:" + service);
-        }
-        yield check.isEmpty() ? List.of("node:" + node) : List.of("node:" + node, "check:" + check);
-      }
-    };
+  /// Without the id, because it permits executing the query.
+  public static List<String> of(PreparedQuery query) {
+    return List.of("query:" + query.name(), "service-name:" + query.service().service());
   }
 
   private static String verb(Enum<?> verb) {

@@ -15,6 +15,7 @@ import org.consulkv.http.listener.PacedResponse;
 import org.consulkv.http.listener.PendingResponse;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.listener.ResponseStream;
+import org.consulkv.runtime.rpc.RpcPeer;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +48,15 @@ public final class AuditedExchange implements Exchange {
   ///
   /// @return completes when the request may be executed, or fails with an [ApiException]
   public CompletableFuture<Void> start() {
+    CompletableFuture<Void> recorded = recordStart();
+    return (call.isWrite() || log.includesReads()) && !AuditEvent.hasRoomFor(call.query())
+        ? CompletableFuture.failedFuture(
+            new ApiException(
+                ErrorKind.BAD_REQUEST, "request refused: the query is too long for the audit log"))
+        : recorded;
+  }
+
+  private CompletableFuture<Void> recordStart() {
     if (!call.isWrite() && !log.includesReads()) {
       return CompletableFuture.completedFuture(null);
     }
@@ -55,7 +65,7 @@ public final class AuditedExchange implements Exchange {
     CompletableFuture<Boolean> stored =
         event()
             .thenCompose(event -> {
-              CompletableFuture<Boolean> appended = log.append(event.start(), false);
+              CompletableFuture<Boolean> appended = log.append(event.start(List.of()), false);
               queued.complete(event);
               return appended;
             });
@@ -64,7 +74,7 @@ public final class AuditedExchange implements Exchange {
         : CompletableFuture.completedFuture(null);
   }
 
-  private static void requireStored(boolean stored) {
+  static void requireStored(boolean stored) {
     if (!stored) {
       throw new ApiException(ErrorKind.STORAGE, "request refused: the audit log cannot be written");
     }
@@ -86,7 +96,8 @@ public final class AuditedExchange implements Exchange {
     return call.resolvedToken()
         .map(token -> CompletableFuture.completedFuture(token.accessor()))
         .orElseGet(() -> call.api().access().accessorOf(call.effectiveToken()))
-        .thenApply(accessor -> new AuditEvent(log.nextId(), arrived, accessor, request));
+        .thenApply(
+            accessor -> new AuditEvent(log.nextId(), AuditEvent.HTTP, arrived, accessor, request));
   }
 
   private void complete(Response reply) {
@@ -166,6 +177,11 @@ public final class AuditedExchange implements Exchange {
   @Override
   public SocketAddress client() {
     return delegate.client();
+  }
+
+  @Override
+  public RpcPeer peer() {
+    return delegate.peer();
   }
 
   @Override

@@ -5,8 +5,8 @@ import org.consulkv.http.RequestRouting;
 import org.consulkv.http.Route;
 import org.consulkv.http.Routes;
 import org.consulkv.http.access.Permission;
-import org.consulkv.http.audit.AuditResources;
 import org.consulkv.http.json.JsonDecodeException;
+import org.consulkv.server.catalog.CatalogResources;
 import org.consulkv.server.catalog.CatalogWrites;
 import org.consulkv.state.catalog.CatalogCommand;
 
@@ -52,7 +52,7 @@ public final class RegisterRoutes {
     } catch (JsonDecodeException e) {
       throw ApiCall.badRequest("Request decode failed: " + e.getMessage());
     }
-    call.auditResources(() -> AuditResources.of(body.command()));
+    call.auditResources(() -> CatalogResources.of(body.command()));
     routing.require(body.datacenter());
     routing.require(call);
 

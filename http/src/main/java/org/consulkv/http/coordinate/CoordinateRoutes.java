@@ -102,6 +102,7 @@ public final class CoordinateRoutes {
     } catch (JsonDecodeException e) {
       throw ApiCall.badRequest("Request decode failed: " + e.getMessage());
     }
+    call.auditResources(() -> List.of("node:" + body.coordinate().node()));
     routing.require(body.datacenter());
     routing.require(call);
     call.require(Resource.NODE, Access.WRITE, body.coordinate().node());

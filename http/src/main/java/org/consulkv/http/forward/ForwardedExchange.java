@@ -20,6 +20,8 @@ import org.consulkv.runtime.OutputBudget;
 import org.consulkv.runtime.rpc.RequestGate;
 import org.consulkv.runtime.rpc.RpcException;
 import org.consulkv.runtime.rpc.RpcException.Reason;
+import org.consulkv.runtime.rpc.RpcPeer;
+import org.consulkv.runtime.rpc.RunningCall;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;
 import org.jspecify.annotations.Nullable;
@@ -34,10 +36,11 @@ final class ForwardedExchange implements Exchange {
   private static final long MAX_WHOLE_BYTES = Math.min(HeapShare.OUTPUT.bytes() / 4, 32L << 20);
 
   private final ForwardedRequest request;
+  private final RpcPeer peer = RpcPeer.current();
   private final EventLoop loop;
   private final ReadYourWrites readYourWrites;
   private final RequestGate gate;
-  private final CompletableFuture<Bytes> answer = new CompletableFuture<>();
+  private final RunningCall answer = new RunningCall();
   private @Nullable PendingResponse waiting;
   private MemoryBudget.@Nullable Transfer parsed;
 
@@ -80,8 +83,13 @@ final class ForwardedExchange implements Exchange {
               : InetAddress.ofLiteral(origin.client()),
           0);
     } catch (IllegalArgumentException e) {
-      throw new RpcException(Reason.REFUSED, "malformed address " + origin.client(), e);
+      throw new RpcException(Reason.REFUSED, "malformed address of the client", e);
     }
+  }
+
+  @Override
+  public RpcPeer peer() {
+    return peer;
   }
 
   @Override
@@ -187,6 +195,7 @@ final class ForwardedExchange implements Exchange {
   @Override
   public void setPending(PendingResponse later) {
     waiting = later;
+    answer.beginWait();
     if (answer.isCancelled()) {
       onClientDisconnected();
     }

@@ -42,6 +42,9 @@ public record ForwardedRequest(
   private static final int MAX_STALE_NANOS = 12;
   private static final int ACCEPTS_STREAM = 13;
 
+  /// Names and values; several times as many as an agent forwards.
+  private static final int MAX_HEADER_TEXTS = 64;
+
   public ForwardedRequest {
     headers = List.copyOf(headers);
   }
@@ -115,14 +118,14 @@ public record ForwardedRequest(
       switch (ProtobufFields.field(tag)) {
         case METHOD -> method = in.readString();
         case TARGET -> target = in.readString();
-        case HEADER -> headers.add(in.readString());
+        case HEADER -> ProtobufFields.add(headers, in.readString(), MAX_HEADER_TEXTS, "headers");
         case BODY -> body = ProtobufFields.readBytes(in);
         case BODY_LENGTH -> length = in.readUInt64();
         case NODE -> node = in.readString();
         case CLIENT -> client = in.readString();
         case PRETTY -> pretty = in.readBool();
         case ONLY_LEADER -> onlyLeader = in.readBool();
-        case HOPS -> hops = in.readUInt32();
+        case HOPS -> hops = Math.clamp(Integer.toUnsignedLong(in.readUInt32()), 0, Byte.MAX_VALUE);
         case TRANSLATES_FOR -> translatesFor = in.readString();
         case MAX_STALE_NANOS -> maxStaleNanos = in.readUInt64();
         case ACCEPTS_STREAM -> acceptsStream = in.readBool();

@@ -26,6 +26,10 @@ import org.slf4j.LoggerFactory;
 public final class ForwardedRequestHandler {
   private static final Logger LOG = LoggerFactory.getLogger(ForwardedRequestHandler.class);
 
+  /// Room for the fields that a forwarding agent adds to the head of a request.
+  private static final int ORIGIN_BYTES = 8 << 10;
+
+  private final long maxHeadBytes;
   private final ApiDispatcher api;
   private final Supplier<EventLoop> loops;
   private final ReadYourWrites readYourWrites;
@@ -34,18 +38,26 @@ public final class ForwardedRequestHandler {
   public ForwardedRequestHandler(
       ApiDispatcher api, Supplier<EventLoop> loops, ReadYourWrites readYourWrites) {
     this.api = api;
+    maxHeadBytes = (long) api.config().http().maxHeaderBytes() + ORIGIN_BYTES;
     this.loops = loops;
     this.readYourWrites = readYourWrites;
   }
 
-  public void addTo(RpcMethods services) {
+  /// @param maxBodyBytes the longest body that a route accepts
+  public void addTo(RpcMethods services, long maxBodyBytes) {
     RequestGate gate = services.gate();
-    services.on(RequestForwarder.API, request -> answer(request, gate));
+    services
+        .accepting(maxBodyBytes + maxHeadBytes)
+        .on(RequestForwarder.API, request -> answer(request, gate));
     services.onStream(RequestForwarder.API_STREAM, this::answer);
   }
 
   private CompletableFuture<Bytes> answer(Bytes encoded, RequestGate gate) {
     ForwardedRequest request = ForwardedRequest.decode(encoded);
+    if (encoded.length() - request.body().length() > maxHeadBytes) {
+      throw new RpcException(
+          REFUSED, "the request's head is longer than this server's http_config.max_header_bytes");
+    }
     ApiCall call = open(request);
     ForwardedExchange exchange = new ForwardedExchange(request, loops.get(), readYourWrites, gate);
     exchange.loop().execute(() -> handle(call, exchange));
@@ -53,10 +65,11 @@ public final class ForwardedRequestHandler {
   }
 
   private void answer(InputStream from, OutputStream to) throws IOException {
-    ForwardedRequest request = head(from);
-    ApiCall call = open(request);
     MemoryBudget.Transfer memory = MemoryBudget.INPUT.begin(Thread.currentThread()::interrupt);
+    MemoryBudget.Transfer headMemory = MemoryBudget.INPUT.begin(Thread.currentThread()::interrupt);
     try {
+      ForwardedRequest request = head(from, headMemory);
+      ApiCall call = open(request);
       Bytes body = call.streamsBody() ? Bytes.EMPTY : body(from, request, call, memory);
       var exchange =
           new ForwardedStreamExchange(request.withBody(body), loops.get(), from, to, memory);
@@ -64,6 +77,7 @@ public final class ForwardedRequestHandler {
       exchange.await(readYourWrites);
     } finally {
       memory.end();
+      headMemory.end();
     }
   }
 
@@ -83,15 +97,17 @@ public final class ForwardedRequestHandler {
     return Bytes.owning(body);
   }
 
-  private static ForwardedRequest head(InputStream from) {
+  private static ForwardedRequest head(InputStream from, MemoryBudget.Transfer memory) {
     try {
-      return ForwardedRequest.decode(LengthPrefixed.read(from));
+      return ForwardedRequest.decode(
+          LengthPrefixed.read(from, length -> memory.reserve(2L * length)));
     } catch (IOException e) {
       throw new RpcException(REFUSED, "malformed request: its head is too long, or ends early", e);
     }
   }
 
   private ApiCall open(ForwardedRequest request) {
+    var _ = ForwardedExchange.address(request.origin()); // refuses a malformed one
     return api.open(
             request.method(),
             request.target(),

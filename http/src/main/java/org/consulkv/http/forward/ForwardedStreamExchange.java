@@ -17,6 +17,7 @@ import org.consulkv.http.listener.ResponseStream;
 import org.consulkv.runtime.MemoryBudget;
 import org.consulkv.runtime.rpc.RpcException;
 import org.consulkv.runtime.rpc.RpcException.Reason;
+import org.consulkv.runtime.rpc.RpcPeer;
 
 /// A request that another agent forwarded as a stream, because its body or response may be long.
 ///
@@ -24,6 +25,7 @@ import org.consulkv.runtime.rpc.RpcException.Reason;
 /// [#await] and writes the response.
 final class ForwardedStreamExchange implements Exchange {
   private final ForwardedRequest request;
+  private final RpcPeer peer = RpcPeer.current();
   private final EventLoop loop;
   private final InputStream body;
   private final OutputStream out;
@@ -69,6 +71,11 @@ final class ForwardedStreamExchange implements Exchange {
   @Override
   public SocketAddress client() {
     return ForwardedExchange.address(request.origin());
+  }
+
+  @Override
+  public RpcPeer peer() {
+    return peer;
   }
 
   @Override

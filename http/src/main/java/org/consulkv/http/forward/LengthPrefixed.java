@@ -4,7 +4,9 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.util.function.IntPredicate;
 import org.consulkv.runtime.Bytes;
+import org.consulkv.runtime.MemoryBudget;
 
 /// The message at the start of a stream, preceded by its length in four bytes.
 final class LengthPrefixed {
@@ -18,9 +20,16 @@ final class LengthPrefixed {
   }
 
   static Bytes read(InputStream in) throws IOException {
+    return read(in, _ -> true);
+  }
+
+  /// @param hasRoom whether there is memory for a long message of this length
+  static Bytes read(InputStream in, IntPredicate hasRoom) throws IOException {
     var data = new DataInputStream(in);
     int length = data.readInt();
-    if (length < 0 || length > MAX_BYTES) {
+    if (length < 0
+        || length > MAX_BYTES
+        || (length > MemoryBudget.SMALL_BYTES && !hasRoom.test(length))) {
       throw new IOException("invalid length of a stream's first message: " + length);
     }
     byte[] message = new byte[length];

@@ -25,7 +25,6 @@ import org.consulkv.server.acl.Resource;
 
 /// The gossip encryption keys: `/v1/operator/keyring`.
 public final class KeyringRoutes {
-  private static final int MAX_RELAYS = 5;
 
   private static final Permission READ =
       Permission.on(
@@ -101,7 +100,7 @@ public final class KeyringRoutes {
     } catch (ApiException e) {
       throw ApiCall.badRequest("Bad request: Error parsing relay factor: " + e.getMessage());
     }
-    if (relays < 0 || relays > MAX_RELAYS) {
+    if (relays < 0 || relays > KeyringRequest.MAX_RELAYS) {
       throw ApiCall.badRequest(
           "Bad request: Invalid relay-factor: Relay factor must be in range: [0, 5]");
     }

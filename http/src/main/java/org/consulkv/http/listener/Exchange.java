@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.EventLoop;
 import java.io.InputStream;
 import java.net.SocketAddress;
+import org.consulkv.runtime.rpc.RpcPeer;
 
 /// One request and its response. The request comes from a client of this agent or was forwarded by
 /// another agent.
@@ -12,6 +13,11 @@ import java.net.SocketAddress;
 public interface Exchange {
   /// The address of the client that sent the request.
   SocketAddress client();
+
+  /// The agent that forwarded the request. Unlike [#client], this server has verified it.
+  default RpcPeer peer() {
+    return RpcPeer.SELF;
+  }
 
   /// The event loop that handles this request.
   EventLoop loop();

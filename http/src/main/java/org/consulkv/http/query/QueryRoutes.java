@@ -13,6 +13,7 @@ import org.consulkv.http.RequestRouting;
 import org.consulkv.http.Route;
 import org.consulkv.http.Routes;
 import org.consulkv.http.access.Permission;
+import org.consulkv.http.audit.AuditResources;
 import org.consulkv.http.catalog.WanAddresses;
 import org.consulkv.http.json.Json;
 import org.consulkv.http.json.JsonDecodeException;
@@ -91,6 +92,7 @@ public final class QueryRoutes {
       throw refused("ID must be empty when creating a new prepared query");
     }
     PreparedQuery query = body.query(queries.unusedId());
+    call.auditResources(() -> AuditResources.of(query));
     QueryPermissions.require(call.caller(), Access.WRITE, query);
     call.follow(
         queries.create(query),
@@ -124,6 +126,7 @@ public final class QueryRoutes {
     routing.require(call);
     QueryId id = PreparedQueries.idForWrite(call.restText());
     PreparedQuery query = body.query(id);
+    call.auditResources(() -> AuditResources.of(query));
     QueryPermissions.require(call.caller(), Access.WRITE, query);
     requireWrite(call, id);
     call.follow(queries.update(query), done -> call.ok());

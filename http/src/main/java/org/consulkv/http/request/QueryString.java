@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
+import java.util.function.BiConsumer;
 import org.consulkv.http.listener.HttpLimits;
 
 /// The query parameters of a request, in the order in which they were sent.
@@ -116,6 +117,13 @@ public final class QueryString {
   public Optional<String> value(String name) {
     int at = position(name);
     return at < 0 ? Optional.empty() : Optional.of(pairs[at + 1]);
+  }
+
+  /// Passes on the name and value of each parameter.
+  public void forEach(BiConsumer<String, String> action) {
+    for (int i = 0; i < length; i += 2) {
+      action.accept(pairs[i], pairs[i + 1]);
+    }
   }
 
   /// All values of a parameter.

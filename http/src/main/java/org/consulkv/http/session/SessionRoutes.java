@@ -63,10 +63,16 @@ public final class SessionRoutes {
     } catch (JsonDecodeException e) {
       throw ApiCall.badRequest("Request decode failed: " + e.getMessage());
     }
+    call.auditResources(() -> List.of("node:" + session.node()));
     routing.require(call);
     call.require(Resource.SESSION, Access.WRITE, session.node());
     call.follow(
-        sessions.create(session),
+        sessions
+            .create(session)
+            .thenApply(id -> {
+              call.auditResources(() -> List.of("node:" + session.node(), "session:" + id.text()));
+              return id;
+            }),
         id ->
             call.json(json -> {
               json.writeStartObject();

@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.consulkv.runtime.Bytes;
+import org.consulkv.runtime.MemoryBudget;
 
 /// The methods that other agents can call on this one.
 ///
@@ -17,11 +18,17 @@ import org.consulkv.runtime.Bytes;
 public final class RpcMethods {
   private final Map<String, RpcHandler> handlers;
   private final Map<String, RpcStreamHandler> streams;
+  private final Map<String, Admission> admissions;
   private final Decorator decorator;
+  private final CallAudit audit;
   private final RequestGate gate;
   private final boolean gated;
-  private final Map<String, CallerRole> requiredRoles;
-  private final CallerRole role;
+  private final Admission admission;
+
+  /// @param role the least role of a caller
+  private record Admission(CallerRole role, long requestBytes) {
+    static final Admission SERVERS = new Admission(CallerRole.SERVER, Integer.MAX_VALUE);
+  }
 
   /// Handles calls of a method. Called on a network thread, which must not be blocked.
   @FunctionalInterface
@@ -56,49 +63,61 @@ public final class RpcMethods {
 
   /// @param decorator called once for each added method
   public RpcMethods(Decorator decorator) {
-    this(
-        new ConcurrentHashMap<>(),
-        new ConcurrentHashMap<>(),
-        decorator,
-        RequestGate.opened(),
-        false,
-        new ConcurrentHashMap<>(),
-        CallerRole.SERVER);
+    handlers = new ConcurrentHashMap<>();
+    streams = new ConcurrentHashMap<>();
+    admissions = new ConcurrentHashMap<>();
+    this.decorator = decorator;
+    audit = new CallAudit();
+    gate = RequestGate.opened();
+    gated = false;
+    admission = Admission.SERVERS;
   }
 
-  private RpcMethods(
-      Map<String, RpcHandler> handlers,
-      Map<String, RpcStreamHandler> streams,
-      Decorator decorator,
-      RequestGate gate,
-      boolean gated,
-      Map<String, CallerRole> requiredRoles,
-      CallerRole role) {
-    this.handlers = handlers;
-    this.streams = streams;
-    this.decorator = decorator;
+  private RpcMethods(RpcMethods all, RequestGate gate, boolean gated, Admission admission) {
+    handlers = all.handlers;
+    streams = all.streams;
+    admissions = all.admissions;
+    decorator = all.decorator;
+    audit = all.audit;
     this.gate = gate;
     this.gated = gated;
-    this.requiredRoles = requiredRoles;
-    this.role = role;
+    this.admission = admission;
   }
 
   /// Returns a view of these methods. Calls of methods that are added to it are accepted only while
   /// the gate is open.
   public RpcMethods behind(RequestGate newGate) {
-    return new RpcMethods(handlers, streams, decorator, newGate, true, requiredRoles, role);
+    return new RpcMethods(this, newGate, true, admission);
   }
 
   /// Returns a view of these methods. Methods that are added to it can be called with this role,
-  /// and must check the token of each call. All other methods are for servers only.
+  /// and must check the token of each call. Their requests are short, unless [#accepting] allows
+  /// more. All other methods are for servers only.
   public RpcMethods openTo(CallerRole least) {
-    return new RpcMethods(handlers, streams, decorator, gate, gated, requiredRoles, least);
+    return new RpcMethods(this, gate, gated, new Admission(least, MemoryBudget.SMALL_BYTES));
+  }
+
+  /// Returns a view of these methods. Methods that are added to it accept requests of this length.
+  /// Their decoders must bound what they build from it.
+  public RpcMethods accepting(long requestBytes) {
+    return new RpcMethods(this, gate, gated, new Admission(admission.role(), requestBytes));
+  }
+
+  /// The length of the longest request that is read from a caller.
+  public long maxRequestBytes(CallerRole caller, String method) {
+    return permits(caller, method)
+        ? admissions.getOrDefault(method, Admission.SERVERS).requestBytes()
+        : MemoryBudget.SMALL_BYTES;
+  }
+
+  public CallAudit audit() {
+    return audit;
   }
 
   /// Whether a caller may call a method, should it exist.
   public boolean permits(CallerRole caller, String method) {
     return caller == CallerRole.SERVER
-        || caller.compareTo(requiredRoles.getOrDefault(method, CallerRole.SERVER)) >= 0;
+        || caller.compareTo(admissions.getOrDefault(method, Admission.SERVERS).role()) >= 0;
   }
 
   /// Notifies the decorator of an accepted connection.
@@ -113,7 +132,7 @@ public final class RpcMethods {
 
   public RpcMethods on(String method, RpcHandler handler) {
     RpcHandler counted = gated ? request -> counted(handler, request) : handler;
-    requiredRoles.put(method, role);
+    admissions.put(method, admission);
     handlers.put(method, decorator.decorate(method, counted));
     return this;
   }
@@ -129,7 +148,7 @@ public final class RpcMethods {
             gate.leave();
           }
         };
-    requiredRoles.put(method, role);
+    admissions.put(method, admission);
     streams.put(method, gated ? counted : handler);
     return this;
   }

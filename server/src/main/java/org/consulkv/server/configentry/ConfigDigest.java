@@ -25,6 +25,8 @@ record ConfigDigest(Map<ConfigEntry.Key, Bytes> hashes) {
   /// A command exceeds this by at most one entry.
   private static final int BATCH_BYTES = 512 * 1024;
 
+  private static final int HASH_BYTES = 32;
+
   static ConfigDigest of(Snapshot state) {
     Map<ConfigEntry.Key, Bytes> hashes = new LinkedHashMap<>();
     for (ConfigEntry entry : ConfigQueries.all(state, WatchSet.NONE).value()) {
@@ -90,8 +92,12 @@ record ConfigDigest(Map<ConfigEntry.Key, Bytes> hashes) {
     CodedInputStream in = CodedInputStream.newInstance(encoded.shared());
     try {
       while (!in.isAtEnd()) {
-        hashes.put(
-            new ConfigEntry.Key(in.readString(), in.readString()), ProtobufFields.readBytes(in));
+        var key = new ConfigEntry.Key(in.readString(), in.readString());
+        Bytes hash = ProtobufFields.readBytes(in);
+        if (hash.length() != HASH_BYTES) {
+          throw new IOException("a hash has " + hash.length() + " bytes");
+        }
+        hashes.put(key, hash);
       }
     } catch (IOException e) {
       throw new ApiException(ErrorKind.BAD_REQUEST, "malformed digest of configuration entries", e);

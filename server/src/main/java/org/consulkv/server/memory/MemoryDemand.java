@@ -4,6 +4,7 @@ import org.consulkv.state.Command;
 import org.consulkv.state.acl.AclCommand;
 import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.configentry.ConfigCommand;
+import org.consulkv.state.coordinate.CoordinateCommand;
 import org.consulkv.state.history.HistoryCommand;
 import org.consulkv.state.kv.ExtendedKvCommand;
 import org.consulkv.state.kv.KvCommand;
@@ -36,6 +37,7 @@ enum MemoryDemand {
       case RestoreCommand _ -> DATA;
       case ConfigCommand.Set _, ConfigCommand.CompareAndSet _, AclCommand.Create _ -> DATA;
       case CatalogCommand.Register _,
+          CoordinateCommand.Update _,
           SessionCommand.Create _,
           QueryCommand.Put _,
           AclCommand.Update _ ->

@@ -194,8 +194,8 @@ public final class PreparedQueries {
     for (Health instance : found.value()) {
       snapshot.visit(InstanceMatcher.cost(query.service(), instance));
       if (mayList
-          && InstanceMatcher.wants(query.service(), instance)
-          && CatalogPermissions.mayRead(caller, instance)) {
+          && CatalogPermissions.mayRead(caller, instance)
+          && InstanceMatcher.wants(query.service(), instance)) {
         wanted.add(instance);
       }
     }

@@ -15,12 +15,13 @@ import java.util.stream.Stream;
 import org.consulkv.runtime.Bytes;
 import org.jspecify.annotations.Nullable;
 
-/// Varies every component of a public record, so that a test of a comparison or a format fails when
-/// a new component is forgotten.
+/// Varies every component of a record, so that a test of a comparison or a format fails when a new
+/// component is forgotten.
 public final class RecordVariants {
   private RecordVariants() {}
 
-  /// Returns a record in which every component is set. Each collection has one element.
+  /// Returns a record in which every component is set. Each collection has one element, and a
+  /// sealed interface is represented by its first record that has components.
   public static <R> R sample(Class<R> type) {
     return type.cast(value(type, 1));
   }
@@ -59,6 +60,15 @@ public final class RecordVariants {
       return generic.getRawType().equals(Optional.class) ? Optional.of(element) : List.of(element);
     }
     Class<?> plain = (Class<?>) type;
+    if (plain.isSealed()) {
+      return build(
+          Stream.of(plain.getPermittedSubclasses())
+              .filter(kind -> kind.getRecordComponents().length > 0)
+              .findFirst()
+              .orElseThrow(),
+          path,
+          leaves);
+    }
     if (!plain.isRecord()) {
       return leaves.at(path, plain);
     }
@@ -68,10 +78,11 @@ public final class RecordVariants {
             .map(each -> build(each.getGenericType(), path + "." + each.getName(), leaves))
             .toArray();
     try {
-      return plain
-          .getConstructor(
-              Stream.of(components).map(RecordComponent::getType).toArray(Class<?>[]::new))
-          .newInstance(values);
+      var constructor =
+          plain.getDeclaredConstructor(
+              Stream.of(components).map(RecordComponent::getType).toArray(Class<?>[]::new));
+      constructor.setAccessible(true);
+      return constructor.newInstance(values);
     } catch (ReflectiveOperationException e) {
       throw new IllegalArgumentException("cannot create " + plain + " at " + path, e);
     }
