@@ -12,6 +12,7 @@ import org.consulkv.agent.acl.TokenSource;
 import org.consulkv.agent.cache.CacheCounters;
 import org.consulkv.agent.cluster.ClusterMembership;
 import org.consulkv.agent.cluster.ServerDirectory;
+import org.consulkv.agent.cluster.VerifiedServers;
 import org.consulkv.agent.limit.RequestLimiter;
 import org.consulkv.agent.local.CatalogCheckSource;
 import org.consulkv.agent.metrics.Metrics;
@@ -48,6 +49,7 @@ import org.jspecify.annotations.Nullable;
 final class ClusterNode implements AutoCloseable {
   private final @Nullable ServerNode server;
   private final RpcClient rpc;
+  private final VerifiedServers servers;
   private final RpcMethods rpcMethods;
   private final Router router;
   private final RequestLimiter requestLimiter;
@@ -59,6 +61,7 @@ final class ClusterNode implements AutoCloseable {
   private ClusterNode(
       @Nullable ServerNode server,
       RpcClient rpc,
+      VerifiedServers servers,
       RpcMethods rpcMethods,
       Router router,
       RequestLimiter requestLimiter,
@@ -68,6 +71,7 @@ final class ClusterNode implements AutoCloseable {
       AgentTokens tokens) {
     this.server = server;
     this.rpc = rpc;
+    this.servers = servers;
     this.rpcMethods = rpcMethods;
     this.router = router;
     this.requestLimiter = requestLimiter;
@@ -135,6 +139,7 @@ final class ClusterNode implements AutoCloseable {
     return new ClusterNode(
         node,
         node.rpc(),
+        node.servers(),
         node.rpcMethods(),
         router,
         limiter,
@@ -158,13 +163,15 @@ final class ClusterNode implements AutoCloseable {
                   config, dependencies, reloadable.agentTls(), cluster.servers(), tokens)
               .start(rpc);
     }
+    VerifiedServers servers = VerifiedServers.start(cluster, dependencies, rpc);
     RpcRateLimiter rateLimiter =
         RpcRateLimiter.of(reloadable::limits, dependencies.clock(), metrics);
     Router router =
-        router(config, dependencies, cluster.servers(), rpc, Leadership.NONE, rateLimiter, metrics);
+        router(config, dependencies, servers, rpc, Leadership.NONE, rateLimiter, metrics);
     return new ClusterNode(
         null,
         rpc,
+        servers,
         new RpcMethods(),
         router,
         new RequestLimiter(() -> RequestLimitConfig.DEFAULT, dependencies.clock(), metrics),
@@ -272,6 +279,7 @@ final class ClusterNode implements AutoCloseable {
     if (server != null) {
       server.close();
     } else {
+      servers.close();
       rpc.close();
     }
   }

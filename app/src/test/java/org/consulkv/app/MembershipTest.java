@@ -92,6 +92,13 @@ class MembershipTest {
       TestAgent follower = cluster.follower();
       Await.until(
           () -> leader.get("/v1/catalog/service/consul").split("ServicePort", -1).length == 4);
+      List<TestAgent> servers = cluster.agents();
+      TestAgent client = cluster.start("c1", CLIENT);
+      Await.until(() ->
+          servers.stream()
+              .allMatch(
+                  server -> client.get("/v1/agent/members").contains('"' + name(server) + '"')));
+      client.awaitRegistered();
       String raft = leader.get("/v1/operator/raft/configuration");
       String catalog = leader.get("/v1/catalog/service/consul");
       Map<String, String> phantom = serverTags(leader);
@@ -101,6 +108,9 @@ class MembershipTest {
       foreign.put("id", "21111111-2222-3333-4444-555555555555");
 
       // Each is said to have left, and to have returned at another address.
+      for (TestAgent server : servers) {
+        send(attacker, client, hijack(server));
+      }
       send(attacker, follower, hijack(leader));
       send(attacker, leader, hijack(follower));
       send(
@@ -114,6 +124,7 @@ class MembershipTest {
 
       Await.until(() -> leader.get("/v1/catalog/nodes").contains("marker"));
       assertThat(follower.put("/v1/kv/a", "1")).isEqualTo("200 true");
+      assertThat(client.put("/v1/kv/a", "2")).isEqualTo("200 true");
       assertThat(leader.get("/v1/operator/raft/configuration")).isEqualTo(raft);
       assertThat(leader.get("/v1/catalog/service/consul")).isEqualTo(catalog);
       assertThat(leader.get("/v1/operator/autopilot/health")).doesNotContain("phantom", "foreign");

@@ -75,7 +75,6 @@ class RpcPermissionsTest {
           "cluster.adopt",
           "cluster.leave",
           "cluster.checksums",
-          "cluster.describe",
           "cluster.identity");
 
   private static final String GOSSIP_KEY = "pUqJrVyVRj5jsiYEkM/tFQYfWyJIv4s3XkvDwy7Cu5s=";
@@ -175,7 +174,7 @@ class RpcPermissionsTest {
     assertThat(methods).containsAll(BETWEEN_SERVERS);
     return methods.stream()
         .filter(method -> !BETWEEN_SERVERS.contains(method))
-        .filter(method -> !method.equals("connect.roots"))
+        .filter(method -> !method.equals("connect.roots") && !method.equals("cluster.describe"))
         .map(method -> dynamicTest(method, () -> check(method, call(method))));
   }
 

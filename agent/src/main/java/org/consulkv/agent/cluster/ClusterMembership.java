@@ -129,7 +129,7 @@ public final class ClusterMembership implements AutoCloseable {
     return datacenter;
   }
 
-  /// The servers according to gossip. A server uses [VerifiedServers] instead.
+  /// The servers according to gossip. Calls are routed with [VerifiedServers].
   public ServerDirectory servers() {
     return servers;
   }

@@ -18,8 +18,8 @@ import org.consulkv.runtime.rpc.RpcException;
 import org.consulkv.runtime.rpc.RpcException.Reason;
 import org.consulkv.runtime.rpc.RpcMethods;
 
-/// The call with which a server asks another one to describe itself. With TLS, only the owner of a
-/// server's certificate can answer it.
+/// The call with which an agent asks a server to describe itself. With TLS, only the owner of a
+/// server's certificate can answer it. It needs no token, because gossip has the same data.
 ///
 /// Threading: stateless.
 final class ServerDescriptions {

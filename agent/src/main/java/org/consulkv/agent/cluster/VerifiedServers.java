@@ -21,18 +21,22 @@ import org.consulkv.runtime.AddressBook;
 import org.consulkv.runtime.Clock;
 import org.consulkv.runtime.Timers;
 import org.consulkv.runtime.Timers.Scheduled;
+import org.consulkv.runtime.rpc.CallerRole;
 import org.consulkv.runtime.rpc.RpcClient;
 import org.consulkv.runtime.rpc.RpcMethods;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The servers of this datacenter as a server sees them. Every member can forge gossip, so gossip
+/// The servers of this datacenter as this agent uses them. Every member can forge gossip, so gossip
 /// only causes a call to the server port, and the answer decides (ADR 0346):
 ///
 /// - A member counts as a server once it has described itself at the address that it advertises.
 /// - While a server answers at its known address, its own description counts, whatever gossip says.
 /// - A server gets a new address only if the known one does not answer.
+///
+/// Thousands of client agents must not all call a server that starts. So they believe gossip about
+/// a new server, and about one that is alive at its known address.
 ///
 /// Threading: guarded by its own lock, which is not held during calls or while listeners run.
 /// Readers of the verified servers take no lock.
@@ -42,14 +46,15 @@ public final class VerifiedServers implements ServerDirectory, AddressBook, Auto
   /// A server joins the pool shortly before it answers calls, so the first retries come quickly.
   private static final Duration MIN_PAUSE = Duration.ofMillis(40);
 
+  private static final Duration MIN_CLIENT_PAUSE = Duration.ofSeconds(1);
   private static final Duration MAX_PAUSE = Duration.ofSeconds(2);
 
   /// How long a server that restarts at another address may take to answer there before it counts
   /// as failed.
   private static final Duration GRACE = Duration.ofSeconds(10);
 
-  /// Limits the concurrent calls to members that have never answered.
-  private static final int MAX_FIRST_CALLS = 64;
+  /// Limits the concurrent calls to members that may be forged.
+  private static final int MAX_UNTRUSTED_CALLS = 64;
 
   private final Self self;
   private final ServerDirectory gossip;
@@ -60,12 +65,12 @@ public final class VerifiedServers implements ServerDirectory, AddressBook, Auto
   private final Map<String, Entry> entries = new HashMap<>();
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
   private final AtomicBoolean refreshIsDue = new AtomicBoolean();
-  private int firstCalls;
+  private int untrustedCalls;
   private boolean closed;
   private volatile Map<String, ServerInfo> verified = Map.of();
 
-  /// Identifies this server.
-  record Self(String id, String name, String datacenter) {}
+  /// Identifies this agent.
+  record Self(String id, String name, String datacenter, boolean server) {}
 
   /// The state of one node id.
   private static final class Entry {
@@ -102,20 +107,31 @@ public final class VerifiedServers implements ServerDirectory, AddressBook, Auto
     refreshSoon();
   }
 
-  /// Starts to verify the servers of the pool, and answers their calls.
+  /// Starts on a server, which also answers the calls of other agents.
   public static VerifiedServers start(
       ClusterMembership cluster, AgentDependencies parts, RpcClient rpc, RpcMethods methods) {
-    Self self = new Self(parts.identity().nodeId(), cluster.self().name(), cluster.datacenter());
-    var servers =
-        new VerifiedServers(
-            self,
-            cluster.servers(),
-            address -> ServerDescriptions.request(rpc, address),
-            parts.reachable(),
-            parts.clock(),
-            parts.timers());
-    ServerDescriptions.addMethod(methods, servers::own);
+    VerifiedServers servers = start(cluster, parts, rpc, true);
+    ServerDescriptions.addMethod(methods.openTo(CallerRole.AGENT), servers::own);
     return servers;
+  }
+
+  /// Starts on a client agent.
+  public static VerifiedServers start(
+      ClusterMembership cluster, AgentDependencies parts, RpcClient rpc) {
+    return start(cluster, parts, rpc, false);
+  }
+
+  private static VerifiedServers start(
+      ClusterMembership cluster, AgentDependencies parts, RpcClient rpc, boolean server) {
+    Self self =
+        new Self(parts.identity().nodeId(), cluster.self().name(), cluster.datacenter(), server);
+    return new VerifiedServers(
+        self,
+        cluster.servers(),
+        address -> ServerDescriptions.request(rpc, address),
+        parts.reachable(),
+        parts.clock(),
+        parts.timers());
   }
 
   /// No other member can change what the pool says about this one.
@@ -147,12 +163,27 @@ public final class VerifiedServers implements ServerDirectory, AddressBook, Auto
           entry.claims = current;
           entry.claimedNanos = clock.nanos();
           changed.add(entry);
+          if (!self.server()) {
+            current.forEach(this::believe);
+          }
         }
       }
       own().ifPresent(server -> publish(self.id(), server));
     }
     changed.forEach(this::check);
     listeners.forEach(Runnable::run);
+  }
+
+  /// Accepts a claim that cannot redirect the calls to a known server.
+  private void believe(ServerInfo claim) {
+    ServerInfo known = verified.get(claim.id());
+    if (known == null || (claim.alive() && known.address().equals(claim.address()))) {
+      publish(claim.id(), claim);
+    }
+  }
+
+  private boolean mayBeForged(@Nullable ServerInfo known) {
+    return known == null || !self.server();
   }
 
   private void check(Entry entry) {
@@ -164,11 +195,11 @@ public final class VerifiedServers implements ServerDirectory, AddressBook, Auto
       if (closed || entry.checking || isConfirmed(known, claims)) {
         return;
       }
-      if (known == null && firstCalls >= MAX_FIRST_CALLS) {
+      if (mayBeForged(known) && untrustedCalls >= MAX_UNTRUSTED_CALLS) {
         retryLater(entry);
         return;
       }
-      firstCalls += known == null ? 1 : 0;
+      untrustedCalls += mayBeForged(known) ? 1 : 0;
       entry.checking = true;
     }
     var _ =
@@ -224,7 +255,7 @@ public final class VerifiedServers implements ServerDirectory, AddressBook, Auto
     boolean changed;
     synchronized (this) {
       Map<String, ServerInfo> before = verified;
-      firstCalls -= known == null ? 1 : 0;
+      untrustedCalls -= mayBeForged(known) ? 1 : 0;
       entry.checking = false;
       outdated = !claims.equals(entry.claims);
       if (answer.isPresent()) {
@@ -280,7 +311,9 @@ public final class VerifiedServers implements ServerDirectory, AddressBook, Auto
     }
     long pauseNanos =
         Math.clamp(
-            (clock.nanos() - entry.claimedNanos) / 8, MIN_PAUSE.toNanos(), MAX_PAUSE.toNanos());
+            (clock.nanos() - entry.claimedNanos) / 8,
+            (self.server() ? MIN_PAUSE : MIN_CLIENT_PAUSE).toNanos(),
+            MAX_PAUSE.toNanos());
     entry.retry = closed ? null : timers.after(Duration.ofNanos(pauseNanos), () -> check(entry));
   }
 

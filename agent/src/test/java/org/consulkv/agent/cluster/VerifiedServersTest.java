@@ -24,14 +24,7 @@ class VerifiedServersTest {
   private final GossipServerDirectory gossip = new GossipServerDirectory("dc1");
   private final Map<InetSocketAddress, ServerInfo> answers = new HashMap<>();
   private final List<InetSocketAddress> calls = new ArrayList<>();
-  private final VerifiedServers servers =
-      new VerifiedServers(
-          new VerifiedServers.Self("id1", "s1", "dc1"),
-          gossip,
-          this::describe,
-          _ -> true,
-          time,
-          time);
+  private VerifiedServers servers = start(true);
 
   @Test
   void ignoresAMemberUntilItAnswersAsAServer() {
@@ -149,6 +142,37 @@ class VerifiedServersTest {
     known(member("clone", "10.0.0.9", "id1"));
 
     assertThat(servers.servers()).containsExactly(info(self));
+  }
+
+  @Test
+  void aClientAgentCallsOnlyAServerThatGossipTakesAway() {
+    servers.close();
+    servers = start(false);
+    known(SERVER);
+    assertThat(calls).isEmpty();
+
+    for (Member forged : List.of(server(MemberStatus.LEFT), MOVED)) {
+      announce(forged);
+      assertThat(servers.servers()).containsExactly(info(SERVER));
+    }
+    answers.clear();
+    announce(server(MemberStatus.FAILED));
+    assertThat(servers.servers()).containsExactly(info(SERVER).notAlive());
+
+    calls.clear();
+    announce(SERVER);
+    assertThat(servers.servers()).containsExactly(info(SERVER));
+    assertThat(calls).isEmpty();
+  }
+
+  private VerifiedServers start(boolean server) {
+    return new VerifiedServers(
+        new VerifiedServers.Self("id1", "s1", "dc1", server),
+        gossip,
+        this::describe,
+        _ -> true,
+        time,
+        time);
   }
 
   private void known(Member member) {
