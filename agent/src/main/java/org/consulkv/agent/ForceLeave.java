@@ -31,9 +31,6 @@ final class ForceLeave {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final Bytes YES = Bytes.utf8("yes");
 
-  /// A request contains a token and a node name.
-  private static final int MAX_REQUEST_BYTES = 4096;
-
   private final ClusterMembership cluster;
   private final Router router;
   private final Optional<Server> server;
@@ -73,9 +70,7 @@ final class ForceLeave {
     }
 
     static Request decode(Bytes encoded) {
-      if (encoded.length() > MAX_REQUEST_BYTES) {
-        throw new RpcException(Reason.REFUSED, "the request is too long");
-      }
+
       String token = "";
       String node = "";
       try {
