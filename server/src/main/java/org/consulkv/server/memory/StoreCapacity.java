@@ -24,6 +24,10 @@ public final class StoreCapacity {
   /// Assumed percentage of the heap for everything but rows, until it has been measured.
   private static final int ASSUMED_OTHER = 25;
 
+  /// The least memory that everything but rows needs. It can seem to be less while rows share their
+  /// parts, but they do not after a restart.
+  private static final long MIN_OTHER_BYTES = 24L << 20;
+
   /// The heap is not inspected while the rows use less than this fraction of it.
   private static final int SMALL = 8;
 
@@ -98,7 +102,8 @@ public final class StoreCapacity {
   private void observe(long rows) {
     long live = heap.liveBytes();
     if (observed && live != liveBefore) {
-      other = Math.max(0, live - Math.min(rows, rowsBefore));
+      long least = Math.min(MIN_OTHER_BYTES, heap.maxBytes() / 100 * ASSUMED_OTHER);
+ other = Math.max(least, live - Math.min(rows, rowsBefore));
     }
     observed = true;
     liveBefore = live;

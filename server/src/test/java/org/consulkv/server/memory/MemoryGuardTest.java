@@ -1,5 +1,6 @@
 package org.consulkv.server.memory;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.InstanceOfAssertFactories.type;
 
@@ -105,6 +106,14 @@ class MemoryGuardTest {
 
     outcome.complete(null);
     admit(set(), MIB);
+  }
+
+  @Test
+  void leavesRoomForTheRestIfRowsTakeLessThanTheirEstimate() {
+    heap.rowBytes = () -> rows / 2;
+    rows = 790L * MIB;
+
+    assertThat(guard.capacity().measure()).isLessThan(790L * MIB);
   }
 
   private void admit(Command command, int length) {
