@@ -3,11 +3,16 @@ package org.consulkv.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.consulkv.http.listener.RawClient;
 import org.consulkv.runtime.Bytes;
 import org.consulkv.runtime.HeapShare;
 import org.consulkv.runtime.OutputBudget;
+import org.consulkv.state.catalog.CatalogCommand.Register;
+import org.consulkv.state.catalog.Node;
+import org.consulkv.state.catalog.Service;
 import org.consulkv.state.codec.CommandCodec;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvCommand;
@@ -80,5 +85,25 @@ class LongReadTest {
       full.end();
     }
     assertThat(agents.leader.index()).isEqualTo(index);
+  }
+
+  @Test
+  void includePreparedQueriesWhoseResultsCountInTheBudget() throws IOException {
+    Node node = new Node("", "n", "10.0.0.1", "", null, null, 0, 0);
+    agents.leader.store.apply(
+        IntStream.range(0, KEYS)
+            .mapToObj(i -> Optional.of(Service.of("n", "k/" + i, "web", 1)))
+            .map(service -> CommandCodec.encode(new Register(node, false, service, List.of())))
+            .toList());
+    agents.leader.send(
+        "", "POST", "/v1/query", "{\"Name\":\"q\",\"Service\":{\"Service\":\"web\"}}");
+    long before = OutputBudget.PROCESS.heldBytes();
+    try (RawClient client = agents.leader.client()) {
+      assertThat(keysIn(client.get("/v1/query/q/execute?limit=3").answer())).isEqualTo(3);
+
+      assertThat(client.get("/v1/query/q/execute?pretty").line()).isEqualTo("HTTP/1.1 200 OK");
+      assertThat(OutputBudget.PROCESS.heldBytes() - before).isGreaterThan(100L * KEYS);
+    }
+    Await.until(() -> OutputBudget.PROCESS.heldBytes() <= before);
   }
 }

@@ -123,7 +123,12 @@ public final class Server implements AutoCloseable {
     aclResolver = new AclResolver(clock, config.acl(), context.observer());
     queries =
         new PreparedQueries(
-            writes, store::snapshot, randomSource, aclResolver, config.datacenter());
+            writes,
+            store::snapshot,
+            randomSource,
+            aclResolver,
+            blockingQueries.evaluator(),
+            config.datacenter());
     configEntries = new ConfigEntries(writes, store::snapshot);
     acl = new AclWrites(writes, store::snapshot, clock, randomSource, config.acl());
     aclReplicator = new AclReplicator(writes, store::snapshot, clock, timers, config.acl());

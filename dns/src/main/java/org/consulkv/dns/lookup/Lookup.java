@@ -18,6 +18,7 @@ import org.consulkv.dns.lookup.ParsedName.OfService;
 import org.consulkv.dns.lookup.ParsedName.Unknown;
 import org.consulkv.server.acl.Authorizer;
 import org.consulkv.server.blocking.QueryEvaluator;
+import org.consulkv.server.blocking.QueryEvaluator.Place;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.WatchSet;
@@ -63,7 +64,9 @@ public final class Lookup {
   /// @throws org.consulkv.server.ApiException if the answer needs too many rows
   public Optional<Answer> answer(Snapshot snapshot, Authorizer caller, Question question) {
     return QueryEvaluator.bounded(
-        snapshot, state -> answer(new CatalogReader(state, WatchSet.NONE, caller), question));
+        snapshot,
+        Place.OWN_THREAD,
+        state -> answer(new CatalogReader(state, WatchSet.NONE, caller), question));
   }
 
   private Optional<Answer> answer(CatalogReader catalogReader, Question question) {

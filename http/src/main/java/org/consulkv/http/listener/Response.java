@@ -120,7 +120,11 @@ public final class Response {
   /// @param writer may be called a second time, on another thread
   /// @throws ApiException if there is not enough memory for the body
   public Response body(ByteBufAllocator allocator, long expectedBytes, LongBody writer) {
-    return body(allocator, expectedBytes, writer, OutputBudget.Shared.NONE);
+    // A writer of a long body that nothing has measured is assumed to hold as much as it has
+    // written.
+    long sourceBytes =
+        expectedBytes > HttpLimits.WHOLE_ANSWER_BYTES ? 0 : HttpLimits.WHOLE_ANSWER_BYTES;
+    return body(allocator, expectedBytes, writer, new OutputBudget.Shared(writer, sourceBytes));
   }
 
   /// @param source the memory that the writer keeps from being freed

@@ -20,6 +20,8 @@ import org.consulkv.http.json.JsonDecodeException;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
+import org.consulkv.http.read.ResponseFormat;
+import org.consulkv.runtime.OutputBudget;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;
 import org.consulkv.server.acl.Access;
@@ -33,6 +35,11 @@ import org.consulkv.state.query.QueryQueries;
 
 /// `/v1/query`: prepared queries.
 public final class QueryRoutes {
+  private static final String NOT_FOUND = "Query not found";
+
+  /// The memory of an instance in a result, without its rows.
+  private static final int INSTANCE_BYTES = 128;
+
   /// The index of responses that clients cannot block on.
   static final int NO_INDEX = 1;
 
@@ -175,12 +182,30 @@ public final class QueryRoutes {
   }
 
   private void answerExecuted(ApiCall call, ReadOptions options, Optional<QueryResult> found) {
-    answer(
-        call,
-        options,
-        found.map(execution ->
-            json ->
-                QueryJson.execution(json, execution, WanAddresses.of(call), options.effective())));
+    if (found.isEmpty()) {
+      plain(call, 404, NOT_FOUND);
+      return;
+    }
+    QueryResult result = found.get();
+    WanAddresses addresses = WanAddresses.of(call);
+    boolean pretty = call.pretty();
+    Json.Content content =
+        json -> QueryJson.execution(json, result, addresses, options.effective());
+    long instances = result.nodes().size();
+    call.send(
+        head(call, options)
+            .headerLines(Headers.JSON)
+            .body(
+                call.exchange().allocator(),
+                ResponseFormat.JSON_BYTES + instances * ResponseFormat.ELEMENT_BYTES,
+                out -> Json.write(out, pretty, content),
+                new OutputBudget.Shared(result, instances * INSTANCE_BYTES)));
+  }
+
+  private Response head(ApiCall call, ReadOptions options) {
+    return reading
+        .queryHeaders(call.reply(200), options, NO_INDEX)
+        .header(Headers.CONSISTENCY, options.effective());
   }
 
   private void explain(ApiCall call) {
@@ -203,11 +228,10 @@ public final class QueryRoutes {
 
   private void answer(ApiCall call, ReadOptions options, Optional<Json.Content> content) {
     if (content.isEmpty()) {
-      plain(call, 404, "Query not found");
+      plain(call, 404, NOT_FOUND);
       return;
     }
-    Response reply = reading.queryHeaders(call.reply(200), options, NO_INDEX);
-    call.json(reply.header(Headers.CONSISTENCY, options.effective()), content.get());
+    call.json(head(call, options), content.get());
   }
 
   /// The address of the client. If a proxy forwarded the request, the first one in

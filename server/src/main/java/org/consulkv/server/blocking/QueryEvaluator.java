@@ -42,7 +42,7 @@ public final class QueryEvaluator {
   public enum Place {
     /// Longer queries throw [RowMeter.Exceeded], and must be repeated through [#execute].
     EVENT_LOOP,
-    /// Longer queries throw an [ApiException].
+    /// Also for reads that cannot move to another thread. Longer queries throw an [ApiException].
     OWN_THREAD
   }
 
@@ -74,15 +74,13 @@ public final class QueryEvaluator {
     }
   }
 
-  /// Runs a read that has to finish on this thread.
-  ///
-  /// @throws ApiException if it visits too many rows
-  public static <T> T bounded(Snapshot snapshot, Function<Snapshot, T> read) {
-    var meter = new RowMeter(MAX_ROWS);
+  /// Runs a read that is no [BlockingQuery].
+  public static <T> T bounded(Snapshot snapshot, Place place, Function<Snapshot, T> read) {
+    var meter = new RowMeter(place == Place.EVENT_LOOP ? SHORT_ROWS : MAX_ROWS);
     try {
       return read.apply(snapshot.metered(meter));
     } catch (RowMeter.Exceeded e) {
-      throw tooLarge(e);
+      throw place == Place.EVENT_LOOP ? e : tooLarge(e);
     } finally {
       var _ = meter.stop();
     }

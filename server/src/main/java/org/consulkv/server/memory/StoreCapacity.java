@@ -103,7 +103,7 @@ public final class StoreCapacity {
     long live = heap.liveBytes();
     if (observed && live != liveBefore) {
       long least = Math.min(MIN_OTHER_BYTES, heap.maxBytes() / 100 * ASSUMED_OTHER);
- other = Math.max(least, live - Math.min(rows, rowsBefore));
+      other = Math.max(least, live - Math.min(rows, rowsBefore));
     }
     observed = true;
     liveBefore = live;

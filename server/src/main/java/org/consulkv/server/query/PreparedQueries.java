@@ -15,6 +15,7 @@ import org.consulkv.server.acl.AclResolver;
 import org.consulkv.server.acl.Authorizer;
 import org.consulkv.server.acl.Resource;
 import org.consulkv.server.blocking.QueryEvaluator;
+import org.consulkv.server.blocking.QueryEvaluator.Place;
 import org.consulkv.server.catalog.CatalogPermissions;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Outcome;
@@ -28,6 +29,7 @@ import org.consulkv.state.query.PreparedQuery;
 import org.consulkv.state.query.QueryCommand;
 import org.consulkv.state.query.QueryId;
 import org.consulkv.state.query.QueryQueries;
+import org.consulkv.state.radix.RowMeter;
 
 /// Creates, updates, deletes and executes prepared queries.
 ///
@@ -37,6 +39,7 @@ public final class PreparedQueries {
   private final Supplier<Snapshot> snapshots;
   private final RandomSource randomSource;
   private final AclResolver acl;
+  private final QueryEvaluator evaluator;
   private final String datacenter;
   private volatile RemoteDatacenters others = RemoteDatacenters.NONE;
 
@@ -45,7 +48,9 @@ public final class PreparedQueries {
       Supplier<Snapshot> snapshots,
       RandomSource randomSource,
       AclResolver acl,
+      QueryEvaluator evaluator,
       String datacenter) {
+    this.evaluator = evaluator;
     this.writes = writes;
     this.snapshots = snapshots;
     this.randomSource = randomSource;
@@ -152,7 +157,18 @@ public final class PreparedQueries {
 
   private CompletableFuture<Optional<QueryResult>> executeWithFailover(
       Snapshot snapshot, String nameOrId, ExecuteOptions options) {
-    Optional<QueryResult> here = execute(snapshot, nameOrId, options);
+    try {
+      return withFailover(execute(snapshot, nameOrId, options, Place.EVENT_LOOP), options);
+    } catch (RowMeter.Exceeded isLong) {
+      return CompletableFuture.supplyAsync(
+              () -> execute(snapshots.get(), nameOrId, options),
+              evaluation -> evaluator.execute(2L * nameOrId.length(), evaluation))
+          .thenCompose(here -> withFailover(here, options));
+    }
+  }
+
+  private CompletableFuture<Optional<QueryResult>> withFailover(
+      Optional<QueryResult> here, ExecuteOptions options) {
     if (here.isEmpty()
         || !here.get().nodes().isEmpty()
         || !DatacenterFailover.isWanted(here.get().query())) {
@@ -163,7 +179,7 @@ public final class PreparedQueries {
 
   /// Executes a query of another datacenter in this one.
   public List<Health> executeHere(Snapshot snapshot, PreparedQuery query, ExecuteOptions options) {
-    return execute(snapshot, query, options).nodes();
+    return execute(snapshot, query, options, Place.OWN_THREAD).nodes();
   }
 
   /// Executes a query in this datacenter only. Returns only instances that the query's token, or
@@ -172,12 +188,18 @@ public final class PreparedQueries {
   /// @return empty if the query does not exist
   /// @throws ApiException if the id is that of a template
   public Optional<QueryResult> execute(Snapshot snapshot, String nameOrId, ExecuteOptions options) {
-    return resolve(snapshot, nameOrId).map(query -> execute(snapshot, query, options));
+    return execute(snapshot, nameOrId, options, Place.OWN_THREAD);
   }
 
-  private QueryResult execute(Snapshot snapshot, PreparedQuery query, ExecuteOptions options) {
+  private Optional<QueryResult> execute(
+      Snapshot snapshot, String nameOrId, ExecuteOptions options, Place place) {
+    return resolve(snapshot, nameOrId).map(query -> execute(snapshot, query, options, place));
+  }
+
+  private QueryResult execute(
+      Snapshot snapshot, PreparedQuery query, ExecuteOptions options, Place place) {
     Authorizer caller = acl.resolve(snapshot, token(query, options)).authorizer();
-    return QueryEvaluator.bounded(snapshot, state -> execute(state, query, options, caller));
+    return QueryEvaluator.bounded(snapshot, place, state -> execute(state, query, options, caller));
   }
 
   private QueryResult execute(
@@ -203,7 +225,10 @@ public final class PreparedQueries {
     List<Health> nodes = sorted(snapshot, wanted, query, options);
     int limit = options.limit();
     return new QueryResult(
-        query, limit > 0 && limit < nodes.size() ? nodes.subList(0, limit) : nodes, datacenter, 0);
+        query,
+        limit > 0 && limit < nodes.size() ? List.copyOf(nodes.subList(0, limit)) : nodes,
+        datacenter,
+        0);
   }
 
   /// Sorts by distance if a node is given. Instances at the same distance stay in random order.

@@ -196,8 +196,8 @@ class PreparedQueriesTest {
 
   @Test
   void executingRefusesATemplateThatMultipliesItsName() {
-    template("a", "", false, ServiceQuery.of("${name.full}".repeat(100)));
-    assertThat(resolve("abc").service().service()).hasSize(300);
+    template("a", "", false, ServiceQuery.of("${name.full}".repeat(80)));
+    assertThat(resolve("abc").service().service()).hasSize(240);
     assertThatThrownBy(() -> resolve("a".repeat(10_000))).hasMessageContaining("expand to more");
   }
 
