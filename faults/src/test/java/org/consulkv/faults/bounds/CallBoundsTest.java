@@ -1,0 +1,353 @@
+package org.consulkv.faults.bounds;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.consulkv.faults.bounds.CallConnection.REFUSED;
+import static org.consulkv.faults.bounds.CallConnection.WAITING;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.consulkv.faults.bounds.Message.Variant;
+import org.consulkv.faults.node.Node;
+import org.consulkv.faults.node.NodeSettings;
+import org.consulkv.pki.Issuer;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.api.parallel.Isolated;
+
+/// Sends the largest, deepest and most repetitive input to every method of the server port, with a
+/// client certificate, without a token and with the weakest one that is sufficient. The methods
+/// come from a running server, so a new one fails this test until it has an example.
+@Isolated
+@Execution(ExecutionMode.SAME_THREAD)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Timeout(value = 3, unit = TimeUnit.HOURS)
+class CallBoundsTest {
+  private static final String READ =
+      "node_prefix \"\" {policy=\"read\"} service_prefix \"\" {policy=\"read\"}";
+  private static final Pattern LIMIT = Pattern.compile("longer than (\\d+) bytes");
+  private static final Duration ANSWER = Duration.ofSeconds(30);
+
+  /// Some variants are blocking queries.
+  private static final Duration SHORT_WAIT = Duration.ofMillis(LoadedServer.LONG ? 1000 : 100);
+
+  private static final Duration FLOOD = Duration.ofMillis(LoadedServer.LONG ? 10_000 : 300);
+  private static final int VARIANTS =
+      Integer.getInteger("faults.variants", LoadedServer.LONG ? Integer.MAX_VALUE : 4);
+  private static final int CONNECTIONS = LoadedServer.LONG ? 32 : 4;
+  private static final int MIB = 1 << 20;
+
+  /// Room for the example in a request of the greatest length.
+  private static final int EXAMPLE_BYTES = 1_024;
+
+  private LoadedServer server;
+  private List<String> methods;
+  private byte[] publicKey;
+
+  /// @param rules the weakest ones that are sufficient
+  /// @param request encodes a valid request with a secret
+  /// @param variants derives hostile requests for a secret
+  private record Example(
+      String rules, Function<String, byte[]> request, Function<String, List<Variant>> variants) {
+    static Example of(String rules, Function<String, Message> message) {
+      return new Example(
+          rules, message.andThen(Message::encode), message.andThen(Message::variants));
+    }
+
+    /// For a request that is not a protobuf message.
+    static Example ofText(String rules, Function<String, String> text) {
+      return new Example(
+          rules,
+          secret -> text.apply(secret).getBytes(ISO_8859_1),
+          secret ->
+              List.of(
+                  new Variant(
+                      "long", size -> text.apply(secret + "a".repeat(size)).getBytes(ISO_8859_1))));
+    }
+  }
+
+  @BeforeAll
+  void start(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder)
+      throws GeneralSecurityException, IOException {
+    Path probe = Files.createDirectory(folder.resolve("probe"));
+    try (Node node =
+        new Node(NodeSettings.alone(probe).secured(true).with("log_level", "\"debug\""))) {
+      Matcher listed =
+          Pattern.compile("calls of other agents: methods=\"?\\[(.*)]").matcher(node.start().log());
+      assertThat(listed.find()).as(node.tail()).isTrue();
+      methods = List.of(listed.group(1).split(", "));
+    }
+    publicKey = Issuer.newKeys().getPublic().getEncoded();
+    server = new LoadedServer(Files.createDirectory(folder.resolve("loaded")));
+    server.get("/v1/connect/ca/roots");
+  }
+
+  @AfterAll
+  void stop() {
+    server.close();
+  }
+
+  private Example example(String method) {
+    return switch (method) {
+      case "api", "api.stream" ->
+          Example.of(
+              READ, secret -> Message.of(1, "GET", 2, "/v1/catalog/node/load-1?token=" + secret));
+      case "acl.resolve" -> Example.ofText(READ, secret -> secret);
+      case "acl.global-token" -> Example.of(READ, secret -> Message.of(1, secret, 7, "dc2"));
+      case "acl.changes" ->
+          withVariant(
+              Example.of("acl = \"read\"", secret -> Message.of(1, secret)),
+              (secret, size) -> Message.of(1, secret, 4, distinctHashes(size, 48, 0)));
+      case "config.changes" ->
+          withVariant(
+              Example.of(READ, secret -> Message.of(1, secret)),
+              (secret, size) -> Message.of(1, secret, 2, distinctHashes(size, 39, 4)));
+      case "catalog.view" -> Example.of(READ, secret -> Message.of(1, "load-1", 4, secret));
+      case "catalog.alias", "catalog.entry", "catalog.proxy-defaults" ->
+          Example.of(READ, secret -> Message.of(1, "load-1", 2, "s1", 4, secret));
+      case "catalog.change" ->
+          Example.of("service \"mine\" {policy=\"write\"}", CallBoundsTest::registration);
+      case "dns" -> Example.of(READ, CallBoundsTest::question);
+      case "dns.watch" -> Example.of(READ, secret -> Message.of(1, question(secret)));
+      case "query.execute" ->
+          Example.of(
+              READ,
+              secret ->
+                  Message.of(
+                      1,
+                      command(70, Message.of(1, new byte[16], 5, Message.of(1, "web"))),
+                      4,
+                      secret));
+      case "auto-encrypt.sign" ->
+          Example.of(
+              "node \"n\" {policy=\"write\"}",
+              secret -> Message.of(1, "n", 2, secret, 3, publicKey));
+      case "connect.roots" -> Example.of(READ, _ -> Message.of());
+      case "connect.sign" ->
+          Example.of(
+              "service \"mine\" {policy=\"write\"}",
+              secret -> Message.of(1, secret, 2, "mine", 3, publicKey));
+      case "connect.sign-intermediate" ->
+          Example.of(
+              "operator = \"write\"", secret -> Message.of(1, secret, 2, "ec", 3, publicKey));
+      case "members.is-agent" ->
+          Example.of("operator = \"write\"", secret -> Message.of(1, secret, 2, "load-1"));
+      case "keyring" ->
+          Example.ofText(
+              "keyring = \"read\"",
+              secret ->
+                  "\1\0\4LIST\0\0\0"
+                      + (char) (secret.length() >> 8 & 0xff)
+                      + (char) (secret.length() & 0xff)
+                      + secret);
+      default -> throw new AssertionError("add an example of " + method + " to this test");
+    };
+  }
+
+  /// Adds a variant that is always sent.
+  private static Example withVariant(
+      Example example, BiFunction<String, Integer, Message> variant) {
+    return new Example(
+        example.rules(),
+        example.request(),
+        secret ->
+            Stream.concat(
+                    Stream.of(new Variant("digest", size -> variant.apply(secret, size).encode())),
+                    example.variants().apply(secret).stream())
+                .toList());
+  }
+
+  /// @param nameBytes 0 for entries that begin with an id, else they have an empty kind and a name
+  private static byte[] distinctHashes(int size, int entryBytes, int nameBytes) {
+    ByteBuffer digest = ByteBuffer.allocate(size / entryBytes * entryBytes);
+    for (int i = 0; digest.hasRemaining(); i++) {
+      String name = Integer.toString(50_000 + i, 36);
+      String head =
+          nameBytes == 0
+              ? name
+              : "\0" + (char) nameBytes + name.substring(name.length() - nameBytes) + (char) 32;
+      digest.put(Arrays.copyOf(head.getBytes(ISO_8859_1), entryBytes));
+    }
+    return digest.array();
+  }
+
+  private static Message command(int kind, Message content) {
+    return Message.of(1, kind, 3, content);
+  }
+
+  private static Message registration(String secret) {
+    Message service = Message.of(1, "load-1", 2, "mine", 3, "mine", 20, Message.of());
+    Message check = Message.of(1, "load-1", 2, "mine", 7, "mine", 15, Message.of());
+    return Message.of(
+        3,
+        secret,
+        1,
+        command(30, Message.of(1, Message.of(2, "load-1"), 2, 1, 3, service, 4, check)));
+  }
+
+  private static Message question(String secret) {
+    String question = "\0\1\0\0\0\1\0\0\0\0\0\0\3web\7service\6consul\0\0\41\0\1";
+    List<Object> fields =
+        new ArrayList<>(List.of(1, question, 2, 1, 3, "\n\0\0\t", 6, "consul.", 11, secret));
+    for (int setting = 0; setting < 9; setting++) {
+      fields.addAll(List.of(8, 2));
+    }
+    return new Message(fields);
+  }
+
+  /// The kind of the command selects its decoder.
+  @Test
+  @Order(1)
+  void survivesADeepCommandOfAnyKind() throws IOException {
+    byte[] deep = Message.deep(MIB);
+    try (var connection = new CallConnection(port(), "catalog.change")) {
+      for (int kind = 0; kind < 128; kind++) {
+        connection.send(Message.of(1, command(kind, Message.of(1, Message.of(3, deep)))).encode());
+        assertThat(connection.answer(ANSWER))
+            .as("kind " + kind)
+            .isNotEmpty()
+            .doesNotContain("internal error");
+      }
+    }
+    assertHealthy("deep commands");
+  }
+
+  @TestFactory
+  @Order(2)
+  Stream<DynamicTest> answersOtherClientsDuringAnyCall() {
+    return methods.stream()
+        .filter(method -> method.matches(System.getProperty("faults.methods", ".*")))
+        .map(method -> DynamicTest.dynamicTest(method, () -> attack(method)));
+  }
+
+  @Test
+  @Order(3)
+  void startsAgainWithWhatItStored() {
+    server.restart();
+  }
+
+  private void attack(String method) throws IOException {
+    if (!server.isRunning()) {
+      server.restart();
+    }
+    String oversized = call(method, new byte[(LoadedServer.LONG ? 60 : 5) * MIB], ANSWER);
+    assertThat(oversized).startsWith(REFUSED);
+    assertHealthy("oversized");
+    if (oversized.contains("requires the certificate of a server")) {
+      return;
+    }
+    Matcher limit = LIMIT.matcher(oversized);
+    int size = (limit.find() ? Integer.parseInt(limit.group(1)) : MIB) - EXAMPLE_BYTES;
+    Example example = example(method);
+    String token = server.token(example.rules());
+    assertThat(call(method, example.request().apply(token), ANSWER))
+        .doesNotStartWith(REFUSED)
+        .doesNotContain("Permission denied")
+        .isNotEqualTo(WAITING);
+    for (String secret : List.of("", token)) {
+      List<Variant> variants = new ArrayList<>(example.variants().apply(secret));
+      Collections.shuffle(
+          variants.subList(1, variants.size()),
+          new Random(Long.getLong("faults.seed", 1) + secret.length()));
+      for (Variant variant : variants.subList(0, Math.min(VARIANTS, variants.size()))) {
+        String what = variant.name() + (secret.isEmpty() ? ", no token" : "");
+        assertThat(call(method, variant.ofSize().apply(size), SHORT_WAIT))
+            .as(what)
+            .doesNotContain("internal error");
+        assertHealthy(what);
+      }
+      flood(method, variants.getFirst().ofSize().apply(size));
+      flood(method, example.request().apply(secret));
+    }
+  }
+
+  private String call(String method, byte[] request, Duration timeout) throws IOException {
+    try (var connection = new CallConnection(port(), method)) {
+      connection.send(request);
+      return connection.answer(timeout);
+    }
+  }
+
+  /// Repeats a request on several connections that read nothing. Half of them cancel each call.
+  private void flood(String method, byte[] request) throws IOException {
+    List<CallConnection> connections = new ArrayList<>();
+    try (ExecutorService senders = Executors.newCachedThreadPool()) {
+      List<CompletableFuture<Void>> sending = new ArrayList<>();
+      for (int i = 0; i < CONNECTIONS; i++) {
+        connections.add(new CallConnection(port(), method));
+      }
+      for (CallConnection connection : connections) {
+        boolean cancels = sending.size() % 2 == 0;
+        sending.add(
+            CompletableFuture.runAsync(
+                () -> repeat(connection, method, request, cancels), senders));
+      }
+      var _ =
+          CompletableFuture.allOf(sending.toArray(CompletableFuture[]::new))
+              .completeOnTimeout(null, FLOOD.toMillis(), TimeUnit.MILLISECONDS)
+              .exceptionally(_ -> null)
+              .join();
+      for (CallConnection connection : connections) {
+        connection.close();
+      }
+    }
+    assertHealthy("flood of " + request.length + " bytes each");
+  }
+
+  /// Ends with an exception when either side closes the connection.
+  private static void repeat(
+      CallConnection connection, String method, byte[] request, boolean cancels) {
+    try {
+      connection.send(request);
+      while (!method.equals(CallConnection.STREAM)) {
+        if (cancels) {
+          connection.cancelLast();
+        }
+        connection.send(request);
+      }
+      var _ = connection.answer(FLOOD);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private int port() {
+    return server.node().settings().ports().server();
+  }
+
+  private void assertHealthy(String after) {
+    assertThat(server.takeComplaint()).as(() -> after + server.node().tail()).isEmpty();
+  }
+}
