@@ -43,6 +43,7 @@ final class LoadedServer implements AutoCloseable {
             NodeSettings.alone(folder)
                 .secured(true)
                 .with("kv_history", "{ enabled = true }")
+                .with("telemetry", "{ prometheus_retention_time = \"1h\" }")
                 .withJavaOptions("-Xmx256m"));
     saved = folder.resolve("saved");
     try {
@@ -133,6 +134,19 @@ final class LoadedServer implements AutoCloseable {
   /// Whether the process runs and accepts connections.
   boolean isRunning() {
     return node.client().get("/v1/status/leader") instanceof Answer.Reply;
+  }
+
+  /// The memory of the state, as the server estimates it.
+  long storedBytes() {
+    return node.client()
+        .get("/v1/agent/metrics?format=prometheus")
+        .reply()
+        .body()
+        .lines()
+        .filter(line -> line.matches("consul\\w*_state_store_bytes .*"))
+        .mapToLong(line -> (long) Double.parseDouble(line.substring(line.indexOf(' '))))
+        .findFirst()
+        .orElseThrow();
   }
 
   /// As [Bystander#takeComplaint].
