@@ -22,6 +22,11 @@ public final class RegexLimits {
   /// An alternative costs more than a character, because the matcher recurses for it.
   private static final int CHOICE = 8;
 
+  /// The matcher also recurses for anchors, and for both ends of a group.
+  private static final int ANCHOR = 2 * CHOICE;
+
+  private static final int GROUP = 3 * CHOICE;
+
   /// A Unicode class such as `\pL` is a large table.
   private static final int UNICODE_CLASS = 32;
 
@@ -130,11 +135,16 @@ public final class RegexLimits {
       case '*', '+', '?' -> repeat(1);
       case '|', '^', '$' -> {
         at++;
-        group.add(CHOICE, 1);
+        group.add(c == '|' ? CHOICE : ANCHOR, 1);
       }
       default -> {
         if (text.startsWith("\\Q", at)) {
           quoted();
+        } else if (c == '\\'
+            && at + 1 < text.length()
+            && "bBAz".indexOf(text.charAt(at + 1)) >= 0) {
+          at += 2;
+          group.add(ANCHOR, 1);
         } else {
           character();
           group.add(1, 1);
@@ -170,7 +180,7 @@ public final class RegexLimits {
     if (!outer.isEmpty()) {
       Group closed = group;
       group = outer.pop();
-      group.add(closed.cost + CHOICE, closed.repeats);
+      group.add(closed.cost + GROUP, closed.repeats);
     }
   }
 

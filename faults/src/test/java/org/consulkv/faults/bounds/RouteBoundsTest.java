@@ -1,6 +1,5 @@
 package org.consulkv.faults.bounds;
 
-import org.consulkv.faults.node.Credentials;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -15,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.consulkv.faults.bounds.Attacks.Attack;
 import org.consulkv.faults.bounds.Request.Response;
+import org.consulkv.faults.node.Credentials;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
@@ -60,7 +60,7 @@ class RouteBoundsTest {
           "acl:write",
           "node_prefix:write service_prefix:write",
           "operator:write service_prefix:write",
-"operator:write key_prefix:write");
+          "operator:write key_prefix:write");
 
   private static final List<String> SELECTORS =
       List.of("Key", "Node", "Node.Node", "Service", "Service.Service", "Name", "SourceName");
@@ -88,7 +88,8 @@ class RouteBoundsTest {
   private long savedBytes;
 
   private static double share(String property, double shortForm) {
-    return Double.parseDouble(System.getProperty(property, LoadedServer.LONG ? "1" : "" + shortForm));
+    return Double.parseDouble(
+        System.getProperty(property, LoadedServer.LONG ? "1" : "" + shortForm));
   }
 
   @BeforeAll
@@ -98,7 +99,9 @@ class RouteBoundsTest {
       tokens.add(
           server.token(
               grants
-                  .replaceAll("service_prefix:write", "service_prefix \"\" {policy=\"write\" intentions=\"write\"}")
+                  .replaceAll(
+                      "service_prefix:write",
+                      "service_prefix \"\" {policy=\"write\" intentions=\"write\"}")
                   .replaceAll("_prefix:(\\w+)", "_prefix \"\" {policy=\"$1\"}")
                   .replaceAll(":(\\w+)", "=\"$1\"")));
     }
@@ -174,10 +177,15 @@ class RouteBoundsTest {
 
   private void attack(Example example) {
     String token = example.marks().contains("!stops") ? "" : weakestToken(example);
-    var random = new Random(Long.getLong("faults.seed", 1) * 31 + example.body().hashCode() + example.name().hashCode());
+    var random =
+        new Random(
+            Long.getLong("faults.seed", 1) * 31
+                + example.body().hashCode()
+                + example.name().hashCode());
     List<Attack> attacks = new ArrayList<>(Attacks.on(example, document, selector(example, token)));
     Collections.shuffle(attacks, random);
-    Attack first = attacks.stream().filter(Attack::isCentral).findFirst().orElse(attacks.getFirst());
+    Attack first =
+        attacks.stream().filter(Attack::isCentral).findFirst().orElse(attacks.getFirst());
     send(example, first, first.largest() + 8192, token);
     send(example, first, first.largest(), "");
     for (Attack attack : attacks) {
@@ -196,7 +204,8 @@ class RouteBoundsTest {
     List<Response> responses = new ArrayList<>();
     for (String token : tokens) {
       Response response = send(example, example.request(), token);
-      if (example.expects(response) && (response.status() == 403 || !response.text().contains("Permission denied"))) {
+      if (example.expects(response)
+          && (response.status() == 403 || !response.text().contains("Permission denied"))) {
         return token;
       }
       responses.add(response);
@@ -212,7 +221,8 @@ class RouteBoundsTest {
       return "";
     }
     return SELECTORS.stream()
-        .filter(field -> send(example, example.with("filter", field + "!=x").request(), token).isSuccess())
+        .filter(field ->
+            send(example, example.with("filter", field + "!=x").request(), token).isSuccess())
         .findFirst()
         .orElse("Key");
   }
@@ -274,6 +284,4 @@ class RouteBoundsTest {
       }
     }
   }
-
-
 }

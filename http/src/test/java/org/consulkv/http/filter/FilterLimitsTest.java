@@ -9,6 +9,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
+import org.consulkv.runtime.RegexLimits;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;
 import org.junit.jupiter.api.Test;
@@ -48,6 +49,13 @@ class FilterLimitsTest {
         .hasMessageContaining("Failed to compile regular expression");
     assertThatThrownBy(() -> parse("Node not matches `" + regex + "`"))
         .isInstanceOf(ApiException.class);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"(.?)", "(a*)", "a?", "()", "(a|)", "^", "\\b", "\\A", "((a?))"})
+  void matchesTheLongestAcceptedExpressionWithoutOverflowingTheStack(String part) {
+    int count = RegexLimits.MAX_COST / RegexLimits.check(part) - 1;
+    assertThat(parse("Node matches `" + part.repeat(count) + "x`").of(List.of("web"))).isEmpty();
   }
 
   @Test
