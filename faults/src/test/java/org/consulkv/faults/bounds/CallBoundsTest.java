@@ -154,7 +154,7 @@ class CallBoundsTest {
           Example.of(
               "node \"n\" {policy=\"write\"}",
               secret -> Message.of(1, "n", 2, secret, 3, publicKey));
-      case "connect.roots" -> Example.of(READ, _ -> Message.of());
+      case "connect.roots", "cluster.describe" -> Example.of(READ, _ -> Message.of());
       case "connect.sign" ->
           Example.of(
               "service \"mine\" {policy=\"write\"}",
