@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threading: thread-safe.
 final class LanMembers implements ClusterMembers {
-  private static final int MAX_REAPED = 1024;
+  private static final int MIN_REAPED = 1024;
   private static final int ALIVE = 1;
   private static final int LEAVING = 2;
   private static final int LEFT = 3;
@@ -42,12 +42,16 @@ final class LanMembers implements ClusterMembers {
   private final Timers timers;
   private final Member self;
 
+  /// A full pool can replace all its members at once, and their nodes must not stay in the catalog.
+  /// Guarded by `reaped`.
+  private int maxReaped = MIN_REAPED;
+
   /// The latest members that the pool removed since this agent started.
   private final Map<String, ClusterMember> reaped =
       new LinkedHashMap<>() {
         @Override
         protected boolean removeEldestEntry(Map.Entry<String, ClusterMember> eldest) {
-          return size() > MAX_REAPED;
+          return size() > maxReaped;
         }
       };
 
@@ -83,6 +87,7 @@ final class LanMembers implements ClusterMembers {
     List<Member> pool = cluster.members(false);
     Map<String, ClusterMember> byName = new LinkedHashMap<>();
     synchronized (reaped) {
+      maxReaped = Math.max(MIN_REAPED, pool.size());
       byName.putAll(reaped);
     }
     for (Member member : pool) {
