@@ -84,8 +84,8 @@ public final class CommandProposer {
     return propose(command, author, List.of());
   }
 
-  /// Proposes a command that is applied only if the catalog entries still have these owners.
-  /// Otherwise the outcome is [Outcome.OwnerChanged]; see [#untilOwnersHold].
+  /// Proposes a command that is applied only if the entries still have these owners. Otherwise the
+  /// outcome is [Outcome.OwnerChanged]; see [#untilOwnersHold].
   public CompletableFuture<Outcome> propose(
       Command command, Supplier<String> author, List<Ownership> owners) {
     Command logged = owners.isEmpty() ? command : new Command.Authorized(command, owners);
@@ -124,7 +124,7 @@ public final class CommandProposer {
           if (attempts == 1) {
             throw new ApiException(
                 ErrorKind.REFUSED,
-                "nothing was changed: other requests keep replacing the same catalog entries");
+                "nothing was changed: other requests keep replacing the same entries");
           }
           return untilOwnersHold(attempt, attempts - 1);
         });

@@ -23,7 +23,7 @@ public interface Command {
   /// A command of any other kind with its [Stamp].
   record Stamped(Command command, Stamp stamp) implements Command {}
 
-  /// A command that was authorized for these owners of catalog entries. If one has changed, the
+  /// A command that was authorized for these owners of stored entries. If one has changed, the
   /// outcome is [Outcome.OwnerChanged].
   record Authorized(Command command, List<Ownership> owners) implements Command {
     public Authorized {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.net.InetSocketAddress;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.consulkv.base.text.AddressFormat;
 import org.consulkv.http.ApiCall;
@@ -25,6 +26,7 @@ import org.consulkv.runtime.OutputBudget;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;
 import org.consulkv.server.acl.Access;
+import org.consulkv.server.acl.Authorizer;
 import org.consulkv.server.query.ExecuteOptions;
 import org.consulkv.server.query.PreparedQueries;
 import org.consulkv.server.query.QueryResult;
@@ -135,21 +137,17 @@ public final class QueryRoutes {
     PreparedQuery query = body.query(id);
     call.auditResources(() -> AuditResources.of(query));
     QueryPermissions.require(call.caller(), Access.WRITE, query);
-    requireWrite(call, id);
-    call.follow(queries.update(query), done -> call.ok());
+    call.follow(queries.update(query, requireWrite(call.caller())), done -> call.ok());
   }
 
   private void delete(ApiCall call) {
     routing.require(call);
-    QueryId.parse(call.restText()).ifPresent(id -> requireWrite(call, id));
-    call.follow(queries.delete(call.restText()), done -> call.ok());
+
+    call.follow(queries.delete(call.restText(), requireWrite(call.caller())), done -> call.ok());
   }
 
-  /// Requires permission for the existing query, if there is one.
-  private void requireWrite(ApiCall call, QueryId id) {
-    QueryQueries.get(reading.snapshot(), WatchSet.NONE, id)
-        .value()
-        .ifPresent(known -> QueryPermissions.require(call.caller(), Access.WRITE, known));
+  private static Consumer<PreparedQuery> requireWrite(Authorizer caller) {
+    return stored -> QueryPermissions.require(caller, Access.WRITE, stored);
   }
 
   private void execute(ApiCall call) {

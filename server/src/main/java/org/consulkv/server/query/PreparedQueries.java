@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.consulkv.runtime.RandomSource;
 import org.consulkv.server.ApiException;
@@ -24,6 +25,7 @@ import org.consulkv.state.WatchSet;
 import org.consulkv.state.catalog.CatalogQueries;
 import org.consulkv.state.catalog.CatalogQueries.Health;
 import org.consulkv.state.catalog.Node;
+import org.consulkv.state.catalog.Ownership;
 import org.consulkv.state.coordinate.Distances;
 import org.consulkv.state.query.PreparedQuery;
 import org.consulkv.state.query.QueryCommand;
@@ -76,28 +78,45 @@ public final class PreparedQueries {
     } catch (ApiException refused) {
       return CompletableFuture.failedFuture(refused);
     }
-    return propose(new QueryCommand.Put(query)).thenApply(_ -> query.id());
+    return propose(new QueryCommand.Put(query), List.of()).thenApply(_ -> query.id());
   }
 
   /// Replaces the query with this id.
   ///
+  /// @param authorize throws an [ApiException] if the caller may not replace the stored query
   /// @return fails with an [ApiException] if it does not exist or the new one is invalid
-  public CompletableFuture<Void> update(PreparedQuery query) {
-    try {
-      require(query.id());
-      check(query);
-    } catch (ApiException refused) {
-      return CompletableFuture.failedFuture(refused);
-    }
-    return propose(new QueryCommand.Put(query)).thenApply(_ -> null);
+  public CompletableFuture<Void> update(PreparedQuery query, Consumer<PreparedQuery> authorize) {
+    return change(query.id(), new QueryCommand.Put(query), authorize.andThen(_ -> check(query)));
   }
 
   /// @param id as the client wrote it
-  public CompletableFuture<Void> delete(String id) {
+  /// @param authorize throws an [ApiException] if the caller may not remove the stored query
+  public CompletableFuture<Void> delete(String id, Consumer<PreparedQuery> authorize) {
     try {
       QueryId parsed = idForWrite(id);
-      require(parsed);
-      return propose(new QueryCommand.Delete(parsed)).thenApply(_ -> null);
+      return change(parsed, new QueryCommand.Delete(parsed), authorize);
+    } catch (ApiException refused) {
+      return CompletableFuture.failedFuture(refused);
+    }
+  }
+
+  private CompletableFuture<Void> change(
+      QueryId id, QueryCommand command, Consumer<PreparedQuery> admit) {
+    try {
+      return CommandProposer.untilOwnersHold(
+              () -> {
+                Snapshot state = snapshots.get();
+                admit.accept(
+                    QueryQueries.get(state, WatchSet.NONE, id)
+                        .value()
+                        .orElseThrow(() ->
+                            new ApiException(
+                                ErrorKind.REFUSED,
+                                "Cannot modify non-existent prepared query: '" + id.text() + "'")));
+                return propose(
+                    command, List.of(Ownership.of(state, Ownership.Kind.QUERY, "", id.text())));
+              })
+          .thenApply(_ -> null);
     } catch (ApiException refused) {
       return CompletableFuture.failedFuture(refused);
     }
@@ -282,20 +301,13 @@ public final class PreparedQueries {
     QueryTemplates.check(query);
   }
 
-  private void require(QueryId id) {
-    if (find(id).isEmpty()) {
-      throw new ApiException(
-          ErrorKind.REFUSED, "Cannot modify non-existent prepared query: '" + id.text() + "'");
-    }
-  }
-
   private Optional<PreparedQuery> find(QueryId id) {
     return QueryQueries.get(snapshots.get(), WatchSet.NONE, id).value();
   }
 
-  private CompletableFuture<Outcome> propose(QueryCommand command) {
+  private CompletableFuture<Outcome> propose(QueryCommand command, List<Ownership> owners) {
     return writes
-        .propose(command)
+        .propose(command, CommandProposer.NO_AUTHOR, owners)
         .thenApply(outcome -> {
           if (outcome instanceof Outcome.Failed failed) {
             throw new ApiException(ErrorKind.REFUSED, "raft apply failed: " + failed.message());

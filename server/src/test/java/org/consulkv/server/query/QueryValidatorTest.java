@@ -80,10 +80,10 @@ class QueryValidatorTest {
 
   @Test
   void invalidQueryIsChangedThoughItIsNotThere() {
-    assertThatThrownBy(() -> queries.delete("8b2e5c7a-1111-2222-3333-444455556666").join())
+    assertThatThrownBy(() -> queries.delete("8b2e5c7a-1111-2222-3333-444455556666", _ -> {}).join())
         .hasMessageEndingWith(
             "Cannot modify non-existent prepared query: '8b2e5c7a-1111-2222-3333-444455556666'");
-    assertThatThrownBy(() -> queries.delete("nosuch").join())
+    assertThatThrownBy(() -> queries.delete("nosuch", _ -> {}).join())
         .hasMessageEndingWith(
             "Prepared Query lookup failed: failed prepared query lookup: "
                 + "index error: UUID must be 36 characters");

@@ -9,12 +9,15 @@ import org.consulkv.state.WatchSet;
 import org.consulkv.state.catalog.CatalogTables.NodeScopedId;
 import org.consulkv.state.codec.DecodedFields;
 import org.consulkv.state.codec.ProtobufFields;
+import org.consulkv.state.query.QueryId;
+import org.consulkv.state.query.QueryQueries;
 import org.jspecify.annotations.Nullable;
 
-/// The owner of a catalog entry, which decides the permission that a change of the entry needs.
+/// The owner of a catalog entry or prepared query, which decides the permission that a change of
+/// the entry needs.
 ///
-/// @param node the node's name; empty for [Kind#NODE_ID]
-/// @param id of the service, check or node; empty for [Kind#NODE]
+/// @param node the node's name; empty for [Kind#NODE_ID] and [Kind#QUERY]
+/// @param id of the service, check, node or query; empty for [Kind#NODE]
 /// @param owner null if the entry does not exist
 public record Ownership(Kind kind, String node, String id, @Nullable String owner) {
 
@@ -27,7 +30,9 @@ public record Ownership(Kind kind, String node, String id, @Nullable String owne
     /// A service instance. The owner is the name of the service.
     SERVICE,
     /// A check. The owner is the current name of its service, or empty for a check of the node.
-    CHECK
+    CHECK,
+    /// A prepared query by its id. The owner is its name, after a mark for templates.
+    QUERY
   }
 
   /// Looks up the current owner.
@@ -43,6 +48,10 @@ public record Ownership(Kind kind, String node, String id, @Nullable String owne
               state
                   .first(CatalogTables.CHECK_ID, new NodeScopedId(node, id), WatchSet.NONE)
                   .map(check -> ownerOf(state, check));
+          case QUERY ->
+              QueryId.parse(id)
+                  .flatMap(key -> QueryQueries.get(state, WatchSet.NONE, key).value())
+                  .map(query -> (query.isTemplate() ? "template:" : "query:") + query.name());
         };
     return new Ownership(kind, node, id, owner.orElse(null));
   }
