@@ -1,5 +1,6 @@
 package org.consulkv.http.filter;
 
+import org.consulkv.server.blocking.QueryEvaluator;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -14,6 +15,9 @@ final class TimeLimit {
   /// Maximum time that is counted for one step, so that a pause of the process is not mistaken for
   /// a slow filter.
   private static final long MAX_STEP_NANOS = Duration.ofMillis(200).toNanos();
+
+  /// After this time, a query leaves its event loop.
+  private static final long SLOW_NANOS = Duration.ofMillis(10).toNanos();
 
   private static final ScopedValue<TimeLimit> CURRENT = ScopedValue.newInstance();
 
@@ -45,6 +49,9 @@ final class TimeLimit {
     long nowNanos = nanoTime.getAsLong();
     remainingNanos -= Math.min(nowNanos - lastNanos, MAX_STEP_NANOS);
     lastNanos = nowNanos;
+    if (MAX.toNanos() - remainingNanos > SLOW_NANOS) {
+      QueryEvaluator.reportSlow();
+    }
     if (remainingNanos < 0) {
       throw Filter.tooLarge("testing the values takes longer than " + MAX.toMillis() + " ms");
     }

@@ -1,5 +1,13 @@
 package org.consulkv.http.filter;
 
+import org.consulkv.state.radix.RowMeter;
+import org.consulkv.state.WatchSet;
+import org.consulkv.state.Store;
+import org.consulkv.state.Snapshot;
+import org.consulkv.state.Indexed;
+import org.consulkv.server.blocking.QueryEvaluator.Place;
+import org.consulkv.server.blocking.QueryEvaluator;
+import org.consulkv.server.blocking.BlockingQuery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.InstanceOfAssertFactories.type;
@@ -78,6 +86,19 @@ class FilterLimitsTest {
         .asInstanceOf(type(ApiException.class))
         .extracting(ApiException::kind)
         .isEqualTo(ErrorKind.BAD_REQUEST);
+  }
+
+  @Test
+  void movesASlowQueryOffItsEventLoop() {
+    AtomicLong nanos = new AtomicLong();
+    LongSupplier slow = () -> nanos.addAndGet(Duration.ofMillis(1).toNanos());
+    BlockingQuery<List<String>> query =
+        (_, _) -> new Indexed<>(1, parse("Node == a").of(Collections.nCopies(100, "a"), slow));
+    Snapshot state = new Store().snapshot();
+    assertThatThrownBy(() -> QueryEvaluator.evaluate(query, state, WatchSet.NONE, Place.EVENT_LOOP))
+        .isInstanceOf(RowMeter.Exceeded.class);
+    assertThat(QueryEvaluator.evaluate(query, state, WatchSet.NONE, Place.OWN_THREAD).value())
+        .hasSize(100);
   }
 
   @Test

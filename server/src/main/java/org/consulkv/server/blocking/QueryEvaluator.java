@@ -30,6 +30,8 @@ public final class QueryEvaluator {
   /// The memory of a request that waits for its evaluation, without its query.
   private static final int REQUEST_BYTES = 2048;
 
+  private static final ScopedValue<RowMeter> ON_EVENT_LOOP = ScopedValue.newInstance();
+
   private final Executor mayBlock;
   private final long limitBytes;
   private final AtomicLong waitingBytes = new AtomicLong();
@@ -63,7 +65,11 @@ public final class QueryEvaluator {
       BlockingQuery<R> query, Snapshot snapshot, WatchSet watches, Place place) {
     var meter = new RowMeter(place == Place.EVENT_LOOP ? SHORT_ROWS : MAX_ROWS);
     try {
-      Indexed<R> result = query.evaluate(snapshot.metered(meter), watches);
+      Snapshot metered = snapshot.metered(meter);
+      Indexed<R> result =
+          place == Place.EVENT_LOOP
+              ? ScopedValue.where(ON_EVENT_LOOP, meter).call(() -> query.evaluate(metered, watches))
+              : query.evaluate(metered, watches);
       long rows = meter.stop();
       if (result.value() instanceof Measured value) {
         value.measured(rows * ROW_BYTES);
@@ -72,6 +78,13 @@ public final class QueryEvaluator {
     } catch (RowMeter.Exceeded e) {
       throw place == Place.EVENT_LOOP ? e : tooLarge(e);
     }
+  }
+
+  /// Reports that the current evaluation is slow for another reason than its number of rows.
+  ///
+  /// @throws RowMeter.Exceeded if it has to be repeated on another thread
+  public static void reportSlow() {
+    ON_EVENT_LOOP.orElse(RowMeter.NONE).add(SHORT_ROWS + 1);
   }
 
   /// Runs a read that is no [BlockingQuery].
