@@ -11,6 +11,8 @@ import java.util.List;
 import org.consulkv.state.codec.BlockInput;
 import org.consulkv.state.codec.BlockOutput;
 import org.consulkv.state.codec.ProtobufFields;
+import org.consulkv.state.history.HistoryTables;
+import org.consulkv.state.kv.KvTable;
 import org.consulkv.state.radix.TreeScan;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +24,15 @@ import org.jspecify.annotations.Nullable;
 public final class StateImage {
   /// No store reaches a greater index: a file that has one is damaged.
   private static final long GREATEST_INDEX = Long.MAX_VALUE / 2;
+
+  /// Decoding copies a block several times.
+  private static final int BLOCKS_PER_HEAP = 8;
+
+  /// Rows with lists grow by a larger factor than keys. This length is accepted with any heap,
+  /// because the API can create it.
+  private static final int MAX_STRUCTURED_ROW_BYTES = (2 << 20) + (128 << 10);
+
+  private static final int STRUCTURED_ROWS_PER_HEAP = 128;
 
   private static final int HEADER = 1;
   private static final int TABLE = 2;
@@ -239,11 +250,13 @@ public final class StateImage {
 
   /// Estimates the memory that restoring a file needs: for its rows, and for the file itself.
   ///
-  /// @throws IOException if it is damaged or incomplete
-  public static long restoreBytes(InputStream source) throws IOException {
+  /// @param heapBytes of this server
+  /// @throws IOException if it is damaged or incomplete, or a row is too large to decode
+  public static long restoreBytes(InputStream source, long heapBytes) throws IOException {
     long[] total = {0};
     scan(
-        source,
+        new BlockInput(source, heapBytes / BLOCKS_PER_HEAP),
+        Math.max(MAX_STRUCTURED_ROW_BYTES, heapBytes / STRUCTURED_ROWS_PER_HEAP),
         (name, row, bytes) -> {
           Table<?> table = Schema.BY_NAME.get(name);
           total[0] += bytes + (table == null || row == null ? 0L : Change.rowBytes(table, row));
@@ -255,7 +268,11 @@ public final class StateImage {
   ///
   /// @throws IOException if it is damaged or incomplete
   public static void scan(InputStream source, RowVisitor visitor) throws IOException {
-    BlockInput blocks = new BlockInput(source);
+    scan(new BlockInput(source), Long.MAX_VALUE, visitor);
+  }
+
+  private static void scan(BlockInput blocks, long maxStructuredBytes, RowVisitor visitor)
+      throws IOException {
     String name = "";
     while (blocks.next()) {
       if (blocks.number() == TABLE) {
@@ -263,11 +280,18 @@ public final class StateImage {
       } else if (blocks.number() == ROW) {
         byte[] encoded = blocks.field();
         Table<?> table = Schema.BY_NAME.get(name);
+        if (encoded.length > maxStructuredBytes && table != null && !holdsValues(table)) {
+          throw new IOException("a row of table " + name + " is too large for this server's heap");
+        }
         Object row =
             table == null ? null : table.codec().read(CodedInputStream.newInstance(encoded));
         visitor.row(name, row, encoded.length);
       }
     }
+  }
+
+  private static boolean holdsValues(Table<?> table) {
+    return table == KvTable.TABLE || table == HistoryTables.CHANGES;
   }
 
   private record TableHeader(String name, long lastIndex) {

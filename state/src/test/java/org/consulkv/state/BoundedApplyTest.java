@@ -1,8 +1,10 @@
 package org.consulkv.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
@@ -103,7 +105,7 @@ class BoundedApplyTest {
     driver.register("n", tagged(10_000));
     byte[] image = driver.image();
 
-    assertThat(StateImage.restoreBytes(new ByteArrayInputStream(image)))
+    assertThat(StateImage.restoreBytes(new ByteArrayInputStream(image), 256 << 20))
         .isGreaterThan(10L * image.length)
         .isBetween(driver.store.bytes(), driver.store.bytes() + image.length);
   }
@@ -127,5 +129,19 @@ class BoundedApplyTest {
   private static ConfigEntry redirect(String from, String to) {
     Fields data = Fields.NONE.with("Redirect", Fields.NONE.with("Service", new Text(to)));
     return new ConfigEntry(ConfigEntry.SERVICE_RESOLVER, from, data, 0, 0);
+  }
+
+  @Test
+  void refusesToDecodeRowsThatAreTooLargeForTheHeap() throws IOException {
+    driver.register("n", tagged(1_000_000));
+    var image = new ByteArrayOutputStream();
+    StateImage.write(driver.store.snapshot(), image);
+    assertThat(restoreBytes(image, 1 << 30)).isPositive();
+    assertThatThrownBy(() -> restoreBytes(image, 256 << 20)).hasMessageStartingWith("a row of");
+    assertThatThrownBy(() -> restoreBytes(image, 16 << 20)).hasMessageStartingWith("a block of");
+  }
+
+  private static long restoreBytes(ByteArrayOutputStream image, long heapBytes) throws IOException {
+    return StateImage.restoreBytes(new ByteArrayInputStream(image.toByteArray()), heapBytes);
   }
 }

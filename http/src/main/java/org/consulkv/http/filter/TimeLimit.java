@@ -1,9 +1,9 @@
 package org.consulkv.http.filter;
 
-import org.consulkv.server.blocking.QueryEvaluator;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import org.consulkv.server.blocking.QueryEvaluator;
 
 /// Limits the time of one evaluation of a filter, which may run on an event loop. The limit is
 /// checked after each [#step], whose own work must be bounded.

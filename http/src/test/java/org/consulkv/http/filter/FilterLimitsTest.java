@@ -1,13 +1,5 @@
 package org.consulkv.http.filter;
 
-import org.consulkv.state.radix.RowMeter;
-import org.consulkv.state.WatchSet;
-import org.consulkv.state.Store;
-import org.consulkv.state.Snapshot;
-import org.consulkv.state.Indexed;
-import org.consulkv.server.blocking.QueryEvaluator.Place;
-import org.consulkv.server.blocking.QueryEvaluator;
-import org.consulkv.server.blocking.BlockingQuery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.InstanceOfAssertFactories.type;
@@ -20,6 +12,14 @@ import java.util.function.LongSupplier;
 import org.consulkv.runtime.RegexLimits;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;
+import org.consulkv.server.blocking.BlockingQuery;
+import org.consulkv.server.blocking.QueryEvaluator;
+import org.consulkv.server.blocking.QueryEvaluator.Place;
+import org.consulkv.state.Indexed;
+import org.consulkv.state.Snapshot;
+import org.consulkv.state.Store;
+import org.consulkv.state.WatchSet;
+import org.consulkv.state.radix.RowMeter;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

@@ -200,7 +200,8 @@ public final class SnapshotOperations {
   /// Small rows take many times their length in the file.
   private void requireMemory(UploadedSnapshot received) {
     try (InputStream state = received.open()) {
-      writes.requireMemoryForRestore(StateImage.restoreBytes(state));
+      writes.requireMemoryForRestore(
+          StateImage.restoreBytes(state, Runtime.getRuntime().maxMemory()));
     } catch (IOException e) {
       throw new ApiException(
           ErrorKind.REFUSED, "failed to restore the snapshot: " + e.getMessage(), e);

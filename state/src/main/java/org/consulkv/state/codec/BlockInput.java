@@ -17,11 +17,18 @@ public final class BlockInput {
   private static final int MAX_BLOCK_BYTES = 64 << 20;
 
   private final InputStream source;
+  private final long limitBytes;
   private CodedInputStream fields = CodedInputStream.newInstance(new byte[0]);
   private int number;
   private byte[] field = {};
 
   public BlockInput(InputStream source) throws IOException {
+    this(source, MAX_BLOCK_BYTES);
+  }
+
+  /// @param limitBytes the longest block that there is memory for
+  public BlockInput(InputStream source, long limitBytes) throws IOException {
+    this.limitBytes = limitBytes;
     this.source = source;
     if (!Arrays.equals(source.readNBytes(BlockOutput.MAGIC.length), BlockOutput.MAGIC)) {
       throw new IOException("not a consul-kv snapshot");
@@ -67,6 +74,9 @@ public final class BlockInput {
     int expected = head.getInt();
     if (length < 0 || length > MAX_BLOCK_BYTES) {
       throw new IOException("the snapshot is damaged: invalid block length " + length);
+    }
+    if (length > limitBytes) {
+      throw new IOException("a block of " + length + " bytes is too large for this server's heap");
     }
     byte[] content = read(length);
     CRC32C checksum = new CRC32C();
