@@ -134,7 +134,7 @@ class RequestBudgetTest {
     String repeated = "{\"key\":{\"" + "a".repeat(49_000) + "\":[" + rules + "]}}";
     String path = "/v1/acl/rules/translate";
     assertRefused(api.send(ROOT, "POST", path, repeated), 500, "repeat the name");
-    assertRefused(api.send(ROOT, "POST", path, "a{}".repeat(100_001)), 500, "100000 values");
+    assertRefused(api.send(ROOT, "POST", path, "a{}".repeat(50_001)), 500, "50000 values");
     assertRefused(api.send(ROOT, "POST", path, "a=" + "1".repeat(101) + "f"), 500, "too long");
   }
 

@@ -20,7 +20,7 @@ public final class RuleParser {
   private static final String PREFIX = "_prefix";
 
   /// A rule for a name consists of three values.
-  private static final int MAX_VALUES = 100_000;
+  private static final int MAX_VALUES = 50_000;
 
   /// By how many characters the names of all rules together may be longer than the text. JSON can
   /// apply one name to a list of rules.

@@ -283,12 +283,13 @@ class AclResolverTest {
 
   @Test
   void refusesATokenWithTooManyRules() {
-    String rules = "service \"a\" { policy = \"read\" }\n".repeat(30_000);
+    String rules = "service \"a\" { policy = \"read\" }\n".repeat(15_000);
     Token one = server.token("p", rules);
-    server.token("q", rules);
+    List.of("q", "r", "s").forEach(name -> server.token(name, rules));
     assertThat(server.allows(one, Access.READ, "a")).isFalse();
-    Token both = server.writes.createToken(NewToken.of("", AclServer.policies("p", "q"))).join();
-    assertThatThrownBy(() -> server.allows(both, Access.READ, "a"))
+    Token all =
+        server.writes.createToken(NewToken.of("", AclServer.policies("p", "q", "r", "s"))).join();
+    assertThatThrownBy(() -> server.allows(all, Access.READ, "a"))
         .hasMessageContaining("more than 100000 rules");
   }
 
