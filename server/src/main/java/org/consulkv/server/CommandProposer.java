@@ -1,5 +1,6 @@
 package org.consulkv.server;
 
+import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -98,6 +99,9 @@ public final class CommandProposer {
       encoded = CommandCodec.encode(logged, stamper.stamp(command, author));
       bytes = Math.max(estimated, encoded.length());
       memory.admit(command, bytes);
+      if (estimated > 0) { // more than keys and values, which decoders do not limit
+        requireDecodable(encoded);
+      }
     } catch (ApiException refused) {
       return CompletableFuture.failedFuture(refused);
     }
@@ -105,6 +109,16 @@ public final class CommandProposer {
         submit(logged, automatic ? CommandCodec.automatic(encoded) : encoded, leaderWait);
     memory.reserve(bytes, outcome);
     return outcome;
+  }
+
+  /// Decoders have limits. A command in the log that exceeds one would stop all servers, and again
+  /// at each start.
+  private static void requireDecodable(Bytes encoded) {
+    try {
+      var _ = CommandCodec.read(encoded);
+    } catch (IOException e) {
+      throw new ApiException(ErrorKind.BAD_REQUEST, "Invalid request: " + e.getMessage(), e);
+    }
   }
 
   /// Authorizes and proposes a command again while its outcome is [Outcome.OwnerChanged].

@@ -12,12 +12,19 @@ import org.consulkv.server.ErrorKind;
 import org.consulkv.server.TestServer;
 import org.consulkv.server.acl.Authorizer;
 import org.consulkv.server.session.NewSession;
+import org.consulkv.state.catalog.MeshSettings;
+import org.consulkv.state.catalog.Proxy;
+import org.consulkv.state.catalog.Service;
+
 import org.consulkv.state.kv.Key;
+import org.consulkv.state.txn.CatalogVerb;
 import org.consulkv.state.txn.KvVerb;
 import org.consulkv.state.txn.TxnOp;
 import org.consulkv.state.txn.TxnOutcome;
 import org.consulkv.state.txn.TxnOutcome.Failure;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class TransactionsTest {
   private final TestServer node = new TestServer();
@@ -57,6 +64,24 @@ class TransactionsTest {
     node.time.advance(Duration.ofSeconds(10));
     assertThat(write(set("b"), kv(KvVerb.LOCK, "a", other)))
         .isInstanceOf(TxnOutcome.Committed.class);
+  }
+
+  /// The service of these operations is not stored, but it is in the log.
+  @ParameterizedTest
+  @EnumSource(names = {"GET", "DELETE", "DELETE_CAS"})
+  void commandThatServersCouldNotDecodeIsNotProposed(CatalogVerb verb) {
+    var upstream = new Proxy.Upstream("", "db", "", "", 1, "", "", "", "");
+    var upstreams = Collections.nCopies(Proxy.MAX_UPSTREAMS + 1, upstream);
+    Service service =
+        Service.of("node1", "web", "web", 80)
+            .withMesh(new MeshSettings(false, Proxy.NONE.toBuilder().upstreams(upstreams).build()));
+
+    assertThatThrownBy(() -> write(set("a"), new TxnOp.ServiceOp(verb, service)))
+        .cause()
+        .isInstanceOf(ApiException.class)
+        .hasMessage("Invalid request: more than 10000 upstreams");
+
+    assertThat(write(set("b"))).isInstanceOf(TxnOutcome.Committed.class);
   }
 
   private TxnOutcome write(TxnOp... operations) {
