@@ -35,11 +35,24 @@ public final class CatalogQueries {
   /// A service instance with its node and the checks of both; those of the node come first.
   public record Health(Node node, Service service, List<Check> checks) {}
 
-  /// `GET /v1/catalog/node/:node`. A node that does not exist has no index.
+  /// The node with this name. A node that does not exist has no index.
   public static Indexed<Optional<NodeServices>> node(
       StateView view, WatchSet watches, String name) {
-    Optional<Node> node =
-        view.first(CatalogTables.NODE_NAME, name, watches).or(() -> nodeById(view, watches, name));
+    return withServices(view, watches, view.first(CatalogTables.NODE_NAME, name, watches));
+  }
+
+  /// `GET /v1/catalog/node/:node`. The result may have another name than the one that was asked
+  /// for, so permissions must be checked for the result.
+  public static Indexed<Optional<NodeServices>> nodeByNameOrId(
+      StateView view, WatchSet watches, String text) {
+    return withServices(
+        view,
+        watches,
+        view.first(CatalogTables.NODE_NAME, text, watches).or(() -> nodeById(view, watches, text)));
+  }
+
+  private static Indexed<Optional<NodeServices>> withServices(
+      StateView view, WatchSet watches, Optional<Node> node) {
     if (node.isEmpty()) {
       return view.indexed(0, Optional.empty());
     }

@@ -1,0 +1,54 @@
+package org.consulkv.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import org.consulkv.runtime.Bytes;
+import org.consulkv.state.codec.ProtobufFields;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/// Calls between agents are authorized for the name of a node, so its id must not find it.
+@Timeout(120)
+class NodeIdInCallsTest {
+  private static final String ID = "0a1b2c3d-0000-4000-8000-000000000001";
+
+  @Test
+  void theIdOfADeniedNodeIsLikeAnUnknownName() throws IOException {
+    try (var secured = new SecuredServer(true, "")) {
+      String node =
+          """
+          {"ID": "%s", "Node": "hidden", "Address": "10.0.0.8", "Service": {"Service": "web"}}
+          """
+              .formatted(ID);
+      assertThat(secured.agent.answer("PUT", "/v1/catalog/register?token=root", node))
+          .startsWith("200");
+      String token =
+          secured
+              .token(
+                  """
+                  node_prefix "" { policy = "read" } node "hidden" { policy = "deny" }
+                  service_prefix "" { policy = "read" }
+                  """)
+              .secret();
+
+      assertThat(call(secured, "catalog.view", "n", token).toUtf8()).contains("10.0.0.9");
+      assertThat(call(secured, "catalog.view", ID, token))
+          .isEqualTo(call(secured, "catalog.view", "unknown", token));
+      assertThat(call(secured, "catalog.alias", ID, token))
+          .isEqualTo(call(secured, "catalog.alias", "unknown", token));
+    }
+  }
+
+  private static Bytes call(SecuredServer secured, String method, String node, String token) {
+    byte[] request =
+        ProtobufFields.message(
+            128,
+            out -> {
+              ProtobufFields.text(out, 1, node);
+              ProtobufFields.text(out, 4, token);
+            });
+    var handler = secured.agent.agent.rpc().handler(method).orElseThrow();
+    return handler.answer(Bytes.owning(request)).join();
+  }
+}
