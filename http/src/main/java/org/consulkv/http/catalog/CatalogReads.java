@@ -49,7 +49,8 @@ final class CatalogReads {
     @Override
     public Indexed<ReadResult<Optional<NodeServices>>> evaluate(
         Snapshot snapshot, WatchSet watches) {
-      Indexed<Optional<NodeServices>> found = CatalogQueries.nodeByNameOrId(snapshot, watches, name);
+      Indexed<Optional<NodeServices>> found =
+          CatalogQueries.nodeByNameOrId(snapshot, watches, name);
       Optional<NodeServices> selected =
           found
               .value()

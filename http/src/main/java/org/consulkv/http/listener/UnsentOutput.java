@@ -1,14 +1,13 @@
 package org.consulkv.http.listener;
 
 import io.netty.channel.Channel;
-// the
 import org.consulkv.runtime.OutputBudget;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Counts the bytes that a connection's client does not take in the [OutputBudget], which closes
-/// connection if it needs the memory.
+/// the connection if it needs the memory.
 ///
 /// Threading: the channel's event loop.
 final class UnsentOutput {

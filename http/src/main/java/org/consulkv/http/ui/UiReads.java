@@ -92,7 +92,8 @@ final class UiReads {
   }
 
   private static Optional<NodeSummary> summary(Snapshot snapshot, String name) {
-    Optional<NodeServices> found = CatalogQueries.nodeByNameOrId(snapshot, WatchSet.NONE, name).value();
+    Optional<NodeServices> found =
+        CatalogQueries.nodeByNameOrId(snapshot, WatchSet.NONE, name).value();
     List<Check> checks = CatalogQueries.nodeChecks(snapshot, WatchSet.NONE, name).value();
     return found.map(node -> new NodeSummary(node.node(), node.services(), checks));
   }

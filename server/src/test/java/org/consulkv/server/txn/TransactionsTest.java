@@ -15,7 +15,6 @@ import org.consulkv.server.session.NewSession;
 import org.consulkv.state.catalog.MeshSettings;
 import org.consulkv.state.catalog.Proxy;
 import org.consulkv.state.catalog.Service;
-
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.txn.CatalogVerb;
 import org.consulkv.state.txn.KvVerb;
