@@ -72,11 +72,13 @@ final class BrowserGuard {
 
   /// A script can replace `User-Agent` in some browsers, but cannot remove `Accept-Language`.
   /// Node.js sends that header, too, but with `Sec-Fetch-Mode` alone, which no browser does.
+  /// PowerShell's `User-Agent` begins like that of a browser.
   private static boolean isFromBrowser(HttpHeaders headers) {
+    String agent = headers.get(HttpHeaderNames.USER_AGENT, "");
     return headers.contains(HttpHeaderNames.ORIGIN)
         || headers.contains(SITE)
         || (headers.contains(HttpHeaderNames.ACCEPT_LANGUAGE) && !headers.contains(MODE))
-        || headers.get(HttpHeaderNames.USER_AGENT, "").startsWith("Mozilla/");
+        || (agent.startsWith("Mozilla/") && !agent.contains("PowerShell/"));
   }
 
   /// @param port empty if the header has none

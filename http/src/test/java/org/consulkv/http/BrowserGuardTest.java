@@ -85,6 +85,7 @@ class BrowserGuardTest {
         // Headers that a script can set.
         "GET|Host: evil.example:PORT|X-Forwarded-For: 10.0.0.9|X-Forwarded-Host: localhost|"
             + BROWSER,
+        "GET|Host: evil.example:PORT|User-Agent: Mozilla/5.0 PowerShell/7|Accept-Language: en",
         "GET|Host: evil.example:1|Forwarded: for=a|" + BROWSER,
         "GET|Host: evil.example:PORT|Connection: keep-alive|User-Agent: curl/8|Accept-Language:"
       })
@@ -101,6 +102,7 @@ class BrowserGuardTest {
         "POST|Host: from.etc.hosts:PORT|User-Agent: curl/8",
         "GET|Host: a.example:PORT|Connection: keep-alive|Accept-Encoding: gzip|User-Agent: python",
         "GET|Host: a.example:PORT|Connection: keep-alive|Accept-Language: *|Sec-Fetch-Mode: cors",
+        "GET|Host: a.example:PORT|User-Agent: Mozilla/5.0 (Windows NT) WindowsPowerShell/5.1",
         // The web interface, and links to the agent.
         "POST|Host: localhost:PORT|Origin: http://localhost:PORT|Sec-Fetch-Site: same-origin",
         "POST|Host: 10.0.0.1:PORT|Origin: http://10.0.0.1:PORT|" + BROWSER,
