@@ -19,9 +19,12 @@ public final class KvPurge extends ClientCommand {
     return """
     Usage: consul kv purge [options] KEY
 
-      Removes the former values of a key from the history, from streams and from future
+      Removes the former values of one key from the history, from streams and from future
       snapshots. The current value stays, so overwrite or delete the key first. Needs
       write permission for the key, and operator:write.
+
+      KEY is an exact name, not a prefix. The command also succeeds if no such key has
+      existed, so check the spelling.
 
           $ consul kv delete redis/password
           $ consul kv purge redis/password
@@ -44,6 +47,10 @@ public final class KvPurge extends ClientCommand {
     }
     client.put("/v1/kv-purge/" + PercentEncoding.key(argument.text())).sendOk().close();
     terminal.print("Success! Purged the former values of: " + argument.text());
+    if (argument.text().endsWith("/")) {
+      terminal.error(
+          "Warning: the keys under " + argument.text() + " were not purged. Purge each of them.");
+    }
     return ExitCode.OK;
   }
 }

@@ -48,6 +48,15 @@ class KvTreeCommandsTest {
   }
 
   @Test
+  void warnsThatAPurgeDoesNotCoverAPrefix() {
+    agent.on("PUT /v1/kv-purge/a", 200, "true").on("PUT /v1/kv-purge/a/", 200, "true");
+    assertThat(shell.run("kv", "purge", "a")).isZero();
+    assertThat(shell.err()).isEmpty();
+    assertThat(shell.run("kv", "purge", "a/")).isZero();
+    assertThat(shell.err()).contains("keys under a/ were not purged");
+  }
+
+  @Test
   void exportsAndImportsTtls() {
     agent
         .on("GET /v1/kv/a?details=&recurse=", 200, "[{\"Key\":\"a\",\"TTL\":\"30s\"}]")
