@@ -400,15 +400,24 @@ public final class ApiCall implements RequestHandler {
 
   /// The request's body, to be parsed. The memory for that is reserved until the response is sent.
   ///
-  /// @throws ApiException as [#rawBody], or if the body exceeds the [RequestBudget]
+  /// @throws ApiException as [#rawBody()], or if the body exceeds the [RequestBudget]
+  public byte[] body() {
+    return body("");
+  }
+
+  /// As [#body()], for a route whose limit is the setting `limitName`.
   public byte[] body(String limitName) {
     return RequestBudget.body(this, limitName);
   }
 
   /// The request's body, to be stored as it is.
   ///
-  /// @param limitName the setting that limits its length
   /// @throws ApiException if the body is longer than the route's limit, or was discarded
+  public byte[] rawBody() {
+    return rawBody("");
+  }
+
+  /// As [#rawBody()], for a route whose limit is the setting `limitName`.
   public byte[] rawBody(String limitName) {
     return RequestBudget.rawBody(this, limitName);
   }

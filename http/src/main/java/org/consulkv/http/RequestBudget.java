@@ -92,7 +92,7 @@ final class RequestBudget {
     }
   }
 
-  /// As [ApiCall#rawBody].
+  /// As [ApiCall#rawBody(String)]. The name is empty if no setting changes the limit.
   static byte[] rawBody(ApiCall call, String limitName) {
     long length = call.exchange().bodyLength();
     byte[] body = call.exchange().body();
@@ -103,14 +103,15 @@ final class RequestBudget {
               + length
               + " bytes) too large, max size: "
               + call.bodyLimit()
-              + " bytes. See https://www.consul.io/docs/agent/options.html#"
-              + limitName
-              + ".");
+              + " bytes."
+              + (limitName.isEmpty()
+                  ? ""
+                  : " See https://www.consul.io/docs/agent/options.html#" + limitName + "."));
     }
     return body;
   }
 
-  /// As [ApiCall#body].
+  /// As [ApiCall#body(String)].
   static byte[] body(ApiCall call, String limitName) {
     byte[] body = rawBody(call, limitName);
     int values = JsonReader.countValues(body);

@@ -107,6 +107,8 @@ class KvPurgeTest {
     for (String rules : List.of(key, operator, key + "operator = \"read\"")) {
       assertThat(api.send(api.token(rules), "PUT", "/v1/kv-purge/a", "").status()).isEqualTo(403);
     }
+    assertThat(api.send(api.token(key), "PUT", "/v1/kv-purge/a", "").text())
+        .contains("Missing operator:write");
     String both = api.token(key + operator);
 
     assertThat(api.send(both, "PUT", "/v1/kv-purge/a", "").status()).isEqualTo(200);

@@ -169,6 +169,7 @@ class LoginRoutesTest {
           """
           {"alg":"RS256"} | {"aud":"consul","exp":1600000000} | expired
           {"alg":"RS256"} | {"aud":"consul","nbf":4000000000} | not valid yet
+          {"alg":"RS256"} | {"aud":"consul","exp":4000000000} | NotBeforeLeeway
           {"alg":"RS256"} | {"aud":"consul","iat":1600000000} | expired
           {"alg":"RS256"} | {"aud":"consul"} | none of the claims
           {"alg":"RS256"} | {"aud":"consul","exp":"soon"} | not a time

@@ -100,6 +100,21 @@ class RequestBudgetTest {
   }
 
   @Test
+  void doesNotReportAnOversizedRegistrationAsAServerError() {
+    String node = "{\"Node\":\"a\",\"Address\":\"10.0.0.1\",";
+    String checks = node + "\"Checks\":[" + "{},".repeat(1024) + "{}]}";
+    String tags =
+        node + "\"Service\":{\"Service\":\"s\",\"Tags\":[" + "\"a\",".repeat(1024) + "\"a\"]}}";
+    assertRefused(api.send(ROOT, "PUT", "/v1/catalog/register", checks), 400, "1024 checks");
+    assertRefused(api.send(ROOT, "PUT", "/v1/catalog/register", tags), 400, "1024 tags");
+  }
+
+  @Test
+  void refersToNoSettingForAFixedLimit() {
+    assertThat(api.send(ROOT, "POST", "/v1/acl/login", LARGE).text()).endsWith("65536 bytes.");
+  }
+
+  @Test
   void limitsTheProblemsThatAreListedForAConfigurationEntry() {
     String unknown =
         IntStream.range(0, 3000).mapToObj(i -> "\"a" + i + "\":1").collect(joining(","));

@@ -69,7 +69,7 @@ final class AclRequests {
   /// @param failure the beginning of the error about a malformed one
   static <T> T body(ApiCall call, Decoder<T> decoder, String failure) {
     try {
-      return decoder.read(call.body("http"));
+      return decoder.read(call.body());
     } catch (JsonDecodeException e) {
       throw badRequest(failure + ": " + e.getMessage());
     }

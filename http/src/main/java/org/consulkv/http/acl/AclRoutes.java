@@ -206,7 +206,7 @@ public final class AclRoutes {
 
   /// Rewrites rules of Consul before 1.4.
   private void translate(ApiCall call) {
-    answer(call, RuleParser.translateLegacy(new String(call.body("http"), UTF_8)));
+    answer(call, RuleParser.translateLegacy(new String(call.body(), UTF_8)));
   }
 
   /// The same for the rules of a token that has some of its own.

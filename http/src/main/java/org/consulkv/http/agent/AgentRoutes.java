@@ -141,7 +141,7 @@ public final class AgentRoutes {
     String secret;
     try {
       secret =
-          JsonObject.of(JsonReader.read(call.body("http")), "", "api.AgentToken")
+          JsonObject.of(JsonReader.read(call.body()), "", "api.AgentToken")
               .onlyKnows(List.of("Token"))
               .text("Token");
     } catch (JsonDecodeException e) {

@@ -122,7 +122,7 @@ public final class CheckRoutes {
     String output;
     try {
       JsonObject fields =
-          JsonObject.of(JsonReader.read(call.body("http")), "checkUpdate", "agent.checkUpdate");
+          JsonObject.of(JsonReader.read(call.body()), "checkUpdate", "agent.checkUpdate");
       fields.onlyKnows(UPDATE_FIELDS);
       status = fields.text("Status");
       output = fields.text("Output");

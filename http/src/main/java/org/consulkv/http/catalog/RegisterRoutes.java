@@ -48,7 +48,7 @@ public final class RegisterRoutes {
   private <C extends CatalogCommand> void write(ApiCall call, Reader<C> reader) {
     RegisterBody<C> body;
     try {
-      body = reader.read(call.body("http"));
+      body = reader.read(call.body());
     } catch (JsonDecodeException e) {
       throw ApiCall.badRequest("Request decode failed: " + e.getMessage());
     }

@@ -41,7 +41,7 @@ public final class ConfigRoutes {
   private void put(ApiCall call) {
     Fields body;
     try {
-      body = ConfigJson.read(call.body("http"));
+      body = ConfigJson.read(call.body());
     } catch (JsonDecodeException e) {
       throw ApiCall.badRequest("Bad request: Request decoding failed: " + e.getMessage());
     }

@@ -154,7 +154,7 @@ public final class AuthorizeRoutes {
   private static String field(ApiCall call, String name) {
     try {
       return JsonObject.of(
-              JsonReader.read(call.body("http")),
+              JsonReader.read(call.body()),
               "ConnectAuthorizeRequest",
               "structs.ConnectAuthorizeRequest")
           .text(name);

@@ -99,7 +99,7 @@ public final class DiscoveryChainRoutes {
   private static ChainOverrides overrides(ApiCall call) {
     Fields body;
     try {
-      body = ConfigJson.read(call.body("http"));
+      body = ConfigJson.read(call.body());
     } catch (JsonDecodeException e) {
       throw ApiCall.badRequest(UNDECODABLE + e.getMessage());
     }

@@ -30,7 +30,7 @@ record IntentionBody(String id, String destination, Fields source) {
   /// Reads the body of a write that names both services in its parameters.
   static IntentionBody exact(ApiCall call) {
     try {
-      IntentionBody body = read(call.body("http"));
+      IntentionBody body = read(call.body());
       require(!body.source.has(Intention.META), "Meta must not be specified");
       require(body.id.isEmpty(), "ID must not be specified");
       return body;
@@ -42,7 +42,7 @@ record IntentionBody(String id, String destination, Fields source) {
   /// Reads the body of a write of an intention with an id.
   static IntentionBody legacy(ApiCall call) {
     try {
-      IntentionBody body = read(call.body("http"));
+      IntentionBody body = read(call.body());
       require(!body.source.text("Name").isEmpty(), "SourceName must be set");
       require(!body.destination.isEmpty(), "DestinationName must be set");
       // "default/web" would be stored as a name that no certificate has.

@@ -98,7 +98,7 @@ public final class CoordinateRoutes {
   private void update(ApiCall call) {
     CoordinateBody body;
     try {
-      body = CoordinateBody.read(call.body("http"));
+      body = CoordinateBody.read(call.body());
     } catch (JsonDecodeException e) {
       throw ApiCall.badRequest("Request decode failed: " + e.getMessage());
     }

@@ -20,7 +20,7 @@ public final class DefinitionBodyReader {
     try {
       DefinitionBodyFields fields =
           new DefinitionBodyFields(
-              JsonObject.of(JsonReader.read(call.body("http")), "", GoTypeNames.SERVICE_BODY));
+              JsonObject.of(JsonReader.read(call.body()), "", GoTypeNames.SERVICE_BODY));
       read = ServiceDefinitionReader.read(fields.onlyKnows(DefinitionFieldNames.SERVICE));
     } catch (JsonDecodeException e) {
       throw ApiCall.badRequest("Request decode failed: " + e.getMessage());
@@ -36,7 +36,7 @@ public final class DefinitionBodyReader {
     try {
       DefinitionBodyFields fields =
           new DefinitionBodyFields(
-              JsonObject.of(JsonReader.read(call.body("http")), "", GoTypeNames.CHECK_BODY));
+              JsonObject.of(JsonReader.read(call.body()), "", GoTypeNames.CHECK_BODY));
       read = CheckDefinitionReader.read(fields.onlyKnows(DefinitionFieldNames.CHECK));
       badStatus = CheckDefinitionReader.hasInvalidStatus(fields);
     } catch (JsonDecodeException e) {

@@ -54,7 +54,7 @@ public final class EventRoutes {
     CompletableFuture<UserEvent> fired =
         events.fire(
             name,
-            Bytes.owning(call.rawBody("http")),
+            Bytes.owning(call.rawBody()),
             call.query().first("node"),
             call.query().first("service"),
             call.query().first("tag"));

@@ -61,7 +61,7 @@ public final class KeyringRoutes {
     String key;
     try {
       JsonObject body =
-          JsonObject.of(JsonReader.read(call.body("http")), "keyringArgs", "agent.keyringArgs");
+          JsonObject.of(JsonReader.read(call.body()), "keyringArgs", "agent.keyringArgs");
       key = body.onlyKnows(List.of("Key", "Token")).text("Key");
     } catch (JsonDecodeException e) {
       throw ApiCall.badRequest("Bad request: Request decode failed: " + e.getMessage());

@@ -103,7 +103,10 @@ public final class KvRoutes {
 
   private static void requirePurge(ApiCall call) {
     requireWrite(call);
-    require(call.caller().allows(Resource.OPERATOR, Access.WRITE));
+    if (!call.caller().allows(Resource.OPERATOR, Access.WRITE)) {
+      throw new ApiException(
+          ErrorKind.FORBIDDEN, ApiCall.PERMISSION_DENIED + ": Missing operator:write permissions");
+    }
   }
 
   private static void requireDelete(ApiCall call) {

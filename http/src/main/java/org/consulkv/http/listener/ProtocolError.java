@@ -14,7 +14,12 @@ enum ProtocolError implements RequestHandler {
   MALFORMED_HOST(400, "400 Bad Request: malformed Host header"),
   TOO_MANY_HOSTS(400, "400 Bad Request: too many Host headers"),
   EXPECTATION_FAILED(417, ""),
-  HEADERS_TOO_LARGE(431, "431 Request Header Fields Too Large"),
+  HEADERS_TOO_LARGE(
+      431,
+      "431 Request Header Fields Too Large: more than "
+          + HttpLimits.HEADER_FIELDS
+          + " fields, or more bytes than"
+          + " http_config.max_header_bytes"),
   UNSUPPORTED_VERSION(505, "505 HTTP Version Not Supported: unsupported protocol version");
 
   /// The response to a client with too many connections, sent before it makes a request.

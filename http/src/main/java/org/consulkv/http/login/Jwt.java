@@ -90,7 +90,11 @@ record Jwt(JsonNode header, JsonNode claims, Bytes signed, Bytes signature) {
             .orElseThrow(() -> new LoginException("the JWT has none of the claims iat, nbf, exp"));
     Instant until = expires.orElse(latest(from, issued).plus(config.expirationLeeway()));
     if (now.plus(skew).isBefore(from)) {
-      throw new LoginException("the JWT is not valid yet");
+      throw new LoginException(
+          notBefore.isPresent() || issued.isPresent()
+              ? "the JWT is not valid yet"
+              : "the JWT is not valid yet: without nbf and iat, it is valid from NotBeforeLeeway"
+                    + " before exp");
     }
     if (now.minus(skew).isAfter(until)) {
       throw new LoginException("the JWT has expired");

@@ -82,7 +82,7 @@ public final class AutopilotRoutes {
   private void configure(ApiCall call) {
     AutopilotConfig config;
     try {
-      config = AutopilotBody.read(call.body("limits.http_max_body"));
+      config = AutopilotBody.read(call.body());
     } catch (JsonDecodeException e) {
       throw ApiCall.badRequest("Bad request: Error parsing autopilot config: " + e.getMessage());
     }

@@ -263,7 +263,7 @@ public final class QueryRoutes {
 
   private static QueryBody body(ApiCall call) {
     try {
-      return QueryBody.read(call.body("http"));
+      return QueryBody.read(call.body());
     } catch (JsonDecodeException e) {
       throw ApiCall.badRequest("Request decode failed: " + e.getMessage());
     }

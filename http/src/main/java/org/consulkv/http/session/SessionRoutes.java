@@ -59,7 +59,7 @@ public final class SessionRoutes {
   private void create(ApiCall call) {
     NewSession session;
     try {
-      session = SessionBody.read(call.body("http"), call.nodeName());
+      session = SessionBody.read(call.body(), call.nodeName());
     } catch (JsonDecodeException e) {
       throw ApiCall.badRequest("Request decode failed: " + e.getMessage());
     }

@@ -51,7 +51,7 @@ public final class RuleRoutes {
 
   /// Parses the body as the rules of a policy. Invalid rules are a result and not a failure.
   private static void check(ApiCall call) {
-    String text = new String(call.body("http"), UTF_8);
+    String text = new String(call.body(), UTF_8);
     List<Rule> rules;
     try {
       rules = RuleParser.parse(text);

@@ -31,7 +31,9 @@ public final class RegistrationValidator {
   /// @throws ApiException if it has too many checks or an invalid name
   static void requireBounded(Register request) {
     if (request.checks().size() > Register.MAX_CHECKS) {
-      throw refused("Checks: a registration may have at most " + Register.MAX_CHECKS + " checks");
+      throw new ApiException(
+          ErrorKind.BAD_REQUEST,
+          "Checks: a registration may have at most " + Register.MAX_CHECKS + " checks");
     }
     NameValidator.require(request);
   }
@@ -159,9 +161,12 @@ public final class RegistrationValidator {
   /// @throws ApiException if the service's tags, metadata or mesh configuration is invalid
   public static void requireService(Service service) {
     MeshValidator.problem(service)
-        .or(() -> tagsProblem(service))
         .ifPresent(problem -> {
           throw refused(problem);
+        });
+    tagsProblem(service)
+        .ifPresent(problem -> {
+          throw new ApiException(ErrorKind.BAD_REQUEST, problem);
         });
     requireMeta(service);
   }
