@@ -23,6 +23,8 @@ import org.consulkv.config.ConfigInput;
 import org.consulkv.config.ConfigInput.FlagValue;
 import org.consulkv.config.ConfigLoader;
 import org.consulkv.consensus.LogRecovery;
+import org.consulkv.server.ApiException;
+import org.consulkv.server.acl.RuleParser;
 import org.consulkv.server.migration.ConsulImport;
 import org.consulkv.server.migration.ConversionReport;
 import org.consulkv.state.StateImage;
@@ -61,6 +63,15 @@ final class AgentCommands implements AgentRuntime {
   @Override
   public HclReader hclReader() {
     return new HclAsJson();
+  }
+
+  @Override
+  public String translateRules(String rules) throws IOException {
+    try {
+      return RuleParser.translateLegacy(rules);
+    } catch (ApiException e) {
+      throw new IOException(e.getMessage(), e);
+    }
   }
 
   @Override

@@ -1,6 +1,7 @@
 package org.consulkv.cli;
 
 import org.consulkv.cli.acl.AclCommands;
+import org.consulkv.cli.acl.TranslateRules;
 import org.consulkv.cli.agent.AgentCommand;
 import org.consulkv.cli.agent.AgentInfo;
 import org.consulkv.cli.agent.AgentRuntime;
@@ -139,6 +140,7 @@ final class CommandTable {
           "intention list",
           "intention match" ->
           ConnectCommands.find(name);
+      case "acl translate-rules" -> new TranslateRules(agent::translateRules);
       case "login", "logout" -> AclCommands.find(name, agent.hclReader());
       default ->
           name.startsWith("acl ")

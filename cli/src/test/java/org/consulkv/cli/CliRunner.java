@@ -55,6 +55,11 @@ public final class CliRunner {
 
     /// Returns a service whose name is the text of the file.
     @Override
+    public String translateRules(String rules) {
+      return "translated " + rules;
+    }
+
+    @Override
     public HclReader hclReader() {
       return text -> new JsonObject().put("service", new JsonObject().put("name", text.strip()));
     }

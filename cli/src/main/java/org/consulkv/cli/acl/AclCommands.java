@@ -13,7 +13,6 @@ public final class AclCommands {
     return switch (name) {
       case "acl bootstrap" -> new Bootstrap();
       case "acl set-agent-token" -> new SetAgentToken();
-      case "acl translate-rules" -> new TranslateRules();
       case "acl templated-policy list" -> new TemplatedPolicyCommand("list", hcl);
       case "acl templated-policy read" -> new TemplatedPolicyCommand("read", hcl);
       case "acl templated-policy preview" -> new TemplatedPolicyCommand("preview", hcl);

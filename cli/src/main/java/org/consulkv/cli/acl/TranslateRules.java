@@ -1,5 +1,8 @@
 package org.consulkv.cli.acl;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
 import java.util.List;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.ClientCommand;
@@ -10,8 +13,17 @@ import org.consulkv.cli.command.Terminal;
 
 /// `consul acl translate-rules`.
 public final class TranslateRules extends ClientCommand {
-  public TranslateRules() {
+  private final Translator translator;
+
+  /// Converts the text of rules.
+  @FunctionalInterface
+  public interface Translator {
+    String translate(String rules) throws IOException;
+  }
+
+  public TranslateRules(Translator translator) {
     super(RequestScope.DATACENTER);
+    this.translator = translator;
   }
 
   @Override
@@ -20,7 +32,8 @@ public final class TranslateRules extends ClientCommand {
     Usage: consul acl translate-rules [options] TRANSLATE
 
       Converts rules from the syntax before Consul 1.4. TRANSLATE is the text of the
-      rules, "@" and the name of a file, or "-" for standard input.
+      rules, "@" and the name of a file, or "-" for standard input. It needs no
+      agent and no token.
 
           $ consul acl translate-rules 'key "a/" { policy = "read" }'
     """;
@@ -37,7 +50,11 @@ public final class TranslateRules extends ClientCommand {
       return terminal.fail("Error! Missing TRANSLATE argument");
     }
     byte[] rules = InputFiles.dataOf(arguments.getFirst(), terminal);
-    terminal.print(client.post("/v1/acl/rules/translate").body(rules).sendOk().text());
+    try {
+      terminal.print(translator.translate(new String(rules, UTF_8)));
+    } catch (IOException e) {
+      return terminal.fail(failure() + ": " + e.getMessage());
+    }
     return ExitCode.OK;
   }
 }

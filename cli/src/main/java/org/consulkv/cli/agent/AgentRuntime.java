@@ -1,5 +1,6 @@
 package org.consulkv.cli.agent;
 
+import java.io.IOException;
 import java.util.List;
 import org.consulkv.cli.catalog.HclReader;
 import org.consulkv.cli.command.Terminal;
@@ -42,4 +43,9 @@ public interface AgentRuntime {
 
   /// Returns the reader for files in HCL.
   HclReader hclReader();
+
+  /// Converts ACL rules from the syntax before Consul 1.4.
+  ///
+  /// @throws IOException if they are invalid
+  String translateRules(String rules) throws IOException;
 }

@@ -33,6 +33,12 @@ class AclCommandsTest {
   }
 
   @Test
+  void translatesRulesWithoutARequest() {
+    assertThat(shell.run("acl", "translate-rules", "rules")).isZero();
+    assertThat(shell.out()).startsWith("translated rules");
+  }
+
+  @Test
   void printsATokenAsText() {
     agent.on("GET /v1/acl/token/" + ID, 200, TOKEN);
     assertThat(shell.run("acl", "token", "read", "-meta", "-id", ID)).isZero();
