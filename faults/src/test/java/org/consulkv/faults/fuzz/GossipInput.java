@@ -59,8 +59,8 @@ final class GossipInput {
     text(text(out, "Name"), "consul:event:" + name);
     MessageBuilder payload = new MessageBuilder().number(0x83, 1);
     text(text(payload, "ID"), new UUID(gen.number(), lamportTime).toString());
-    text(text(payload, "Name"), name);
-    Bytes encoded = text(payload, "Version").number(1, 1).toBytes();
+    text(text(payload, "n"), name);
+    Bytes encoded = text(payload, "v").number(1, 1).toBytes();
     text(out, "Payload").number(0xda, 1).number(encoded.length(), 2).add(encoded);
     return key.map(secret -> sealed(secret, 1, out.toBytes(), Bytes.EMPTY)).orElseGet(out::toBytes);
   }
