@@ -1,11 +1,12 @@
 package org.consulkv.server.acl;
 
 import java.time.Duration;
-import java.util.HashMap;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.runtime.AsyncErrors;
@@ -49,8 +50,13 @@ public final class PrimaryTokenCache implements AutoCloseable {
   private final AclSettings settings;
   private final String downPolicy;
   private final Duration ttl;
-  private final Map<String, Entry> entries = new HashMap<>();
+  private final long limitBytes;
+
+  /// The least recently used entry is the first.
+  private final SequencedMap<String, Entry> entries = new LinkedHashMap<>();
+
   private final Set<String> unconfirmed = new HashSet<>();
+  private long rulesBytes;
   private boolean reachable = true;
   private boolean closed;
 
@@ -61,11 +67,24 @@ public final class PrimaryTokenCache implements AutoCloseable {
     private @Nullable Scheduled timer;
     private boolean failed;
     private long usedNanos;
+    private long rulesBytes;
   }
 
   /// @param settings of a secondary datacenter
   public PrimaryTokenCache(
       PrimaryDatacenter primary, Clock clock, Timers timers, AclSettings settings) {
+    this(primary, clock, timers, settings, AclResolver.KEPT_RULES_BYTES);
+  }
+
+  /// @param limitBytes maximum memory of the rules; beyond it, the least recently used tokens are
+  ///   removed
+  PrimaryTokenCache(
+      PrimaryDatacenter primary,
+      Clock clock,
+      Timers timers,
+      AclSettings settings,
+      long limitBytes) {
+    this.limitBytes = limitBytes;
     this.primary = primary;
     this.clock = clock;
     this.timers = timers;
@@ -84,7 +103,7 @@ public final class PrimaryTokenCache implements AutoCloseable {
     if (entry == null) {
       return null;
     }
-    entry.usedNanos = clock.nanos();
+    use(secret, entry);
     if (entry.resolved != null) {
       entry.resolved = entry.resolved.unchangedSince(index);
     }
@@ -104,9 +123,14 @@ public final class PrimaryTokenCache implements AutoCloseable {
       if (entry == null || entry.failed) {
         return CompletableFuture.completedFuture(null);
       }
-      entry.usedNanos = clock.nanos();
+      use(secret, entry);
     }
     return fetch(secret, entry).copy();
+  }
+
+  private void use(String secret, Entry entry) {
+    entry.usedNanos = clock.nanos();
+    entries.putLast(secret, entry);
   }
 
   private boolean hasRoomFor(String secret) {
@@ -137,6 +161,7 @@ public final class PrimaryTokenCache implements AutoCloseable {
                   failure == null ? answered(secret, entry, found) : failed(secret, entry, failure);
               change.ifPresent(ChangeSignal::signal);
               done.complete(null);
+              evict().forEach(ChangeSignal::signal);
             });
     return done;
   }
@@ -149,6 +174,9 @@ public final class PrimaryTokenCache implements AutoCloseable {
     }
     unconfirmed.remove(secret);
     entry.failed = false;
+    long bytes = found.get().authorizer().memoryBytes();
+    rulesBytes += bytes - entry.rulesBytes;
+    entry.rulesBytes = bytes;
     schedule(secret, entry, ttl);
     return update(entry, Optional.of(found.get().token()), found.get().authorizer());
   }
@@ -196,7 +224,22 @@ public final class PrimaryTokenCache implements AutoCloseable {
   private Optional<ChangeSignal> remove(String secret, Entry entry) {
     entries.remove(secret);
     unconfirmed.remove(secret);
+    rulesBytes -= entry.rulesBytes;
     return Optional.of(entry.change);
+  }
+
+  /// Keeps tokens that are being resolved, and the one that was used last.
+  private synchronized List<ChangeSignal> evict() {
+    List<ChangeSignal> changes = new ArrayList<>();
+    if (rulesBytes > limitBytes) {
+      for (String secret : List.copyOf(entries.keySet()).subList(0, entries.size() - 1)) {
+        Entry entry = entries.get(secret);
+        if (rulesBytes > limitBytes - limitBytes / 8 && entry != null && entry.call == null) {
+          remove(secret, entry).ifPresent(changes::add);
+        }
+      }
+    }
+    return changes;
   }
 
   /// Returns the signal to fire if the token has changed.

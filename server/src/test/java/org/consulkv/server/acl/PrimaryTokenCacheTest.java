@@ -97,6 +97,18 @@ class PrimaryTokenCacheTest {
   }
 
   @Test
+  void removesTheLeastRecentlyUsedTokensWhenTheirRulesTakeTooMuchMemory() {
+    var cache = new PrimaryTokenCache(servers, servers.time, servers.time, servers.settings, 1);
+    String first = servers.token(READ).secret();
+    String second = servers.token(READ).secret();
+    cache.refresh(first).join();
+    assertThat(cache.get(first, 1)).isNotNull();
+    cache.refresh(second).join();
+    assertThat(cache.get(first, 1)).isNull();
+    assertThat(cache.get(second, 1)).isNotNull();
+  }
+
+  @Test
   void stopsRefreshingUnusedTokens() {
     servers.access(ReplicatedServers.ROOT);
     servers.advanceSeconds(3_700);

@@ -29,6 +29,7 @@ final class ReplicatedServers implements PrimaryDatacenter {
   final VirtualTime time = new VirtualTime();
   final Server primary;
   final Server secondary;
+  final AclSettings settings;
   String replicationToken = ROOT;
   boolean reachable = true;
   int calls;
@@ -37,7 +38,7 @@ final class ReplicatedServers implements PrimaryDatacenter {
   ReplicatedServers(boolean replicatesTokens, String downPolicy) {
     primary = start(new AclSettings(true, false, "dc1", ROOT));
     source = new ReplicationSource(primary, time, time, Runnable::run);
-    var settings =
+    settings =
         new AclSettings(
             true,
             false,
