@@ -23,6 +23,7 @@ import org.consulkv.http.acl.DisabledAclRoutes;
 import org.consulkv.http.agent.AgentRoutes;
 import org.consulkv.http.agent.CheckRoutes;
 import org.consulkv.http.agent.LocalChanges;
+import org.consulkv.http.agent.LocalFilters;
 import org.consulkv.http.agent.LocalHealthRoutes;
 import org.consulkv.http.agent.MembershipRoutes;
 import org.consulkv.http.agent.MetricsHistoryRoute;
@@ -331,9 +332,11 @@ public final class HttpServer implements AutoCloseable {
     WaitTimes waits =
         new WaitTimes(new SystemRandomSource(), config.defaultWait(), config.maxWait());
     var changes = new LocalChanges(agent, mayBlock);
-    new ServiceRoutes(agent.local(), agent.registrations(), config.datacenter(), waits, changes)
+    var filters = new LocalFilters(mayBlock);
+    new ServiceRoutes(
+            agent.local(), agent.registrations(), config.datacenter(), waits, changes, filters)
         .addTo(routes);
-    new CheckRoutes(agent.local(), agent.registrations(), changes).addTo(routes);
+    new CheckRoutes(agent.local(), agent.registrations(), changes, filters).addTo(routes);
     new LocalHealthRoutes(agent.local(), config.datacenter()).addTo(routes);
     new MembershipRoutes(agent, mayBlock).addTo(routes);
   }

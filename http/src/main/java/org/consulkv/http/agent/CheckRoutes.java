@@ -33,12 +33,15 @@ public final class CheckRoutes {
   private final LocalPermissions permissions;
   private final Registrations registrations;
   private final LocalChanges changes;
+  private final LocalFilters filters;
 
-  public CheckRoutes(LocalState state, Registrations registrations, LocalChanges changes) {
+  public CheckRoutes(
+      LocalState state, Registrations registrations, LocalChanges changes, LocalFilters filters) {
     this.state = state;
     permissions = new LocalPermissions(state);
     this.registrations = registrations;
     this.changes = changes;
+    this.filters = filters;
   }
 
   public void addTo(Routes routes) {
@@ -75,13 +78,18 @@ public final class CheckRoutes {
   }
 
   private void checks(ApiCall call) {
-    Filter<Check> filter = Filter.parse(call.query().first("filter"), CatalogSelectors.CHECK, "");
-    List<Check> checks =
-        filter.of(
-            state.checks().stream()
-                .map(LocalCheck::check)
-                .filter(check -> LocalPermissions.mayRead(call.caller(), check))
-                .toList());
+    List<Check> readable =
+        state.checks().stream()
+            .map(LocalCheck::check)
+            .filter(check -> LocalPermissions.mayRead(call.caller(), check))
+            .toList();
+    String filter = call.query().first("filter");
+    call.follow(
+        filters.select(filter, text -> Filter.parse(text, CatalogSelectors.CHECK, ""), readable),
+        checks -> respond(call, checks));
+  }
+
+  private static void respond(ApiCall call, List<Check> checks) {
     call.json(json -> {
       json.writeStartObject();
       for (Check check : checks) {

@@ -35,18 +35,21 @@ public final class ServiceRoutes {
   private final ServiceJson serviceJson;
   private final WaitTimes waits;
   private final LocalChanges changes;
+  private final LocalFilters filters;
 
   public ServiceRoutes(
       LocalState state,
       Registrations registrations,
       String datacenter,
       WaitTimes waits,
-      LocalChanges changes) {
+      LocalChanges changes,
+      LocalFilters filters) {
     this.state = state;
     permissions = new LocalPermissions(state);
     this.registrations = registrations;
     this.waits = waits;
     this.changes = changes;
+    this.filters = filters;
     serviceJson = new ServiceJson(datacenter);
   }
 
@@ -71,14 +74,15 @@ public final class ServiceRoutes {
   }
 
   private void services(ApiCall call) {
-    Filter<Service> filter = Filter.parse(call.query().first("filter"), CatalogSelectors.SERVICE);
-    List<Service> services =
-        filter.of(
-            state.services().stream()
-                .map(LocalService::service)
-                .filter(service -> LocalPermissions.mayRead(call.caller(), service))
-                .toList());
-    call.json(json -> serviceJson.map(json, services));
+    List<Service> readable =
+        state.services().stream()
+            .map(LocalService::service)
+            .filter(service -> LocalPermissions.mayRead(call.caller(), service))
+            .toList();
+    String filter = call.query().first("filter");
+    call.follow(
+        filters.select(filter, text -> Filter.parse(text, CatalogSelectors.SERVICE), readable),
+        services -> call.json(json -> serviceJson.map(json, services)));
   }
 
   private void service(ApiCall call) {

@@ -56,7 +56,7 @@ public final class QueryEvaluator {
 
   /// @param mayBlock runs each task on a thread of its own
   /// @param limitBytes maximum memory of the requests that wait for their first evaluation
-  QueryEvaluator(Executor mayBlock, long limitBytes) {
+  public QueryEvaluator(Executor mayBlock, long limitBytes) {
     this.mayBlock = mayBlock;
     this.limitBytes = limitBytes;
   }

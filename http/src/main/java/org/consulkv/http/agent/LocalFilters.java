@@ -1,0 +1,35 @@
+package org.consulkv.http.agent;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import org.consulkv.http.filter.Filter;
+import org.consulkv.runtime.HeapShare;
+import org.consulkv.server.blocking.QueryEvaluator;
+
+/// Applies filters to the agent's own services and checks. A filter can take half a second, so it
+/// waits for its turn on another thread, like a long query of a server.
+///
+/// Threading: thread-safe.
+public final class LocalFilters {
+  private final QueryEvaluator evaluator;
+
+  /// @param mayBlock runs each task on a thread of its own
+  public LocalFilters(Executor mayBlock) {
+    evaluator = new QueryEvaluator(mayBlock, HeapShare.BLOCKING_QUERIES.bytes());
+  }
+
+  /// Returns the values that match the filter; at once if its text is empty.
+  ///
+  /// @throws org.consulkv.server.ApiException if too many filters are waiting
+  <T> CompletableFuture<List<T>> select(
+      String text, Function<String, Filter<T>> parser, List<T> values) {
+    if (text.isEmpty()) {
+      return CompletableFuture.completedFuture(values);
+    }
+    long bytes = 2L * text.length() + (long) Long.BYTES * values.size();
+    return CompletableFuture.supplyAsync(
+        () -> parser.apply(text).of(values), task -> evaluator.execute(bytes, task));
+  }
+}
