@@ -21,6 +21,7 @@ public final class Snapshot extends StateView {
   static final class TableState {
     final long lastIndex;
     private final RadixTree<?>[] trees;
+    private final Object version = new Object();
 
     TableState(long lastIndex, RadixTree<?>[] trees) {
       this.lastIndex = lastIndex;
@@ -105,9 +106,9 @@ public final class Snapshot extends StateView {
   }
 
   /// Returns an object that is replaced whenever the table changes. Compare it by identity to find
-  /// out whether a cached result is still current.
+  /// out whether a cached result is still current. It does not keep the rows in memory.
   public Object version(Table<?> table) {
-    return tables[table.number()];
+    return tables[table.number()].version;
   }
 
   TableState state(int table) {

@@ -13,7 +13,11 @@ final class InnerNode<V> extends WatchableNode {
   private static final WatchableNode[] NO_CHILDREN = {};
   private static final int LINEAR_SEARCH_LIMIT = 8;
 
-  /// Any key below this node; shares that key's array.
+  /// A key is shared as the path if it is at most this much longer than the prefix.
+  private static final int MAX_UNUSED_PATH_BYTES = 64;
+
+  /// Starts with the prefix. It may be the array of a key that has since been removed, and whose
+  /// memory is no longer counted, so it is never much longer than the prefix.
   final byte[] path;
 
   final int prefixLength;
@@ -64,8 +68,10 @@ final class InnerNode<V> extends WatchableNode {
     this.lastIndex = lastIndex;
   }
 
-  /// A node with neither leaf nor children.
-  static <V> InnerNode<V> empty(byte[] path, int prefixLength, Object owner, long lastIndex) {
+  /// A node with neither leaf nor children, for the first bytes of a key.
+  static <V> InnerNode<V> empty(byte[] key, int prefixLength, Object owner, long lastIndex) {
+    byte[] path =
+        key.length - prefixLength > MAX_UNUSED_PATH_BYTES ? Arrays.copyOf(key, prefixLength) : key;
     return new InnerNode<>(path, prefixLength, null, NO_LABELS, NO_CHILDREN, owner, lastIndex);
   }
 
