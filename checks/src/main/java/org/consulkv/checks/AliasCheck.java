@@ -3,6 +3,7 @@ package org.consulkv.checks;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import org.consulkv.base.text.Quoting;
 import org.consulkv.checks.CheckRunners.RunningCheck;
 import org.jspecify.annotations.Nullable;
 
@@ -15,17 +16,23 @@ final class AliasCheck implements RunningCheck {
   private final Probe.Alias target;
   private final AliasSource source;
   private final ResultReporter reporter;
+  private final int outputLimit;
 
   private final Object lock = new Object();
   private boolean stopped;
   private AliasSource.@Nullable AliasWatch watch;
 
   AliasCheck(
-      CheckDefinition check, Probe.Alias target, AliasSource source, ResultReporter reporter) {
+      CheckDefinition check,
+      Probe.Alias target,
+      AliasSource source,
+      ResultReporter reporter,
+      int outputLimit) {
     this.check = check;
     this.target = target;
     this.source = source;
     this.reporter = reporter;
+    this.outputLimit = outputLimit;
   }
 
   @Override
@@ -58,8 +65,9 @@ final class AliasCheck implements RunningCheck {
         return;
       }
     }
-    CheckResult result = checks.map(AliasCheck::worst).orElseGet(this::missing);
-    reporter.report(check, result.status(), result.output());
+    CheckResult result = checks.map(this::worst).orElseGet(this::missing);
+    // The output quotes that of the target, so it would grow without end in a cycle of aliases.
+    reporter.report(check, result.status(), OutputBuffer.head(result.output(), outputLimit));
   }
 
   private CheckResult missing() {
@@ -70,7 +78,7 @@ final class AliasCheck implements RunningCheck {
     return CheckResult.critical(subject + " does not exist");
   }
 
-  private static CheckResult worst(List<AliasSource.Aliased> checks) {
+  private CheckResult worst(List<AliasSource.Aliased> checks) {
     if (checks.isEmpty()) {
       return CheckResult.passing("No checks found.");
     }
@@ -79,7 +87,8 @@ final class AliasCheck implements RunningCheck {
     if (worst.status() == CheckStatus.PASSING) {
       return CheckResult.passing("All checks passing.");
     }
-    String name = worst.name().isEmpty() ? worst.id() : worst.name();
+    String name =
+        Quoting.abbreviate(worst.name().isEmpty() ? worst.id() : worst.name(), outputLimit);
     return new CheckResult(
         worst.status(), "Aliased check \"" + name + "\" failing: " + worst.output());
   }

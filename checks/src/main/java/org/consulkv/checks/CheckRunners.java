@@ -123,7 +123,7 @@ public final class CheckRunners implements AutoCloseable {
     int outputLimit = outputLimit(check);
     return switch (check.probe()) {
       case Probe.Ttl _ -> new TtlCheck(check, timers, reporter, outputLimit);
-      case Probe.Alias alias -> new AliasCheck(check, alias, aliases, reporter);
+      case Probe.Alias alias -> new AliasCheck(check, alias, aliases, reporter, outputLimit);
       case Probe.Active probe -> {
         Prober prober = probers.prober(probe, check, outputLimit);
         long delayNanos = randomSource.below(PeriodicCheck.interval(check).toNanos());

@@ -1,15 +1,17 @@
 package org.consulkv.agent.local;
 
+import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.consulkv.agent.acl.TokenSource;
-import org.consulkv.agent.local.LocalChangeNotifier.Subscription;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.checks.AliasSource;
 import org.consulkv.checks.CheckDefinition;
@@ -38,6 +40,10 @@ public final class LocalAliasSource implements AliasSource {
   private final Optional<TokenSource> permissions;
   private final Supplier<String> agentToken;
   private final Timers timers;
+  private final AliasUpdates updates;
+
+  /// The local watches by the id of their service. Guarded by itself.
+  private final Map<FoldedName, Set<LocalWatch>> byTarget = new HashMap<>();
 
   /// @param permissions empty without access control
   /// @param agentToken reads other nodes for checks of the configuration that have no token
@@ -52,6 +58,18 @@ public final class LocalAliasSource implements AliasSource {
     this.permissions = permissions;
     this.agentToken = agentToken;
     this.timers = timers;
+    updates = new AliasUpdates(timers);
+    var _ = state.changes().ofChecks(this::checksChanged); // lasts as long as the state
+  }
+
+  private void checksChanged(String serviceId) {
+    List<LocalWatch> watches;
+    synchronized (byTarget) {
+      watches = List.copyOf(byTarget.getOrDefault(FoldedName.of(serviceId), Set.of()));
+    }
+    if (!watches.isEmpty()) {
+      updates.request(watches);
+    }
   }
 
   @Override
@@ -69,12 +87,11 @@ public final class LocalAliasSource implements AliasSource {
     return state.check(checkId).map(state::callerToken).orElseGet(() -> Optional.of(""));
   }
 
-  /// Threading: [#report] runs on one thread at a time.
-  private final class LocalWatch {
+  /// Threading: [#run] is called by one thread at a time.
+  private final class LocalWatch implements AliasUpdates.Update {
     private final String aliasId;
     private final String serviceId;
     private final Consumer<Optional<List<Aliased>>> changed;
-    private final SerializedTask notification = new SerializedTask(this::report);
 
     /// Set when the token's permissions were just fetched, so that a denial is final.
     private final AtomicBoolean refreshed = new AtomicBoolean();
@@ -89,29 +106,38 @@ public final class LocalAliasSource implements AliasSource {
     }
 
     AliasWatch start() {
-      Subscription ofChecks =
-          state
-              .changes()
-              .ofChecks(id -> {
-                if (FoldedName.same(id, serviceId)) {
-                  notification.run();
-                }
-              });
-      notification.run();
+      FoldedName target = FoldedName.of(serviceId);
+      synchronized (byTarget) {
+        byTarget.computeIfAbsent(target, _ -> new LinkedHashSet<>()).add(this);
+      }
+      update();
       return () -> {
         closed = true;
-        ofChecks.close();
+        synchronized (byTarget) {
+          byTarget.computeIfPresent(
+              target, (_, watches) -> watches.remove(this) && watches.isEmpty() ? null : watches);
+        }
       };
     }
 
-    private void report() {
+    private void update() {
+      updates.request(List.of(this));
+    }
+
+    @Override
+    public int run() {
       if (closed) {
-        return;
+        return 0;
       }
       Optional<List<LocalCheck>> checks =
           serviceId.isEmpty() || state.service(serviceId).isPresent()
               ? Optional.of(state.checksOf(serviceId))
               : Optional.empty();
+      report(checks);
+      return checks.map(List::size).orElse(0);
+    }
+
+    private void report(Optional<List<LocalCheck>> checks) {
       Optional<String> token = permissions.flatMap(_ -> callerToken(aliasId));
       boolean isFinal = refreshed.getAndSet(false);
       boolean wasDenied = retry != null;
@@ -129,7 +155,7 @@ public final class LocalAliasSource implements AliasSource {
               : permissions.orElseThrow().refresh(token.get());
       retry =
           wasDenied || refresh.isEmpty()
-              ? timers.after(CatalogAliasWatch.RETRY_PAUSE, notification)
+              ? timers.after(CatalogAliasWatch.RETRY_PAUSE, this::update)
               : null;
       if (refresh.isPresent()) {
         var _ =
@@ -137,7 +163,7 @@ public final class LocalAliasSource implements AliasSource {
                 .get()
                 .whenComplete((_, _) -> {
                   refreshed.set(true);
-                  notification.run();
+                  update();
                 });
         return;
       }
@@ -180,28 +206,5 @@ public final class LocalAliasSource implements AliasSource {
         check.name(),
         CheckStatus.of(check.status()).orElse(CheckStatus.CRITICAL),
         check.output());
-  }
-
-  /// Runs a task on one thread at a time. Calls during a run cause one more run.
-  private static final class SerializedTask implements Runnable {
-    private final Runnable task;
-    private final AtomicInteger requests = new AtomicInteger();
-
-    SerializedTask(Runnable task) {
-      this.task = task;
-    }
-
-    @Override
-    public void run() {
-      if (requests.getAndIncrement() > 0) {
-        return;
-      }
-      int remaining = 1;
-      while (remaining > 0) {
-        int handled = requests.get();
-        task.run();
-        remaining = requests.addAndGet(-handled);
-      }
-    }
   }
 }

@@ -2,6 +2,7 @@ package org.consulkv.agent.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
@@ -10,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import org.consulkv.checks.AliasSource;
 import org.consulkv.checks.AliasSource.Aliased;
 import org.consulkv.checks.CheckDefinition;
+import org.consulkv.checks.CheckSettings;
 import org.consulkv.checks.CheckStatus;
 import org.consulkv.checks.Probe;
 import org.consulkv.state.catalog.CatalogCommand.Deregister;
@@ -18,6 +20,7 @@ import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Node;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 class LocalAliasSourceTest {
   private final SimulatedAgent agent = new SimulatedAgent().started();
@@ -42,6 +45,46 @@ class LocalAliasSourceTest {
   void isCriticalWithoutTheService() {
     agent.registrations.deregisterService("db");
     assertThat(agent.catalogCheck("a").status()).isEqualTo("critical");
+  }
+
+  @Test
+  @Timeout(value = 20, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void settlesIfAliasesMirrorEachOther() {
+    agent.check(alias("one", "web", "web"));
+    agent.check(alias("two", "web", "web"));
+    agent.time.advance(Duration.ofSeconds(10));
+    Check settled = local("one");
+    agent.time.advance(Duration.ofSeconds(10));
+
+    assertThat(local("one")).isSameAs(settled);
+    assertThat(settled.output()).hasSizeLessThan(CheckSettings.DEFAULT.outputMaxSize() + 100);
+  }
+
+  @Test
+  void followsALongChainInSteps() {
+    SimulatedAgent chain = new SimulatedAgent();
+    chain.service("{\"Name\":\"s0\",\"Check\":{\"TTL\":\"9h\",\"Status\":\"passing\"}}");
+    int length = 2000;
+    for (int i = 1; i <= length; i++) {
+      chain.service("{\"Name\":\"s" + i + "\"}");
+      chain.check(alias("c" + i, "s" + i, "s" + (i - 1)));
+    }
+
+    chain.result("service:s0", CheckStatus.WARNING, "slow");
+
+    assertThat(chain.state.check("c10").orElseThrow().check().status()).isEqualTo("warning");
+    assertThat(chain.state.check("c" + length).orElseThrow().check().status()).isEqualTo("passing");
+    chain.time.advance(Duration.ofSeconds(1));
+    assertThat(chain.state.check("c" + length).orElseThrow().check().status()).isEqualTo("warning");
+  }
+
+  private static String alias(String id, String service, String target) {
+    return "{\"CheckID\":\"%s\",\"Name\":\"%s\",\"ServiceID\":\"%s\",\"AliasService\":\"%s\"}"
+        .formatted(id, id, service, target);
+  }
+
+  private Check local(String id) {
+    return agent.state.check(id).orElseThrow().check();
   }
 
   @Test
