@@ -171,6 +171,18 @@ class ResourcePermissionsTest {
   }
 
   @Test
+  void selectsServicesOnlyByTheMetadataOfReadableNodes() {
+    manage(
+        "PUT catalog/register",
+        "{'Node':'m','Address':'10.0.0.3','NodeMeta':{'k':'v'},'Service':{'Service':'meta'}}");
+    String request = "GET catalog/services?node-meta=k:v";
+
+    assertThat(send(token("service:meta:read"), request, "").text()).doesNotContain("meta");
+    assertThat(send(token("node:m:read"), request, "").text()).doesNotContain("meta");
+    assertThat(send(token("service:meta:read node:m:read"), request, "").text()).contains("meta");
+  }
+
+  @Test
   void hidesTheTokenOfAnExplainedQuery() {
     assertThat(send(token("query:q:read"), "GET query/q/explain", "").text())
         .contains("hidden")

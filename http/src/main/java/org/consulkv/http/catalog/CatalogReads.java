@@ -10,7 +10,10 @@ import org.consulkv.base.text.FoldedName;
 import org.consulkv.http.filter.Filter;
 import org.consulkv.http.read.ReadResult;
 import org.consulkv.http.read.ResponseFormat;
+import org.consulkv.http.read.SelfFilteringQuery;
+import org.consulkv.server.acl.Authorizer;
 import org.consulkv.server.blocking.BlockingQuery;
+import org.consulkv.server.catalog.CatalogPermissions;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.WatchSet;
@@ -76,33 +79,47 @@ final class CatalogReads {
     }
   }
 
-  record Services(Map<String, String> meta, boolean pretty)
+  record Services(boolean pretty)
       implements BlockingQuery<ReadResult<Map<String, SortedSet<String>>>> {
     @Override
     public Indexed<ReadResult<Map<String, SortedSet<String>>>> evaluate(
         Snapshot snapshot, WatchSet watches) {
       Indexed<Map<String, SortedSet<String>>> found = CatalogQueries.services(snapshot, watches);
-      Map<String, SortedSet<String>> services =
-          meta.isEmpty() ? found.value() : ofNodes(snapshot, watches);
-      long index = Math.max(found.index(), ListOptions.watchNodeMeta(snapshot, watches, meta));
-      return new Indexed<>(index, new ReadResult<>(services, SERVICES, pretty));
+      return new Indexed<>(found.index(), new ReadResult<>(found.value(), SERVICES, pretty));
     }
 
     @Override
-    public @Nullable Object version(Snapshot snapshot) {
-      return meta.isEmpty() ? snapshot.version(CatalogTables.SERVICES) : null;
+    public Object version(Snapshot snapshot) {
+      return snapshot.version(CatalogTables.SERVICES);
+    }
+  }
+
+  /// The services on nodes with some metadata. The result does not name the nodes, so those that
+  /// the caller may not read are skipped here. Otherwise it could guess their metadata.
+  record ServicesOfNodes(Map<String, String> meta, boolean pretty, Authorizer caller)
+      implements SelfFilteringQuery<Map<String, SortedSet<String>>> {
+    @Override
+    public ServicesOfNodes forCaller(Authorizer other) {
+      return new ServicesOfNodes(meta, pretty, other);
     }
 
-    private Map<String, SortedSet<String>> ofNodes(Snapshot snapshot, WatchSet watches) {
+    @Override
+    public Indexed<ReadResult<Map<String, SortedSet<String>>>> evaluate(
+        Snapshot snapshot, WatchSet watches) {
+      long index =
+          Math.max(
+              CatalogQueries.services(snapshot, watches).index(),
+              ListOptions.watchNodeMeta(snapshot, watches, meta));
       Map<String, SortedSet<String>> services = new TreeMap<>();
       for (Node node : CatalogQueries.nodes(snapshot, watches).value()) {
-        if (ListOptions.hasAll(node, meta)) {
-          CatalogQueries.node(snapshot, watches, node.name())
-              .value()
-              .ifPresent(found -> found.services().forEach(service -> add(services, service)));
+        if (ListOptions.hasAll(node, meta) && CatalogPermissions.mayRead(caller, node)) {
+          CatalogQueries.node(snapshot, watches, node.name()).value().stream()
+              .flatMap(found -> found.services().stream())
+              .filter(service -> CatalogPermissions.mayRead(caller, service))
+              .forEach(service -> add(services, service));
         }
       }
-      return services;
+      return new Indexed<>(index, new ReadResult<>(services, SERVICES, pretty));
     }
 
     private static void add(Map<String, SortedSet<String>> services, Service service) {

@@ -1,6 +1,7 @@
 package org.consulkv.http.catalog;
 
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.consulkv.agent.coordinate.DatacenterCoordinates;
@@ -14,6 +15,7 @@ import org.consulkv.http.filter.Filter;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
 import org.consulkv.http.read.ReadResult;
+import org.consulkv.server.acl.Authorizer;
 import org.consulkv.server.blocking.BlockingQuery;
 import org.consulkv.state.WatchSet;
 import org.consulkv.state.catalog.CatalogTables;
@@ -88,10 +90,13 @@ public final class CatalogRoutes {
 
   private void services(ApiCall call) {
     ReadOptions options = reading.options(call);
+    Map<String, String> meta = ListOptions.nodeMeta(call.query());
     cached(
         call,
         options,
-        new CatalogReads.Services(ListOptions.nodeMeta(call.query()), call.pretty()),
+        meta.isEmpty()
+            ? new CatalogReads.Services(call.pretty())
+            : new CatalogReads.ServicesOfNodes(meta, call.pretty(), Authorizer.UNRESTRICTED),
         ReadableResults.SERVICES);
   }
 

@@ -82,7 +82,7 @@ class CatalogReadsTest {
         new CatalogReads.Instances(
             "web", false, List.of(), all(CatalogSelectors.INSTANCE), AS_THEY_ARE, false),
         new CatalogReads.Nodes(all(CatalogSelectors.NODE), AS_THEY_ARE, false),
-        new CatalogReads.Services(Map.of(), false),
+        new CatalogReads.Services(false),
         new HealthReads.Checks(
             new HealthReads.CheckSelection.InState(Optional.of(Check.PASSING)),
             all(CatalogSelectors.CHECK),
