@@ -37,7 +37,7 @@ class RegistrationBudgetTest {
   }
 
   private void register(String name) {
-    String json = "{\"Name\":\"" + name + "\",\"Address\":\"" + "a".repeat(400_000) + "\"}";
+    String json = "{\"Name\":\"" + name + "\",\"Address\":\"" + "a".repeat(200_000) + "\"}";
     budget.admit(List.of(SimulatedAgent.serviceOf(json)));
     agent.service(json);
   }
