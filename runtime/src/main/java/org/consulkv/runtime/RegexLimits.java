@@ -22,7 +22,7 @@ public final class RegexLimits {
   /// An alternative costs more than a character, because the matcher recurses for it.
   private static final int CHOICE = 8;
 
-  /// The matcher also recurses for anchors, and for both ends of a group.
+  /// The matcher also recurses for anchors, and for both ends of a capturing group.
   private static final int ANCHOR = 2 * CHOICE;
 
   private static final int GROUP = 3 * CHOICE;
@@ -59,6 +59,8 @@ public final class RegexLimits {
     private int repeats = 1;
 
     private int lastRepeats = 1;
+
+    private boolean captures = true;
 
     void add(long itemCost, int itemRepeats) {
       cost += itemCost;
@@ -165,6 +167,7 @@ public final class RegexLimits {
 
   private void open() {
     at++;
+    boolean captures = !text.startsWith("?:", at);
     if (text.startsWith("?", at)) {
       at++; // flags or a name follow, which count as characters
     }
@@ -173,6 +176,7 @@ public final class RegexLimits {
       throw new Exceeded("expression nests too deeply");
     }
     group = new Group();
+    group.captures = captures;
   }
 
   private void close() {
@@ -180,7 +184,7 @@ public final class RegexLimits {
     if (!outer.isEmpty()) {
       Group closed = group;
       group = outer.pop();
-      group.add(closed.cost + GROUP, closed.repeats);
+      group.add(closed.cost + (closed.captures ? GROUP : CHOICE), closed.repeats);
     }
   }
 
