@@ -232,6 +232,8 @@
       </plugins>
     </pluginManagement>
     <plugins>
+      <!-- Not marked as thread-safe, but this project is built first and alone, and fills the plugin's cache of JDKs. So .mvn/jvm.config
+           disables the warning that every module would print. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-toolchains-plugin</artifactId>

@@ -60,7 +60,8 @@ class FilterLimitsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"(.?)", "(a*)", "a?", "()", "(a|)", "^", "\\b", "\\A", "((a?))", "(?:a?)", "(?:)"})
+  @ValueSource(
+      strings = {"(.?)", "(a*)", "a?", "()", "(a|)", "^", "\\b", "\\A", "((a?))", "(?:a?)", "(?:)"})
   void matchesTheLongestAcceptedExpressionWithoutOverflowingTheStack(String part) {
     int count = RegexLimits.MAX_COST / RegexLimits.check(part) - 1;
     assertThat(parse("Node matches `" + part.repeat(count) + "x`").of(List.of("web"))).isEmpty();
