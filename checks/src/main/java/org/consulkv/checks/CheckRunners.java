@@ -128,7 +128,7 @@ public final class CheckRunners implements AutoCloseable {
         Prober prober = probers.prober(probe, check, outputLimit);
         long delayNanos = randomSource.below(PeriodicCheck.interval(check).toNanos());
         Duration firstDelay = Duration.ofNanos(delayNanos);
-        yield new PeriodicCheck(check, prober, clock, timers, reporter, firstDelay);
+        yield new PeriodicCheck(check, prober, clock, timers, reporter, outputLimit, firstDelay);
       }
     };
   }

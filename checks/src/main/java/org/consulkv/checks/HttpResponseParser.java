@@ -17,8 +17,10 @@ final class HttpResponseParser {
   private static final Pattern STATUS_LINE =
       Pattern.compile("HTTP/\\d\\.\\d +(\\d{3})(?: .*)?", Pattern.DOTALL);
 
-  /// Limit for the length of a line; the rest is ignored.
-  private static final int LINE_LIMIT_BYTES = 64 << 10;
+  /// Limit for the length of a line; the rest is ignored. Thousands of probes can be open at once.
+  private static final int LINE_LIMIT_BYTES = 8 << 10;
+
+  private static final int STATUS_LIMIT_BYTES = 256;
 
   /// The status code, and the text from it to the end of the line, such as `200 OK`.
   record Status(int code, String text) {}
@@ -92,7 +94,8 @@ final class HttpResponseParser {
   private boolean readLine(ByteBuf in) {
     int end = in.forEachByte(ByteProcessor.FIND_LF);
     int length = (end < 0 ? in.writerIndex() : end) - in.readerIndex();
-    int kept = Math.min(length, LINE_LIMIT_BYTES - line.length());
+    int limit = expecting == Expecting.STATUS ? STATUS_LIMIT_BYTES : LINE_LIMIT_BYTES;
+    int kept = Math.min(length, limit - line.length());
     line.append(in.toString(in.readerIndex(), kept, StandardCharsets.ISO_8859_1));
     in.skipBytes(end < 0 ? length : length + 1);
     return end >= 0;

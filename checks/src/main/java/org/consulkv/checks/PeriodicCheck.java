@@ -13,11 +13,15 @@ import org.jspecify.annotations.Nullable;
 /// Threading: guarded by its own lock, which is not held during calls of the prober and the
 /// listener.
 final class PeriodicCheck implements RunningCheck {
+  /// Room for what a prober writes around the output of its target, such as a URL and a status.
+  private static final int DESCRIPTION_BYTES = 1024;
+
   private final CheckDefinition check;
   private final Prober prober;
   private final Clock clock;
   private final Timers timers;
   private final ResultReporter reporter;
+  private final int outputLimit;
   private final Duration timeout;
   private final long intervalNanos;
   private final long firstDelayNanos;
@@ -36,12 +40,14 @@ final class PeriodicCheck implements RunningCheck {
       Clock clock,
       Timers timers,
       ResultReporter reporter,
+      int outputLimit,
       Duration firstDelay) {
     this.check = check;
     this.prober = prober;
     this.clock = clock;
     this.timers = timers;
     this.reporter = reporter;
+    this.outputLimit = Math.clamp((long) outputLimit + DESCRIPTION_BYTES, 0, Integer.MAX_VALUE);
     timeout = check.timeout().isPositive() ? check.timeout() : prober.defaultTimeout();
     intervalNanos = interval(check).toNanos();
     firstDelayNanos = firstDelay.toNanos();
@@ -128,7 +134,7 @@ final class PeriodicCheck implements RunningCheck {
       status = thresholds.on(result.status());
     }
     if (status.isPresent()) {
-      reporter.report(check, status.get(), result.output());
+      reporter.report(check, status.get(), OutputBuffer.head(result.output(), outputLimit));
     }
     synchronized (lock) {
       dueNanos = Math.max(dueNanos + intervalNanos, clock.nanos());

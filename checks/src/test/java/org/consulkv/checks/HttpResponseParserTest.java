@@ -52,6 +52,14 @@ class HttpResponseParserTest {
   }
 
   @Test
+  void keepsLittleOfALongStatusAndLocation() {
+    String filler = "x".repeat(60_000);
+    read("HTTP/1.1 302 " + filler + "\r\nLocation: /" + filler + "\r\n");
+    assertThat(parser.status().orElseThrow().text()).startsWith("302 x").hasSizeLessThan(300);
+    assertThat(parser.location().orElseThrow()).hasSizeLessThan(8192);
+  }
+
+  @Test
   void skipsHeadersOfAnyLength() {
     assertThat(read("HTTP/1.1 302 Found\r\nX: " + "x".repeat(300_000) + "\r\nLocation: /ü\r\n"))
         .isFalse();

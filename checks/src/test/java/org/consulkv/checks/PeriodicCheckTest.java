@@ -59,6 +59,14 @@ class PeriodicCheckTest {
   }
 
   @Test
+  void cutsTheOutputOfAnyProbe() {
+    probers.addResult(CheckResult.critical("x".repeat(60_000)));
+    runners.start(check().build());
+    time.advance(ofSeconds(10));
+    assertThat(reported.all().getFirst().output()).hasSizeBetween(4096, 6000);
+  }
+
+  @Test
   void runsOnceASecondAtMost() {
     runners.start(check().interval(ofMillis(1)).build());
     time.advance(ofSeconds(10));

@@ -44,6 +44,10 @@ final class SimulatedProbers implements ProberFactory {
     return cancelled;
   }
 
+  void addResult(CheckResult result) {
+    results.add(result);
+  }
+
   @Override
   public Prober prober(Probe.Active probe, CheckDefinition check, int outputLimit) {
     return new Prober() {

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.consulkv.checks.CheckDefinition;
 import org.consulkv.checks.CheckSettings.Origin;
+import org.consulkv.checks.Probe;
 import org.consulkv.config.definition.ServiceDefinition;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;
@@ -17,6 +18,10 @@ import org.consulkv.state.catalog.Service;
 final class RegistrationBudget {
   /// Each check of a registration is saved in a file of its own, while other registrations wait.
   private static final int MAX_CHECKS = 256;
+
+  /// The usual memory of a running probe with its connection. Its target decides how long it runs,
+  /// so all probes can be running at once.
+  private static final int PROBE_BYTES = 8 << 10;
 
   private final LocalState state;
   private final long limitBytes;
@@ -83,6 +88,9 @@ final class RegistrationBudget {
     long bytes = HeapSize.of(services);
     for (LocalCheck check : checks) {
       bytes += HeapSize.of(check.with("", "")) + outputBytes;
+      if (check.definition() != null && check.definition().probe() instanceof Probe.Active) {
+        bytes += PROBE_BYTES;
+      }
     }
     return bytes;
   }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
+import org.consulkv.config.definition.ServiceDefinition;
 import org.junit.jupiter.api.Test;
 
 class RegistrationBudgetTest {
@@ -26,6 +27,18 @@ class RegistrationBudgetTest {
       register("b");
     }
     assertThat(agent.state.services()).hasSize(2);
+  }
+
+  @Test
+  void countsTheConnectionsOfProbes() {
+    budget.admit(withChecks("{\"TTL\":\"1h\"}"));
+    var probes = withChecks("{\"HTTP\":\"http://localhost\",\"Interval\":\"1h\"}");
+    assertThatThrownBy(() -> budget.admit(probes)).hasMessageContaining("more than 1 MB");
+  }
+
+  private static List<ServiceDefinition> withChecks(String check) {
+    String checks = (check + ",").repeat(99) + check;
+    return List.of(SimulatedAgent.serviceOf("{\"Name\":\"a\",\"Checks\":[" + checks + "]}"));
   }
 
   @Test
