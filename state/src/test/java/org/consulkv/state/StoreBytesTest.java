@@ -25,6 +25,18 @@ class StoreBytesTest {
     assertThat(driver.store.bytes()).isBetween(one, one + 500);
   }
 
+  /// A deletion cannot be refused.
+  @Test
+  void doNotGrowWhenAKeyIsDeleted() {
+    String key = "k".repeat(10_000);
+    driver.put(key, "");
+    long stored = driver.store.bytes();
+
+    driver.delete(key);
+
+    assertThat(driver.store.bytes()).isLessThanOrEqualTo(stored);
+  }
+
   @SeededTest(runs = 50)
   void areEqualAfterARestoreAndAfterApplyingCommands(Gen gen) throws IOException {
     KvGen commands = new KvGen(gen);

@@ -27,7 +27,7 @@ public final class KvTable {
 
   public static final Table<KvEntry> TABLE =
       Table.of(0, "kvs", KvCodec.ENTRY, KvEntry::modifyIndex, ID, SESSION)
-          .withRowBytes(entry -> entry.key().encoded().length() + entry.value().length());
+          .withRowBytes(KvTable::bytes);
 
   static final Index<Tombstone, Key> TOMBSTONE_ID =
       Index.unique("id", Tombstone::start, Key::encoded);
@@ -37,13 +37,24 @@ public final class KvTable {
 
   public static final Table<Tombstone> TOMBSTONES =
       Table.of(1, "tombstones", KvCodec.TOMBSTONE, Tombstone::index, TOMBSTONE_ID, TOMBSTONE_INDEX)
-          .withRowBytes(tombstone -> 2 * tombstone.start().encoded().length());
+          .withRowBytes(tombstone -> tombstoneBytes(tombstone.start()));
 
   static final Index<Reaped, Bytes> SINGLETON =
       Index.unique("only", reaped -> Bytes.EMPTY, bytes -> bytes);
 
   public static final Table<Reaped> REAPED =
       Table.of(2, "tombstones-reaped", KvCodec.REAPED, Reaped::upToIndex, SINGLETON);
+
+  /// An entry counts at least as much as its tombstone, because its deletion cannot be refused.
+  private static int bytes(KvEntry entry) {
+    return Math.max(
+        entry.key().encoded().length() + entry.value().length(), tombstoneBytes(entry.key()));
+  }
+
+  /// Both indexes contain the key.
+  private static int tombstoneBytes(Key start) {
+    return 2 * start.encoded().length();
+  }
 
   static long reapedUpTo(Optional<Reaped> reaped) {
     return reaped.map(Reaped::upToIndex).orElse(0L);
