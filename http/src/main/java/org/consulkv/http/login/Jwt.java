@@ -94,7 +94,7 @@ record Jwt(JsonNode header, JsonNode claims, Bytes signed, Bytes signature) {
           notBefore.isPresent() || issued.isPresent()
               ? "the JWT is not valid yet"
               : "the JWT is not valid yet: without nbf and iat, it is valid from NotBeforeLeeway"
-                    + " before exp");
+                  + " before exp");
     }
     if (now.minus(skew).isAfter(until)) {
       throw new LoginException("the JWT has expired");
