@@ -12,7 +12,8 @@ public interface AliasSource {
 
   /// Passes on the checks of the target now and after each change, until the watch is closed; an
   /// empty value if the service or node does not exist. Of a service, these are its own checks. The
-  /// alias check itself is omitted. Calls come from any thread, one at a time, and must not block.
+  /// alias check itself is omitted, and all but the worst one may be. Calls come from any thread,
+  /// one at a time, and must not block.
   ///
   /// @param check the alias check, whose token may be needed
   /// @param target with an empty node for this agent

@@ -1,8 +1,10 @@
 package org.consulkv.agent.local;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import org.consulkv.base.text.FoldedName;
+import org.consulkv.base.text.Quoting;
 import org.consulkv.checks.AliasSource.Aliased;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.Server;
@@ -19,8 +21,11 @@ import org.consulkv.state.catalog.CatalogTables.NodeScopedId;
 import org.consulkv.state.catalog.Check;
 
 /// Queries the checks of a node, or of a service on it; the result is empty if it does not exist.
+/// It has only the worst check, which decides the alias, so its size does not grow with the target.
 public record AliasTarget(String node, String serviceId)
     implements BlockingQuery<Optional<List<Aliased>>> {
+  private static final int MAX_TEXT_CHARS = 16_384;
+
   @Override
   public Indexed<Optional<List<Aliased>>> evaluate(Snapshot snapshot, WatchSet watches) {
     var found = CatalogQueries.node(snapshot, watches, node);
@@ -35,6 +40,9 @@ public record AliasTarget(String node, String serviceId)
                 checks.value().stream()
                     .filter(this::belongsToTarget)
                     .map(LocalAliasSource::aliased)
+                    .max(Comparator.comparing(Aliased::status))
+                    .map(AliasTarget::abbreviated)
+                    .stream()
                     .toList())
             : Optional.empty();
     return snapshot.indexed(Math.max(found.index(), checks.index()), answer);
@@ -65,6 +73,14 @@ public record AliasTarget(String node, String serviceId)
             .first(CatalogTables.SERVICE_ID, new NodeScopedId(node, serviceId), WatchSet.NONE)
             .map(service -> CatalogPermissions.mayRead(caller, service))
             .orElse(true);
+  }
+
+  private static Aliased abbreviated(Aliased check) {
+    return new Aliased(
+        check.id(),
+        Quoting.abbreviate(check.name(), MAX_TEXT_CHARS),
+        check.status(),
+        Quoting.abbreviate(check.output(), MAX_TEXT_CHARS));
   }
 
   private boolean hasService(NodeServices node) {

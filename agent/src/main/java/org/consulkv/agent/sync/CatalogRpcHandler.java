@@ -15,6 +15,7 @@ import org.consulkv.agent.router.RpcErrors;
 import org.consulkv.consensus.LogLimits;
 import org.consulkv.runtime.AsyncErrors;
 import org.consulkv.runtime.Bytes;
+import org.consulkv.runtime.HeapShare;
 import org.consulkv.runtime.MemoryBudget;
 import org.consulkv.runtime.Timers;
 import org.consulkv.runtime.Timers.Scheduled;
@@ -36,6 +37,8 @@ import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.codec.CommandCodec;
 import org.consulkv.state.configentry.ConfigEntry;
 import org.consulkv.state.coordinate.CoordinateCommand;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Handles requests of other agents to read and change the catalog, with the permissions of their
 /// tokens. The leader checks changes when it proposes them. Blocking queries are checked again
@@ -43,6 +46,8 @@ import org.consulkv.state.coordinate.CoordinateCommand;
 ///
 /// Threading: thread-safe.
 public final class CatalogRpcHandler {
+  private static final Logger LOG = LoggerFactory.getLogger("agent");
+
   static final String VIEW = "catalog.view";
   static final String CHANGE = "catalog.change";
   static final String ALIAS = "catalog.alias";
@@ -115,7 +120,19 @@ public final class CatalogRpcHandler {
     return server
         .reads()
         .barrier(Consistency.DEFAULT)
-        .thenApplyAsync(_ -> CatalogViewCodec.encode(readable(call)), CallWorkers::execute);
+        .thenApplyAsync(_ -> CatalogViewCodec.encode(bounded(call)), CallWorkers::execute);
+  }
+
+  /// A token for any service can add entries to any node, and the answer is encoded in memory.
+  private CatalogView bounded(NodeChecksMessage call) {
+    CatalogView whole = readable(call);
+    CatalogView part = whole.within(HeapShare.OUTPUT.bytes());
+    if (!part.equals(whole)) {
+      LOG.atWarn()
+          .addKeyValue("node", call.query().node())
+          .log("The services and checks of a node are too large, its agent compares only a part");
+    }
+    return part;
   }
 
   /// As in the HTTP API, a token that may not read the node reads nothing on it. This is not an

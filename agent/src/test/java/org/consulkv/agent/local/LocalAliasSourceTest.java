@@ -14,6 +14,7 @@ import org.consulkv.checks.CheckDefinition;
 import org.consulkv.checks.CheckSettings;
 import org.consulkv.checks.CheckStatus;
 import org.consulkv.checks.Probe;
+import org.consulkv.state.WatchSet;
 import org.consulkv.state.catalog.CatalogCommand.Deregister;
 import org.consulkv.state.catalog.CatalogCommand.Register;
 import org.consulkv.state.catalog.Check;
@@ -111,6 +112,22 @@ class LocalAliasSourceTest {
       agent.changeCatalog(new Deregister("other", "", ""));
       assertThat(next()).isEmpty();
     }
+  }
+
+  @Test
+  void readsOnlyTheStartOfTheWorstCheckFromTheCatalog() {
+    Check large = Check.of("other", "b", "b", "").withResult("critical", "x".repeat(100_000));
+    agent.changeCatalog(
+        new Register(
+            new Node("", "other", "10.0.0.2", "dc1", null, null, 0, 0),
+            false,
+            Optional.empty(),
+            List.of(Check.of("other", "a", "a", "warning"), large)));
+
+    var found = new AliasTarget("other", "").evaluate(agent.store.snapshot(), WatchSet.NONE);
+
+    assertThat(found.value().orElseThrow().stream().map(Aliased::id)).containsExactly("b");
+    assertThat(found.value().orElseThrow().getFirst().output()).hasSizeLessThan(20_000);
   }
 
   @Test
