@@ -32,6 +32,7 @@ public final class CommandProposer {
   private final CommandStamper stamper;
   private final LeaderRetry leaderWait;
   private final LeaderRetry withoutWaiting;
+  private final SlowCommands slow;
   private final boolean automatic;
 
   CommandProposer(
@@ -48,6 +49,7 @@ public final class CommandProposer {
     this.stamper = stamper;
     this.leaderWait = leaderWait.unless(() -> othersLead(log));
     withoutWaiting = leaderWait.unless(() -> true);
+    slow = new SlowCommands();
     automatic = false;
   }
 
@@ -59,6 +61,7 @@ public final class CommandProposer {
     stamper = other.stamper;
     leaderWait = other.leaderWait;
     withoutWaiting = other.withoutWaiting;
+    slow = other.slow;
     automatic = true;
   }
 
@@ -159,10 +162,11 @@ public final class CommandProposer {
   }
 
   private CompletableFuture<Outcome> submit(Command command, Bytes encoded, LeaderRetry wait) {
+    Supplier<CompletableFuture<Outcome>> proposal =
+        () -> slow.inTurn(command, () -> log.propose(encoded));
     return upgrade.isRequiredFor(command)
-        ? requireStateVersion(CommandCodec.version(command))
-            .thenCompose(_ -> wait.call(() -> log.propose(encoded)))
-        : wait.call(() -> log.propose(encoded));
+        ? requireStateVersion(CommandCodec.version(command)).thenCompose(_ -> wait.call(proposal))
+        : wait.call(proposal);
   }
 
   /// Completes when the state has this version. Fails with an [ApiException] if a server does not
