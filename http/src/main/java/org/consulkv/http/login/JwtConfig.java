@@ -140,6 +140,7 @@ record JwtConfig(
 
   private static Map<String, String> mappings(Fields config, String name) {
     Map<String, String> mappings = new LinkedHashMap<>();
+    Set<String> targets = new TreeSet<>();
     config
         .object(name)
         .fields()
@@ -147,7 +148,7 @@ record JwtConfig(
           if (!(to instanceof Text text)) {
             throw invalid(name, "must map texts to texts");
           }
-          if (mappings.containsValue(text.text())) {
+          if (!targets.add(text.text())) {
             throw invalid(name, "maps two claims to " + text.text());
           }
           mappings.put(claim, text.text());
