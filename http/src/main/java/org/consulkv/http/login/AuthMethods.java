@@ -2,6 +2,7 @@ package org.consulkv.http.login;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.consulkv.http.filter.Filter;
 import org.consulkv.http.filter.Selectors;
@@ -60,11 +61,11 @@ public final class AuthMethods {
       variables = Identity.ServiceAccount.VARIABLES::contains;
     } else {
       var _ = filter(rule, Identity.Claims.SELECTORS);
-      JwtConfig config = JwtConfig.of(method.config(), List.of());
+      var mapped = new TreeSet<>(JwtConfig.of(method.config(), List.of()).claims().values());
       variables =
           name ->
               name.startsWith(Identity.Claims.PREFIX)
-                  && config.claims().containsValue(name.substring(Identity.Claims.PREFIX.length()));
+                  && mapped.contains(name.substring(Identity.Claims.PREFIX.length()));
     }
     if (!new BindName(rule.bindName()).isValid(variables)) {
       throw new ApiException(
