@@ -28,31 +28,31 @@
 
   <!-- In the order of their dependencies; docs/architecture.md has the picture. -->
   <modules>
-    <module>base</module>
-    <module>pki</module>
-    <module>runtime</module>
-    <module>testkit</module>
-    <module>state</module>
-    <module>consensus</module>
-    <module>gossip</module>
-    <module>server</module>
-    <module>checks</module>
-    <module>config</module>
-    <module>agent</module>
-    <module>ui</module>
-    <module>http</module>
-    <module>dns</module>
-    <module>cli</module>
+    <module>core/base</module>
+    <module>core/pki</module>
+    <module>core/ports</module>
+    <module>tests/testkit</module>
+    <module>core/state</module>
+    <module>core/consensus</module>
+    <module>core/gossip</module>
+    <module>core/server</module>
+    <module>agent/checks</module>
+    <module>agent/config</module>
+    <module>agent/node</module>
+    <module>api/ui</module>
+    <module>api/http</module>
+    <module>api/dns</module>
+    <module>api/cli</module>
     <module>app</module>
-    <module>embedded</module>
-    <module>client</module>
-    <module>junit</module>
-    <module>bom</module>
-    <module>examples</module>
-    <module>faults</module>
-    <module>clients</module>
-    <module>benchmarks</module>
-    <module>rules</module>
+    <module>sdk/embedded</module>
+    <module>sdk/client</module>
+    <module>sdk/junit</module>
+    <module>sdk/bom</module>
+    <module>tests/frameworks</module>
+    <module>tests/faults</module>
+    <module>tests/interop</module>
+    <module>tests/benchmarks</module>
+    <module>tests/architecture</module>
   </modules>
 
   <properties>

@@ -19,7 +19,7 @@ class BillOfMaterialsTest {
   void listsEveryLibraryOfTheWebInterfaceByItsNpmName() throws Exception {
     List<String> packages =
         WEBJAR
-            .matcher(Files.readString(Path.of("../ui/pom.xml")))
+            .matcher(Files.readString(Path.of("../api/ui/pom.xml")))
             .results()
             .map(jar -> jar.group(1).replaceFirst("(.+)__", "@$1/") + "@" + jar.group(2))
             .toList();

@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// Migrates from and to HashiCorp Consul with the commands of `docs/migration.md`.
 class MigrationTest {
-  private static final Path RECORDED = Path.of("../conformance/snapshots");
+  private static final Path RECORDED = Path.of("../tests/conformance/snapshots");
   private static final String SNAPSHOT = RECORDED.resolve("consul-1.10.12.snap").toString();
   private static final String TOKEN = "11111111-2222-3333-4444-555555555555";
   private static final String ACCESSOR = "aaaaaaaa-2222-3333-4444-555555555555";

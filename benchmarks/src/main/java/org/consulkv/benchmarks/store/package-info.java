@@ -1,5 +1,0 @@
-/// JMH benchmarks of the state, run by `benchmarks/store`.
-@NullMarked
-package org.consulkv.benchmarks.store;
-
-import org.jspecify.annotations.NullMarked;

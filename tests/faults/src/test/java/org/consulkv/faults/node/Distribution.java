@@ -1,0 +1,96 @@
+package org.consulkv.faults.node;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.ClassTransform;
+import java.lang.classfile.instruction.ConstantInstruction;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.jar.JarFile;
+import java.util.stream.Stream;
+
+/// An unpacked distribution.
+///
+/// @param environment variables for its program
+public record Distribution(Path folder, Map<String, String> environment) {
+  private static final String STATE_VERSION = "org/consulkv/state/StateVersion.class";
+
+  public Distribution {
+    environment = Map.copyOf(environment);
+  }
+
+  /// The distribution under test, built by `mvn package`. The system property `consul.dist` names
+  /// its directory.
+  public static Distribution current() {
+    Path folder = Path.of(System.getProperty("consul.dist", "../../app/target/dist"));
+    return new Distribution(folder.toAbsolutePath().normalize(), Map.of());
+  }
+
+  /// A release that supports only version 1 of the state: the one in the directory named by the
+  /// system property `faults.old_release`, or else the current one with a changed
+  /// `StateVersion.latest()`.
+  ///
+  /// @param scratch an existing directory for the changed class
+  public static Distribution old(Path scratch) {
+    String given = System.getProperty("faults.old_release", "");
+    if (!given.isEmpty()) {
+      return new Distribution(Path.of(given).toAbsolutePath(), Map.of());
+    }
+    Distribution current = current();
+    Path lib = current.folder().resolve("lib");
+    try {
+      Path changed = scratch.resolve("old-release").resolve(STATE_VERSION);
+      Files.createDirectories(changed.getParent());
+      Files.write(changed, supportingOnlyVersion1(read(lib, STATE_VERSION)));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    String classpath = scratch.resolve("old-release") + ":" + lib.resolve("consul.jar");
+    return new Distribution(
+        current.folder(),
+        // The start-up cache contains the unchanged class.
+        Map.of("CONSUL_LIB", classpath, "CONSUL_AOT", "-XX:AOTMode=off"));
+  }
+
+  /// The program `consul`.
+  Path program() {
+    Path program = folder.resolve("bin/consul");
+    if (!Files.isExecutable(program)) {
+      throw new AssertionError("no distribution in " + folder + ": run `mvn package` first");
+    }
+    return program;
+  }
+
+  private static byte[] read(Path lib, String name) throws IOException {
+    Path jar;
+    try (Stream<Path> files = Files.list(lib)) {
+      jar =
+          files
+              .filter(file -> file.getFileName().toString().startsWith("consul-kv-state-"))
+              .findFirst()
+              .orElseThrow();
+    }
+    try (JarFile open = new JarFile(jar.toFile());
+        InputStream in = open.getInputStream(open.getEntry(name))) {
+      return in.readAllBytes();
+    }
+  }
+
+  private static byte[] supportingOnlyVersion1(byte[] stateVersion) {
+    ClassFile format = ClassFile.of();
+    return format.transformClass(
+        format.parse(stateVersion),
+        ClassTransform.transformingMethodBodies(
+            method -> method.methodName().equalsString("latest"),
+            (code, element) -> {
+              if (element instanceof ConstantInstruction) {
+                code.loadConstant(1);
+              } else {
+                code.with(element);
+              }
+            }));
+  }
+}
