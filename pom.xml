@@ -26,7 +26,7 @@
     </developer>
   </developers>
 
-  <!-- In the order of their dependencies; docs/architecture.md has the picture. -->
+  <!-- In the order of their dependencies; docs/internals/architecture.md has the picture. -->
   <modules>
     <module>core/base</module>
     <module>core/pki</module>
@@ -376,7 +376,7 @@
         </plugins>
       </build>
     </profile>
-    <!-- What Maven Central requires; docs/jvm.md has the commands. -->
+    <!-- What Maven Central requires; docs/guides/jvm.md has the commands. -->
     <profile>
       <id>release</id>
       <properties>

@@ -7,7 +7,7 @@
   <artifactId>consul-kv-examples</artifactId>
   <version>0.1.0-SNAPSHOT</version>
   <name>consul-kv-examples</name>
-  <description>Runs the examples of docs/jvm.md</description>
+  <description>Runs the examples of docs/guides/jvm.md</description>
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
@@ -112,7 +112,7 @@
               <executable>sh</executable>
               <arguments>
                 <argument>extract</argument>
-                <argument>../../docs/jvm.md</argument>
+                <argument>../../docs/guides/jvm.md</argument>
                 <argument>${project.build.testSourceDirectory}</argument>
               </arguments>
             </configuration>

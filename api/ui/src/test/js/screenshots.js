@@ -1,4 +1,4 @@
-// Takes the pictures in docs/ui from a cluster of three servers. With a directory as its argument, it writes pictures
+// Takes the pictures in docs/images from a cluster of three servers. With a directory as its argument, it writes pictures
 // of all pages there instead, also at the width of a phone.
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -58,7 +58,7 @@ for (const [name, route, text] of pages.filter(([name]) => reviewDirectory || MA
     await page.emulateMedia({ colorScheme });
     await page.setViewportSize({ width, height: 800 });
     await page.evaluate(() => new Promise(requestAnimationFrame));
-    await page.screenshot({ path: `${reviewDirectory ?? `${REPOSITORY}docs/ui`}/${name}-${variant}.png` });
+    await page.screenshot({ path: `${reviewDirectory ?? `${REPOSITORY}docs/images`}/${name}-${variant}.png` });
   }
 }
 await browser.close();

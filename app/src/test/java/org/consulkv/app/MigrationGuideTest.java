@@ -17,9 +17,9 @@ import org.consulkv.cli.Cli;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Runs every line of the shell examples in `docs/migration.md`, in the order of the page.
+/// Runs every line of the shell examples in `docs/guides/migration.md`, in the order of the page.
 class MigrationGuideTest {
-  private static final Path GUIDE = Path.of("../docs/migration.md");
+  private static final Path GUIDE = Path.of("../docs/guides/migration.md");
   private static final String TOKEN = "management";
 
   @TempDir private Path folder = Path.of("");

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Migrates from and to HashiCorp Consul with the commands of `docs/migration.md`.
+/// Migrates from and to HashiCorp Consul with the commands of `docs/guides/migration.md`.
 class MigrationTest {
   private static final Path RECORDED = Path.of("../tests/conformance/snapshots");
   private static final String SNAPSHOT = RECORDED.resolve("consul-1.10.12.snap").toString();
@@ -112,7 +112,7 @@ class MigrationTest {
       String ending, int from, int port, String token, InputStream in, OutputStream out)
       throws IOException {
     String line =
-        Files.readAllLines(Path.of("../docs/migration.md")).stream()
+        Files.readAllLines(Path.of("../docs/guides/migration.md")).stream()
             .filter(text -> text.startsWith("consul ") && text.endsWith(ending))
             .findFirst()
             .orElseThrow();

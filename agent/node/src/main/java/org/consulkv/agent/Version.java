@@ -4,7 +4,7 @@ package org.consulkv.agent;
 /// behaviour this program has, 1.10. The patch number is outside of Consul's range and counts this
 /// project's releases.
 ///
-/// @see "docs/adr/0052-the-version-is-1-10-100.md"
+/// @see "docs/internals/adr/0052-the-version-is-1-10-100.md"
 public final class Version {
   public static final String NUMBER = "1.10.100";
 

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the changes below a prefix (docs/streams.md). After a failure it continues behind the last
+/// Reads the changes below a prefix (docs/guides/streams.md). After a failure it continues behind the last
 /// complete group.
 ///
 /// Threading: one reader at a time; any thread may disconnect.

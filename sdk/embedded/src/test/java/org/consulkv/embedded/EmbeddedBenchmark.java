@@ -13,7 +13,7 @@ import java.util.Locale;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
-/// Prints the times of docs/jvm.md. Run it alone, so that the first start is a cold one.
+/// Prints the times of docs/guides/jvm.md. Run it alone, so that the first start is a cold one.
 @EnabledIfSystemProperty(named = "measure", matches = "true")
 class EmbeddedBenchmark {
   /// Prints the time of the first start, in a JVM that has loaded nothing else.

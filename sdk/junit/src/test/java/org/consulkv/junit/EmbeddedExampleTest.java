@@ -19,7 +19,7 @@ class EmbeddedExampleTest {
   void theDependencyOfTheDocumentationIsThisModule() throws Exception {
     Matcher dependency =
         Pattern.compile("<dependency>\\s*(\\S+)\\s*(\\S+)\\s*(\\S+)")
-            .matcher(Files.readString(Path.of("../../docs/jvm.md")));
+            .matcher(Files.readString(Path.of("../../docs/guides/jvm.md")));
     assertThat(dependency.find()).isTrue();
     String pom = Files.readString(Path.of("pom.xml"));
     assertThat(pom.substring(0, pom.indexOf("<name>")))
@@ -30,7 +30,7 @@ class EmbeddedExampleTest {
   void theExampleOfTheDocumentationRuns(@TempDir Path directory) throws Exception {
     Matcher example =
         Pattern.compile("```java\n([^`]*public class Demo[^`]*)```")
-            .matcher(Files.readString(Path.of("../../docs/jvm.md")));
+            .matcher(Files.readString(Path.of("../../docs/guides/jvm.md")));
     assertThat(example.find()).isTrue();
     Path source = Files.writeString(directory.resolve("Demo.java"), example.group(1));
     assertThat(

@@ -15,7 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/// Checks that `docs/COMPAT.md` agrees with the configuration keys and the recorded scenarios.
+/// Checks that `docs/internals/compatibility-ledger.md` agrees with the configuration keys and the recorded scenarios.
 class CompatibilityTableTest {
   private static final String KEYS = "config/src/main/resources/org/consulkv/config/keys.txt";
   private static final Pattern ROW = Pattern.compile("\\| (.*) \\| ([a-z ]+) \\| (.*) \\|");
@@ -37,7 +37,7 @@ class CompatibilityTableTest {
   void listsEveryConfigurationKeyWithItsState() throws IOException {
     Map<String, String> stated = new HashMap<>();
     String section = "";
-    for (String line : lines("docs/COMPAT.md")) {
+    for (String line : lines("docs/internals/compatibility-ledger.md")) {
       if (line.startsWith("## ")) {
         section = sectionOf(line);
       }
@@ -55,7 +55,7 @@ class CompatibilityTableTest {
   void namesOnlyScenariosThatTheBuildRequires() throws IOException {
     Set<String> required = new TreeSet<>(lines(".ci/conformance.txt"));
     List<String> notRequired = new ArrayList<>();
-    for (String line : lines("docs/COMPAT.md")) {
+    for (String line : lines("docs/internals/compatibility-ledger.md")) {
       Matcher row = ROW.matcher(line);
       if (row.matches() && row.group(2).equals("done")) {
         Matcher scenario = SCENARIO.matcher(row.group(3));

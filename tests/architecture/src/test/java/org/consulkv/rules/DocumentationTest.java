@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class DocumentationTest {
-  private static final Path RECORDS = Repository.ROOT.resolve("docs/adr");
+  private static final Path RECORDS = Repository.ROOT.resolve("docs/internals/adr");
   private static final Pattern LINK =
       Pattern.compile("\\]\\((?!https?:)([^)#\\s]*)(?:#([^)\\s]+))?\\)");
   private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)$");
@@ -46,7 +46,7 @@ class DocumentationTest {
             Repository.filesUnder(RECORDS, ".md")
                 .map(record -> record.getFileName().toString())
                 .filter(name -> !name.equals("README.md") && !index.contains("](" + name + ")")))
-        .as("records to add to their topic in docs/adr/README.md")
+        .as("records to add to their topic in docs/internals/adr/README.md")
         .isEmpty();
   }
 
@@ -56,11 +56,11 @@ class DocumentationTest {
 
     assertThat(
             CLASS
-                .matcher(Files.readString(Repository.ROOT.resolve("docs/architecture.md"), UTF_8))
+                .matcher(Files.readString(Repository.ROOT.resolve("docs/internals/architecture.md"), UTF_8))
                 .results()
                 .map(name -> name.group(1))
                 .filter(name -> !sources.contains("/" + name.replace('.', '/') + ".java")))
-        .as("classes that docs/architecture.md names and that do not exist")
+        .as("classes that docs/internals/architecture.md names and that do not exist")
         .isEmpty();
   }
 

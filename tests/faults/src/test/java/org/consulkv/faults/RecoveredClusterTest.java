@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// Two of three servers are lost and the third one is recovered as described in
-/// `docs/operations.md`. Then the lost servers start again with their old data.
+/// `docs/guides/operations.md`. Then the lost servers start again with their old data.
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class RecoveredClusterTest {
   private static final Duration LIMIT = Duration.ofSeconds(30);

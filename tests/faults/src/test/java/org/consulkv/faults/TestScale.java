@@ -9,7 +9,7 @@ import org.consulkv.faults.cluster.Fault;
 
 /// Number and duration of the faults in this run. The default is the short form, which every build
 /// runs; `-Dfaults=long` selects the long form. Other system properties, described in
-/// `docs/faults.md`, change single values.
+/// `docs/internals/faults.md`, change single values.
 ///
 /// @param failovers how often a leader is lost to measure the time until writes succeed
 /// @param losses the ways in which the leader is lost

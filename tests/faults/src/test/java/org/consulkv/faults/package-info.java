@@ -1,4 +1,4 @@
-/// Tests of real processes under faults; see `docs/faults.md`.
+/// Tests of real processes under faults; see `docs/internals/faults.md`.
 @NullMarked
 package org.consulkv.faults;
 

@@ -28,7 +28,7 @@ public final class LostStateCheck {
                 + " migrate, keep the old cluster running and start this server with an empty data"
                 + " directory. Then run \"consul snapshot save\" on the old cluster and"
                 + " \"consul snapshot restore\" on the new one, or copy continuously with"
-                + " \"consul migrate follow -from=ADDRESS\". See docs/migration.md.");
+                + " \"consul migrate follow -from=ADDRESS\". See docs/guides/migration.md.");
       }
     }
     if (Files.exists(ServerMetadataFile.file(directory)) && !LogRecovery.exists(directory.raft())) {

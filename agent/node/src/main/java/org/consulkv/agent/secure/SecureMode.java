@@ -121,7 +121,7 @@ public final class SecureMode {
       throw new ConfigException(
           "-secure needs a new data directory, but \""
               + data.path()
-              + "\" was used without it; docs/security.md describes how to secure an existing"
+              + "\" was used without it; docs/guides/security.md describes how to secure an existing"
               + " cluster");
     }
     if (joinFile.isPresent()) {

@@ -1,4 +1,4 @@
-/// The OpenAPI description of the HTTP API (docs/openapi.md).
+/// The OpenAPI description of the HTTP API (docs/reference/openapi.md).
 @NullMarked
 package org.consulkv.http.openapi;
 

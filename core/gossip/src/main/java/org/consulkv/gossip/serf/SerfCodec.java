@@ -22,7 +22,7 @@ import org.consulkv.runtime.msgpack.MsgReader;
 import org.consulkv.runtime.msgpack.MsgWriter;
 
 /// Encodes a [SerfMessage] as its type, which is one byte, and a map. The numbers of the types were
-/// observed in the traffic of Serf agents, see `docs/gossip.md`.
+/// observed in the traffic of Serf agents, see `docs/internals/gossip.md`.
 final class SerfCodec {
   private static final int LEAVE = 0;
   private static final int JOIN = 1;

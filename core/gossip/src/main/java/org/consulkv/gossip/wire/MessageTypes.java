@@ -1,7 +1,7 @@
 package org.consulkv.gossip.wire;
 
 /// The type of a message is its first byte. The numbers were observed in the traffic of Serf
-/// agents, see `docs/gossip.md`.
+/// agents, see `docs/internals/gossip.md`.
 final class MessageTypes {
   static final int PING = 0;
   static final int INDIRECT_PING = 1;

@@ -18,7 +18,7 @@ import org.consulkv.runtime.Bytes;
 import org.consulkv.runtime.msgpack.MalformedException;
 import org.junit.jupiter.api.Test;
 
-/// The packets were recorded between two agents of Serf 0.8.2, see `docs/gossip.md`.
+/// The packets were recorded between two agents of Serf 0.8.2, see `docs/internals/gossip.md`.
 class PacketCodecTest {
   private static final String COMPOUND =
       "0c4917691a0703004f003e00150486a441646472a47f000001ab496e6361726e6174696f6e01a44d657461b2ff82a4"
