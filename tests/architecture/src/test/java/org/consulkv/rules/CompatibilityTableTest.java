@@ -53,7 +53,7 @@ class CompatibilityTableTest {
 
   @Test
   void namesOnlyScenariosThatTheBuildRequires() throws IOException {
-    Set<String> required = new TreeSet<>(lines(".ci/conformance.txt"));
+    Set<String> required = new TreeSet<>(lines("tests/conformance/passing/server.txt"));
     List<String> notRequired = new ArrayList<>();
     for (String line : lines("docs/internals/compatibility-ledger.md")) {
       Matcher row = ROW.matcher(line);
@@ -67,7 +67,7 @@ class CompatibilityTableTest {
       }
     }
 
-    assertThat(notRequired).as("done by a scenario that is not in .ci/conformance.txt").isEmpty();
+    assertThat(notRequired).as("done by a scenario that is not in tests/conformance/passing/server.txt").isEmpty();
   }
 
   /// The section of `keys.txt` for a heading of the table, followed by a slash; empty for other
