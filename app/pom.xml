@@ -18,7 +18,7 @@
   <dependencies>
     <dependency>
       <groupId>${project.groupId}</groupId>
-      <artifactId>consul-kv-agent</artifactId>
+      <artifactId>consul-kv-node</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>

@@ -19,7 +19,7 @@
     </dependency>
     <dependency>
       <groupId>${project.groupId}</groupId>
-      <artifactId>consul-kv-runtime</artifactId>
+      <artifactId>consul-kv-ports</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>

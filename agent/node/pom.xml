@@ -7,8 +7,8 @@
     <version>0.1.0-SNAPSHOT</version>
     <relativePath>../..</relativePath>
   </parent>
-  <artifactId>consul-kv-agent</artifactId>
-  <name>consul-kv-agent</name>
+  <artifactId>consul-kv-node</artifactId>
+  <name>consul-kv-node</name>
   <description>One node: wiring of its parts, local services, cluster membership, logging, lifecycle</description>
 
   <dependencies>
@@ -24,7 +24,7 @@
     </dependency>
     <dependency>
       <groupId>${project.groupId}</groupId>
-      <artifactId>consul-kv-runtime</artifactId>
+      <artifactId>consul-kv-ports</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>

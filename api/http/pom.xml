@@ -14,7 +14,7 @@
   <dependencies>
     <dependency>
       <groupId>${project.groupId}</groupId>
-      <artifactId>consul-kv-runtime</artifactId>
+      <artifactId>consul-kv-ports</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>
@@ -29,7 +29,7 @@
     </dependency>
     <dependency>
       <groupId>${project.groupId}</groupId>
-      <artifactId>consul-kv-agent</artifactId>
+      <artifactId>consul-kv-node</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>

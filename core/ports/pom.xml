@@ -7,8 +7,8 @@
     <version>0.1.0-SNAPSHOT</version>
     <relativePath>../..</relativePath>
   </parent>
-  <artifactId>consul-kv-runtime</artifactId>
-  <name>consul-kv-runtime</name>
+  <artifactId>consul-kv-ports</artifactId>
+  <name>consul-kv-ports</name>
   <description>Ports to the outside world: clock, timers, randomness, the replicated log; bytes, limits, invariants</description>
 
   <dependencies>

@@ -7,7 +7,7 @@
     <version>0.1.0-SNAPSHOT</version>
     <relativePath>../..</relativePath>
   </parent>
-  <artifactId>consul-kv-rules</artifactId>
+  <artifactId>consul-kv-architecture</artifactId>
   <description>Rules for the sources and classes of all modules; built last</description>
 
   <properties>

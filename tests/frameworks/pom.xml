@@ -4,9 +4,9 @@
 
   <!-- No parent, like a user's project: Spring Boot chooses the versions of all libraries. -->
   <groupId>org.consulkv</groupId>
-  <artifactId>consul-kv-examples</artifactId>
+  <artifactId>consul-kv-frameworks</artifactId>
   <version>0.1.0-SNAPSHOT</version>
-  <name>consul-kv-examples</name>
+  <name>consul-kv-frameworks</name>
   <description>Runs the examples of docs/guides/jvm.md</description>
 
   <properties>

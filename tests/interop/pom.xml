@@ -7,7 +7,7 @@
     <version>0.1.0-SNAPSHOT</version>
     <relativePath>../..</relativePath>
   </parent>
-  <artifactId>consul-kv-clients</artifactId>
+  <artifactId>consul-kv-interop</artifactId>
   <description>Tests of third-party Consul clients against the distribution</description>
 
   <properties>

@@ -14,7 +14,7 @@
   <dependencies>
     <dependency>
       <groupId>${project.groupId}</groupId>
-      <artifactId>consul-kv-runtime</artifactId>
+      <artifactId>consul-kv-ports</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>

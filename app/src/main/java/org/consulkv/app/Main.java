@@ -4,8 +4,8 @@ import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.util.List;
 import java.util.Set;
-import org.consulkv.agent.Version;
-import org.consulkv.agent.lifecycle.Signals;
+import org.consulkv.node.Version;
+import org.consulkv.node.lifecycle.Signals;
 import org.consulkv.cli.Cli;
 import org.consulkv.cli.command.ProgramVersion;
 

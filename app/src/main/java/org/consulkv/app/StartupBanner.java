@@ -1,8 +1,8 @@
 package org.consulkv.app;
 
 import java.util.Locale;
-import org.consulkv.agent.Version;
-import org.consulkv.agent.cluster.ClusterMembership;
+import org.consulkv.node.Version;
+import org.consulkv.node.cluster.ClusterMembership;
 import org.consulkv.config.AddressConfig;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.config.PortConfig;

@@ -76,7 +76,7 @@ class KvDocumentationTest {
 
   /// Tests run in the directory of the module or in that of the project.
   private static Path findPage() {
-    Path page = Path.of("docs", "kv.md");
+    Path page = Path.of("docs", "guides", "kv.md");
     return Files.exists(page) ? page : Path.of("..").resolve(page);
   }
 }

@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.consulkv.agent.Member;
+import org.consulkv.node.Member;
 import org.consulkv.gossip.serf.TagCodec;
 import org.consulkv.gossip.swim.Address;
 import org.consulkv.gossip.swim.Node;

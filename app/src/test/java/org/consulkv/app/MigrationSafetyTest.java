@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.zip.GZIPOutputStream;
 import org.consulkv.base.tar.Tar;
 import org.consulkv.cli.client.Response;
-import org.consulkv.runtime.msgpack.MsgWriter;
+import org.consulkv.ports.msgpack.MsgWriter;
 import org.consulkv.testkit.machine.Await;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -3,7 +3,7 @@ package org.consulkv.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import org.consulkv.runtime.Bytes;
+import org.consulkv.ports.Bytes;
 import org.consulkv.state.codec.ProtobufFields;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

@@ -20,7 +20,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
-import org.consulkv.agent.tls.AgentTls;
+import org.consulkv.node.tls.AgentTls;
 import org.consulkv.base.pem.PemStores;
 import org.consulkv.cli.json.JsonObject;
 import org.consulkv.cli.json.JsonWriter;

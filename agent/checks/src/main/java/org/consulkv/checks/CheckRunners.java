@@ -6,9 +6,9 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.function.Supplier;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.checks.Prober.ProberFactory;
-import org.consulkv.runtime.Clock;
-import org.consulkv.runtime.RandomSource;
-import org.consulkv.runtime.Timers;
+import org.consulkv.ports.Clock;
+import org.consulkv.ports.RandomSource;
+import org.consulkv.ports.Timers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -3,8 +3,8 @@ package org.consulkv.checks;
 import java.time.Duration;
 import java.util.Optional;
 import org.consulkv.checks.CheckRunners.RunningCheck;
-import org.consulkv.runtime.Clock;
-import org.consulkv.runtime.Timers;
+import org.consulkv.ports.Clock;
+import org.consulkv.ports.Timers;
 import org.jspecify.annotations.Nullable;
 
 /// Runs a prober at an interval, one run at a time. After a run that takes longer than the

@@ -3,7 +3,7 @@ package org.consulkv.checks;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import org.consulkv.checks.CheckRunners.RunningCheck;
-import org.consulkv.runtime.Timers;
+import org.consulkv.ports.Timers;
 import org.jspecify.annotations.Nullable;
 
 /// Becomes critical if its status is not updated within the TTL.

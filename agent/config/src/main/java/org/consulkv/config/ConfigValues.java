@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.consulkv.config.Settings.Setting;
-import org.consulkv.runtime.Invariant;
+import org.consulkv.ports.Invariant;
 import org.jspecify.annotations.Nullable;
 
 /// Typed access to the merged settings by path, with defaults.

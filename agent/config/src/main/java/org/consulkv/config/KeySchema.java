@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.config.KeySpec.Kind;
 import org.consulkv.config.KeySpec.State;
-import org.consulkv.runtime.Invariant;
+import org.consulkv.ports.Invariant;
 import org.jspecify.annotations.Nullable;
 
 /// All configuration keys with their types, read from `keys.txt`.

@@ -1,7 +1,7 @@
 package org.consulkv.dns;
 
 import java.time.Duration;
-import org.consulkv.runtime.HeapShare;
+import org.consulkv.ports.HeapShare;
 
 /// Limits of the DNS interface that cannot be configured.
 public final class DnsLimits {

@@ -2,9 +2,9 @@ package org.consulkv.dns;
 
 import java.time.Duration;
 import java.util.function.Supplier;
-import org.consulkv.agent.metrics.Metrics;
-import org.consulkv.agent.metrics.Metrics.Counter;
-import org.consulkv.agent.metrics.Metrics.Sample;
+import org.consulkv.node.metrics.Metrics;
+import org.consulkv.node.metrics.Metrics.Counter;
+import org.consulkv.node.metrics.Metrics.Sample;
 import org.consulkv.config.DnsConfig;
 import org.consulkv.dns.listener.QuestionRecorder;
 

@@ -8,7 +8,7 @@ import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpRequest;
 import java.net.SocketAddress;
 import java.util.Optional;
-import org.consulkv.agent.limit.RequestLimiter;
+import org.consulkv.node.limit.RequestLimiter;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.http.access.AccessControl;
 import org.consulkv.http.audit.AuditLog;

@@ -1,7 +1,7 @@
 package org.consulkv.http;
 
 import java.util.concurrent.CompletionException;
-import org.consulkv.runtime.LogException;
+import org.consulkv.ports.LogException;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;
 import org.slf4j.Logger;

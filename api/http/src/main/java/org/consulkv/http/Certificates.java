@@ -12,9 +12,9 @@ import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.X509ExtendedTrustManager;
-import org.consulkv.agent.AgentException;
-import org.consulkv.agent.tls.AgentTrustManager;
-import org.consulkv.agent.tls.TlsFiles;
+import org.consulkv.node.AgentException;
+import org.consulkv.node.tls.AgentTrustManager;
+import org.consulkv.node.tls.TlsFiles;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.config.TlsConfig;
 

@@ -10,10 +10,10 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import javax.net.ssl.KeyManager;
-import org.consulkv.agent.Agent;
-import org.consulkv.agent.acl.RemoteTokens;
-import org.consulkv.agent.acl.ServerTokens;
-import org.consulkv.agent.acl.TokenSource;
+import org.consulkv.node.Agent;
+import org.consulkv.node.acl.RemoteTokens;
+import org.consulkv.node.acl.ServerTokens;
+import org.consulkv.node.acl.TokenSource;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.config.ListenAddress;
 import org.consulkv.http.access.AccessControl;
@@ -70,9 +70,9 @@ import org.consulkv.http.ui.BrowsingRoutes;
 import org.consulkv.http.ui.RuleRoutes;
 import org.consulkv.http.ui.TopologyRoutes;
 import org.consulkv.http.ui.UiRoutes;
-import org.consulkv.runtime.MemoryBudget;
-import org.consulkv.runtime.SystemClock;
-import org.consulkv.runtime.SystemRandomSource;
+import org.consulkv.ports.MemoryBudget;
+import org.consulkv.ports.SystemClock;
+import org.consulkv.ports.SystemRandomSource;
 import org.consulkv.server.Server;
 import org.consulkv.server.intention.IntentionWrites;
 import org.slf4j.Logger;
@@ -153,7 +153,7 @@ public final class HttpServer implements AutoCloseable {
   /// Reads the certificates of HTTPS again.
   ///
   /// @return applies the certificates and the limit of connections per client to new connections
-  /// @throws org.consulkv.agent.AgentException if the certificates cannot be used
+  /// @throws org.consulkv.node.AgentException if the certificates cannot be used
   public Runnable prepare(AgentConfig config) {
     Optional<SslContext> certificates =
         config.addresses().https().isEmpty()

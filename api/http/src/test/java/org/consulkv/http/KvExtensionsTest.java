@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 import org.consulkv.http.json.JsonDecodeException;
 import org.consulkv.http.json.JsonReader;
 import org.consulkv.http.listener.RawClient.Answer;
-import org.consulkv.runtime.Bytes;
+import org.consulkv.ports.Bytes;
 import org.consulkv.state.history.HistoryCommand;
 import org.consulkv.state.history.HistoryRetention;
 import org.consulkv.state.kv.Key;

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import org.consulkv.agent.acl.RemoteTokens;
+import org.consulkv.node.acl.RemoteTokens;
 import org.consulkv.config.AclConfig;
 import org.consulkv.config.AclTokensConfig;
-import org.consulkv.runtime.Bytes;
+import org.consulkv.ports.Bytes;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;
 import org.consulkv.server.acl.Access;

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.consulkv.agent.local.LocalState;
+import org.consulkv.node.local.LocalState;
 import org.consulkv.http.access.Permission;
 import org.consulkv.http.access.Permission.Kind;
 import org.consulkv.http.listener.RawClient;

@@ -15,22 +15,22 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.consulkv.agent.cache.CacheCounters;
-import org.consulkv.agent.cluster.ServerDirectory;
-import org.consulkv.agent.cluster.ServerInfo;
-import org.consulkv.agent.router.Router;
-import org.consulkv.agent.router.Router.Leadership;
-import org.consulkv.agent.router.Router.RouterConfig;
-import org.consulkv.agent.router.RpcRateLimiter;
-import org.consulkv.runtime.Bytes;
-import org.consulkv.runtime.SystemClock;
-import org.consulkv.runtime.SystemRandomSource;
-import org.consulkv.runtime.Timers;
-import org.consulkv.runtime.rpc.RpcClient;
-import org.consulkv.runtime.rpc.RpcException;
-import org.consulkv.runtime.rpc.RpcException.Reason;
-import org.consulkv.runtime.rpc.RpcMethods;
-import org.consulkv.runtime.rpc.RpcMethods.RpcStreamHandler;
+import org.consulkv.node.cache.CacheCounters;
+import org.consulkv.node.cluster.ServerDirectory;
+import org.consulkv.node.cluster.ServerInfo;
+import org.consulkv.node.router.Router;
+import org.consulkv.node.router.Router.Leadership;
+import org.consulkv.node.router.Router.RouterConfig;
+import org.consulkv.node.router.RpcRateLimiter;
+import org.consulkv.ports.Bytes;
+import org.consulkv.ports.SystemClock;
+import org.consulkv.ports.SystemRandomSource;
+import org.consulkv.ports.Timers;
+import org.consulkv.ports.rpc.RpcClient;
+import org.consulkv.ports.rpc.RpcException;
+import org.consulkv.ports.rpc.RpcException.Reason;
+import org.consulkv.ports.rpc.RpcMethods;
+import org.consulkv.ports.rpc.RpcMethods.RpcStreamHandler;
 
 /// Connects agents in memory, without sockets.
 final class TestNetwork implements ServerDirectory, RpcClient {

@@ -4,9 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.consulkv.runtime.Bytes;
-import org.consulkv.runtime.Invariant;
-import org.consulkv.runtime.LogException;
+import org.consulkv.ports.Bytes;
+import org.consulkv.ports.Invariant;
+import org.consulkv.ports.LogException;
 
 /// The commands that share one log entry.
 ///

@@ -5,8 +5,8 @@ import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
-import org.consulkv.runtime.LogException;
-import org.consulkv.runtime.LogException.Reason;
+import org.consulkv.ports.LogException;
+import org.consulkv.ports.LogException.Reason;
 
 /// Refuses commands shortly before the disk is full, and so reserves space for the other writes of
 /// Ratis: a failed write would close the log.

@@ -8,15 +8,15 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
-import org.consulkv.runtime.Bytes;
-import org.consulkv.runtime.LogException;
-import org.consulkv.runtime.LogException.Reason;
-import org.consulkv.runtime.LogMembership;
-import org.consulkv.runtime.LogStatus;
-import org.consulkv.runtime.LogStatus.Peer;
-import org.consulkv.runtime.LogStatus.Role;
-import org.consulkv.runtime.ReplicatedLog;
-import org.consulkv.runtime.StateMachine;
+import org.consulkv.ports.Bytes;
+import org.consulkv.ports.LogException;
+import org.consulkv.ports.LogException.Reason;
+import org.consulkv.ports.LogMembership;
+import org.consulkv.ports.LogStatus;
+import org.consulkv.ports.LogStatus.Peer;
+import org.consulkv.ports.LogStatus.Role;
+import org.consulkv.ports.ReplicatedLog;
+import org.consulkv.ports.StateMachine;
 
 /// The log of a single server that writes nothing to disk, for `-dev` and tests. It leads from the
 /// start. Entries are dropped as soon as they are applied, so there is nothing to compact.

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import org.consulkv.runtime.ReplicatedLog.LeadershipListener;
+import org.consulkv.ports.ReplicatedLog.LeadershipListener;
 
 /// Notifies listeners of changes of leadership, in order and one at a time.
 ///

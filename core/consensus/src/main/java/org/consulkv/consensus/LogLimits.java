@@ -1,6 +1,6 @@
 package org.consulkv.consensus;
 
-import org.consulkv.runtime.HeapShare;
+import org.consulkv.ports.HeapShare;
 
 /// Limits of the command queue and of log entries.
 ///

@@ -14,7 +14,7 @@ import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.protocol.TermIndex;
-import org.consulkv.runtime.LogStatus.Peer;
+import org.consulkv.ports.LogStatus.Peer;
 
 /// Replaces the members in the log of a stopped server after most voters were lost for good. All
 /// entries of the log count as committed from then on. Servers that are to form one cluster must be

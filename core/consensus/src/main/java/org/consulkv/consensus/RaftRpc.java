@@ -11,12 +11,12 @@ import org.consulkv.base.text.AddressFormat;
 import org.consulkv.consensus.rpc.RpcConnections;
 import org.consulkv.consensus.rpc.RpcLimits;
 import org.consulkv.consensus.rpc.RpcServer;
-import org.consulkv.runtime.AddressBook;
-import org.consulkv.runtime.Bytes;
-import org.consulkv.runtime.LogStatus.Peer;
-import org.consulkv.runtime.rpc.RpcException;
-import org.consulkv.runtime.rpc.RpcException.Reason;
-import org.consulkv.runtime.rpc.RpcMethods;
+import org.consulkv.ports.AddressBook;
+import org.consulkv.ports.Bytes;
+import org.consulkv.ports.LogStatus.Peer;
+import org.consulkv.ports.rpc.RpcException;
+import org.consulkv.ports.rpc.RpcException.Reason;
+import org.consulkv.ports.rpc.RpcMethods;
 
 /// Raft messages between servers: the port that this server listens on, and its connections to the
 /// others. Servers are called by node id; their addresses are looked up for every call.

@@ -35,12 +35,12 @@ import org.apache.ratis.thirdparty.com.google.protobuf.Message;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
-import org.consulkv.runtime.AsyncErrors;
-import org.consulkv.runtime.Bytes;
-import org.consulkv.runtime.rpc.RpcException;
-import org.consulkv.runtime.rpc.RpcException.Reason;
-import org.consulkv.runtime.rpc.RpcMethods;
-import org.consulkv.runtime.rpc.RpcMethods.RpcHandler;
+import org.consulkv.ports.AsyncErrors;
+import org.consulkv.ports.Bytes;
+import org.consulkv.ports.rpc.RpcException;
+import org.consulkv.ports.rpc.RpcException.Reason;
+import org.consulkv.ports.rpc.RpcMethods;
+import org.consulkv.ports.rpc.RpcMethods.RpcHandler;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

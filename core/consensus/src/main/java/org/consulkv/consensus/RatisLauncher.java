@@ -6,7 +6,7 @@ import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
-import org.consulkv.runtime.LogException;
+import org.consulkv.ports.LogException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -9,16 +9,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
-import org.consulkv.runtime.AddressBook;
-import org.consulkv.runtime.Bytes;
-import org.consulkv.runtime.LogException;
-import org.consulkv.runtime.LogException.Reason;
-import org.consulkv.runtime.LogMembership;
-import org.consulkv.runtime.LogStatus;
-import org.consulkv.runtime.ReplicatedLog;
-import org.consulkv.runtime.StateMachine;
-import org.consulkv.runtime.SystemTimers;
-import org.consulkv.runtime.rpc.RpcMethods;
+import org.consulkv.ports.AddressBook;
+import org.consulkv.ports.Bytes;
+import org.consulkv.ports.LogException;
+import org.consulkv.ports.LogException.Reason;
+import org.consulkv.ports.LogMembership;
+import org.consulkv.ports.LogStatus;
+import org.consulkv.ports.ReplicatedLog;
+import org.consulkv.ports.StateMachine;
+import org.consulkv.ports.SystemTimers;
+import org.consulkv.ports.rpc.RpcMethods;
 
 /// The replicated log, based on Apache Ratis: every acknowledged command is on the disks of a
 /// majority. Group commit lets many commands share one entry and one fsync.

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.consulkv.consensus.rpc.RpcLimits;
 import org.consulkv.consensus.rpc.RpcTls;
-import org.consulkv.runtime.LogStatus.Peer;
+import org.consulkv.ports.LogStatus.Peer;
 
 /// Configuration of a server's log.
 ///

@@ -14,12 +14,12 @@ import org.apache.ratis.protocol.exceptions.LeaderSteppingDownException;
 import org.apache.ratis.protocol.exceptions.NotLeaderException;
 import org.apache.ratis.protocol.exceptions.ReconfigurationInProgressException;
 import org.consulkv.base.time.Durations;
-import org.consulkv.runtime.AsyncErrors;
-import org.consulkv.runtime.LogException;
-import org.consulkv.runtime.LogException.Reason;
-import org.consulkv.runtime.LogMembership;
-import org.consulkv.runtime.LogStatus;
-import org.consulkv.runtime.LogStatus.Peer;
+import org.consulkv.ports.AsyncErrors;
+import org.consulkv.ports.LogException;
+import org.consulkv.ports.LogException.Reason;
+import org.consulkv.ports.LogMembership;
+import org.consulkv.ports.LogStatus;
+import org.consulkv.ports.LogStatus.Peer;
 import org.jspecify.annotations.Nullable;
 
 /// Changes the members of the Raft group, one server at a time. A change is rejected if the

@@ -29,11 +29,11 @@ import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.util.ExitUtils;
-import org.consulkv.runtime.AsyncErrors;
-import org.consulkv.runtime.LogException;
-import org.consulkv.runtime.LogException.Reason;
-import org.consulkv.runtime.LogStatus;
-import org.consulkv.runtime.LogStatus.Peer;
+import org.consulkv.ports.AsyncErrors;
+import org.consulkv.ports.LogException;
+import org.consulkv.ports.LogException.Reason;
+import org.consulkv.ports.LogStatus;
+import org.consulkv.ports.LogStatus.Peer;
 import org.jspecify.annotations.Nullable;
 
 /// A Ratis server with its one Raft group, from start to close.

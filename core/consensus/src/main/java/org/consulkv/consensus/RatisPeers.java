@@ -20,9 +20,9 @@ import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
-import org.consulkv.runtime.LogStatus;
-import org.consulkv.runtime.LogStatus.Peer;
-import org.consulkv.runtime.LogStatus.Role;
+import org.consulkv.ports.LogStatus;
+import org.consulkv.ports.LogStatus.Peer;
+import org.consulkv.ports.LogStatus.Role;
 import org.jspecify.annotations.Nullable;
 
 /// Converts peers, configuration and status between Ratis and this project.

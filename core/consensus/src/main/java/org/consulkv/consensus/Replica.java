@@ -9,10 +9,10 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.ratis.server.protocol.TermIndex;
-import org.consulkv.runtime.Bytes;
-import org.consulkv.runtime.Invariant;
-import org.consulkv.runtime.StateMachine;
-import org.consulkv.runtime.StateMachine.SnapshotImage;
+import org.consulkv.ports.Bytes;
+import org.consulkv.ports.Invariant;
+import org.consulkv.ports.StateMachine;
+import org.consulkv.ports.StateMachine.SnapshotImage;
 import org.jspecify.annotations.Nullable;
 
 /// The state machine and the index of its last applied entry. It outlives the Ratis server: a

@@ -5,7 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
-import org.consulkv.runtime.Timers;
+import org.consulkv.ports.Timers;
 import org.jspecify.annotations.Nullable;
 
 /// Sends one request on behalf of many callers. One request is in flight at a time; callers that

@@ -23,7 +23,7 @@ import java.util.zip.CheckedInputStream;
 import java.util.zip.CheckedOutputStream;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.consulkv.base.file.DurableFiles;
-import org.consulkv.runtime.StateMachine.SnapshotImage;
+import org.consulkv.ports.StateMachine.SnapshotImage;
 import org.jspecify.annotations.Nullable;
 
 /// The snapshots in one directory. A file is named after the last entry that it covers and ends

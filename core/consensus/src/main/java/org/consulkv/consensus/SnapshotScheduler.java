@@ -12,8 +12,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.apache.ratis.server.protocol.TermIndex;
-import org.consulkv.runtime.LogException;
-import org.consulkv.runtime.LogException.Reason;
+import org.consulkv.ports.LogException;
+import org.consulkv.ports.LogException.Reason;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

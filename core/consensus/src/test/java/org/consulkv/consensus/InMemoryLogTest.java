@@ -10,10 +10,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
-import org.consulkv.runtime.Bytes;
-import org.consulkv.runtime.Invariant;
-import org.consulkv.runtime.LogException;
-import org.consulkv.runtime.LogException.Reason;
+import org.consulkv.ports.Bytes;
+import org.consulkv.ports.Invariant;
+import org.consulkv.ports.LogException;
+import org.consulkv.ports.LogException.Reason;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 

@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.consulkv.consensus.RatisLogConfig.Snapshots;
-import org.consulkv.runtime.LogStatus;
+import org.consulkv.ports.LogStatus;
 import org.consulkv.testkit.machine.Await;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -8,8 +8,8 @@ import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.consulkv.runtime.Bytes;
-import org.consulkv.runtime.StateMachine;
+import org.consulkv.ports.Bytes;
+import org.consulkv.ports.StateMachine;
 
 /// Records every command. The outcome of a command is its position, counted from 1.
 final class RecordingStateMachine implements StateMachine<Long> {

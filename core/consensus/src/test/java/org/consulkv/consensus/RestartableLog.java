@@ -17,11 +17,11 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.consulkv.runtime.AddressBook;
-import org.consulkv.runtime.Bytes;
-import org.consulkv.runtime.LogException;
-import org.consulkv.runtime.LogException.Reason;
-import org.consulkv.runtime.rpc.RpcMethods;
+import org.consulkv.ports.AddressBook;
+import org.consulkv.ports.Bytes;
+import org.consulkv.ports.LogException;
+import org.consulkv.ports.LogException.Reason;
+import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.testkit.machine.FreePort;
 
 /// A server with its directory, which a test can close and open again.

@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.consulkv.consensus.RatisLogConfig.Snapshots;
-import org.consulkv.runtime.LogStatus.Peer;
+import org.consulkv.ports.LogStatus.Peer;
 import org.consulkv.testkit.machine.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -14,8 +14,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
-import org.consulkv.runtime.AddressBook;
-import org.consulkv.runtime.LogStatus.Peer;
+import org.consulkv.ports.AddressBook;
+import org.consulkv.ports.LogStatus.Peer;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.machine.FreePort;
 

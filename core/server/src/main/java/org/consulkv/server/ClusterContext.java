@@ -2,7 +2,7 @@ package org.consulkv.server;
 
 import java.time.Duration;
 import java.util.function.Supplier;
-import org.consulkv.runtime.LogMembership;
+import org.consulkv.ports.LogMembership;
 import org.consulkv.server.autopilot.ServerClient;
 import org.consulkv.server.membership.ClusterMembers;
 import org.consulkv.state.autopilot.AutopilotConfig;

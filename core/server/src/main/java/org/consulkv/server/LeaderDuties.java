@@ -1,6 +1,6 @@
 package org.consulkv.server;
 
-import org.consulkv.runtime.ReplicatedLog.LeadershipListener;
+import org.consulkv.ports.ReplicatedLog.LeadershipListener;
 import org.consulkv.server.acl.AclMaintenance;
 import org.consulkv.server.acl.AclReplicator;
 import org.consulkv.server.autopilot.Autopilot;

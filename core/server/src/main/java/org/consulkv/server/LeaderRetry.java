@@ -5,12 +5,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import org.consulkv.runtime.AsyncErrors;
-import org.consulkv.runtime.Clock;
-import org.consulkv.runtime.LogException;
-import org.consulkv.runtime.LogException.Reason;
-import org.consulkv.runtime.RandomSource;
-import org.consulkv.runtime.Timers;
+import org.consulkv.ports.AsyncErrors;
+import org.consulkv.ports.Clock;
+import org.consulkv.ports.LogException;
+import org.consulkv.ports.LogException.Reason;
+import org.consulkv.ports.RandomSource;
+import org.consulkv.ports.Timers;
 
 /// Retries calls that failed because there was no leader, until there is one or `rpc_hold_timeout`
 /// has passed. Other failures are not retried: the command may have been appended to the log.

@@ -1,7 +1,7 @@
 package org.consulkv.server;
 
-import org.consulkv.runtime.AsyncErrors;
-import org.consulkv.runtime.LogException;
+import org.consulkv.ports.AsyncErrors;
+import org.consulkv.ports.LogException;
 
 /// Translates failures of the replicated log to errors of the API.
 public final class LogErrors {

@@ -2,7 +2,7 @@ package org.consulkv.server;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import org.consulkv.runtime.ReplicatedLog;
+import org.consulkv.ports.ReplicatedLog;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.Store;

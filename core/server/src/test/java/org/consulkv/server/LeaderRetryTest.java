@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import org.consulkv.runtime.LogException;
-import org.consulkv.runtime.LogException.Reason;
+import org.consulkv.ports.LogException;
+import org.consulkv.ports.LogException.Reason;
 import org.consulkv.testkit.time.SeededRandomSource;
 import org.consulkv.testkit.time.VirtualTime;
 import org.jspecify.annotations.Nullable;

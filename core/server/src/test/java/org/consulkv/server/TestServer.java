@@ -2,9 +2,9 @@ package org.consulkv.server;
 
 import java.time.Duration;
 import java.util.Optional;
-import org.consulkv.runtime.Bytes;
-import org.consulkv.runtime.Heap;
-import org.consulkv.runtime.SystemHeap;
+import org.consulkv.ports.Bytes;
+import org.consulkv.ports.Heap;
+import org.consulkv.ports.SystemHeap;
 import org.consulkv.server.membership.ClusterMembers;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.Store;

@@ -1,6 +1,6 @@
 package org.consulkv.state;
 
-import org.consulkv.runtime.Invariant;
+import org.consulkv.ports.Invariant;
 import org.consulkv.state.acl.AclApply;
 import org.consulkv.state.acl.AclCommand;
 import org.consulkv.state.autopilot.AutopilotApply;

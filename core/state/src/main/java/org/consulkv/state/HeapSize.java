@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.consulkv.runtime.Bytes;
-import org.consulkv.runtime.Invariant;
+import org.consulkv.ports.Bytes;
+import org.consulkv.ports.Invariant;
 import org.jspecify.annotations.Nullable;
 
 /// Estimates the memory of a row or command from its record components, so that none can be

@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.zip.CRC32C;
-import org.consulkv.runtime.Bytes;
+import org.consulkv.ports.Bytes;
 
 /// Hashes rows for the checksum of the state, which is based on the sum of all rows' hashes: a
 /// change costs only as much as the rows it touches, and the order of rows does not matter.

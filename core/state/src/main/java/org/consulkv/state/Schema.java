@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import org.consulkv.runtime.Invariant;
+import org.consulkv.ports.Invariant;
 import org.consulkv.state.acl.AclTables;
 import org.consulkv.state.autopilot.AutopilotTable;
 import org.consulkv.state.ca.CaTable;

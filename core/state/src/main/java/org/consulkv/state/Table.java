@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToIntFunction;
 import java.util.function.ToLongFunction;
-import org.consulkv.runtime.Bytes;
-import org.consulkv.runtime.Invariant;
+import org.consulkv.ports.Bytes;
+import org.consulkv.ports.Invariant;
 
 /// A table of the state: its name, its indexes and how its rows are encoded.
 ///

@@ -2,7 +2,7 @@ package org.consulkv.state;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.consulkv.runtime.Bytes;
+import org.consulkv.ports.Bytes;
 import org.consulkv.state.radix.RadixTree;
 import org.consulkv.state.radix.RadixTxn;
 import org.jspecify.annotations.Nullable;

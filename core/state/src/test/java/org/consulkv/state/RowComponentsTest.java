@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.consulkv.runtime.Bytes;
+import org.consulkv.ports.Bytes;
 import org.consulkv.state.acl.AclEntry;
 import org.consulkv.state.acl.Policy;
 import org.consulkv.state.acl.Role;

@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.consulkv.runtime.Clock;
-import org.consulkv.runtime.SystemTimers;
-import org.consulkv.runtime.Timers;
+import org.consulkv.ports.Clock;
+import org.consulkv.ports.SystemTimers;
+import org.consulkv.ports.Timers;
 
 /// Time that passes like real time and can also be moved forward.
 ///

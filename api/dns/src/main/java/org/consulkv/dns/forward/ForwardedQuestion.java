@@ -10,9 +10,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.consulkv.config.DnsConfig;
-import org.consulkv.runtime.Bytes;
-import org.consulkv.runtime.rpc.RpcException;
-import org.consulkv.runtime.rpc.RpcException.Reason;
+import org.consulkv.ports.Bytes;
+import org.consulkv.ports.rpc.RpcException;
+import org.consulkv.ports.rpc.RpcException.Reason;
 import org.consulkv.state.codec.ProtobufFields;
 
 /// A question that one agent forwards to another, with the settings that determine the answer, in

@@ -5,16 +5,16 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import org.consulkv.agent.cache.AgentCache;
-import org.consulkv.agent.cache.CacheKey;
-import org.consulkv.agent.cache.CacheLimits;
-import org.consulkv.agent.cache.CachedResponse;
-import org.consulkv.agent.cache.Fetcher.FetchResult;
-import org.consulkv.agent.router.RoutedCall;
-import org.consulkv.agent.router.Router;
+import org.consulkv.node.cache.AgentCache;
+import org.consulkv.node.cache.CacheKey;
+import org.consulkv.node.cache.CacheLimits;
+import org.consulkv.node.cache.CachedResponse;
+import org.consulkv.node.cache.Fetcher.FetchResult;
+import org.consulkv.node.router.RoutedCall;
+import org.consulkv.node.router.Router;
 import org.consulkv.config.AgentConfig;
-import org.consulkv.runtime.Bytes;
-import org.consulkv.runtime.HeapShare;
+import org.consulkv.ports.Bytes;
+import org.consulkv.ports.HeapShare;
 import org.consulkv.state.Indexed;
 
 /// Forwards questions to servers that can answer them.

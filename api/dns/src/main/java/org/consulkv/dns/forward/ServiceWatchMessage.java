@@ -2,9 +2,9 @@ package org.consulkv.dns.forward;
 
 import com.google.protobuf.CodedInputStream;
 import java.io.IOException;
-import org.consulkv.runtime.Bytes;
-import org.consulkv.runtime.rpc.RpcException;
-import org.consulkv.runtime.rpc.RpcException.Reason;
+import org.consulkv.ports.Bytes;
+import org.consulkv.ports.rpc.RpcException;
+import org.consulkv.ports.rpc.RpcException.Reason;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.codec.ProtobufFields;
 

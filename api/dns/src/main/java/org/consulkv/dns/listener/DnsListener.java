@@ -22,10 +22,10 @@ import java.util.random.RandomGeneratorFactory;
 import org.consulkv.config.ListenAddress;
 import org.consulkv.consensus.rpc.FrameDecoder;
 import org.consulkv.dns.DnsLimits;
-import org.consulkv.runtime.Clock;
-import org.consulkv.runtime.ConnectionSlots;
-import org.consulkv.runtime.MemoryBudget;
-import org.consulkv.runtime.RandomSource;
+import org.consulkv.ports.Clock;
+import org.consulkv.ports.ConnectionSlots;
+import org.consulkv.ports.MemoryBudget;
+import org.consulkv.ports.RandomSource;
 
 /// Listens for DNS queries over UDP and TCP.
 ///

@@ -10,7 +10,7 @@ import org.consulkv.dns.lookup.Answer;
 import org.consulkv.dns.lookup.Zone;
 import org.consulkv.dns.message.DnsQuery;
 import org.consulkv.dns.message.ResponseBuilder;
-import org.consulkv.runtime.Bytes;
+import org.consulkv.ports.Bytes;
 import org.xbill.DNS.Flags;
 import org.xbill.DNS.Message;
 import org.xbill.DNS.Name;

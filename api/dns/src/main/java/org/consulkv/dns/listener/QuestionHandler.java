@@ -3,7 +3,7 @@ package org.consulkv.dns.listener;
 import io.netty.buffer.ByteBuf;
 import java.net.InetAddress;
 import org.consulkv.dns.message.DnsResponse;
-import org.consulkv.runtime.Clock;
+import org.consulkv.ports.Clock;
 import org.xbill.DNS.Header;
 import org.xbill.DNS.Type;
 

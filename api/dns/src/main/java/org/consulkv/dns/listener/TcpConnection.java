@@ -12,7 +12,7 @@ import org.consulkv.dns.DnsLimits;
 import org.consulkv.dns.listener.QuestionHandler.Responder;
 import org.consulkv.dns.listener.QuestionHandler.Timer;
 import org.consulkv.dns.message.DnsResponse;
-import org.consulkv.runtime.ConnectionSlots;
+import org.consulkv.ports.ConnectionSlots;
 
 /// Receives the questions of a TCP connection. They may be answered in any order.
 ///

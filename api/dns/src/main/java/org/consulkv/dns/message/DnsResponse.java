@@ -6,7 +6,7 @@ import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.util.random.RandomGenerator;
 import org.consulkv.dns.DnsLimits;
-import org.consulkv.runtime.Bytes;
+import org.consulkv.ports.Bytes;
 
 /// A response that is encoded once, and written any number of times, each time with the id of
 /// another query and in another order.

@@ -5,7 +5,7 @@ import com.google.protobuf.CodedOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import org.consulkv.runtime.Bytes;
+import org.consulkv.ports.Bytes;
 import org.consulkv.state.codec.ProtobufFields;
 
 /// Encodes responses for other agents, which write them for their clients, in protobuf's wire

@@ -18,7 +18,7 @@ import org.consulkv.base.text.HostPort;
 import org.consulkv.config.DnsConfig;
 import org.consulkv.config.address.IpAddresses;
 import org.consulkv.dns.DnsLimits;
-import org.consulkv.runtime.Bytes;
+import org.consulkv.ports.Bytes;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.xbill.DNS.Rcode;

@@ -19,7 +19,7 @@ import org.consulkv.http.listener.Response;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
 import org.consulkv.http.read.ReadResult;
-import org.consulkv.runtime.Clock;
+import org.consulkv.ports.Clock;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;
 import org.consulkv.server.acl.Access;

@@ -20,7 +20,7 @@ import org.consulkv.http.json.JsonReader;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.login.AuthMethods;
 import org.consulkv.http.read.ReadHandler;
-import org.consulkv.runtime.Clock;
+import org.consulkv.ports.Clock;
 import org.consulkv.server.Server;
 import org.consulkv.server.acl.Access;
 import org.consulkv.server.acl.AclWrites;

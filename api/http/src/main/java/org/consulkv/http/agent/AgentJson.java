@@ -3,9 +3,9 @@ package org.consulkv.http.agent;
 import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
 import java.util.List;
-import org.consulkv.agent.AgentSelf;
-import org.consulkv.agent.Member;
-import org.consulkv.agent.metrics.MetricsDump;
+import org.consulkv.node.AgentSelf;
+import org.consulkv.node.Member;
+import org.consulkv.node.metrics.MetricsDump;
 
 /// Writes the JSON of `/v1/agent/self`, `/members` and `/metrics`.
 final class AgentJson {

@@ -5,7 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.consulkv.http.filter.Filter;
-import org.consulkv.runtime.HeapShare;
+import org.consulkv.ports.HeapShare;
 import org.consulkv.server.blocking.QueryEvaluator;
 
 /// Applies filters to the agent's own services and checks. A filter can take half a second, so it

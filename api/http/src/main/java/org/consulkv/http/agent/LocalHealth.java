@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.consulkv.agent.local.LocalState;
+import org.consulkv.node.local.LocalState;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Service;

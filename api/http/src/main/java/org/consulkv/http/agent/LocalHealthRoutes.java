@@ -5,8 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.List;
 import java.util.Optional;
-import org.consulkv.agent.local.LocalService;
-import org.consulkv.agent.local.LocalState;
+import org.consulkv.node.local.LocalService;
+import org.consulkv.node.local.LocalState;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.Headers;

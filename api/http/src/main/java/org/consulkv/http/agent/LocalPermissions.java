@@ -1,7 +1,7 @@
 package org.consulkv.http.agent;
 
-import org.consulkv.agent.local.LocalService;
-import org.consulkv.agent.local.LocalState;
+import org.consulkv.node.local.LocalService;
+import org.consulkv.node.local.LocalState;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.checks.CheckDefinition;
 import org.consulkv.config.definition.ServiceDefinition;

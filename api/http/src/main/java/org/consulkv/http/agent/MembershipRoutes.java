@@ -2,8 +2,8 @@ package org.consulkv.http.agent;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import org.consulkv.agent.Agent;
-import org.consulkv.agent.AgentException;
+import org.consulkv.node.Agent;
+import org.consulkv.node.AgentException;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.Routes;
 import org.consulkv.http.access.Permission;

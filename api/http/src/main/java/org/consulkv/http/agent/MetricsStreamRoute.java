@@ -1,7 +1,7 @@
 package org.consulkv.http.agent;
 
-import org.consulkv.agent.metrics.Metrics;
-import org.consulkv.agent.metrics.MetricsDump;
+import org.consulkv.node.metrics.Metrics;
+import org.consulkv.node.metrics.MetricsDump;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.Headers;
 import org.consulkv.http.Routes;

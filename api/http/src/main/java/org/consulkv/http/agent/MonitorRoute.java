@@ -2,7 +2,7 @@ package org.consulkv.http.agent;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import org.consulkv.agent.log.LogStream;
+import org.consulkv.node.log.LogStream;
 import org.consulkv.config.LogLevel;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.Routes;

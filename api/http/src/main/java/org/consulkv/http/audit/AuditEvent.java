@@ -12,8 +12,8 @@ import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.HostPort;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.request.QueryString;
-import org.consulkv.runtime.rpc.CallAudit;
-import org.consulkv.runtime.rpc.RpcPeer;
+import org.consulkv.ports.rpc.CallAudit;
+import org.consulkv.ports.rpc.RpcPeer;
 
 /// What the audit log records about a request, in the JSON layout of Consul Enterprise. Bodies and
 /// other places that can hold a secret are left out.

@@ -12,12 +12,12 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import org.consulkv.agent.log.LogFile;
-import org.consulkv.agent.metrics.Metrics;
+import org.consulkv.node.log.LogFile;
+import org.consulkv.node.metrics.Metrics;
 import org.consulkv.base.file.FileErrors;
 import org.consulkv.config.AuditConfig;
-import org.consulkv.runtime.Clock;
-import org.consulkv.runtime.SystemClock;
+import org.consulkv.ports.Clock;
+import org.consulkv.ports.SystemClock;
 
 /// The audit log of one agent: distributes events to the configured sinks.
 ///

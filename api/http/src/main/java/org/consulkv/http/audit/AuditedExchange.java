@@ -15,7 +15,7 @@ import org.consulkv.http.listener.PacedResponse;
 import org.consulkv.http.listener.PendingResponse;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.listener.ResponseStream;
-import org.consulkv.runtime.rpc.RpcPeer;
+import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;
 import org.jspecify.annotations.Nullable;

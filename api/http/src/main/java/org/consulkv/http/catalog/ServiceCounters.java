@@ -5,8 +5,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
-import org.consulkv.agent.metrics.Metrics;
-import org.consulkv.agent.metrics.Metrics.Counter;
+import org.consulkv.node.metrics.Metrics;
+import org.consulkv.node.metrics.Metrics.Counter;
 
 /// Counts catalog requests by service and tags, with the names of Consul's metrics. Above a limit,
 /// new services are counted together, without labels; so are those with very long names or tags.

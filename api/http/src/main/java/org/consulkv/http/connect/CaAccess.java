@@ -3,7 +3,7 @@ package org.consulkv.http.connect;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import org.consulkv.agent.connect.ServiceIdentities;
+import org.consulkv.node.connect.ServiceIdentities;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.RequestRouting;
 import org.consulkv.server.ApiException;

@@ -1,6 +1,6 @@
 package org.consulkv.http.connect;
 
-import org.consulkv.agent.connect.ServiceIdentities;
+import org.consulkv.node.connect.ServiceIdentities;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.RequestRouting;

@@ -3,7 +3,7 @@ package org.consulkv.http.coordinate;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import org.consulkv.agent.coordinate.DatacenterCoordinates;
+import org.consulkv.node.coordinate.DatacenterCoordinates;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.RequestRouting;
 import org.consulkv.http.Route;

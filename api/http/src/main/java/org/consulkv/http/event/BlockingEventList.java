@@ -2,7 +2,7 @@ package org.consulkv.http.event;
 
 import io.netty.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import org.consulkv.agent.event.UserEvents;
+import org.consulkv.node.event.UserEvents;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.access.TokenWatch;
 import org.consulkv.http.listener.PendingResponse;

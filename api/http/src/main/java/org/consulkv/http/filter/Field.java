@@ -12,7 +12,7 @@ import org.consulkv.base.text.Quoting;
 import org.consulkv.base.text.TextSearch;
 import org.consulkv.http.GoNumberParser;
 import org.consulkv.http.filter.Expression.Match;
-import org.consulkv.runtime.RegexLimits;
+import org.consulkv.ports.RegexLimits;
 import org.consulkv.server.ApiException;
 import org.jspecify.annotations.Nullable;
 

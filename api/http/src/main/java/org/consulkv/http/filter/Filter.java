@@ -7,7 +7,7 @@ import org.consulkv.http.filter.Expression.And;
 import org.consulkv.http.filter.Expression.Match;
 import org.consulkv.http.filter.Expression.Not;
 import org.consulkv.http.filter.Expression.Or;
-import org.consulkv.runtime.RegexLimits;
+import org.consulkv.ports.RegexLimits;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;
 

@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.consulkv.runtime.Bytes;
-import org.consulkv.runtime.rpc.RpcException;
+import org.consulkv.ports.Bytes;
+import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.state.codec.ProtobufFields;
 
 /// A request that one agent forwards to another, encoded as protobuf. Unknown fields are ignored.

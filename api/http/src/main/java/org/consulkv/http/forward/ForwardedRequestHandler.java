@@ -1,6 +1,6 @@
 package org.consulkv.http.forward;
 
-import static org.consulkv.runtime.rpc.RpcException.Reason.REFUSED;
+import static org.consulkv.ports.rpc.RpcException.Reason.REFUSED;
 
 import io.netty.channel.EventLoop;
 import java.io.IOException;
@@ -12,11 +12,11 @@ import org.consulkv.http.ApiCall;
 import org.consulkv.http.ApiDispatcher;
 import org.consulkv.http.listener.Exchange;
 import org.consulkv.http.listener.Response;
-import org.consulkv.runtime.Bytes;
-import org.consulkv.runtime.MemoryBudget;
-import org.consulkv.runtime.rpc.RequestGate;
-import org.consulkv.runtime.rpc.RpcException;
-import org.consulkv.runtime.rpc.RpcMethods;
+import org.consulkv.ports.Bytes;
+import org.consulkv.ports.MemoryBudget;
+import org.consulkv.ports.rpc.RequestGate;
+import org.consulkv.ports.rpc.RpcException;
+import org.consulkv.ports.rpc.RpcMethods;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

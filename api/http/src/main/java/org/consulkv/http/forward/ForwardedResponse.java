@@ -3,8 +3,8 @@ package org.consulkv.http.forward;
 import com.google.protobuf.CodedInputStream;
 import java.io.IOException;
 import org.consulkv.http.listener.Response;
-import org.consulkv.runtime.Bytes;
-import org.consulkv.runtime.rpc.RpcException;
+import org.consulkv.ports.Bytes;
+import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.state.codec.ProtobufFields;
 
 /// The response to a forwarded request, encoded as protobuf. Unknown fields are ignored.

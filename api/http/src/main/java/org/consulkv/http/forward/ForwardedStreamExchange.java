@@ -14,10 +14,10 @@ import org.consulkv.http.listener.HttpLimits;
 import org.consulkv.http.listener.PendingResponse;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.listener.ResponseStream;
-import org.consulkv.runtime.MemoryBudget;
-import org.consulkv.runtime.rpc.RpcException;
-import org.consulkv.runtime.rpc.RpcException.Reason;
-import org.consulkv.runtime.rpc.RpcPeer;
+import org.consulkv.ports.MemoryBudget;
+import org.consulkv.ports.rpc.RpcException;
+import org.consulkv.ports.rpc.RpcException.Reason;
+import org.consulkv.ports.rpc.RpcPeer;
 
 /// A request that another agent forwarded as a stream, because its body or response may be long.
 ///

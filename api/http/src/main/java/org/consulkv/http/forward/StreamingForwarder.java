@@ -7,12 +7,12 @@ import java.io.OutputStream;
 import java.io.SequenceInputStream;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
-import org.consulkv.agent.router.Router;
-import org.consulkv.agent.router.Router.Destination;
+import org.consulkv.node.router.Router;
+import org.consulkv.node.router.Router.Destination;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.Route;
 import org.consulkv.http.listener.Response;
-import org.consulkv.runtime.Bytes;
+import org.consulkv.ports.Bytes;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;
 

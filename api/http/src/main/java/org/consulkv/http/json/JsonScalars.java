@@ -3,7 +3,7 @@ package org.consulkv.http.json;
 import java.time.Duration;
 import java.util.Base64;
 import org.consulkv.base.text.GoDuration;
-import org.consulkv.runtime.Bytes;
+import org.consulkv.ports.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /// Converts JSON strings and numbers to other types, as Consul does.

@@ -5,7 +5,7 @@ import java.util.Optional;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.filter.Filter;
 import org.consulkv.http.request.QueryString;
-import org.consulkv.runtime.Bytes;
+import org.consulkv.ports.Bytes;
 import org.consulkv.state.history.HistoryPoint;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvQueries;

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import org.consulkv.http.read.ReadResult;
 import org.consulkv.http.read.SelfFilteringQuery;
-import org.consulkv.runtime.Bytes;
+import org.consulkv.ports.Bytes;
 import org.consulkv.server.acl.Access;
 import org.consulkv.server.acl.Authorizer;
 import org.consulkv.server.acl.Resource;

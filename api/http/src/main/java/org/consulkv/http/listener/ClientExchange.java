@@ -11,7 +11,7 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import java.net.SocketAddress;
 import java.util.concurrent.CompletableFuture;
-import org.consulkv.runtime.MemoryBudget;
+import org.consulkv.ports.MemoryBudget;
 import org.jspecify.annotations.Nullable;
 
 /// A request that a client sent to this agent, and its response.

@@ -4,7 +4,7 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.EventLoop;
 import java.io.InputStream;
 import java.net.SocketAddress;
-import org.consulkv.runtime.rpc.RpcPeer;
+import org.consulkv.ports.rpc.RpcPeer;
 
 /// One request and its response. The request comes from a client of this agent or was forwarded by
 /// another agent.

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import org.consulkv.config.AddressConfig.UnixSocketConfig;
 import org.consulkv.config.ListenAddress;
-import org.consulkv.runtime.MemoryBudget;
+import org.consulkv.ports.MemoryBudget;
 
 /// The configuration of a listener.
 ///

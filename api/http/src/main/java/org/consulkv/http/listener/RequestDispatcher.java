@@ -5,7 +5,7 @@ import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpUtil;
 import java.util.Iterator;
-import org.consulkv.runtime.MemoryBudget;
+import org.consulkv.ports.MemoryBudget;
 import org.jspecify.annotations.Nullable;
 
 /// Selects the handler of a request from its head, and decides how its body is read.

@@ -13,7 +13,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Arrays;
 import java.util.Optional;
-import org.consulkv.runtime.OutputBudget;
+import org.consulkv.ports.OutputBudget;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;
 import org.jspecify.annotations.Nullable;

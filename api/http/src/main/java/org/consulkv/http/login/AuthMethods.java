@@ -6,7 +6,7 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.consulkv.http.filter.Filter;
 import org.consulkv.http.filter.Selectors;
-import org.consulkv.runtime.Clock;
+import org.consulkv.ports.Clock;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;
 import org.consulkv.state.acl.AuthMethod;

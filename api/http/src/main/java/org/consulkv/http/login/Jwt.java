@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.consulkv.http.json.JsonDecodeException;
 import org.consulkv.http.json.JsonReader;
-import org.consulkv.runtime.Bytes;
+import org.consulkv.ports.Bytes;
 
 /// A signed token of claims in its compact form (RFC 7515, RFC 7519).
 ///

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
-import org.consulkv.runtime.Clock;
+import org.consulkv.ports.Clock;
 import org.consulkv.state.acl.AuthMethod;
 
 /// OIDC logins whose users are at the provider, by their `state` parameter. Beginning a login needs

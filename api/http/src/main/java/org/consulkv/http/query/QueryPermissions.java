@@ -3,7 +3,7 @@ package org.consulkv.http.query;
 import java.util.List;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.access.ResultFilter;
-import org.consulkv.runtime.Bytes;
+import org.consulkv.ports.Bytes;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;
 import org.consulkv.server.acl.Access;

@@ -9,8 +9,8 @@ import java.util.function.UnaryOperator;
 import org.consulkv.http.listener.BoundedOutput;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.listener.SharedBody;
-import org.consulkv.runtime.HeapShare;
-import org.consulkv.runtime.OutputBudget;
+import org.consulkv.ports.HeapShare;
+import org.consulkv.ports.OutputBudget;
 import org.consulkv.server.blocking.QueryEvaluator;
 import org.jspecify.annotations.Nullable;
 

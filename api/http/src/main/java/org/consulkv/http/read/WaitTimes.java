@@ -2,7 +2,7 @@ package org.consulkv.http.read;
 
 import java.time.Duration;
 import org.consulkv.base.time.Durations;
-import org.consulkv.runtime.RandomSource;
+import org.consulkv.ports.RandomSource;
 
 /// How long blocking queries wait.
 ///

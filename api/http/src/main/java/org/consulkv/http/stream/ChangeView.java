@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import org.consulkv.http.json.Json;
 import org.consulkv.http.kv.KvJson;
-import org.consulkv.runtime.Bytes;
+import org.consulkv.ports.Bytes;
 import org.consulkv.server.Timeline;
 import org.consulkv.server.acl.Access;
 import org.consulkv.server.acl.Authorizer;

@@ -13,7 +13,7 @@ import org.consulkv.http.json.JsonDecodeException;
 import org.consulkv.http.json.JsonObject;
 import org.consulkv.http.json.JsonReader;
 import org.consulkv.http.kv.KvParameters;
-import org.consulkv.runtime.Bytes;
+import org.consulkv.ports.Bytes;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;
 import org.consulkv.server.catalog.RegistrationValidator;

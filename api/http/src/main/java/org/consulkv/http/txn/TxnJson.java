@@ -6,7 +6,7 @@ import java.util.List;
 import org.consulkv.http.catalog.CatalogJson;
 import org.consulkv.http.kv.KvJson;
 import org.consulkv.http.listener.HttpLimits;
-import org.consulkv.runtime.Bytes;
+import org.consulkv.ports.Bytes;
 import org.consulkv.server.acl.Authorizer;
 import org.consulkv.server.txn.TxnPermissions;
 import org.consulkv.state.kv.Key;

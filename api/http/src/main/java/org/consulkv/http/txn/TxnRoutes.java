@@ -1,7 +1,7 @@
 package org.consulkv.http.txn;
 
 import java.util.List;
-import org.consulkv.agent.metrics.Metrics.Sample;
+import org.consulkv.node.metrics.Metrics.Sample;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.RequestRouting;
 import org.consulkv.http.Routes;

@@ -7,7 +7,7 @@ import java.util.List;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.base.text.TextSearch;
 import org.consulkv.http.json.Json;
-import org.consulkv.runtime.Bytes;
+import org.consulkv.ports.Bytes;
 import org.consulkv.server.acl.Resource;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.WatchSet;

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
-import org.consulkv.agent.log.LogFile;
+import org.consulkv.node.log.LogFile;
 import org.consulkv.base.file.FileModes;
 import org.consulkv.config.AuditConfig;
 import org.consulkv.testkit.time.VirtualTime;

@@ -20,14 +20,14 @@ final class EchoApplication implements RequestHandlers {
   final BlockingQueue<String> disconnected = new LinkedBlockingQueue<>();
 
   static ListenerConfig config(org.consulkv.config.ListenAddress address, int maxConnections) {
-    return config(address, maxConnections, 16 * 1024, org.consulkv.runtime.MemoryBudget.INPUT);
+    return config(address, maxConnections, 16 * 1024, org.consulkv.ports.MemoryBudget.INPUT);
   }
 
   static ListenerConfig config(
       org.consulkv.config.ListenAddress address,
       int maxConnections,
       int headerBytes,
-      org.consulkv.runtime.MemoryBudget input) {
+      org.consulkv.ports.MemoryBudget input) {
     return new ListenerConfig(
         List.of(address),
         List.of(),

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.buffer.UnpooledByteBufAllocator;
-import org.consulkv.runtime.HeapShare;
-import org.consulkv.runtime.OutputBudget;
+import org.consulkv.ports.HeapShare;
+import org.consulkv.ports.OutputBudget;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;
 import org.junit.jupiter.api.Test;

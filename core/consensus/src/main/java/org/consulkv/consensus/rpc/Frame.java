@@ -5,9 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
-import org.consulkv.runtime.Bytes;
-import org.consulkv.runtime.rpc.RpcException;
-import org.consulkv.runtime.rpc.RpcException.Reason;
+import org.consulkv.ports.Bytes;
+import org.consulkv.ports.rpc.RpcException;
+import org.consulkv.ports.rpc.RpcException.Reason;
 
 /// The protocol between agents. A connection starts with [#MAGIC] and a byte for its kind, followed
 /// by frames: their length (4 bytes), a type and, on connections for calls, the number of the call

@@ -11,7 +11,7 @@ import java.io.OutputStream;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
-import org.consulkv.runtime.rpc.RpcException;
+import org.consulkv.ports.rpc.RpcException;
 
 /// A response that is sent in frames. Writing blocks while the send buffer is full.
 ///

@@ -3,9 +3,9 @@ package org.consulkv.consensus.rpc;
 import io.netty.util.concurrent.Future;
 import java.net.InetSocketAddress;
 import java.util.concurrent.CompletableFuture;
-import org.consulkv.runtime.Bytes;
-import org.consulkv.runtime.rpc.RpcException;
-import org.consulkv.runtime.rpc.RpcException.Reason;
+import org.consulkv.ports.Bytes;
+import org.consulkv.ports.rpc.RpcException;
+import org.consulkv.ports.rpc.RpcException.Reason;
 import org.jspecify.annotations.Nullable;
 
 /// A call and the future of its response.

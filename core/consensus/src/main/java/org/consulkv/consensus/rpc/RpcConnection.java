@@ -24,7 +24,7 @@ import java.util.Map;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.consulkv.runtime.rpc.RpcException.Reason;
+import org.consulkv.ports.rpc.RpcException.Reason;
 import org.jspecify.annotations.Nullable;
 
 /// A connection to another agent. It is not reopened after it was closed; [RpcConnections] creates

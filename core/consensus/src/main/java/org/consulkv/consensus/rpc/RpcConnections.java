@@ -14,10 +14,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import org.consulkv.runtime.Bytes;
-import org.consulkv.runtime.rpc.RpcClient;
-import org.consulkv.runtime.rpc.RpcException;
-import org.consulkv.runtime.rpc.RpcException.Reason;
+import org.consulkv.ports.Bytes;
+import org.consulkv.ports.rpc.RpcClient;
+import org.consulkv.ports.rpc.RpcException;
+import org.consulkv.ports.rpc.RpcException.Reason;
 import org.jspecify.annotations.Nullable;
 
 /// Calls other agents over one connection to each, which is opened for the first call and closed

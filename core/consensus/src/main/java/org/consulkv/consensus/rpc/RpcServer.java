@@ -19,8 +19,8 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
-import org.consulkv.runtime.ConnectionsByAddress;
-import org.consulkv.runtime.rpc.RpcMethods;
+import org.consulkv.ports.ConnectionsByAddress;
+import org.consulkv.ports.rpc.RpcMethods;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

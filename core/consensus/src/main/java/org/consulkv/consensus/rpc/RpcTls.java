@@ -8,7 +8,7 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
-import org.consulkv.runtime.rpc.CallerRole;
+import org.consulkv.ports.rpc.CallerRole;
 import org.jspecify.annotations.Nullable;
 
 /// TLS between agents, `tls.internal_rpc` in the configuration.

@@ -9,11 +9,11 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.consulkv.runtime.Bytes;
-import org.consulkv.runtime.rpc.CallerRole;
-import org.consulkv.runtime.rpc.RpcMethods;
-import org.consulkv.runtime.rpc.RpcPeer;
-import org.consulkv.runtime.rpc.RunningCall;
+import org.consulkv.ports.Bytes;
+import org.consulkv.ports.rpc.CallerRole;
+import org.consulkv.ports.rpc.RpcMethods;
+import org.consulkv.ports.rpc.RpcPeer;
+import org.consulkv.ports.rpc.RunningCall;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
-import org.consulkv.runtime.Bytes;
-import org.consulkv.runtime.rpc.RpcMethods;
+import org.consulkv.ports.Bytes;
+import org.consulkv.ports.rpc.RpcMethods;
 import org.junit.jupiter.api.Test;
 
 class ServerCallHandlerTest {

@@ -8,7 +8,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.consulkv.runtime.RandomSource;
+import org.consulkv.ports.RandomSource;
 
 /// Maintains this member's network coordinate. Each measured round-trip time moves it a little,
 /// like a spring between the two members whose rest length is the measured time.

@@ -35,9 +35,9 @@ import org.consulkv.gossip.swim.Node;
 import org.consulkv.gossip.swim.Swim;
 import org.consulkv.gossip.swim.SwimMetrics;
 import org.consulkv.gossip.wire.SwimCodec;
-import org.consulkv.runtime.Bytes;
-import org.consulkv.runtime.Clock;
-import org.consulkv.runtime.RandomSource;
+import org.consulkv.ports.Bytes;
+import org.consulkv.ports.Clock;
+import org.consulkv.ports.RandomSource;
 import org.jspecify.annotations.Nullable;
 
 /// This agent's membership in a pool of agents that use Serf's protocol. This is what the agent

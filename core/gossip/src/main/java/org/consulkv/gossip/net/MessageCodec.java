@@ -10,8 +10,8 @@ import org.consulkv.gossip.wire.GossipCipher;
 import org.consulkv.gossip.wire.PacketCodec;
 import org.consulkv.gossip.wire.StreamCodec;
 import org.consulkv.gossip.wire.StreamMessage;
-import org.consulkv.runtime.Bytes;
-import org.consulkv.runtime.msgpack.MalformedException;
+import org.consulkv.ports.Bytes;
+import org.consulkv.ports.msgpack.MalformedException;
 
 /// Encodes and decodes messages, encrypted if there are keys.
 ///

@@ -18,8 +18,8 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import org.consulkv.gossip.swim.Address;
 import org.consulkv.gossip.swim.SwimMessage;
-import org.consulkv.runtime.Bytes;
-import org.consulkv.runtime.msgpack.MalformedException;
+import org.consulkv.ports.Bytes;
+import org.consulkv.ports.msgpack.MalformedException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -7,11 +7,11 @@ import java.util.Optional;
 import org.consulkv.gossip.coordinate.Coordinate;
 import org.consulkv.gossip.coordinate.Vivaldi;
 import org.consulkv.gossip.swim.SwimMetrics;
-import org.consulkv.runtime.Bytes;
-import org.consulkv.runtime.RandomSource;
-import org.consulkv.runtime.msgpack.MalformedException;
-import org.consulkv.runtime.msgpack.MsgReader;
-import org.consulkv.runtime.msgpack.MsgWriter;
+import org.consulkv.ports.Bytes;
+import org.consulkv.ports.RandomSource;
+import org.consulkv.ports.msgpack.MalformedException;
+import org.consulkv.ports.msgpack.MsgReader;
+import org.consulkv.ports.msgpack.MsgWriter;
 
 /// The network coordinates of this member and of others. Members send their own coordinate with
 /// each ack.

@@ -5,11 +5,11 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.consulkv.gossip.serf.SerfMessage.Query;
 import org.consulkv.gossip.swim.ProtocolVersions;
-import org.consulkv.runtime.Bytes;
-import org.consulkv.runtime.msgpack.MalformedException;
-import org.consulkv.runtime.msgpack.MsgMap;
-import org.consulkv.runtime.msgpack.MsgReader;
-import org.consulkv.runtime.msgpack.MsgWriter;
+import org.consulkv.ports.Bytes;
+import org.consulkv.ports.msgpack.MalformedException;
+import org.consulkv.ports.msgpack.MsgMap;
+import org.consulkv.ports.msgpack.MsgReader;
+import org.consulkv.ports.msgpack.MsgWriter;
 
 /// Answers the queries that Serf itself uses: which member has a name, and changes of the keyring.
 /// They are not reported to the agent.

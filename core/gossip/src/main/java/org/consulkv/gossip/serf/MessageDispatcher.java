@@ -10,8 +10,8 @@ import org.consulkv.gossip.serf.SerfMessage.State;
 import org.consulkv.gossip.serf.SerfMessage.UserEvent;
 import org.consulkv.gossip.swim.SwimMessage;
 import org.consulkv.gossip.swim.SwimMetrics;
-import org.consulkv.runtime.Bytes;
-import org.consulkv.runtime.msgpack.MalformedException;
+import org.consulkv.ports.Bytes;
+import org.consulkv.ports.msgpack.MalformedException;
 
 /// Passes received messages of Serf to the part that they concern, and broadcasts those that are
 /// new.

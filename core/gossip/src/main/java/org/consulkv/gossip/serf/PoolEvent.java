@@ -1,6 +1,6 @@
 package org.consulkv.gossip.serf;
 
-import org.consulkv.runtime.Bytes;
+import org.consulkv.ports.Bytes;
 
 /// What the agent learns of the pool.
 public sealed interface PoolEvent {

@@ -4,12 +4,12 @@ import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
 import java.util.List;
 import java.util.Map;
-import org.consulkv.runtime.Bytes;
-import org.consulkv.runtime.RegexLimits;
-import org.consulkv.runtime.msgpack.MalformedException;
-import org.consulkv.runtime.msgpack.MsgMap;
-import org.consulkv.runtime.msgpack.MsgReader;
-import org.consulkv.runtime.msgpack.MsgWriter;
+import org.consulkv.ports.Bytes;
+import org.consulkv.ports.RegexLimits;
+import org.consulkv.ports.msgpack.MalformedException;
+import org.consulkv.ports.msgpack.MsgMap;
+import org.consulkv.ports.msgpack.MsgReader;
+import org.consulkv.ports.msgpack.MsgWriter;
 import org.jspecify.annotations.Nullable;
 
 /// Restricts a query to some members. A member handles the query if all filters admit it.

@@ -1,6 +1,6 @@
 package org.consulkv.gossip.serf;
 
-import org.consulkv.runtime.Bytes;
+import org.consulkv.ports.Bytes;
 
 /// Receives the answers to a query of this member.
 ///

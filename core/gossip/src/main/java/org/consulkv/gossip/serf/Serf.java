@@ -28,8 +28,8 @@ import org.consulkv.gossip.swim.Swim.Dependencies;
 import org.consulkv.gossip.swim.SwimEffect;
 import org.consulkv.gossip.swim.SwimInput;
 import org.consulkv.gossip.swim.SwimMetrics;
-import org.consulkv.runtime.Bytes;
-import org.consulkv.runtime.RandomSource;
+import org.consulkv.ports.Bytes;
+import org.consulkv.ports.RandomSource;
 
 /// One member of a pool with everything that Serf adds to the membership protocol, as a step
 /// function: input and time in, effects out. It reads no clock and does no IO.

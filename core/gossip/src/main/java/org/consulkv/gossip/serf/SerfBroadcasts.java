@@ -5,7 +5,7 @@ import java.util.List;
 import org.consulkv.gossip.swim.BroadcastQueue;
 import org.consulkv.gossip.swim.Delegate;
 import org.consulkv.gossip.swim.SwimMetrics;
-import org.consulkv.runtime.Bytes;
+import org.consulkv.ports.Bytes;
 
 /// Adds Serf's messages to packets: intents first, then queries, then events.
 ///

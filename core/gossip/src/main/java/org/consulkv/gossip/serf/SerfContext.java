@@ -6,8 +6,8 @@ import org.consulkv.gossip.swim.Address;
 import org.consulkv.gossip.swim.BroadcastQueue;
 import org.consulkv.gossip.swim.SwimMetrics;
 import org.consulkv.gossip.swim.TimerQueue;
-import org.consulkv.runtime.Bytes;
-import org.consulkv.runtime.RandomSource;
+import org.consulkv.ports.Bytes;
+import org.consulkv.ports.RandomSource;
 import org.jspecify.annotations.Nullable;
 
 /// What the parts of a [Serf] share: the queued broadcasts and effects, and the time of the current

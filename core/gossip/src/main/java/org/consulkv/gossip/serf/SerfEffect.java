@@ -5,7 +5,7 @@ import java.util.List;
 import org.consulkv.gossip.swim.Address;
 import org.consulkv.gossip.swim.Node;
 import org.consulkv.gossip.swim.SwimMessage;
-import org.consulkv.runtime.Bytes;
+import org.consulkv.ports.Bytes;
 
 /// What the driver of a [Serf] has to do, or is notified of.
 public sealed interface SerfEffect {

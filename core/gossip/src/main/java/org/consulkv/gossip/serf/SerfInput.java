@@ -6,7 +6,7 @@ import org.consulkv.gossip.serf.PoolEvent.IncomingQuery;
 import org.consulkv.gossip.swim.Address;
 import org.consulkv.gossip.swim.NodeRecord;
 import org.consulkv.gossip.swim.SwimMessage;
-import org.consulkv.runtime.Bytes;
+import org.consulkv.ports.Bytes;
 
 /// What the driver of a [Serf] passes to it.
 public sealed interface SerfInput {

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.consulkv.gossip.swim.Address;
-import org.consulkv.runtime.Bytes;
+import org.consulkv.ports.Bytes;
 
 /// A message that Serf adds to the membership protocol.
 sealed interface SerfMessage {

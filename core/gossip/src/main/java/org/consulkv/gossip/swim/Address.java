@@ -4,7 +4,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import org.consulkv.base.text.AddressFormat;
-import org.consulkv.runtime.Bytes;
+import org.consulkv.ports.Bytes;
 
 /// The address on which a member listens, the same for UDP and TCP.
 ///

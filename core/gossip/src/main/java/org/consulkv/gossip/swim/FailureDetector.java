@@ -15,7 +15,7 @@ import org.consulkv.gossip.swim.SwimMessage.IndirectPing;
 import org.consulkv.gossip.swim.SwimMessage.Nack;
 import org.consulkv.gossip.swim.SwimMessage.Ping;
 import org.consulkv.gossip.swim.SwimMessage.Suspect;
-import org.consulkv.runtime.Bytes;
+import org.consulkv.ports.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /// Detects failed members: pings one member per interval, then asks other members to ping it and

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import org.consulkv.runtime.RandomSource;
+import org.consulkv.ports.RandomSource;
 import org.jspecify.annotations.Nullable;
 
 /// All known members, this one included, in the order in which they are probed.

@@ -1,6 +1,6 @@
 package org.consulkv.gossip.swim;
 
-import org.consulkv.runtime.Bytes;
+import org.consulkv.ports.Bytes;
 
 /// A member's description of itself.
 ///

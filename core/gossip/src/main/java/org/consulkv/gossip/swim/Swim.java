@@ -23,7 +23,7 @@ import org.consulkv.gossip.swim.SwimMessage.Nack;
 import org.consulkv.gossip.swim.SwimMessage.Ping;
 import org.consulkv.gossip.swim.SwimMessage.Suspect;
 import org.consulkv.gossip.swim.SwimMessage.User;
-import org.consulkv.runtime.RandomSource;
+import org.consulkv.ports.RandomSource;
 
 /// Membership and failure detection of one member, as a step function: input and time in, effects
 /// out. It reads no clock and does no IO.

@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.consulkv.base.time.Durations;
 import org.consulkv.gossip.swim.SwimEffect.SendPacket;
-import org.consulkv.runtime.Bytes;
-import org.consulkv.runtime.RandomSource;
+import org.consulkv.ports.Bytes;
+import org.consulkv.ports.RandomSource;
 import org.jspecify.annotations.Nullable;
 
 /// What the parts of a [Swim] share: the member list, the queued broadcasts and effects, and the

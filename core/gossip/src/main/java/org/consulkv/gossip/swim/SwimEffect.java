@@ -2,7 +2,7 @@ package org.consulkv.gossip.swim;
 
 import java.time.Duration;
 import java.util.List;
-import org.consulkv.runtime.Bytes;
+import org.consulkv.ports.Bytes;
 
 /// What the driver of a [Swim] has to do, or is notified of.
 public sealed interface SwimEffect {

@@ -1,7 +1,7 @@
 package org.consulkv.gossip.swim;
 
 import java.util.List;
-import org.consulkv.runtime.Bytes;
+import org.consulkv.ports.Bytes;
 
 /// What the driver of a [Swim] passes to it.
 public sealed interface SwimInput {

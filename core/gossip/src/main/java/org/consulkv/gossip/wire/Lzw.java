@@ -3,8 +3,8 @@ package org.consulkv.gossip.wire;
 import java.io.ByteArrayOutputStream;
 import java.util.HashMap;
 import java.util.Map;
-import org.consulkv.runtime.Bytes;
-import org.consulkv.runtime.msgpack.MalformedException;
+import org.consulkv.ports.Bytes;
+import org.consulkv.ports.msgpack.MalformedException;
 
 /// LZW compression with 8-bit literals and codes of 9 to 12 bits, least significant bit first, as
 /// in GIF.

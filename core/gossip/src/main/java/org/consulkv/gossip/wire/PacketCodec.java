@@ -4,12 +4,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32;
 import org.consulkv.gossip.swim.SwimMessage;
-import org.consulkv.runtime.Bytes;
-import org.consulkv.runtime.Invariant;
-import org.consulkv.runtime.msgpack.MalformedException;
-import org.consulkv.runtime.msgpack.MsgMap;
-import org.consulkv.runtime.msgpack.MsgReader;
-import org.consulkv.runtime.msgpack.MsgWriter;
+import org.consulkv.ports.Bytes;
+import org.consulkv.ports.Invariant;
+import org.consulkv.ports.msgpack.MalformedException;
+import org.consulkv.ports.msgpack.MsgMap;
+import org.consulkv.ports.msgpack.MsgReader;
+import org.consulkv.ports.msgpack.MsgWriter;
 
 /// Encodes packets, which contain one or several messages and may be compressed and have a
 /// checksum. [GossipCipher] encrypts whole packets.

@@ -11,11 +11,11 @@ import org.consulkv.gossip.wire.StreamMessage.ProbeAnswer;
 import org.consulkv.gossip.wire.StreamMessage.Refused;
 import org.consulkv.gossip.wire.StreamMessage.State;
 import org.consulkv.gossip.wire.StreamMessage.UserMessage;
-import org.consulkv.runtime.Bytes;
-import org.consulkv.runtime.msgpack.MalformedException;
-import org.consulkv.runtime.msgpack.MsgMap;
-import org.consulkv.runtime.msgpack.MsgReader;
-import org.consulkv.runtime.msgpack.MsgWriter;
+import org.consulkv.ports.Bytes;
+import org.consulkv.ports.msgpack.MalformedException;
+import org.consulkv.ports.msgpack.MsgMap;
+import org.consulkv.ports.msgpack.MsgReader;
+import org.consulkv.ports.msgpack.MsgWriter;
 
 /// Encodes messages for TCP connections. Only encrypted ones start with their length.
 public final class StreamCodec {

@@ -12,11 +12,11 @@ import org.consulkv.gossip.swim.SwimMessage.Nack;
 import org.consulkv.gossip.swim.SwimMessage.Ping;
 import org.consulkv.gossip.swim.SwimMessage.Suspect;
 import org.consulkv.gossip.swim.SwimMessage.User;
-import org.consulkv.runtime.Bytes;
-import org.consulkv.runtime.msgpack.MalformedException;
-import org.consulkv.runtime.msgpack.MsgMap;
-import org.consulkv.runtime.msgpack.MsgReader;
-import org.consulkv.runtime.msgpack.MsgWriter;
+import org.consulkv.ports.Bytes;
+import org.consulkv.ports.msgpack.MalformedException;
+import org.consulkv.ports.msgpack.MsgMap;
+import org.consulkv.ports.msgpack.MsgReader;
+import org.consulkv.ports.msgpack.MsgWriter;
 import org.jspecify.annotations.Nullable;
 
 /// Encodes a [SwimMessage] as its type and a map.

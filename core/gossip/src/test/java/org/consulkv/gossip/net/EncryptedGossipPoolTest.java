@@ -9,7 +9,7 @@ import org.consulkv.gossip.serf.KeyOperation.Summary;
 import org.consulkv.gossip.serf.Keyring;
 import org.consulkv.gossip.serf.PoolEvent.Joined;
 import org.consulkv.gossip.serf.PoolEvent.User;
-import org.consulkv.runtime.Bytes;
+import org.consulkv.ports.Bytes;
 import org.junit.jupiter.api.Test;
 
 class EncryptedGossipPoolTest {

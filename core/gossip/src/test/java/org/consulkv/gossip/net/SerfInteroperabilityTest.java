@@ -17,7 +17,7 @@ import org.consulkv.gossip.serf.PoolEvent.Updated;
 import org.consulkv.gossip.serf.PoolEvent.User;
 import org.consulkv.gossip.serf.QueryFilter;
 import org.consulkv.gossip.serf.QueryOptions;
-import org.consulkv.runtime.Bytes;
+import org.consulkv.ports.Bytes;
 import org.consulkv.testkit.machine.Await;
 import org.junit.jupiter.api.Test;
 

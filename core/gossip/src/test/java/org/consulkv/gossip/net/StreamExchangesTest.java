@@ -11,7 +11,7 @@ import org.consulkv.gossip.wire.StreamCodec;
 import org.consulkv.gossip.wire.StreamMessage;
 import org.consulkv.gossip.wire.StreamMessage.Probe;
 import org.consulkv.gossip.wire.StreamMessage.ProbeAnswer;
-import org.consulkv.runtime.Bytes;
+import org.consulkv.ports.Bytes;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -19,9 +19,9 @@ import org.consulkv.gossip.serf.QueryListener;
 import org.consulkv.gossip.serf.QueryOptions;
 import org.consulkv.gossip.serf.SerfConfig;
 import org.consulkv.gossip.swim.Address;
-import org.consulkv.runtime.Bytes;
-import org.consulkv.runtime.SystemClock;
-import org.consulkv.runtime.SystemRandomSource;
+import org.consulkv.ports.Bytes;
+import org.consulkv.ports.SystemClock;
+import org.consulkv.ports.SystemRandomSource;
 
 /// A member of this implementation on the loopback address, with its events.
 final class TestMember implements AutoCloseable {

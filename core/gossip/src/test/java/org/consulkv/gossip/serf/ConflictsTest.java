@@ -11,7 +11,7 @@ import java.util.Optional;
 import org.consulkv.gossip.serf.PoolSimulation.Host;
 import org.consulkv.gossip.swim.SwimConfig;
 import org.consulkv.gossip.swim.SwimMessage;
-import org.consulkv.runtime.Bytes;
+import org.consulkv.ports.Bytes;
 import org.consulkv.testkit.seed.Gen;
 import org.consulkv.testkit.seed.SeededTest;
 

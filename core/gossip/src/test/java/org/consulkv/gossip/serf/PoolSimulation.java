@@ -22,9 +22,9 @@ import org.consulkv.gossip.swim.SwimMessage;
 import org.consulkv.gossip.swim.TimerQueue;
 import org.consulkv.gossip.wire.PacketCodec;
 import org.consulkv.gossip.wire.SwimCodec;
-import org.consulkv.runtime.Bytes;
-import org.consulkv.runtime.RandomSource;
-import org.consulkv.runtime.msgpack.MalformedException;
+import org.consulkv.ports.Bytes;
+import org.consulkv.ports.RandomSource;
+import org.consulkv.ports.msgpack.MalformedException;
 import org.consulkv.testkit.seed.Gen;
 import org.consulkv.testkit.time.SeededRandomSource;
 

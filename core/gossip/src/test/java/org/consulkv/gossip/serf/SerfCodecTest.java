@@ -14,8 +14,8 @@ import org.consulkv.gossip.serf.SerfMessage.Relay;
 import org.consulkv.gossip.serf.SerfMessage.State;
 import org.consulkv.gossip.serf.SerfMessage.UserEvent;
 import org.consulkv.gossip.swim.Address;
-import org.consulkv.runtime.Bytes;
-import org.consulkv.runtime.msgpack.MalformedException;
+import org.consulkv.ports.Bytes;
+import org.consulkv.ports.msgpack.MalformedException;
 import org.consulkv.testkit.seed.Gen;
 import org.consulkv.testkit.seed.SeededTest;
 

@@ -8,7 +8,7 @@ import org.consulkv.gossip.serf.PoolSimulation.Host;
 import org.consulkv.gossip.swim.SwimMetrics.CounterName;
 import org.consulkv.gossip.swim.SwimMetrics.GaugeName;
 import org.consulkv.gossip.swim.SwimMetrics.TimerName;
-import org.consulkv.runtime.Bytes;
+import org.consulkv.ports.Bytes;
 import org.consulkv.testkit.seed.Gen;
 import org.consulkv.testkit.seed.SeededTest;
 

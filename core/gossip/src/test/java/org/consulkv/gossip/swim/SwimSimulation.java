@@ -13,8 +13,8 @@ import org.consulkv.gossip.swim.SwimEffect.MemberGone;
 import org.consulkv.gossip.swim.SwimEffect.SendPacket;
 import org.consulkv.gossip.swim.SwimEffect.StreamPing;
 import org.consulkv.gossip.wire.SwimCodec;
-import org.consulkv.runtime.Bytes;
-import org.consulkv.runtime.RandomSource;
+import org.consulkv.ports.Bytes;
+import org.consulkv.ports.RandomSource;
 import org.consulkv.testkit.seed.Gen;
 import org.consulkv.testkit.time.SeededRandomSource;
 

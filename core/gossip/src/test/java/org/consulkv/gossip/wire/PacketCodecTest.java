@@ -14,8 +14,8 @@ import org.consulkv.gossip.swim.ProtocolVersions;
 import org.consulkv.gossip.swim.SwimMessage.Alive;
 import org.consulkv.gossip.swim.SwimMessage.Dead;
 import org.consulkv.gossip.swim.SwimMessage.User;
-import org.consulkv.runtime.Bytes;
-import org.consulkv.runtime.msgpack.MalformedException;
+import org.consulkv.ports.Bytes;
+import org.consulkv.ports.msgpack.MalformedException;
 import org.junit.jupiter.api.Test;
 
 /// The packets were recorded between two agents of Serf 0.8.2, see `docs/internals/gossip.md`.

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import org.consulkv.base.text.Quoting;
-import org.consulkv.runtime.Bytes;
+import org.consulkv.ports.Bytes;
 import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.radix.TreeScan;
 import org.jspecify.annotations.Nullable;

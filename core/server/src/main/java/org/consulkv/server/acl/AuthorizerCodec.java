@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.consulkv.runtime.Bytes;
+import org.consulkv.ports.Bytes;
 import org.consulkv.state.codec.ProtobufFields;
 
 /// An [Authorizer] on its way to an agent that has no tokens: protobuf's wire format.

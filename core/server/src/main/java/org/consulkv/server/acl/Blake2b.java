@@ -3,7 +3,7 @@ package org.consulkv.server.acl;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
-import org.consulkv.runtime.Bytes;
+import org.consulkv.ports.Bytes;
 
 /// BLAKE2b with a digest of 32 bytes and no key (RFC 7693), which the JDK does not have.
 final class Blake2b {

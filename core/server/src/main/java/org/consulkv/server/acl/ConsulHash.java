@@ -2,7 +2,7 @@ package org.consulkv.server.acl;
 
 import java.util.List;
 import java.util.Set;
-import org.consulkv.runtime.Bytes;
+import org.consulkv.ports.Bytes;
 import org.consulkv.state.acl.AclEntry;
 import org.consulkv.state.acl.AclId;
 import org.consulkv.state.acl.AuthMethod;

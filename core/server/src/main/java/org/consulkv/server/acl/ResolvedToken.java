@@ -3,7 +3,7 @@ package org.consulkv.server.acl;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import org.consulkv.runtime.Clock;
+import org.consulkv.ports.Clock;
 import org.consulkv.state.WatchSet;
 import org.consulkv.state.acl.Token;
 import org.consulkv.state.radix.Watch;

@@ -5,7 +5,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.consulkv.base.text.GoDuration;
-import org.consulkv.runtime.RandomSource;
+import org.consulkv.ports.RandomSource;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;
 import org.consulkv.server.acl.NewGrants.Link;

@@ -3,8 +3,8 @@ package org.consulkv.server.autopilot;
 import com.google.protobuf.CodedInputStream;
 import java.io.IOException;
 import java.time.Duration;
-import org.consulkv.runtime.Bytes;
-import org.consulkv.runtime.LogStatus;
+import org.consulkv.ports.Bytes;
+import org.consulkv.ports.LogStatus;
 import org.consulkv.state.StateVersion;
 import org.consulkv.state.codec.ProtobufFields;
 

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.consulkv.runtime.LogStatus.Peer;
+import org.consulkv.ports.LogStatus.Peer;
 import org.consulkv.server.membership.ClusterMember.Status;
 import org.consulkv.state.autopilot.AutopilotConfig;
 

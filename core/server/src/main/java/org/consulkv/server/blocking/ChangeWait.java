@@ -3,7 +3,7 @@ package org.consulkv.server.blocking;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import org.consulkv.runtime.Timers;
+import org.consulkv.ports.Timers;
 import org.consulkv.state.Indexed;
 
 /// Waits for changes of the state, for callers that read the state themselves afterwards.

@@ -3,7 +3,7 @@ package org.consulkv.server.connect;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.consulkv.runtime.Bytes;
+import org.consulkv.ports.Bytes;
 import org.consulkv.state.connect.ServiceCa;
 
 /// The calls to the certificate authority of a datacenter.

@@ -1,6 +1,6 @@
 package org.consulkv.server.connect;
 
-import org.consulkv.runtime.TokenBucket;
+import org.consulkv.ports.TokenBucket;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;
 import org.jspecify.annotations.Nullable;

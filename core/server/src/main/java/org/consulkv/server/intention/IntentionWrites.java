@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.base.text.Quoting;
-import org.consulkv.runtime.Clock;
+import org.consulkv.ports.Clock;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.Consistency;
 import org.consulkv.server.ErrorKind;

@@ -2,7 +2,7 @@ package org.consulkv.server.kv;
 
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
-import org.consulkv.runtime.Clock;
+import org.consulkv.ports.Clock;
 
 /// The time by which old changes are dropped. It follows the wall clock, but ignores a jump forward
 /// until that has lasted for the retention time, so that a wrong clock cannot erase the history.

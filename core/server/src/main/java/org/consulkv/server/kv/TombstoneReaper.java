@@ -5,9 +5,9 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
-import org.consulkv.runtime.Clock;
-import org.consulkv.runtime.Timers;
-import org.consulkv.runtime.Timers.Scheduled;
+import org.consulkv.ports.Clock;
+import org.consulkv.ports.Timers;
+import org.consulkv.ports.Timers.Scheduled;
 import org.jspecify.annotations.Nullable;
 
 /// Decides when tombstones are removed. A tombstone keeps the index of a prefix from decreasing

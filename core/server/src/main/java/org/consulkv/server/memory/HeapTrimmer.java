@@ -2,8 +2,8 @@ package org.consulkv.server.memory;
 
 import java.time.Duration;
 import java.util.function.LongSupplier;
-import org.consulkv.runtime.Heap;
-import org.consulkv.runtime.Timers;
+import org.consulkv.ports.Heap;
+import org.consulkv.ports.Timers;
 
 /// Keeps the resident memory of an agent in proportion to its live data. The serial collector lets
 /// the old generation grow to the maximum of the heap before it collects it (ADR 0074).

@@ -1,6 +1,6 @@
 package org.consulkv.server.memory;
 
-import org.consulkv.runtime.OutputBudget;
+import org.consulkv.ports.OutputBudget;
 import org.consulkv.state.Change;
 
 /// Reports replaced rows to the [OutputBudget] if they are older than a response that is being

@@ -3,8 +3,8 @@ package org.consulkv.server.memory;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 import org.consulkv.base.time.Durations;
-import org.consulkv.runtime.Clock;
-import org.consulkv.runtime.Heap;
+import org.consulkv.ports.Clock;
+import org.consulkv.ports.Heap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -12,8 +12,8 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.zip.GZIPOutputStream;
 import org.consulkv.base.tar.Tar;
-import org.consulkv.runtime.LogStatus.Peer;
-import org.consulkv.runtime.StateMachine.SnapshotImage;
+import org.consulkv.ports.LogStatus.Peer;
+import org.consulkv.ports.StateMachine.SnapshotImage;
 
 /// A snapshot of the state for download: a gzipped tar archive with `meta.json`, `state.bin` and
 /// `SHA256SUMS`. The state is encoded twice, first for its size and checksum and then for the

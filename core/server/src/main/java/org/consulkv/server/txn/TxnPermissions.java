@@ -2,7 +2,7 @@ package org.consulkv.server.txn;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.consulkv.runtime.Bytes;
+import org.consulkv.ports.Bytes;
 import org.consulkv.server.acl.Access;
 import org.consulkv.server.acl.Authorizer;
 import org.consulkv.server.acl.Resource;

@@ -3,7 +3,7 @@ package org.consulkv.server.acl;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.HexFormat;
-import org.consulkv.runtime.Bytes;
+import org.consulkv.ports.Bytes;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 

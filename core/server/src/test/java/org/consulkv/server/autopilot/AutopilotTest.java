@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
-import org.consulkv.runtime.LogStatus.Peer;
+import org.consulkv.ports.LogStatus.Peer;
 import org.consulkv.server.autopilot.ClusterHealth.ServerHealth;
 import org.consulkv.server.membership.ClusterMember;
 import org.consulkv.server.membership.ClusterMember.Status;

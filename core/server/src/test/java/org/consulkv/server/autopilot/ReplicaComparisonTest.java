@@ -3,7 +3,7 @@ package org.consulkv.server.autopilot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import org.consulkv.runtime.Bytes;
+import org.consulkv.ports.Bytes;
 import org.consulkv.server.membership.ClusterMember.Status;
 import org.consulkv.server.membership.FakeClusterMembers;
 import org.consulkv.state.Outcome;

@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import org.consulkv.pki.CertificateRequest;
 import org.consulkv.pki.Issuer;
-import org.consulkv.runtime.Bytes;
+import org.consulkv.ports.Bytes;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.TestServer;
 import org.consulkv.state.ca.CaCommand;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.time.Instant;
-import org.consulkv.runtime.Bytes;
+import org.consulkv.ports.Bytes;
 import org.consulkv.server.catalog.FailureTimes.Since;
 import org.consulkv.state.Change;
 import org.consulkv.state.catalog.CatalogTables;

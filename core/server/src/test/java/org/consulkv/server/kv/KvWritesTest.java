@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import org.consulkv.runtime.Bytes;
-import org.consulkv.runtime.LogException.Reason;
+import org.consulkv.ports.Bytes;
+import org.consulkv.ports.LogException.Reason;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;
 import org.consulkv.server.TestServer;

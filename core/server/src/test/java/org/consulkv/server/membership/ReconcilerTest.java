@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.consulkv.runtime.LogException.Reason;
+import org.consulkv.ports.LogException.Reason;
 import org.consulkv.server.TestServer;
 import org.consulkv.server.membership.ClusterMember.Status;
 import org.consulkv.server.session.NewSession;

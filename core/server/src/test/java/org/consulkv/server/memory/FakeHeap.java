@@ -1,7 +1,7 @@
 package org.consulkv.server.memory;
 
 import java.util.function.LongSupplier;
-import org.consulkv.runtime.Heap;
+import org.consulkv.ports.Heap;
 
 /// A heap that holds the store's rows and as much else as the test wants.
 final class FakeHeap implements Heap {

@@ -3,8 +3,8 @@ package org.consulkv.server.memory;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import org.consulkv.runtime.Bytes;
-import org.consulkv.runtime.OutputBudget;
+import org.consulkv.ports.Bytes;
+import org.consulkv.ports.OutputBudget;
 import org.consulkv.state.Store;
 import org.consulkv.state.codec.CommandCodec;
 import org.consulkv.state.kv.Key;

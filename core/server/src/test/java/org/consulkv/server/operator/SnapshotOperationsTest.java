@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
-import org.consulkv.runtime.LogException.Reason;
+import org.consulkv.ports.LogException.Reason;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.TestServer;
 import org.consulkv.server.blocking.BlockingQuery;

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
-import org.consulkv.runtime.Bytes;
+import org.consulkv.ports.Bytes;
 import org.consulkv.state.RowCodec;
 import org.consulkv.state.acl.AclTables.Bootstrapped;
 import org.consulkv.state.codec.ProtobufFields;

@@ -9,7 +9,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
-import org.consulkv.runtime.Bytes;
+import org.consulkv.ports.Bytes;
 import org.consulkv.state.acl.AclCommand.Bootstrap;
 import org.consulkv.state.acl.AclCommand.Create;
 import org.consulkv.state.acl.AclCommand.DeleteAuthMethod;

@@ -1,6 +1,6 @@
 package org.consulkv.state.acl;
 
-import org.consulkv.runtime.Bytes;
+import org.consulkv.ports.Bytes;
 
 /// A row of one of the tables of access control that users can write.
 public sealed interface AclEntry permits Token, Policy, Role, AuthMethod, BindingRule {

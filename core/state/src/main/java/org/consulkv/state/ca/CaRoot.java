@@ -1,6 +1,6 @@
 package org.consulkv.state.ca;
 
-import org.consulkv.runtime.Bytes;
+import org.consulkv.ports.Bytes;
 
 /// The certificate authority with which servers sign certificates.
 ///

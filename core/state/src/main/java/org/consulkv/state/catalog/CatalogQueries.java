@@ -9,7 +9,7 @@ import java.util.RandomAccess;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.consulkv.runtime.Invariant;
+import org.consulkv.ports.Invariant;
 import org.consulkv.state.Index;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.StateView;

@@ -3,7 +3,7 @@ package org.consulkv.state.codec;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.WireFormat;
 import java.io.IOException;
-import org.consulkv.runtime.Bytes;
+import org.consulkv.ports.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /// The numbers and byte strings of a small protobuf message without repeated fields. Missing fields

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.consulkv.runtime.Bytes;
+import org.consulkv.ports.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /// Reads and writes protobuf messages without generated code. Fields with a default value are

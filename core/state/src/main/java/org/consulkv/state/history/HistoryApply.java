@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import org.consulkv.runtime.Bytes;
+import org.consulkv.ports.Bytes;
 import org.consulkv.state.Change;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.Stamp;

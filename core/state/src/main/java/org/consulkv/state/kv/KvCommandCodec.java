@@ -2,7 +2,7 @@ package org.consulkv.state.kv;
 
 import java.util.List;
 import java.util.function.Function;
-import org.consulkv.runtime.Bytes;
+import org.consulkv.ports.Bytes;
 import org.consulkv.state.codec.CommandKind;
 import org.consulkv.state.kv.KvCommand.CompareAndSet;
 import org.consulkv.state.kv.KvCommand.Delete;

@@ -1,7 +1,7 @@
 package org.consulkv.state.kv;
 
 import java.util.Optional;
-import org.consulkv.runtime.Bytes;
+import org.consulkv.ports.Bytes;
 import org.consulkv.state.Index;
 import org.consulkv.state.Table;
 import org.consulkv.state.session.SessionId;

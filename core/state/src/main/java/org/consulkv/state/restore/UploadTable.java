@@ -3,7 +3,7 @@ package org.consulkv.state.restore;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import java.io.IOException;
-import org.consulkv.runtime.Bytes;
+import org.consulkv.ports.Bytes;
 import org.consulkv.state.Index;
 import org.consulkv.state.RowCodec;
 import org.consulkv.state.Table;

@@ -1,7 +1,7 @@
 package org.consulkv.state.txn;
 
 import java.util.Optional;
-import org.consulkv.runtime.Invariant;
+import org.consulkv.ports.Invariant;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.StateView;
 import org.consulkv.state.Transaction;

@@ -3,7 +3,7 @@ package org.consulkv.state.kv;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import org.consulkv.runtime.Bytes;
+import org.consulkv.ports.Bytes;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.Store;
 import org.consulkv.state.codec.CommandCodec;

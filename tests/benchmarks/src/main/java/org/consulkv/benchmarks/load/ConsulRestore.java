@@ -11,8 +11,8 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.zip.GZIPOutputStream;
 import org.consulkv.base.tar.Tar;
-import org.consulkv.runtime.Bytes;
-import org.consulkv.runtime.msgpack.MsgWriter;
+import org.consulkv.ports.Bytes;
+import org.consulkv.ports.msgpack.MsgWriter;
 
 /// `consul snapshot restore` of a file in the format of HashiCorp Consul into a durable server.
 record ConsulRestore(int keys) implements Workload {

@@ -24,10 +24,10 @@ import org.consulkv.consensus.InMemoryLog;
 import org.consulkv.consensus.LogLimits;
 import org.consulkv.consensus.RatisLog;
 import org.consulkv.consensus.RatisLogConfig;
-import org.consulkv.runtime.Bytes;
-import org.consulkv.runtime.LogStatus.Peer;
-import org.consulkv.runtime.ReplicatedLog;
-import org.consulkv.runtime.StateMachine;
+import org.consulkv.ports.Bytes;
+import org.consulkv.ports.LogStatus.Peer;
+import org.consulkv.ports.ReplicatedLog;
+import org.consulkv.ports.StateMachine;
 
 /// Measures commands per second and the CPU time of each, with proposers that wait for the outcome
 /// as HTTP clients do.

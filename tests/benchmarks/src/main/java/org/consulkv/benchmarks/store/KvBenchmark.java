@@ -2,7 +2,7 @@ package org.consulkv.benchmarks.store;
 
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.consulkv.runtime.Bytes;
+import org.consulkv.ports.Bytes;
 import org.consulkv.state.Store;
 import org.consulkv.state.WatchSet;
 import org.consulkv.state.codec.CommandCodec;

@@ -2,7 +2,7 @@ package org.consulkv.faults.fuzz;
 
 import java.util.Map;
 import org.consulkv.faults.fuzz.Corpus.Question;
-import org.consulkv.runtime.Bytes;
+import org.consulkv.ports.Bytes;
 import org.consulkv.testkit.seed.Gen;
 
 /// Messages to a DNS server.

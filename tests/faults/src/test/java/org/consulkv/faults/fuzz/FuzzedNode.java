@@ -19,7 +19,7 @@ import org.consulkv.faults.node.Client;
 import org.consulkv.faults.node.Node;
 import org.consulkv.faults.node.NodeSettings;
 import org.consulkv.faults.node.Ports;
-import org.consulkv.runtime.Bytes;
+import org.consulkv.ports.Bytes;
 import org.consulkv.testkit.machine.Await;
 
 /// A server that receives malformed input, with the checks that must hold afterwards.

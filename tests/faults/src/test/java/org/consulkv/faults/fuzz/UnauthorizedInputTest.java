@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import javax.net.SocketFactory;
 import org.consulkv.faults.node.Credentials;
 import org.consulkv.faults.node.NodeSettings;
-import org.consulkv.runtime.Bytes;
+import org.consulkv.ports.Bytes;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.seed.Gen;
 import org.consulkv.testkit.seed.SeededTest;

@@ -16,7 +16,7 @@ import javax.net.ssl.SSLContext;
 import org.consulkv.base.pem.PemStores;
 import org.consulkv.pki.CertificateRequest;
 import org.consulkv.pki.Issuer;
-import org.consulkv.runtime.Bytes;
+import org.consulkv.ports.Bytes;
 
 /// The secrets of secured nodes. All nodes of a test run share them.
 public final class Credentials {

@@ -5,12 +5,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.consulkv.runtime.Bytes;
-import org.consulkv.runtime.LogException;
-import org.consulkv.runtime.LogException.Reason;
-import org.consulkv.runtime.LogStatus;
-import org.consulkv.runtime.ReplicatedLog;
-import org.consulkv.runtime.StateMachine;
+import org.consulkv.ports.Bytes;
+import org.consulkv.ports.LogException;
+import org.consulkv.ports.LogException.Reason;
+import org.consulkv.ports.LogStatus;
+import org.consulkv.ports.ReplicatedLog;
+import org.consulkv.ports.StateMachine;
 import org.jspecify.annotations.Nullable;
 
 /// A log with one server that applies a command on the proposing thread before `propose` returns.

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
-import org.consulkv.runtime.Bytes;
+import org.consulkv.ports.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /// Varies every component of a record, so that a test of a comparison or a format fails when a new

@@ -3,7 +3,7 @@ package org.consulkv.testkit.time;
 import java.util.UUID;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
-import org.consulkv.runtime.RandomSource;
+import org.consulkv.ports.RandomSource;
 
 /// Random numbers that are the same for the same seed.
 ///

@@ -5,8 +5,8 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.TreeSet;
-import org.consulkv.runtime.Clock;
-import org.consulkv.runtime.Timers;
+import org.consulkv.ports.Clock;
+import org.consulkv.ports.Timers;
 
 /// A clock that only tests advance, with timers that run on the test's thread in the order of their
 /// times. Tasks with the same time run in the order in which they were scheduled.

@@ -1,5 +1,0 @@
-/// Caches answers of servers for clients that accept cached ones.
-@NullMarked
-package org.consulkv.agent.cache;
-
-import org.jspecify.annotations.NullMarked;

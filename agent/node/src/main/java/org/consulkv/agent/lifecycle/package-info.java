@@ -1,6 +1,0 @@
-/// The environment of an agent: data directory, node id, PID file, server port, signals and
-/// systemd.
-@NullMarked
-package org.consulkv.agent.lifecycle;
-
-import org.jspecify.annotations.NullMarked;

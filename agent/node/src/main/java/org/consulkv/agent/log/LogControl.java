@@ -1,9 +1,0 @@
-package org.consulkv.agent.log;
-
-import org.consulkv.config.LogLevel;
-
-/// What an agent can do with its log, besides writing to it.
-public interface LogControl extends LogStream {
-  /// Changes the level of the agent's own log; streams keep their levels.
-  void setLevel(LogLevel newLevel);
-}

@@ -1,0 +1,111 @@
+package org.consulkv.node;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import javax.net.ssl.KeyManager;
+import org.consulkv.node.acl.AgentTokens;
+import org.consulkv.node.connect.ServiceIdentities;
+import org.consulkv.node.coordinate.DatacenterCoordinates;
+import org.consulkv.node.event.UserEvents;
+import org.consulkv.node.keyring.KeyringOperations;
+import org.consulkv.node.limit.RequestLimiter;
+import org.consulkv.node.local.LocalState;
+import org.consulkv.node.local.Registrations;
+import org.consulkv.node.log.LogStream;
+import org.consulkv.node.metrics.Metrics;
+import org.consulkv.node.router.Router;
+import org.consulkv.config.AgentConfig;
+import org.consulkv.ports.rpc.RpcMethods;
+import org.consulkv.server.Server;
+
+/// A running agent, either a server or a client agent.
+///
+/// Threading: thread-safe.
+public interface Agent extends AutoCloseable {
+  /// The configuration in effect. A reload replaces the settings that can change at run time.
+  AgentConfig config();
+
+  /// This node's id, a UUID.
+  String nodeId();
+
+  /// The server part of this agent; empty for a client agent.
+  Optional<Server> server();
+
+  /// Sends requests to other agents.
+  Router router();
+
+  /// The methods that this agent offers to other agents.
+  RpcMethods rpc();
+
+  /// The tokens that this agent uses for its own calls.
+  AgentTokens tokens();
+
+  /// Presents the latest certificate of `auto_encrypt`; empty if this agent requests none.
+  default Optional<KeyManager> autoCertificate() {
+    return Optional.empty();
+  }
+
+  /// Issues certificates to services.
+  ServiceIdentities identities();
+
+  /// This agent's own services and checks.
+  LocalState local();
+
+  /// Registers and deregisters this agent's own services and checks.
+  Registrations registrations();
+
+  /// Completes when the changes of its services and checks so far are in the catalog, or writing
+  /// them has failed.
+  CompletableFuture<Void> synced();
+
+  AgentSelf self();
+
+  /// The members of the LAN or WAN pool.
+  List<Member> members(boolean wan);
+
+  /// The coordinates of the servers of all datacenters: this datacenter first, the others by
+  /// distance.
+  CompletableFuture<List<DatacenterCoordinates>> datacenters();
+
+  /// Joins the pool of another agent. Blocks.
+  ///
+  /// @throws AgentException if the other agent cannot be joined
+  void join(String address, boolean wan);
+
+  /// Marks a failed member as left.
+  ///
+  /// @param prune whether to remove the member from the list at once
+  /// @param token of the caller, with which a client agent looks for an unknown node in the catalog
+  /// @throws AgentException if there is no such member
+  void forceLeave(String node, boolean prune, boolean wan, String token);
+
+  /// The user events that this node received, and a way to fire one.
+  UserEvents events();
+
+  /// Lists and changes the keys that encrypt gossip.
+  KeyringOperations keyrings();
+
+  Metrics metrics();
+
+  /// Limits the requests that a server accepts. Client agents have no limit.
+  RequestLimiter requestLimiter();
+
+  LogStream logs();
+
+  /// Reloads the configuration.
+  ///
+  /// @throws AgentException if the configuration is invalid; nothing changes then
+  void reload();
+
+  /// Leaves the cluster. Completes when the node has left; [#ended] completes afterwards.
+  CompletableFuture<Void> leave();
+
+  /// Completes with the exit status of the process when the agent must stop: 0 after it left the
+  /// cluster, 1 after a fatal error.
+  CompletableFuture<Integer> ended();
+
+  /// Stops without leaving the cluster.
+  @Override
+  void close();
+}

@@ -1,0 +1,308 @@
+package org.consulkv.node;
+
+import java.net.InetSocketAddress;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.consulkv.node.acl.AgentTokens;
+import org.consulkv.node.acl.RemoteTokens;
+import org.consulkv.node.acl.ReplicationRpc;
+import org.consulkv.node.acl.ServerTokens;
+import org.consulkv.node.acl.TokenSource;
+import org.consulkv.node.cache.CacheCounters;
+import org.consulkv.node.cluster.ClusterMembership;
+import org.consulkv.node.cluster.ServerDirectory;
+import org.consulkv.node.cluster.VerifiedServers;
+import org.consulkv.node.limit.RequestLimiter;
+import org.consulkv.node.local.CatalogCheckSource;
+import org.consulkv.node.metrics.Metrics;
+import org.consulkv.node.query.RemoteQueryClient;
+import org.consulkv.node.query.RemoteQueryHandler;
+import org.consulkv.node.router.Router;
+import org.consulkv.node.router.Router.Leadership;
+import org.consulkv.node.router.Router.RouterConfig;
+import org.consulkv.node.router.RpcRateLimiter;
+import org.consulkv.node.sync.CatalogClient;
+import org.consulkv.node.sync.CatalogRpcHandler;
+import org.consulkv.node.sync.RemoteCatalogClient;
+import org.consulkv.node.sync.RemoteCheckSource;
+import org.consulkv.node.sync.ServerCatalogClient;
+import org.consulkv.node.tls.AgentTls;
+import org.consulkv.node.tls.AutoEncryptClient;
+import org.consulkv.node.tls.AutoEncryptHandler;
+import org.consulkv.config.AclConfig;
+import org.consulkv.config.AgentConfig;
+import org.consulkv.config.RequestLimitConfig;
+import org.consulkv.consensus.rpc.RpcConnections;
+import org.consulkv.consensus.rpc.RpcLimits;
+import org.consulkv.ports.AddressBook;
+import org.consulkv.ports.Timers;
+import org.consulkv.ports.rpc.RpcClient;
+import org.consulkv.ports.rpc.RpcMethods;
+import org.consulkv.server.Server;
+import org.jspecify.annotations.Nullable;
+
+/// This agent's role in its cluster: a server, or a client agent, which stores no cluster state and
+/// sends requests to servers.
+///
+/// Threading: started and closed by the thread that runs the agent.
+final class ClusterNode implements AutoCloseable {
+  private final @Nullable ServerNode server;
+  private final RpcClient rpc;
+  private final VerifiedServers servers;
+  private final RpcMethods rpcMethods;
+  private final Router router;
+  private final RequestLimiter requestLimiter;
+  private final CatalogClient catalog;
+  private final CatalogCheckSource aliases;
+  private final ReloadableConfig reloadable;
+  private final AgentTokens tokens;
+
+  private ClusterNode(
+      @Nullable ServerNode server,
+      RpcClient rpc,
+      VerifiedServers servers,
+      RpcMethods rpcMethods,
+      Router router,
+      RequestLimiter requestLimiter,
+      CatalogClient catalog,
+      CatalogCheckSource aliases,
+      ReloadableConfig reloadable,
+      AgentTokens tokens) {
+    this.server = server;
+    this.rpc = rpc;
+    this.servers = servers;
+    this.rpcMethods = rpcMethods;
+    this.router = router;
+    this.requestLimiter = requestLimiter;
+    this.catalog = catalog;
+    this.aliases = aliases;
+    this.reloadable = reloadable;
+    this.tokens = tokens;
+  }
+
+  /// @param fatal receives the error that stopped a server's log permanently
+  /// @throws AgentException if a server's port is in use, its log cannot be opened, or the agent's
+  ///   tokens cannot be read
+  static ClusterNode start(
+      AgentConfig config,
+      AgentDependencies dependencies,
+      Metrics metrics,
+      ClusterMembership cluster,
+      Consumer<? super Throwable> fatal) {
+    ReloadableConfig reloadable = new ReloadableConfig(config);
+    AgentTokens tokens = AgentTokens.of(config);
+    return config.role().server()
+        ? server(
+            config,
+            dependencies,
+            metrics,
+            cluster,
+            ServerNode.start(config, reloadable, dependencies, metrics, cluster, fatal),
+            reloadable,
+            tokens)
+        : client(config, dependencies, metrics, cluster, reloadable, tokens);
+  }
+
+  private static ClusterNode server(
+      AgentConfig config,
+      AgentDependencies dependencies,
+      Metrics metrics,
+      ClusterMembership cluster,
+      ServerNode node,
+      ReloadableConfig reloadable,
+      AgentTokens tokens) {
+    Server server = node.server();
+    Leadership leadership = new ServerLeadership(server, node.servers());
+    Router router =
+        router(
+            config,
+            dependencies,
+            node.servers(),
+            node.rpc(),
+            leadership,
+            RpcRateLimiter.NONE,
+            metrics);
+    RequestLimiter limiter =
+        new RequestLimiter(() -> reloadable.limits().requests(), dependencies.clock(), metrics);
+    var catalog = new ServerCatalogClient(server, router, node.rpcMethods().audit());
+    new CatalogRpcHandler(server, catalog, dependencies.timers(), limiter).addTo(node.rpcMethods());
+    new AutoEncryptHandler(server, reloadable.agentTls(), config.node(), dependencies.clock())
+        .addTo(node.rpcMethods());
+    new RemoteQueryHandler(server).addTo(node.rpcMethods());
+    ForceLeave.addMethod(node.rpcMethods(), server);
+    ReplicationRpc.start(
+        server, node.rpcMethods(), router, tokens, dependencies.clock(), dependencies.timers());
+    server
+        .queries()
+        .reach(new RemoteQueryClient(router, cluster::datacenters, config.node().datacenter()));
+    return new ClusterNode(
+        node,
+        node.rpc(),
+        node.servers(),
+        node.rpcMethods(),
+        router,
+        limiter,
+        catalog,
+        CatalogCheckSource.of(server, dependencies.timers()),
+        reloadable,
+        tokens);
+  }
+
+  private static ClusterNode client(
+      AgentConfig config,
+      AgentDependencies dependencies,
+      Metrics metrics,
+      ClusterMembership cluster,
+      ReloadableConfig reloadable,
+      AgentTokens tokens) {
+    RpcClient rpc = RpcConnections.start("rpc-client", reloadable::tls, RpcLimits.DEFAULT);
+    if (config.rpcTls().autoEncrypt().tls()) {
+      rpc =
+          new AutoEncryptClient(
+                  config, dependencies, reloadable.agentTls(), cluster.servers(), tokens)
+              .start(rpc);
+    }
+    VerifiedServers servers = VerifiedServers.start(cluster, dependencies, rpc);
+    RpcRateLimiter rateLimiter =
+        RpcRateLimiter.of(reloadable::limits, dependencies.clock(), metrics);
+    Router router =
+        router(config, dependencies, servers, rpc, Leadership.NONE, rateLimiter, metrics);
+    return new ClusterNode(
+        null,
+        rpc,
+        servers,
+        new RpcMethods(),
+        router,
+        new RequestLimiter(() -> RequestLimitConfig.DEFAULT, dependencies.clock(), metrics),
+        new RemoteCatalogClient(router, tokens::agent),
+        new RemoteCheckSource(router, dependencies.timers()),
+        reloadable,
+        tokens);
+  }
+
+  private static Router router(
+      AgentConfig config,
+      AgentDependencies dependencies,
+      ServerDirectory servers,
+      RpcClient rpc,
+      Leadership leadership,
+      RpcRateLimiter rateLimiter,
+      Metrics metrics) {
+    return new Router(
+        rpc,
+        servers,
+        leadership,
+        RouterConfig.of(config.node().datacenter(), config.raft().rpcHoldTimeout()),
+        dependencies.clock(),
+        dependencies.timers(),
+        dependencies.randomSource(),
+        rateLimiter,
+        metrics.counter("rpc.cross-dc"),
+        CacheCounters.of(metrics));
+  }
+
+  RequestLimiter requestLimiter() {
+    return requestLimiter;
+  }
+
+  /// Reads the files that a new configuration names.
+  ///
+  /// @return applies the configuration
+  /// @throws AgentException if a file is invalid
+  Runnable prepare(AgentConfig newer) {
+    Runnable apply = reloadable.prepare(newer);
+    return () -> {
+      apply.run();
+      tokens.reload(newer.acl().tokens());
+    };
+  }
+
+  /// The server; empty for a client agent.
+  Optional<Server> server() {
+    return Optional.ofNullable(server).map(ServerNode::server);
+  }
+
+  AgentTls tls() {
+    return reloadable.agentTls();
+  }
+
+  Router router() {
+    return router;
+  }
+
+  /// The methods for calls from other agents, which only call servers.
+  RpcMethods rpcMethods() {
+    return rpcMethods;
+  }
+
+  /// Accesses the catalog, locally or through a server.
+  CatalogClient catalog() {
+    return catalog;
+  }
+
+  /// The tokens that this agent uses for its own calls.
+  AgentTokens tokens() {
+    return tokens;
+  }
+
+  /// Creates a resolver for the tokens of callers; empty without access control.
+  Optional<TokenSource> newTokenSource(AclConfig acl) {
+    if (!acl.enabled()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        server == null
+            ? new RemoteTokens(router::toServer, router::nanos, acl)
+            : new ServerTokens(server.server()));
+  }
+
+  /// Watches the checks of other nodes.
+  CatalogCheckSource aliases() {
+    return aliases;
+  }
+
+  /// Transfers leadership and completes open requests. Completes when this agent may stop, and
+  /// never fails.
+  CompletableFuture<Void> prepareStop() {
+    return server == null ? CompletableFuture.completedFuture(null) : server.prepareStop();
+  }
+
+  /// Leaves the Raft group, if this agent is a server. Never fails.
+  CompletableFuture<Void> leave(Timers timers) {
+    return server == null ? CompletableFuture.completedFuture(null) : server.leave(timers);
+  }
+
+  @Override
+  public void close() {
+    router.close();
+    if (server != null) {
+      server.close();
+    } else {
+      servers.close();
+      rpc.close();
+    }
+  }
+
+  /// The leader according to this server's log, with its current address.
+  static final class ServerLeadership implements Leadership {
+    private final Server server;
+    private final AddressBook addresses;
+
+    ServerLeadership(Server server, AddressBook addresses) {
+      this.server = server;
+      this.addresses = addresses;
+    }
+
+    @Override
+    public boolean leads() {
+      return server.leads();
+    }
+
+    @Override
+    public Optional<InetSocketAddress> leader() {
+      String self = server.config().nodeId();
+      return server.leader().filter(id -> !id.equals(self)).flatMap(addresses::addressOf);
+    }
+  }
+}

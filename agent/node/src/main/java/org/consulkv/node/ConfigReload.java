@@ -1,0 +1,53 @@
+package org.consulkv.node;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.consulkv.config.AgentConfig;
+import org.consulkv.config.ConfigException;
+import org.consulkv.config.ConfigLoader.LoadedConfig;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Reloads the configuration: either all components apply the new one, or none.
+///
+/// Threading: thread-safe, except that only one thread at a time may call [#reload].
+final class ConfigReload {
+  private static final Logger LOG = LoggerFactory.getLogger("agent");
+
+  private final Supplier<LoadedConfig> reader;
+  private final LocalServices local;
+  private final List<Function<AgentConfig, Runnable>> preparations = new CopyOnWriteArrayList<>();
+
+  ConfigReload(Supplier<LoadedConfig> reader, LocalServices local) {
+    this.reader = reader;
+    this.local = local;
+  }
+
+  /// @param preparation checks the new configuration and reads the files that it names, or throws
+  ///   an [AgentException]; the returned action applies the configuration and cannot fail
+  void add(Function<AgentConfig, Runnable> preparation) {
+    preparations.add(preparation);
+  }
+
+  /// @return the configuration in effect
+  /// @throws AgentException if the new configuration cannot be applied; nothing changes then
+  AgentConfig reload(AgentConfig current) {
+    try {
+      LoadedConfig loaded = reader.get();
+      loaded.warnings().forEach(LOG::warn);
+      AgentConfig newer = current.reloaded(loaded.config());
+      List<Runnable> steps = new ArrayList<>();
+      preparations.forEach(preparation -> steps.add(preparation.apply(newer)));
+      local.reload(newer); // the last step that may fail
+      steps.forEach(Runnable::run);
+      LOG.info("Configuration reloaded");
+      return newer;
+    } catch (ConfigException | AgentException e) {
+      LOG.atError().addKeyValue("error", e.getMessage()).log("Failed to reload configs");
+      throw new AgentException(e.getMessage() == null ? "" : e.getMessage(), e);
+    }
+  }
+}

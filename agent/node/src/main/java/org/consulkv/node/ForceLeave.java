@@ -1,0 +1,141 @@
+package org.consulkv.node;
+
+import com.google.protobuf.CodedInputStream;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.consulkv.node.cluster.ClusterMembership;
+import org.consulkv.node.cluster.ServerInfo;
+import org.consulkv.node.router.RoutedCall;
+import org.consulkv.node.router.Router;
+import org.consulkv.ports.AsyncErrors;
+import org.consulkv.ports.Bytes;
+import org.consulkv.ports.rpc.RpcException;
+import org.consulkv.ports.rpc.RpcException.Reason;
+import org.consulkv.ports.rpc.RpcMethods;
+import org.consulkv.server.ApiException;
+import org.consulkv.server.Server;
+import org.consulkv.server.acl.Access;
+import org.consulkv.server.acl.Resource;
+import org.consulkv.server.membership.AbsentMembers;
+import org.consulkv.state.codec.ProtobufFields;
+
+/// Declares a failed member to have left. An agent does not know the members that failed before it
+/// started, so it looks for other names in the catalog.
+///
+/// Threading: immutable.
+final class ForceLeave {
+  private static final String METHOD = "members.is-agent";
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final Bytes YES = Bytes.utf8("yes");
+
+  private final ClusterMembership cluster;
+  private final Router router;
+  private final Optional<Server> server;
+
+  ForceLeave(ClusterMembership cluster, Router router, Optional<Server> server) {
+    this.cluster = cluster;
+    this.router = router;
+    this.server = server;
+  }
+
+  /// Registers the handler for calls of client agents, which pass the token of their caller.
+  static void addMethod(RpcMethods methods, Server server) {
+    methods.on(
+        METHOD,
+        encoded -> {
+          Request request = Request.decode(encoded);
+          return server.withToken(
+              request.token(),
+              () ->
+                  CompletableFuture.completedFuture(
+                      answer(server, request.token(), request.node())));
+        });
+  }
+
+  private record Request(String token, String node) {
+    private static final int TOKEN = 1;
+    private static final int NODE = 2;
+
+    Bytes encode() {
+      return Bytes.owning(
+          ProtobufFields.message(
+              128,
+              out -> {
+                ProtobufFields.text(out, TOKEN, token);
+                ProtobufFields.text(out, NODE, node);
+              }));
+    }
+
+    static Request decode(Bytes encoded) {
+
+      String token = "";
+      String node = "";
+      try {
+        CodedInputStream in = CodedInputStream.newInstance(encoded.shared());
+        for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
+          switch (ProtobufFields.field(tag)) {
+            case TOKEN -> token = in.readString();
+            case NODE -> node = in.readString();
+            default -> in.skipField(tag);
+          }
+        }
+      } catch (IOException e) {
+        throw new RpcException(Reason.REFUSED, "malformed request", e);
+      }
+      return new Request(token, node);
+    }
+  }
+
+  private static Bytes answer(Server server, String token, String node) {
+    var snapshot = server.reads().snapshot();
+    try {
+      if (!server
+          .aclResolver()
+          .resolve(snapshot, token)
+          .authorizer()
+          .allows(Resource.OPERATOR, Access.WRITE)) {
+        throw new RpcException(Reason.REFUSED, "Permission denied");
+      }
+    } catch (ApiException e) {
+      throw new RpcException(Reason.REFUSED, String.valueOf(e.getMessage()), e);
+    }
+    return AbsentMembers.agentNode(snapshot, node).isPresent() ? YES : Bytes.EMPTY;
+  }
+
+  /// Blocks.
+  ///
+  /// @throws AgentException if neither the pool nor the catalog has the node
+  void run(String node, boolean prune, boolean onlyWan, String token) {
+    if (cluster.forceLeave(node, prune, onlyWan)) {
+      return;
+    }
+    if (onlyWan || !isInCatalog(node, token)) {
+      throw new AgentException("agent: No node found with name '" + node + "'");
+    }
+    cluster.forceLeaveUnknown(node, prune);
+  }
+
+  private boolean isInCatalog(String node, String token) {
+    if (server.isPresent()) {
+      return AbsentMembers.agentNode(server.get().reads().snapshot(), node).isPresent();
+    }
+    if (cluster.servers().servers().stream().noneMatch(ServerInfo::alive)) {
+      return false;
+    }
+    Bytes request = new Request(token, node).encode();
+    try {
+      return YES.equals(
+          router.toServer(new RoutedCall(METHOD, request, true, TIMEOUT, router.nanos())).join());
+    } catch (CompletionException e) {
+      throw new AgentException(
+          "Failed to look for node '"
+              + node
+              + "' in the catalog: "
+              + AsyncErrors.cause(e).getMessage(),
+          e);
+    }
+  }
+}

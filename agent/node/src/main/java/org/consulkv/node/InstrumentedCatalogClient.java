@@ -1,0 +1,63 @@
+package org.consulkv.node;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.consulkv.node.local.CatalogView;
+import org.consulkv.node.metrics.Metrics;
+import org.consulkv.node.sync.CatalogClient;
+import org.consulkv.ports.AsyncErrors;
+import org.consulkv.server.ApiException;
+import org.consulkv.server.ErrorKind;
+import org.consulkv.state.Indexed;
+import org.consulkv.state.catalog.CatalogCommand;
+import org.consulkv.state.configentry.ConfigEntry;
+import org.consulkv.state.coordinate.NodeCoordinate;
+
+/// Counts the changes of anti-entropy that access control refuses.
+///
+/// Threading: thread-safe.
+record InstrumentedCatalogClient(CatalogClient catalog, Metrics metrics) implements CatalogClient {
+  @Override
+  public CompletableFuture<Void> change(CatalogCommand command, String token) {
+    CompletableFuture<Void> result = catalog.change(command, token);
+    var _ =
+        result.whenComplete((_, failure) -> {
+          if (failure != null
+              && AsyncErrors.cause(failure) instanceof ApiException api
+              && api.kind() == ErrorKind.FORBIDDEN) {
+            metrics.counter("acl.blocked." + operation(command)).add(1);
+          }
+        });
+    return result;
+  }
+
+  private static String operation(CatalogCommand command) {
+    return switch (command) {
+      case CatalogCommand.Register added when added.service().isPresent() -> "service.registration";
+      case CatalogCommand.Register added ->
+          added.checks().isEmpty() ? "node.registration" : "check.registration";
+      case CatalogCommand.Deregister removed ->
+          removed.serviceId().isEmpty() ? "check.deregistration" : "service.deregistration";
+    };
+  }
+
+  @Override
+  public CompletableFuture<CatalogView> view(String node) {
+    return catalog.view(node);
+  }
+
+  @Override
+  public CompletableFuture<Long> awaitEntryChange(String node, long index) {
+    return catalog.awaitEntryChange(node, index);
+  }
+
+  @Override
+  public CompletableFuture<Indexed<List<ConfigEntry>>> awaitProxyDefaults(long index) {
+    return catalog.awaitProxyDefaults(index);
+  }
+
+  @Override
+  public void updateCoordinate(NodeCoordinate coordinate, String token) {
+    catalog.updateCoordinate(coordinate, token);
+  }
+}

@@ -1,0 +1,109 @@
+package org.consulkv.node;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.consulkv.node.metrics.Metrics;
+import org.consulkv.node.metrics.Metrics.Counter;
+import org.consulkv.node.metrics.Metrics.Sample;
+import org.consulkv.ports.Bytes;
+import org.consulkv.ports.LogMembership;
+import org.consulkv.ports.LogStatus;
+import org.consulkv.ports.ReplicatedLog;
+
+/// Adds metrics for proposals and read barriers to a log.
+///
+/// Threading: as the underlying log.
+final class InstrumentedLog<R> implements ReplicatedLog<R> {
+  private final ReplicatedLog<R> log;
+  private final Counter applied;
+  private final Sample commitTime;
+  private final CommandSamples writes;
+  private final Counter leaderChecks;
+  private final Sample leaderCheckTime;
+
+  InstrumentedLog(ReplicatedLog<R> log, Metrics metrics) {
+    this.log = log;
+    this.applied = metrics.counter("raft.apply");
+    this.commitTime = metrics.sample("raft.commitTime");
+    this.writes = CommandSamples.ofWrites(metrics);
+    this.leaderChecks = metrics.counter("raft.verify_leader");
+    this.leaderCheckTime = metrics.sample("rpc.consistentRead");
+  }
+
+  @Override
+  public CompletableFuture<R> propose(Bytes command) {
+    long start = System.nanoTime();
+    applied.add(1);
+    Sample commandTime = writes.of(command);
+    CompletableFuture<R> outcome = log.propose(command);
+    var _ =
+        outcome.thenRun(() -> {
+          long nanos = System.nanoTime() - start;
+          commitTime.record(nanos);
+          commandTime.record(nanos);
+        });
+    return outcome;
+  }
+
+  @Override
+  public CompletableFuture<Void> readBarrier() {
+    CompletableFuture<Void> barrier = log.readBarrier();
+    if (!barrier.isDone()) { // waits for other servers
+      leaderChecks.add(1);
+      long start = System.nanoTime();
+      var _ = barrier.thenRun(() -> leaderCheckTime.record(System.nanoTime() - start));
+    }
+    return barrier;
+  }
+
+  @Override
+  public boolean leads() {
+    return log.leads();
+  }
+
+  @Override
+  public LogStatus status() {
+    return log.status();
+  }
+
+  @Override
+  public void onLeadership(LeadershipListener listener) {
+    log.onLeadership(listener);
+  }
+
+  @Override
+  public Optional<String> leader() {
+    return log.leader();
+  }
+
+  @Override
+  public Duration lastContact() {
+    return log.lastContact();
+  }
+
+  @Override
+  public long appliedIndex() {
+    return log.appliedIndex();
+  }
+
+  @Override
+  public CompletableFuture<Void> reached(long index) {
+    return log.reached(index);
+  }
+
+  @Override
+  public LogMembership membership() {
+    return log.membership();
+  }
+
+  @Override
+  public CompletableFuture<Void> compact() {
+    return log.compact();
+  }
+
+  @Override
+  public void close() {
+    log.close();
+  }
+}

@@ -1,0 +1,76 @@
+package org.consulkv.node;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
+import org.consulkv.node.metrics.Metrics;
+import org.consulkv.node.metrics.Metrics.Sample;
+import org.consulkv.ports.Bytes;
+import org.consulkv.ports.StateMachine;
+
+/// Measures under Consul's names how long the state takes to apply commands, and to capture, write
+/// and restore snapshots.
+///
+/// Threading: as the underlying state machine.
+final class InstrumentedStateMachine<R> implements StateMachine<R> {
+  private static final double NANOS_PER_MILLI = 1e6;
+
+  private final StateMachine<R> machine;
+  private final Sample applyTime;
+  private final CommandSamples commands;
+  private final Sample captureTime;
+  private final Sample writeTime;
+  private final Sample persistTime;
+  private final Sample restoreTime;
+  private volatile int lastBatch;
+  private volatile long lastRestoreNanos;
+
+  InstrumentedStateMachine(StateMachine<R> machine, Metrics metrics) {
+    this.machine = machine;
+    applyTime = metrics.sample("raft.fsm.apply");
+    commands = CommandSamples.ofState(metrics);
+    captureTime = metrics.sample("raft.fsm.snapshot");
+    writeTime = metrics.sample("raft.snapshot.persist");
+    persistTime = metrics.sample("fsm.persist");
+    restoreTime = metrics.sample("raft.fsm.restore");
+    metrics.gauge("raft.commitNumLogs", () -> lastBatch);
+    metrics.gauge("raft.fsm.lastRestoreDuration", () -> lastRestoreNanos / NANOS_PER_MILLI);
+  }
+
+  @Override
+  public List<R> apply(List<Bytes> batch) {
+    long start = System.nanoTime();
+    List<R> outcomes = machine.apply(batch);
+    long nanos = System.nanoTime() - start;
+    applyTime.record(nanos);
+    lastBatch = batch.size();
+    long each = nanos / Math.max(1, batch.size()); // reading the clock for each is too slow
+    for (Bytes command : batch) {
+      commands.of(command).record(each);
+    }
+    return outcomes;
+  }
+
+  @Override
+  public SnapshotImage capture() {
+    long start = System.nanoTime();
+    SnapshotImage image = machine.capture();
+    captureTime.record(System.nanoTime() - start);
+    return out -> {
+      long writeStart = System.nanoTime();
+      image.writeTo(out);
+      long nanos = System.nanoTime() - writeStart;
+      writeTime.record(nanos);
+      persistTime.record(nanos);
+    };
+  }
+
+  @Override
+  public void restore(InputStream in) throws IOException {
+    long start = System.nanoTime();
+    machine.restore(in);
+    long nanos = System.nanoTime() - start;
+    lastRestoreNanos = nanos;
+    restoreTime.record(nanos);
+  }
+}

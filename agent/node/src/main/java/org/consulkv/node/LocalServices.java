@@ -1,0 +1,215 @@
+package org.consulkv.node;
+
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.consulkv.node.cluster.ClusterMembership;
+import org.consulkv.node.coordinate.CoordinateReporter;
+import org.consulkv.node.lifecycle.DataDirectory;
+import org.consulkv.node.local.CriticalServiceReaper;
+import org.consulkv.node.local.DeferredOutputs;
+import org.consulkv.node.local.LocalAliasSource;
+import org.consulkv.node.local.LocalState;
+import org.consulkv.node.local.Registrations;
+import org.consulkv.node.metrics.Metrics;
+import org.consulkv.node.sync.AntiEntropy;
+import org.consulkv.node.sync.CatalogEntryWatch;
+import org.consulkv.node.sync.ProxyDefaultsWatch;
+import org.consulkv.node.sync.SyncIntervals;
+import org.consulkv.checks.CheckRunners;
+import org.consulkv.config.AgentConfig;
+import org.consulkv.server.ApiException;
+import org.consulkv.state.coordinate.NodeCoordinate;
+
+/// This agent's own services and checks: local state, running checks, saved files and anti-entropy,
+/// started and stopped together.
+///
+/// Threading: thread-safe.
+final class LocalServices implements AutoCloseable {
+  private final LocalState state;
+  private final DeferredOutputs deferrals;
+  private final CheckRunners runners;
+  private final Registrations registrations;
+  private final CriticalServiceReaper reaper;
+  private final AntiEntropy antiEntropy;
+  private final CatalogEntryWatch entryWatch;
+  private final ProxyDefaultsWatch defaultsWatch;
+  private final Optional<CoordinateReporter> coordinate;
+
+  private LocalServices(
+      LocalState state,
+      DeferredOutputs deferrals,
+      CheckRunners runners,
+      Registrations registrations,
+      CriticalServiceReaper reaper,
+      AntiEntropy antiEntropy,
+      CatalogEntryWatch entryWatch,
+      ProxyDefaultsWatch defaultsWatch,
+      Optional<CoordinateReporter> coordinate) {
+    this.state = state;
+    this.deferrals = deferrals;
+    this.runners = runners;
+    this.registrations = registrations;
+    this.reaper = reaper;
+    this.antiEntropy = antiEntropy;
+    this.entryWatch = entryWatch;
+    this.defaultsWatch = defaultsWatch;
+    this.coordinate = coordinate;
+  }
+
+  /// @throws AgentException if a definition of the configuration cannot be registered
+  static LocalServices start(
+      AgentConfig config,
+      AgentDependencies dependencies,
+      Metrics metrics,
+      ClusterMembership cluster,
+      ClusterNode node) {
+    Executor virtual = Thread::startVirtualThread;
+    DeferredOutputs deferrals =
+        new DeferredOutputs(
+            dependencies.timers(), dependencies.randomSource(), config.checks().updateInterval());
+    LocalState state =
+        new LocalState(
+            NodeRegistration.of(config, dependencies.identity().nodeId()),
+            dependencies.clock(),
+            deferrals,
+            node.tokens());
+    CheckRunners runners =
+        new CheckRunners(
+            config.checks().settings(),
+            dependencies.clock(),
+            dependencies.timers(),
+            dependencies.randomSource(),
+            new LocalAliasSource(
+                state,
+                node.aliases(),
+                node.newTokenSource(config.acl()),
+                node.tokens()::agent,
+                dependencies.timers()),
+            state::report,
+            node.tls()::checks);
+    Registrations registrations =
+        new Registrations(
+            state,
+            runners,
+            config.checks().settings(),
+            dependencies.identity().directory().map(DataDirectory::path),
+            dependencies.clock(),
+            dependencies.timers(),
+            virtual);
+    try {
+      registrations.restore(config.definitions(), dependencies.clock());
+    } catch (ApiException e) {
+      runners.close();
+      throw new AgentException(String.valueOf(e.getMessage()), e);
+    }
+    AntiEntropy antiEntropy =
+        AntiEntropy.start(
+            state,
+            new InstrumentedCatalogClient(node.catalog(), metrics),
+            dependencies.timers(),
+            dependencies.randomSource(),
+            afterTokensExist(dependencies, virtual),
+            () -> cluster.members(false).size(),
+            SyncIntervals.DEFAULT);
+    cluster.onServer(antiEntropy::serverDiscovered);
+    node.tokens().onChange(antiEntropy::syncAll);
+    node.tls().onFirstCertificate(antiEntropy::syncAll);
+    ProxyDefaultsWatch defaultsWatch =
+        new ProxyDefaultsWatch(
+            node.catalog(),
+            dependencies.timers(),
+            dependencies.randomSource(),
+            virtual,
+            registrations::defaults);
+    registrations.onProxy(defaultsWatch::start);
+    return new LocalServices(
+        state,
+        deferrals,
+        runners,
+        registrations,
+        CriticalServiceReaper.start(state, registrations, dependencies.timers(), virtual),
+        antiEntropy,
+        CatalogEntryWatch.start(
+            node.catalog(),
+            config.node().name(),
+            dependencies.timers(),
+            dependencies.randomSource(),
+            antiEntropy::syncAll),
+        defaultsWatch,
+        coordinate(config, dependencies, cluster, node));
+  }
+
+  /// Postpones tasks until `-secure` has created the tokens that the catalog would ask for.
+  private static Executor afterTokensExist(AgentDependencies dependencies, Executor executor) {
+    return task -> {
+      var _ = dependencies.tokensCreated().thenRun(() -> executor.execute(task));
+    };
+  }
+
+  private static Optional<CoordinateReporter> coordinate(
+      AgentConfig config,
+      AgentDependencies dependencies,
+      ClusterMembership cluster,
+      ClusterNode node) {
+    if (config.node().disableCoordinates()) {
+      return Optional.empty();
+    }
+    Supplier<NodeCoordinate> current =
+        () -> new NodeCoordinate(config.node().name(), "", cluster.coordinate());
+    return Optional.of(
+        new CoordinateReporter(
+            dependencies.timers(),
+            dependencies.randomSource(),
+            () -> cluster.members(false).size(),
+            () -> node.catalog().updateCoordinate(current.get(), node.tokens().agent())));
+  }
+
+  LocalState state() {
+    return state;
+  }
+
+  Registrations registrations() {
+    return registrations;
+  }
+
+  /// @throws AgentException if a definition cannot be registered; nothing changes then
+  void reload(AgentConfig config) {
+    try {
+      registrations.reload(config.definitions());
+    } catch (ApiException e) {
+      throw new AgentException(String.valueOf(e.getMessage()), e);
+    }
+    deferrals.interval(config.checks().updateInterval());
+    runners.discardOutput(config.checks().discardOutput());
+    state.node(NodeRegistration.of(config, state.node().id()));
+  }
+
+  void syncAll() {
+    antiEntropy.syncAll();
+  }
+
+  CompletableFuture<Void> synced() {
+    return antiEntropy.synced();
+  }
+
+  boolean isSyncing() {
+    return antiEntropy.isSyncing();
+  }
+
+  /// Stops writing to the catalog.
+  void stopSyncing() {
+    entryWatch.close();
+    defaultsWatch.close();
+    antiEntropy.close();
+  }
+
+  @Override
+  public void close() {
+    coordinate.ifPresent(CoordinateReporter::close);
+    reaper.close();
+    stopSyncing();
+    runners.close();
+  }
+}

@@ -1,0 +1,68 @@
+package org.consulkv.node;
+
+import java.util.Map;
+import java.util.Optional;
+import org.consulkv.node.tls.AgentTls;
+import org.consulkv.config.AgentConfig;
+import org.consulkv.config.LimitConfig;
+import org.consulkv.consensus.RatisLogConfig.Snapshots;
+import org.consulkv.consensus.rpc.RpcLimits;
+import org.consulkv.consensus.rpc.RpcTls;
+
+/// The settings that a reload may change, for components that read them at each use.
+///
+/// Threading: thread-safe.
+final class ReloadableConfig {
+  private volatile AgentConfig current;
+  private final AgentTls tls;
+
+  /// @throws AgentException if a certificate is invalid
+  ReloadableConfig(AgentConfig first) {
+    current = first;
+    tls = new AgentTls(first);
+  }
+
+  /// Reads the certificates that a new configuration names.
+  ///
+  /// @return applies the configuration
+  /// @throws AgentException if a certificate is invalid
+  Runnable prepare(AgentConfig newer) {
+    Runnable certificates = tls.prepare(newer);
+    return () -> {
+      certificates.run();
+      current = newer;
+    };
+  }
+
+  LimitConfig limits() {
+    return current.limits();
+  }
+
+  /// The limits for connections from other agents.
+  RpcLimits rpcLimits() {
+    return RpcLimits.DEFAULT.withIncoming(
+        () -> current.limits().rpcMaxConnsPerClient(), current.limits().rpcHandshakeTimeout());
+  }
+
+  /// The TLS settings of new connections between agents; empty without TLS.
+  Optional<RpcTls> tls() {
+    return tls.calls();
+  }
+
+  AgentTls agentTls() {
+    return tls;
+  }
+
+  /// When to save a snapshot of the log, and how many entries to keep.
+  Snapshots snapshots() {
+    return new Snapshots(
+        current.raft().snapshotThreshold(),
+        current.raft().snapshotInterval(),
+        current.raft().trailingLogs());
+  }
+
+  /// The node's metadata in the catalog.
+  Map<String, String> nodeMeta() {
+    return NodeRegistration.nodeMeta(current);
+  }
+}

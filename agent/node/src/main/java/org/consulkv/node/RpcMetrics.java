@@ -1,0 +1,122 @@
+package org.consulkv.node;
+
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import org.consulkv.node.metrics.Metrics;
+import org.consulkv.node.metrics.Metrics.Counter;
+import org.consulkv.node.metrics.Metrics.Sample;
+import org.consulkv.consensus.RaftObserver;
+import org.consulkv.ports.Bytes;
+import org.consulkv.ports.rpc.RpcMethods;
+import org.consulkv.ports.rpc.RpcMethods.RpcHandler;
+
+/// Metrics of the calls between servers, under Consul's names: requests of other agents, and Raft
+/// messages.
+///
+/// Threading: thread-safe.
+final class RpcMetrics implements RpcMethods.Decorator, RaftObserver {
+  /// Consul's names for the Raft methods.
+  private static final Map<String, String> RAFT =
+      Map.of(
+          "raft.append", "raft.rpc.appendEntries",
+          "raft.vote", "raft.rpc.requestVote",
+          "raft.snapshot", "raft.rpc.installSnapshot");
+
+  private final Metrics metrics;
+  private final Counter requests;
+  private final Counter errors;
+  private final Counter elections;
+  private final Sample replication;
+  private final Sample heartbeats;
+  private final Map<String, Follower> followers = new ConcurrentHashMap<>();
+
+  private record Follower(Sample heartbeat, Sample append, Counter entries) {}
+
+  RpcMetrics(Metrics metrics) {
+    this.metrics = metrics;
+    heartbeats = metrics.sample("raft.rpc.processHeartBeat");
+    requests = metrics.counter("rpc.request");
+    errors = metrics.counter("rpc.request_error");
+    elections = metrics.counter("raft.state.candidate");
+    replication = metrics.sample("raft.replication.appendEntries");
+  }
+
+  @Override
+  public RpcHandler decorate(String method, RpcHandler handler) {
+    String raft = RAFT.get(method);
+    if (raft != null) {
+      return timed(handler, metrics.sample(raft));
+    }
+    return method.startsWith("raft.") ? handler : request -> counted(handler, request);
+  }
+
+  private static RpcHandler timed(RpcHandler handler, Sample time) {
+    return request -> {
+      long start = System.nanoTime();
+      CompletableFuture<Bytes> answer = handler.answer(request);
+      var _ = answer.thenRun(() -> time.record(System.nanoTime() - start));
+      return answer;
+    };
+  }
+
+  private CompletableFuture<Bytes> counted(RpcHandler handler, Bytes request) {
+    requests.add(1);
+    CompletableFuture<Bytes> answer;
+    try {
+      answer = handler.answer(request);
+    } catch (RuntimeException e) {
+      errors.add(1);
+      throw e;
+    }
+    var _ =
+        answer.whenComplete((_, failure) -> {
+          if (failure != null && !answer.isCancelled()) {
+            errors.add(1);
+          }
+        });
+    return answer;
+  }
+
+  @Override
+  public void electionStarted() {
+    elections.add(1);
+  }
+
+  @Override
+  public void appended(String follower, int entries, long nanos) {
+    Follower to = followers.get(follower);
+    if (to == null) {
+      to = followers.computeIfAbsent(follower, this::follower);
+    }
+    if (entries == 0) {
+      to.heartbeat.record(nanos);
+    } else {
+      replication.record(nanos);
+      to.append.record(nanos);
+      to.entries.add(entries);
+    }
+  }
+
+  @Override
+  public void heartbeatProcessed(long nanos) {
+    heartbeats.record(nanos);
+  }
+
+  @Override
+  public void snapshotTaken(long nanos) {
+    metrics.sample("raft.snapshot.takeSnapshot").record(nanos);
+  }
+
+  @Override
+  public void connectionAccepted() {
+    metrics.counter("rpc.accept_conn").add(1);
+  }
+
+  private Follower follower(String id) {
+    return new Follower(
+        metrics.sample("raft.replication.heartbeat", "peer_id", id),
+        metrics.sample("raft.replication.appendEntries.rpc", "peer_id", id),
+        metrics.counter("raft.replication.appendEntries.logs", "peer_id", id));
+  }
+}

@@ -1,0 +1,418 @@
+package org.consulkv.node;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import javax.net.ssl.KeyManager;
+import org.consulkv.node.acl.AgentTokens;
+import org.consulkv.node.cluster.ClusterMembership;
+import org.consulkv.node.connect.ServiceIdentities;
+import org.consulkv.node.coordinate.DatacenterCoordinates;
+import org.consulkv.node.event.UserEvents;
+import org.consulkv.node.keyring.DatacenterKeyrings;
+import org.consulkv.node.keyring.KeyringOperations;
+import org.consulkv.node.lifecycle.FileDescriptorLimit;
+import org.consulkv.node.limit.RequestLimiter;
+import org.consulkv.node.local.LocalState;
+import org.consulkv.node.local.Registrations;
+import org.consulkv.node.log.LogStream;
+import org.consulkv.node.metrics.AgentMetrics;
+import org.consulkv.node.metrics.DirectorySizeGauge;
+import org.consulkv.node.metrics.Metrics;
+import org.consulkv.node.metrics.ProcessGauges;
+import org.consulkv.node.router.Router;
+import org.consulkv.config.AgentConfig;
+import org.consulkv.ports.rpc.RpcMethods;
+import org.consulkv.server.Server;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// A running agent with all its components, either a server or a client agent.
+///
+/// Threading: thread-safe; the configuration is volatile and replaced as a whole.
+public final class RunningAgent implements Agent {
+  private static final Logger LOG = LoggerFactory.getLogger("agent");
+  private static final Logger SERVER_LOG = LoggerFactory.getLogger("agent.server");
+
+  private final AgentDependencies dependencies;
+  private final ClusterNode node;
+  private final LocalServices local;
+  private final AgentMetrics metrics;
+  private final ClusterMembership cluster;
+  private final UserEvents events;
+  private final DatacenterKeyrings keyrings;
+  private final ServiceIdentities identities;
+  private final CompletableFuture<Integer> ended;
+  private final ConfigReload configReload;
+  private final LeaveSequence leaveSequence;
+  private volatile AgentConfig config;
+
+  private RunningAgent(
+      AgentConfig config,
+      AgentDependencies dependencies,
+      AgentMetrics metrics,
+      ClusterMembership cluster,
+      ClusterNode node,
+      LocalServices local,
+      CompletableFuture<Integer> ended) {
+    this.config = config;
+    this.dependencies = dependencies;
+    this.node = node;
+    this.local = local;
+    this.ended = ended;
+    this.cluster = cluster;
+    this.metrics = metrics;
+    events =
+        new UserEvents(
+            config.node().name(),
+            () -> UserEvents.tagsByService(local.state().services()),
+            dependencies.randomSource(),
+            cluster::fire);
+    cluster.onEvent(events::receive);
+    identities =
+        new ServiceIdentities(
+            config,
+            node.server(),
+            node.router(),
+            node.rpcMethods(),
+            node.tokens(),
+            dependencies.clock(),
+            dependencies.timers(),
+            dependencies.randomSource());
+    leaveSequence = new LeaveSequence(node, cluster, dependencies.timers());
+    keyrings = new DatacenterKeyrings(cluster, node.router(), config.node().datacenter());
+    node.server().ifPresent(server -> keyrings.addTo(node.rpcMethods(), server));
+    configReload = new ConfigReload(dependencies.reloaded(), local);
+    configReload.add(node::prepare);
+    configReload.add(newer -> () -> dependencies.log().setLevel(newer.log().level()));
+    configReload.add(newer -> () -> metrics.reload(newer.telemetry()));
+  }
+
+  /// Starts the agent of this process, which also handles the uncaught exceptions of all threads.
+  ///
+  /// @throws AgentException if it cannot start; everything that was started is stopped then
+  public static RunningAgent start(AgentConfig config, AgentDependencies dependencies) {
+
+    CompletableFuture<Integer> ended = new CompletableFuture<>();
+    // An error on any thread, such as a broken invariant, stops the agent.
+    Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> failed(thread, failure, ended));
+    return assemble(config, dependencies, ended);
+  }
+
+  /// Like [#start], in the process of another application: changes no global state.
+  public static RunningAgent startEmbedded(AgentConfig config, AgentDependencies dependencies) {
+    return assemble(config, dependencies, new CompletableFuture<>());
+  }
+
+  private static RunningAgent assemble(
+      AgentConfig config, AgentDependencies dependencies, CompletableFuture<Integer> ended) {
+    FileDescriptorLimit.requireEnoughFor(config.limits().httpMaxConnsPerClient());
+    AgentMetrics metrics =
+        new AgentMetrics(
+            config.telemetry(), config.node().name(), dependencies.clock(), dependencies.timers());
+    ClusterMembership cluster = startCluster(config, dependencies, metrics);
+    cluster.joinConfigured(config, dependencies.timers(), () -> ended.complete(1));
+    ClusterNode node = startNode(config, dependencies, metrics, cluster, ended);
+    LocalServices local = startLocal(config, dependencies, metrics, cluster, node);
+    RunningAgent agent =
+        new RunningAgent(config, dependencies, metrics, cluster, node, local, ended);
+    agent.registerGauges();
+    var _ = cluster.nameLost().thenRun(agent::nameLost);
+    return agent;
+  }
+
+  /// A server that works with its cluster is no newcomer: another member took its name while it was
+  /// stopped.
+  private void nameLost() {
+    if (node.server()
+        .filter(server -> server.leader().isPresent() && server.status().peers().size() > 1)
+        .isPresent()) {
+      SERVER_LOG.error(
+          "Another member has this server's name; continuing as a member of the Raft group");
+    } else {
+      ended.complete(1);
+    }
+  }
+
+  private static ClusterMembership startCluster(
+      AgentConfig config, AgentDependencies dependencies, AgentMetrics metrics) {
+    try {
+      return ClusterMembership.start(config, dependencies, metrics);
+    } catch (AgentException e) {
+      metrics.close();
+      throw e;
+    }
+  }
+
+  private static ClusterNode startNode(
+      AgentConfig config,
+      AgentDependencies dependencies,
+      AgentMetrics metrics,
+      ClusterMembership cluster,
+      CompletableFuture<Integer> ended) {
+    try {
+      ClusterNode node =
+          ClusterNode.start(
+              config,
+              dependencies,
+              metrics,
+              cluster,
+              failure -> {
+                serverFailed(failure);
+                ended.complete(1);
+              });
+      awaitPools(cluster, node);
+      return node;
+    } catch (AgentException e) {
+      cluster.close();
+      metrics.close();
+      SERVER_LOG.info("shutting down server");
+      throw e;
+    }
+  }
+
+  private static void serverFailed(Throwable failure) {
+    if (failure instanceof AgentException expected) {
+      LOG.atError()
+          .addKeyValue("error", expected.getMessage())
+          .log("The server cannot continue and the agent stops");
+    } else {
+      LOG.error("The server has failed and the agent must stop", failure);
+    }
+  }
+
+  private static void awaitPools(ClusterMembership cluster, ClusterNode node) {
+    try {
+      cluster.await();
+    } catch (AgentException e) {
+      node.close();
+      throw e;
+    }
+  }
+
+  private static LocalServices startLocal(
+      AgentConfig config,
+      AgentDependencies dependencies,
+      AgentMetrics metrics,
+      ClusterMembership cluster,
+      ClusterNode node) {
+    try {
+      return LocalServices.start(config, dependencies, metrics, cluster, node);
+    } catch (AgentException e) {
+      metrics.close();
+      cluster.close();
+      node.close();
+      throw e;
+    }
+  }
+
+  private static void failed(Thread thread, Throwable failure, CompletableFuture<Integer> ended) {
+    LOG.atError()
+        .addKeyValue("thread", thread.getName())
+        .setCause(failure)
+        .log("Unexpected failure");
+    if (failure instanceof Error) {
+      ended.complete(1);
+    }
+  }
+
+  private void registerGauges() {
+    identities
+        .replicator()
+        .ifPresent(replicator -> {
+          metrics.gauge(
+              "leader.replication.config-entries.status", () -> replicator.isHealthy() ? 1 : 0);
+          metrics.gauge("leader.replication.config-entries.index", replicator::index);
+        });
+    ProcessGauges.register(metrics);
+    metrics.gauge("version", () -> 1, "version", Version.NUMBER, "pre_release", "");
+    metrics.gauge("cache.entries_count", node.router()::cachedAnswers);
+    registerExpiryGauge("agent.tls.cert.expiry", node.tls()::certificateExpiry);
+    registerExpiryGauge("mesh.active-root-ca.expiry", identities::rootExpiry);
+    registerExpiryGauge("mesh.active-signing-ca.expiry", identities::signerExpiry);
+    String datacenter = config.node().datacenter();
+    node.server()
+        .ifPresent(server -> ServerHealthGauges.register(metrics, server, cluster, datacenter));
+    if (node.server().isPresent() && config.process().dataDir().isPresent()) {
+      Path raft = config.process().dataDir().get().resolve("raft");
+      metrics.gauge("raft.disk_bytes", new DirectorySizeGauge(raft, Thread::startVirtualThread));
+    }
+  }
+
+  /// Reports the seconds until a certificate expires. Without a certificate the gauge is omitted,
+  /// because any value could trigger alerts.
+  private void registerExpiryGauge(String name, Supplier<Optional<Instant>> expiry) {
+    metrics.gauge(
+        name,
+        () ->
+            expiry
+                .get()
+                .map(end -> (double) Duration.between(dependencies.clock().now(), end).toSeconds())
+                .orElse(Double.NaN));
+  }
+
+  @Override
+  public AgentConfig config() {
+    return config;
+  }
+
+  @Override
+  public String nodeId() {
+    return dependencies.identity().nodeId();
+  }
+
+  @Override
+  public Optional<Server> server() {
+    return node.server();
+  }
+
+  @Override
+  public Router router() {
+    return node.router();
+  }
+
+  @Override
+  public CompletableFuture<List<DatacenterCoordinates>> datacenters() {
+    return cluster.datacenters();
+  }
+
+  @Override
+  public KeyringOperations keyrings() {
+    return keyrings;
+  }
+
+  @Override
+  public RpcMethods rpc() {
+    return node.rpcMethods();
+  }
+
+  @Override
+  public AgentTokens tokens() {
+    return node.tokens();
+  }
+
+  @Override
+  public Optional<KeyManager> autoCertificate() {
+    return Optional.of(node.tls().autoCertificate())
+        .filter(_ -> config.rpcTls().autoEncrypt().tls());
+  }
+
+  @Override
+  public ServiceIdentities identities() {
+    return identities;
+  }
+
+  @Override
+  public LocalState local() {
+    return local.state();
+  }
+
+  @Override
+  public CompletableFuture<Void> synced() {
+    return local.synced();
+  }
+
+  @Override
+  public Registrations registrations() {
+    return local.registrations();
+  }
+
+  @Override
+  public AgentSelf self() {
+    return new AgentSelfBuilder(config, nodeId(), cluster, node.server(), local.state()).build();
+  }
+
+  @Override
+  public List<Member> members(boolean wan) {
+    return cluster.members(wan);
+  }
+
+  @Override
+  public void join(String address, boolean wan) {
+    int _ = cluster.join(address, wan);
+  }
+
+  @Override
+  public void forceLeave(String name, boolean prune, boolean wan, String token) {
+    new ForceLeave(cluster, node.router(), node.server()).run(name, prune, wan, token);
+  }
+
+  @Override
+  public UserEvents events() {
+    return events;
+  }
+
+  @Override
+  public RequestLimiter requestLimiter() {
+    return node.requestLimiter();
+  }
+
+  @Override
+  public Metrics metrics() {
+    return metrics;
+  }
+
+  @Override
+  public LogStream logs() {
+    return dependencies.log();
+  }
+
+  @Override
+  public synchronized void reload() {
+    config = configReload.reload(config);
+  }
+
+  /// Compares the local services with the catalog now, and not at the next interval.
+  public void syncCatalog() {
+    local.syncAll();
+  }
+
+  /// Whether local services are being compared with the catalog or written to it.
+  public boolean isSyncingCatalog() {
+    return local.isSyncing();
+  }
+
+  /// Adds a component that applies reloaded configurations.
+  ///
+  /// @param preparation checks the new configuration and reads the files that it names, or throws
+  ///   an [AgentException], so that nothing changes; the returned action applies the configuration
+  public void onReload(Function<AgentConfig, Runnable> preparation) {
+    configReload.add(preparation);
+  }
+
+  @Override
+  public CompletableFuture<Void> leave() {
+    local.stopSyncing(); // the servers remove this node from the catalog
+    CompletableFuture<Void> left = leaveSequence.leave(config);
+    var _ = left.thenRun(() -> ended.complete(0));
+    return left;
+  }
+
+  /// Prepares a server's stop so that no client sees an error: transfers leadership, refuses new
+  /// requests of other agents, and completes those in progress. Blocks for a few seconds at most,
+  /// and not at all on a single idle server.
+  public void prepareStop() {
+    node.prepareStop().join();
+  }
+
+  @Override
+  public CompletableFuture<Integer> ended() {
+    return ended;
+  }
+
+  @Override
+  public void close() {
+    SERVER_LOG.info("shutting down server");
+    identities.close();
+    local.close();
+    metrics.close();
+    node.close();
+    cluster.close();
+    dependencies.identity().close();
+  }
+}

@@ -1,0 +1,389 @@
+package org.consulkv.node;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.consulkv.node.bootstrap.BootstrapVote;
+import org.consulkv.node.bootstrap.ClusterBootstrap;
+import org.consulkv.node.bootstrap.ClusterRpc;
+import org.consulkv.node.bootstrap.ServerBootstrapState;
+import org.consulkv.node.cluster.ClusterMembership;
+import org.consulkv.node.cluster.VerifiedServers;
+import org.consulkv.node.lifecycle.LostStateCheck;
+import org.consulkv.node.lifecycle.ServerMetadataFile;
+import org.consulkv.node.lifecycle.ServerPort;
+import org.consulkv.node.metrics.Metrics;
+import org.consulkv.node.snapshot.ScheduledSnapshots;
+import org.consulkv.base.text.AddressFormat;
+import org.consulkv.base.time.Durations;
+import org.consulkv.config.AclConfig;
+import org.consulkv.config.AgentConfig;
+import org.consulkv.config.KvConfig;
+import org.consulkv.config.RaftConfig.SnapshotSchedule;
+import org.consulkv.consensus.rpc.RpcConnections;
+import org.consulkv.consensus.rpc.RpcLimits;
+import org.consulkv.consensus.rpc.RpcServer;
+import org.consulkv.ports.AsyncErrors;
+import org.consulkv.ports.HeapShare;
+import org.consulkv.ports.SystemHeap;
+import org.consulkv.ports.Timers;
+import org.consulkv.ports.rpc.CallerRole;
+import org.consulkv.ports.rpc.RequestGate;
+import org.consulkv.ports.rpc.RpcClient;
+import org.consulkv.ports.rpc.RpcMethods;
+import org.consulkv.server.ClusterContext;
+import org.consulkv.server.Server;
+import org.consulkv.server.ServerConfig;
+import org.consulkv.server.ServerLimits;
+import org.consulkv.server.acl.AclSettings;
+import org.consulkv.server.autopilot.ServerReport;
+import org.consulkv.state.Store;
+import org.consulkv.state.configentry.ConfigEntry;
+import org.consulkv.state.history.HistoryRetention;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The store, the log and the server of this agent, started and stopped together.
+///
+/// Threading: started and closed by the thread that runs the agent.
+final class ServerNode implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger("agent");
+
+  /// Approximate interval of the leader's heartbeats with a `raft_multiplier` of 1.
+  private static final Duration HEARTBEAT = Duration.ofMillis(75);
+
+  private final RpcMethods rpcMethods;
+  private final RpcClient rpc;
+  private final VerifiedServers servers;
+  private final @Nullable RpcServer port;
+  private final ServerLog log;
+  private final Server server;
+  private final ClusterRpc clusterRpc;
+  private final Optional<ClusterBootstrap> bootstrap;
+  private final Optional<ScheduledSnapshots> snapshots;
+  private final Optional<ServerMetadataFile> metadata;
+  private final LeaderContactMetrics leaderContact;
+  private final GracefulShutdown shutdown;
+
+  /// @param rpcMethods the methods for calls from other agents
+  private ServerNode(
+      RpcMethods rpcMethods,
+      RpcClient rpc,
+      VerifiedServers servers,
+      @Nullable RpcServer port,
+      ServerLog log,
+      Server server,
+      ClusterRpc clusterRpc,
+      Optional<ClusterBootstrap> bootstrap,
+      Optional<ScheduledSnapshots> snapshots,
+      Optional<ServerMetadataFile> metadata,
+      LeaderContactMetrics leaderContact,
+      GracefulShutdown shutdown) {
+    this.rpcMethods = rpcMethods;
+    this.rpc = rpc;
+    this.servers = servers;
+    this.port = port;
+    this.log = log;
+    this.server = server;
+    this.clusterRpc = clusterRpc;
+    this.bootstrap = bootstrap;
+    this.snapshots = snapshots;
+    this.metadata = metadata;
+    this.leaderContact = leaderContact;
+    this.shutdown = shutdown;
+  }
+
+  /// @param fatal receives the error that stopped the log permanently
+  /// @throws AgentException if the port is in use or the log cannot be opened
+  static ServerNode start(
+      AgentConfig config,
+      ReloadableConfig reloadable,
+      AgentDependencies dependencies,
+      Metrics metrics,
+      ClusterMembership cluster,
+      Consumer<? super Throwable> fatal) {
+    String bind = config.addresses().bind();
+    int number = config.ports().server();
+    dependencies
+        .identity()
+        .directory()
+        .ifPresent(data -> {
+          LostStateCheck.requireUsable(data);
+          ServerMetadataFile.requireRecent(
+              data, config.raft().rejoinAgeMax(), dependencies.clock().now());
+        });
+    ServerPort.requireFree(bind, number);
+    Store store = new Store(HeapShare.CHANGE_LOG.bytes());
+    RpcMetrics meters = new RpcMetrics(metrics);
+    RpcMethods rpcMethods = new RpcMethods(meters);
+    if (config.audit().enabled()) {
+      rpcMethods.audit().enable();
+    }
+    RpcClient rpc =
+        RpcConnections.start(
+            "rpc-client", reloadable::tls, RpcLimits.DEFAULT, dependencies.reachable());
+    VerifiedServers servers = VerifiedServers.start(cluster, dependencies, rpc, rpcMethods);
+    BootstrapVote vote = new BootstrapVote(dependencies.clock());
+    RpcServer port = config.role().dev() ? listen(config, reloadable, rpcMethods) : null;
+    var instrumentedStore = new InstrumentedStateMachine<>(store, metrics);
+    ServerLog log =
+        ServerLog.open(
+            config,
+            reloadable,
+            dependencies,
+            instrumentedStore,
+            fatal,
+            servers,
+            rpcMethods,
+            rpc,
+            meters);
+    ClusterRpc clusterRpc = new ClusterRpc(rpc, servers, log.file());
+    LanMembers pool =
+        new LanMembers(cluster, servers, config, reloadable::nodeMeta, dependencies.timers());
+    Server server = server(config, dependencies, metrics, pool, store, log, clusterRpc);
+    metrics.counter("raft.state.follower").add(1);
+    log.log()
+        .onLeadership(leads -> {
+          metrics.counter(leads ? "raft.state.leader" : "raft.state.follower").add(1);
+          if (leads) {
+            cluster.announceLeader();
+            createBootstrapEntries(config, server);
+          }
+        });
+    ClusterRpc.addMethods(
+        rpcMethods,
+        () ->
+            ServerReport.of(
+                log.rawStatus(),
+                log.file().cluster(),
+                vote.candidate(),
+                config.role().bootstrapExpect(),
+                server.capacity().measure()),
+        vote,
+        log.file(),
+        store.checksums(),
+        id -> server.raft().removePeer(id));
+    Optional<ClusterBootstrap> bootstrap =
+        log.bootstrap()
+            .map(durable -> {
+              ServerBootstrapState bootstrapState =
+                  new ServerBootstrapState(
+                      log.file(), durable, dependencies.identity().nodeId(), advertised(config));
+              return ClusterBootstrap.start(
+                  dependencies.identity().nodeId(),
+                  config.role().bootstrapExpect(),
+                  servers,
+                  clusterRpc,
+                  vote,
+                  bootstrapState,
+                  dependencies.timers(),
+                  dependencies.randomSource());
+            });
+    RequestGate gate = new RequestGate("this server has not caught up with its cluster yet");
+    CatchUpGate.start(server, gate, dependencies.timers());
+    return new ServerNode(
+        rpcMethods.behind(gate).openTo(CallerRole.AGENT),
+        rpc,
+        servers,
+        port,
+        log,
+        server,
+        clusterRpc,
+        bootstrap,
+        snapshots(config, dependencies, server),
+        dependencies
+            .identity()
+            .directory()
+            .map(data ->
+                ServerMetadataFile.start(
+                    data, dependencies.clock(), dependencies.timers(), Thread::startVirtualThread)),
+        LeaderContactMetrics.start(server, metrics, dependencies.timers()),
+        new GracefulShutdown(server, gate, dependencies.timers()));
+  }
+
+  private static void createBootstrapEntries(AgentConfig config, Server server) {
+    if (config.node().isInPrimaryDatacenter()) {
+      config.configEntries().forEach(entry -> create(server, entry));
+    } else if (!config.configEntries().isEmpty()) {
+      LOG.warn("config_entries.bootstrap is ignored outside the primary datacenter");
+    }
+  }
+
+  /// Creates an entry of `config_entries.bootstrap`, unless it exists.
+  private static void create(Server server, ConfigEntry entry) {
+    var _ =
+        server
+            .configEntries()
+            .create(entry)
+            .whenComplete((_, failure) -> {
+              if (failure != null) {
+                LOG.atWarn()
+                    .addKeyValue("kind", entry.kind())
+                    .addKeyValue("name", entry.name())
+                    .addKeyValue("error", AsyncErrors.cause(failure).getMessage())
+                    .log("Failed to create an entry of config_entries.bootstrap");
+              }
+            });
+  }
+
+  private static Server server(
+      AgentConfig config,
+      AgentDependencies dependencies,
+      Metrics metrics,
+      LanMembers pool,
+      Store store,
+      ServerLog log,
+      ClusterRpc clusterRpc) {
+    ServerConfig server = serverConfig(config, dependencies.identity().nodeId());
+
+    return Server.start(
+        new InstrumentedLog<>(log.log(), metrics),
+        store,
+        dependencies.clock(),
+        dependencies.timers(),
+        dependencies.randomSource(),
+        new SystemHeap(),
+        server,
+        new ClusterContext(
+            pool,
+            log.membership(),
+            clusterRpc,
+            log.file()::cluster,
+            config.raft().autopilot(),
+            Durations.multiply(HEARTBEAT, config.raft().multiplier()),
+            new ServerMetrics(metrics)));
+  }
+
+  /// Without a data directory, snapshots are only saved if a directory for them is configured.
+  private static Optional<ScheduledSnapshots> snapshots(
+      AgentConfig config, AgentDependencies dependencies, Server server) {
+    SnapshotSchedule schedule = config.raft().schedule();
+    return schedule
+        .directory()
+        .or(() -> config.process().dataDir().map(data -> data.resolve("snapshots")))
+        .map(directory ->
+            ScheduledSnapshots.start(
+                schedule,
+                directory,
+                out -> server.snapshots().save().writeTo(out),
+                server::leads,
+                dependencies.clock(),
+                dependencies.timers(),
+                Thread::startVirtualThread));
+  }
+
+  /// A server without a log on disk must listen for calls of other agents, too.
+  private static RpcServer listen(
+      AgentConfig config, ReloadableConfig reloadable, RpcMethods rpcMethods) {
+    InetSocketAddress address =
+        new InetSocketAddress(config.addresses().bind(), config.ports().server());
+    try {
+      return RpcServer.start(address, rpcMethods, reloadable::tls, reloadable.rpcLimits());
+    } catch (IOException e) {
+      throw new AgentException(
+          "Failed to start Consul server: Failed to start RPC layer: " + e.getMessage(), e);
+    }
+  }
+
+  /// This server's advertised address, as `host:port`.
+  static String advertised(AgentConfig config) {
+    return AddressFormat.hostPort(config.addresses().advertise(), config.ports().server());
+  }
+
+  private static ServerConfig serverConfig(AgentConfig config, String nodeId) {
+    ServerConfig defaults =
+        ServerConfig.of(
+            config.node().name(),
+            nodeId,
+            config.node().datacenter(),
+            config.addresses().advertise());
+    return new ServerConfig(
+        config.node().name(),
+        nodeId,
+        config.node().datacenter(),
+        config.addresses().advertise(),
+        config.ports().server(),
+        NodeRegistration.taggedAddresses(config),
+        NodeRegistration.nodeMeta(config),
+        NodeRegistration.serverMeta(config),
+        config.sessions().ttlMin().isZero() ? defaults.sessionTtlMin() : config.sessions().ttlMin(),
+        defaults.tombstoneTtl(),
+        defaults.tombstoneGranularity(),
+        config.raft().rpcHoldTimeout(),
+        serverLimits(config.kv()),
+        acl(config));
+  }
+
+  private static ServerLimits serverLimits(KvConfig kv) {
+    var retention =
+        new HistoryRetention(kv.historyMaxAge(), kv.historyMaxVersions(), kv.historyMaxBytes());
+    return ServerLimits.DEFAULT.withKv(
+        kv.txnMaxOps(),
+        kv.historyEnabled().map(enabled -> enabled ? retention : HistoryRetention.OFF));
+  }
+
+  private static AclSettings acl(AgentConfig config) {
+    AclConfig acl = config.acl();
+    String primary = config.node().primaryDatacenter();
+    return new AclSettings(
+        acl.enabled(),
+        acl.defaultPolicy().equals("allow"),
+        config.node().datacenter(),
+        acl.tokens().initialManagement(),
+        acl.enabled() && !primary.equals(config.node().datacenter())
+            ? Optional.of(
+                new AclSettings.Secondary(
+                    primary, acl.tokenReplication(), acl.tokenTtl(), acl.downPolicy()))
+            : Optional.empty());
+  }
+
+  Server server() {
+    return server;
+  }
+
+  /// The methods for calls from other agents.
+  RpcMethods rpcMethods() {
+    return rpcMethods;
+  }
+
+  VerifiedServers servers() {
+    return servers;
+  }
+
+  /// For calls to other agents.
+  RpcClient rpc() {
+    return rpc;
+  }
+
+  /// Transfers leadership and completes open requests. Completes when this server may stop, and
+  /// never fails.
+  CompletableFuture<Void> prepareStop() {
+    bootstrap.ifPresent(ClusterBootstrap::close);
+    return shutdown.start();
+  }
+
+  /// Prepares the stop and leaves the Raft group; never fails.
+  CompletableFuture<Void> leave(Timers timers) {
+    return prepareStop()
+        .thenCompose(_ -> new RaftPeerRemoval(server, clusterRpc, servers, timers).leave());
+  }
+
+  @Override
+  public void close() {
+    leaderContact.close();
+    metadata.ifPresent(ServerMetadataFile::close);
+    snapshots.ifPresent(ScheduledSnapshots::close);
+    bootstrap.ifPresent(ClusterBootstrap::close);
+    servers.close();
+    rpc.close();
+    server.close();
+    log.close();
+    if (port != null) {
+      port.close();
+    }
+  }
+}

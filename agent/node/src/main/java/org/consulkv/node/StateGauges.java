@@ -1,0 +1,122 @@
+package org.consulkv.node;
+
+import java.util.List;
+import java.util.function.DoubleSupplier;
+import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
+import org.consulkv.node.metrics.Metrics;
+import org.consulkv.state.Snapshot;
+import org.consulkv.state.Table;
+import org.consulkv.state.WatchSet;
+import org.consulkv.state.catalog.CatalogQueries;
+import org.consulkv.state.catalog.CatalogTables;
+import org.consulkv.state.catalog.Service;
+import org.consulkv.state.configentry.ConfigEntry;
+import org.consulkv.state.configentry.ConfigQueries;
+import org.consulkv.state.configentry.ConfigTable;
+import org.consulkv.state.radix.TreeScan;
+import org.jspecify.annotations.Nullable;
+
+/// The numbers of nodes, services and configuration entries, under Consul's names. They are only
+/// counted after a change.
+///
+/// Threading: for one reader of the metrics at a time.
+final class StateGauges {
+  private static final String NATIVE = "connect-native";
+  private static final List<String> MESH_KINDS =
+      List.of(
+          NATIVE,
+          Service.PROXY,
+          Service.INGRESS_GATEWAY,
+          Service.TERMINATING_GATEWAY,
+          Service.MESH_GATEWAY);
+  private static final List<String> ENTRY_KINDS =
+      List.of(
+          ConfigEntry.SERVICE_DEFAULTS,
+          ConfigEntry.PROXY_DEFAULTS,
+          ConfigEntry.SERVICE_ROUTER,
+          ConfigEntry.SERVICE_SPLITTER,
+          ConfigEntry.SERVICE_RESOLVER,
+          ConfigEntry.INGRESS_GATEWAY,
+          ConfigEntry.TERMINATING_GATEWAY,
+          "mesh",
+          "service-intentions");
+
+  private StateGauges() {}
+
+  static void register(Metrics metrics, Supplier<Snapshot> state, String datacenter) {
+    String[] labels = {"datacenter", datacenter};
+    metrics.gauge(
+        "state.nodes",
+        counted(
+            state,
+            CatalogTables.NODES,
+            now -> CatalogQueries.nodes(now, WatchSet.NONE).value().size()),
+        labels);
+    metrics.gauge(
+        "state.services",
+        counted(
+            state,
+            CatalogTables.SERVICES,
+            now -> CatalogQueries.services(now, WatchSet.NONE).value().size()),
+        labels);
+    metrics.gauge(
+        "state.service_instances",
+        counted(
+            state,
+            CatalogTables.SERVICES,
+            now -> now.everything(CatalogTables.SERVICE_NAME, WatchSet.NONE).toList().size()),
+        labels);
+    for (String kind : MESH_KINDS) {
+      metrics.gauge(
+          "state.connect_instances",
+          counted(state, CatalogTables.SERVICES, now -> meshInstances(now, kind)),
+          "datacenter",
+          datacenter,
+          "kind",
+          kind);
+    }
+    for (String kind : ENTRY_KINDS) {
+      metrics.gauge(
+          "state.config_entries",
+          counted(
+              state,
+              ConfigTable.TABLE,
+              now -> ConfigQueries.list(now, WatchSet.NONE, kind).value().size()),
+          "datacenter",
+          datacenter,
+          "kind",
+          kind);
+    }
+  }
+
+  private static int meshInstances(Snapshot state, String kind) {
+    int count = 0;
+    TreeScan<Service> all = state.everything(CatalogTables.SERVICE_NAME, WatchSet.NONE);
+    for (Service service = all.next(); service != null; service = all.next()) {
+      if (kind.equals(service.mesh().connectNative() ? NATIVE : service.kind())) {
+        count++;
+      }
+    }
+    return count;
+  }
+
+  private static DoubleSupplier counted(
+      Supplier<Snapshot> state, Table<?> table, ToIntFunction<Snapshot> count) {
+    return new DoubleSupplier() {
+      private @Nullable Object version;
+      private int last;
+
+      @Override
+      @SuppressWarnings("ReferenceEquality") // versions are compared by identity
+      public double getAsDouble() {
+        Snapshot now = state.get();
+        if (now.version(table) != version) {
+          version = now.version(table);
+          last = count.applyAsInt(now);
+        }
+        return last;
+      }
+    };
+  }
+}

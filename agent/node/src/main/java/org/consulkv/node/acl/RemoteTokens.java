@@ -1,0 +1,249 @@
+package org.consulkv.node.acl;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import org.consulkv.node.router.RoutedCall;
+import org.consulkv.config.AclConfig;
+import org.consulkv.ports.Bytes;
+import org.consulkv.server.ApiException;
+import org.consulkv.server.ErrorKind;
+import org.consulkv.server.acl.AclResolver;
+import org.consulkv.server.acl.Authorizer;
+import org.consulkv.server.acl.AuthorizerCodec;
+import org.consulkv.server.acl.ResolvedToken;
+import org.jspecify.annotations.Nullable;
+
+/// Asks servers what tokens allow, for an agent that is none, and keeps the answers for
+/// `acl.token_ttl`. While no server answers, `acl.down_policy` decides:
+///
+/// - `allow` permits everything, `deny` nothing.
+/// - `extend-cache` uses the last answer, however old; without one it permits nothing.
+/// - `async-cache` does the same, and also uses an old answer while a server is asked for a new
+///   one.
+///
+/// Threading: thread-safe; the answers are guarded by its own lock.
+public final class RemoteTokens implements TokenSource {
+  /// The method that a server answers: with an encoded authorizer, or nothing if there is no such
+  /// token.
+  static final String METHOD = "acl.resolve";
+
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+  /// An answer can be used by the request that asked for it, whatever the TTL is.
+  private static final Duration SHORTEST_TTL = Duration.ofSeconds(1);
+
+  /// How long requests do not wait for servers after none answered.
+  private static final Duration PAUSE = Duration.ofSeconds(5);
+
+  private static final int MOST_TOKENS = 10_000;
+
+  private final Function<RoutedCall, CompletableFuture<Bytes>> servers;
+  private final LongSupplier clock;
+  private final String downPolicy;
+  private final long ttlNanos;
+
+  /// At least the memory of the known rules: replaced answers count until the next eviction.
+  private long answeredBytes;
+
+  private final Map<String, Known> known =
+      new LinkedHashMap<>(16, 0.75f, true) {
+        @Override
+        protected boolean removeEldestEntry(Map.Entry<String, Known> eldest) {
+          return size() > MOST_TOKENS;
+        }
+      };
+
+  /// What a server said: what the token allows; empty if there is no such token.
+  private record Answer(Optional<ResolvedToken> token) {}
+
+  private static final Answer ALLOWS_EVERYTHING =
+      new Answer(Optional.of(ResolvedToken.of(Authorizer.UNRESTRICTED)));
+  private static final Answer ALLOWS_NOTHING =
+      new Answer(Optional.of(ResolvedToken.of(Authorizer.of(List.of(), false))));
+
+  /// What is known of one secret.
+  private static final class Known {
+    /// The last answer; null before the first one.
+    private @Nullable Answer answer;
+
+    private long answeredNanos;
+
+    /// Whether the last question got no answer, and when.
+    private boolean failed;
+
+    private long failedNanos;
+    private @Nullable CompletableFuture<Void> asking;
+
+    long memoryBytes() {
+      return answer == null
+          ? 0
+          : answer.token().map(it -> it.authorizer().memoryBytes()).orElse(0L);
+    }
+  }
+
+  /// @param servers asks any server
+  /// @param clock monotonic nanoseconds
+  public RemoteTokens(
+      Function<RoutedCall, CompletableFuture<Bytes>> servers,
+      LongSupplier clock,
+      AclConfig config) {
+    this.servers = servers;
+    this.clock = clock;
+    downPolicy = config.downPolicy();
+    ttlNanos = Math.max(SHORTEST_TTL.toNanos(), config.tokenTtl().toNanos());
+  }
+
+  @Override
+  public ResolvedToken resolve(String secret) {
+    Answer answer;
+    synchronized (this) {
+      Known token = known.get(secret);
+      if (token == null) {
+        throw notFound();
+      }
+      if (isFresh(token)) {
+        answer = token.answer;
+      } else if (isDown(token)) {
+        answer = withoutServers(token);
+      } else if (downPolicy.equals("async-cache")) {
+        answer = token.answer;
+      } else {
+        answer = null;
+      }
+    }
+    if (answer == null) {
+      throw notFound(); // so that a server is asked
+    }
+    if (downPolicy.equals("async-cache")) {
+      refreshIfOld(secret);
+    }
+    return answer.token().orElseThrow(RemoteTokens::notFound);
+  }
+
+  private boolean isFresh(Known token) {
+    return token.answer != null && clock.getAsLong() - token.answeredNanos < ttlNanos;
+  }
+
+  private boolean isDown(Known token) {
+    return token.failed && clock.getAsLong() - token.failedNanos < PAUSE.toNanos();
+  }
+
+  private Answer withoutServers(Known token) {
+    return switch (downPolicy) {
+      case "allow" -> ALLOWS_EVERYTHING;
+      case "deny" -> ALLOWS_NOTHING;
+      default -> token.answer == null ? ALLOWS_NOTHING : token.answer;
+    };
+  }
+
+  @Override
+  public CompletableFuture<Boolean> confirm(String secret) {
+    if (isConfirmed(secret)) {
+      return CompletableFuture.completedFuture(true);
+    }
+    return refresh(secret)
+        .map(asked -> asked.thenApply(_ -> isConfirmed(secret)))
+        .orElseGet(() -> CompletableFuture.completedFuture(false));
+  }
+
+  private synchronized boolean isConfirmed(String secret) {
+    Known token = known.get(secret);
+    return token != null
+        && token.answer != null
+        && token.answer.token().isPresent()
+        && isFresh(token);
+  }
+
+  private void refreshIfOld(String secret) {
+    synchronized (this) {
+      Known token = known.get(secret);
+      if (token == null || isFresh(token)) {
+        return;
+      }
+    }
+    var _ = refresh(secret);
+  }
+
+  @Override
+  public Optional<CompletableFuture<Void>> refresh(String secret) {
+    if (secret.length() > AclResolver.MAX_SECRET_LENGTH) {
+      return Optional.empty(); // anybody can send secrets, and each would be kept
+    }
+    Known token;
+    CompletableFuture<Void> done = new CompletableFuture<>();
+    synchronized (this) {
+      token = known.computeIfAbsent(secret, _ -> new Known());
+      if (isDown(token)) {
+        return Optional.empty();
+      }
+      if (token.asking != null) {
+        return Optional.of(token.asking);
+      }
+      token.asking = done;
+    }
+    RoutedCall question =
+        new RoutedCall(METHOD, Bytes.utf8(secret), true, TIMEOUT, clock.getAsLong())
+            .withoutWaiting();
+    var _ =
+        servers
+            .apply(question)
+            .thenApply(RemoteTokens::decode)
+            .whenComplete((answer, failure) -> {
+              answered(token, answer, failure);
+              done.complete(null);
+            });
+    return Optional.of(done);
+  }
+
+  private synchronized void answered(
+      Known token, @Nullable Answer answer, @Nullable Throwable failure) {
+    token.asking = null;
+    token.failed = failure != null || answer == null;
+    if (token.failed) {
+      token.failedNanos = clock.getAsLong();
+    } else {
+      token.answer = answer;
+      token.answeredNanos = clock.getAsLong();
+    }
+    answeredBytes += token.memoryBytes();
+    if (answeredBytes > AclResolver.KEPT_RULES_BYTES) {
+      evictRules(token);
+    }
+  }
+
+  /// Removes the least recently used tokens until the rules of the others fill at most half of
+  /// their memory.
+  private void evictRules(Known needed) {
+    answeredBytes = known.values().stream().mapToLong(Known::memoryBytes).sum();
+    Iterator<Known> eldest = known.values().iterator();
+    while (answeredBytes > AclResolver.KEPT_RULES_BYTES / 2 && eldest.hasNext()) {
+      Known token = eldest.next();
+      if (!token.equals(needed) && token.asking == null) {
+        answeredBytes -= token.memoryBytes();
+        eldest.remove();
+      }
+    }
+  }
+
+  /// An authorizer that this release does not understand allows nothing.
+  private static Answer decode(Bytes answer) {
+    try {
+      return new Answer(
+          answer.isEmpty() ? Optional.empty() : Optional.of(AuthorizerCodec.decodeToken(answer)));
+    } catch (IOException _) {
+      return ALLOWS_NOTHING;
+    }
+  }
+
+  private static ApiException notFound() {
+    return new ApiException(ErrorKind.FORBIDDEN, AclResolver.NOT_FOUND);
+  }
+}

@@ -1,0 +1,102 @@
+package org.consulkv.node.acl;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.consulkv.node.router.CallWorkers;
+import org.consulkv.node.router.RoutedCall;
+import org.consulkv.node.router.Router;
+import org.consulkv.node.router.RpcErrors;
+import org.consulkv.ports.Bytes;
+import org.consulkv.ports.Clock;
+import org.consulkv.ports.HeapShare;
+import org.consulkv.ports.Timers;
+import org.consulkv.ports.rpc.RpcMethods;
+import org.consulkv.server.Server;
+import org.consulkv.server.acl.AclReplicator;
+import org.consulkv.server.acl.AclSettings;
+import org.consulkv.server.acl.PrimaryDatacenter;
+import org.consulkv.server.acl.PrimaryDatacenter.Changes;
+import org.consulkv.server.acl.PrimaryDatacenter.ChangesRequest;
+import org.consulkv.server.acl.PrimaryDatacenter.GlobalToken;
+import org.consulkv.server.acl.PrimaryDatacenter.TokenRequest;
+import org.consulkv.server.acl.PrimaryTokenCache;
+import org.consulkv.server.acl.ReplicationSource;
+
+/// Carries the calls of secondary datacenters to the primary one.
+///
+/// Threading: immutable.
+public final class ReplicationRpc implements PrimaryDatacenter {
+  private static final String CHANGES = "acl.changes";
+  private static final String GLOBAL_TOKEN = "acl.global-token";
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+  /// The longest request with the hashes of a replica. Decoded, it takes several times as much.
+  public static final long MAX_DIGEST_BYTES = HeapShare.INPUT.bytes() / 8;
+
+  private final Router router;
+  private final String primary;
+
+  private ReplicationRpc(Router router, String primary) {
+    this.router = router;
+    this.primary = primary;
+  }
+
+  /// Registers the handlers and, in a secondary datacenter, connects the server to the primary one.
+  /// Does nothing without access control.
+  public static void start(
+      Server server,
+      RpcMethods methods,
+      Router router,
+      AgentTokens tokens,
+      Clock clock,
+      Timers timers) {
+    AclSettings settings = server.config().acl();
+    if (!settings.enabled()) {
+      return;
+    }
+    var source = new ReplicationSource(server, clock, timers, CallWorkers::execute);
+    methods
+        .accepting(MAX_DIGEST_BYTES)
+        .on(CHANGES, request -> RpcErrors.translate(() -> answerChanges(source, request)));
+    methods.on(GLOBAL_TOKEN, request -> RpcErrors.translate(() -> answerToken(source, request)));
+    if (settings.secondary().isPresent()) {
+      var client = new ReplicationRpc(router, settings.secondary().get().primary());
+      server.aclResolver().connect(new PrimaryTokenCache(client, clock, timers, settings));
+      AclReplicator replicator = server.aclReplicator();
+      replicator.connect(
+          client, () -> tokens.secret(AgentTokens.Kind.REPLICATION), Thread::startVirtualThread);
+      tokens.onChange(replicator::restart);
+    }
+  }
+
+  private static CompletableFuture<Bytes> answerChanges(ReplicationSource source, Bytes request) {
+    return source
+        .admit(ReplicationCodec.secret(request))
+        .thenCompose(_ -> source.changes(ReplicationCodec.changesRequest(request)))
+        .thenApply(ReplicationCodec::encode);
+  }
+
+  private static CompletableFuture<Bytes> answerToken(ReplicationSource source, Bytes request) {
+    return source
+        .resolve(ReplicationCodec.tokenRequest(request))
+        .thenApply(ReplicationCodec::encode);
+  }
+
+  @Override
+  public CompletableFuture<Changes> changes(ChangesRequest request) {
+    return call(CHANGES, ReplicationCodec.encode(request), ReplicationSource.MAX_WAIT.plus(TIMEOUT))
+        .thenApply(ReplicationCodec::changes);
+  }
+
+  @Override
+  public CompletableFuture<Optional<GlobalToken>> resolve(TokenRequest request) {
+    return call(GLOBAL_TOKEN, ReplicationCodec.encode(request), TIMEOUT)
+        .thenApply(ReplicationCodec::token);
+  }
+
+  private CompletableFuture<Bytes> call(String method, Bytes request, Duration timeout) {
+    return router.toDatacenter(
+        primary, new RoutedCall(method, request, true, timeout, router.nanos()));
+  }
+}

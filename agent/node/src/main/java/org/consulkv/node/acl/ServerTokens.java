@@ -1,0 +1,87 @@
+package org.consulkv.node.acl;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.consulkv.ports.Bytes;
+import org.consulkv.ports.rpc.RpcException;
+import org.consulkv.ports.rpc.RpcException.Reason;
+import org.consulkv.ports.rpc.RpcMethods;
+import org.consulkv.server.ApiException;
+import org.consulkv.server.Consistency;
+import org.consulkv.server.ErrorKind;
+import org.consulkv.server.Server;
+import org.consulkv.server.acl.Authorizer;
+import org.consulkv.server.acl.AuthorizerCodec;
+import org.consulkv.server.acl.ResolvedToken;
+import org.jspecify.annotations.Nullable;
+
+/// Resolves tokens with this server's state, which may be behind that of the leader, for its own
+/// API and for agents that have no state.
+///
+/// Threading: thread-safe.
+public final class ServerTokens implements TokenSource {
+  private final Server server;
+
+  public ServerTokens(Server server) {
+    this.server = server;
+  }
+
+  /// Answers [RemoteTokens], with what the leader knows.
+  public void addTo(RpcMethods services) {
+    services.on(
+        RemoteTokens.METHOD,
+        secret ->
+            server
+                .reads()
+                .barrier(Consistency.DEFAULT)
+                .thenCompose(_ -> reloadFromPrimary(secret.toUtf8()))
+                .handle((_, failure) -> answer(secret.toUtf8(), failure)));
+  }
+
+  /// Bypasses this server's cache, because its time to live would add to that of the caller's.
+  private CompletableFuture<Void> reloadFromPrimary(String secret) {
+    return usesPrimary()
+        ? server.aclResolver().reload(secret)
+        : CompletableFuture.completedFuture(null);
+  }
+
+  private boolean usesPrimary() {
+    return server.aclResolver().usesPrimary(server.reads().snapshot());
+  }
+
+  private Bytes answer(String secret, @Nullable Throwable failure) {
+    if (failure != null) {
+      throw new RpcException(Reason.NO_LEADER, String.valueOf(failure.getMessage()), failure);
+    }
+    try {
+      return AuthorizerCodec.encode(resolve(secret));
+    } catch (ApiException e) {
+      // A policy that cannot be read may be one that denies.
+      return e.kind() == ErrorKind.FORBIDDEN
+          ? Bytes.EMPTY
+          : AuthorizerCodec.encode(Authorizer.of(List.of(), false));
+    }
+  }
+
+  @Override
+  public ResolvedToken resolve(String secret) {
+    return server.aclResolver().resolve(server.reads().snapshot(), secret);
+  }
+
+  /// A server caches only responses of other datacenters, whose tokens it may not know.
+  @Override
+  public CompletableFuture<Boolean> confirm(String secret) {
+    return CompletableFuture.completedFuture(true);
+  }
+
+  @Override
+  public Optional<CompletableFuture<Void>> refresh(String secret) {
+    if (usesPrimary()) {
+      return Optional.of(server.aclResolver().reload(secret));
+    }
+    return server.leads()
+        ? Optional.empty()
+        : Optional.of(server.reads().barrier(Consistency.DEFAULT));
+  }
+}

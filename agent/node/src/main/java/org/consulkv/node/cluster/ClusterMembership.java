@@ -1,0 +1,308 @@
+package org.consulkv.node.cluster;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import org.consulkv.node.AgentDependencies;
+import org.consulkv.node.AgentException;
+import org.consulkv.node.Member;
+import org.consulkv.node.cluster.MemberEventPublisher.MemberEventLog;
+import org.consulkv.node.coordinate.DatacenterCoordinates;
+import org.consulkv.node.event.UserEvent;
+import org.consulkv.node.keyring.KeyringOperations.KeyringReport;
+import org.consulkv.node.keyring.KeyringOperations.KeyringRequest;
+import org.consulkv.node.metrics.Metrics;
+import org.consulkv.config.AgentConfig;
+import org.consulkv.config.JoinConfig;
+import org.consulkv.gossip.net.GossipPool;
+import org.consulkv.gossip.serf.MemberStatus;
+import org.consulkv.gossip.serf.PoolEvent;
+import org.consulkv.ports.Bytes;
+import org.consulkv.ports.Timers;
+import org.consulkv.server.ApiException;
+import org.consulkv.server.ErrorKind;
+import org.consulkv.state.coordinate.Coordinate;
+
+/// This agent's membership in the gossip pools: the LAN pool of its datacenter and, for a server,
+/// the WAN pool of all datacenters' servers.
+///
+/// Threading: thread-safe.
+public final class ClusterMembership implements AutoCloseable {
+  private final GossipServerDirectory servers;
+  private final MemberEventPublisher events;
+  private final String datacenter;
+  private final Pool lan;
+  private final Optional<Pool> wan;
+  private final List<RetryJoin> retryJoins = new CopyOnWriteArrayList<>();
+  private final Optional<WanAutoJoin> wanAutoJoin;
+  private final String name;
+
+  private ClusterMembership(AgentConfig config, AgentDependencies parts, Metrics metrics) {
+    datacenter = config.node().datacenter();
+    name = config.node().name();
+
+    servers = new GossipServerDirectory(datacenter);
+    events = new MemberEventPublisher(new MemberEventLog(config.role().server()));
+    lan = Pool.start(config, parts, metrics, this::onPoolEvent, false);
+    boolean inWan = config.role().server() && config.ports().serfWan() > 0;
+    try {
+      wan =
+          inWan
+              ? Optional.of(Pool.start(config, parts, metrics, this::onPoolEvent, true))
+              : Optional.empty();
+    } catch (AgentException e) {
+      lan.close();
+      throw e;
+    }
+    wanAutoJoin = wan.map(pool -> wanAutoJoin(pool, parts));
+  }
+
+  /// Starts the pools in the background; [#await] reports errors.
+  ///
+  /// @throws AgentException if the stored gossip keys cannot be read
+  public static ClusterMembership start(
+      AgentConfig config, AgentDependencies parts, Metrics metrics) {
+    return new ClusterMembership(config, parts, metrics);
+  }
+
+  /// Whether gossip will be encrypted, with the configured key or stored keys.
+  public static boolean encrypts(AgentConfig config) {
+    return !config.gossip().encrypt().key().isEmpty()
+        || KeyringFile.of(config.gossip().encrypt(), config.process().dataDir(), false).exists();
+  }
+
+  private WanAutoJoin wanAutoJoin(Pool pool, AgentDependencies parts) {
+    WanAutoJoin autoJoin =
+        new WanAutoJoin(
+            servers::servers,
+            pool::alive,
+            address -> JoinAttempt.join(pool.await(), address),
+            parts.timers(),
+            parts.randomSource(),
+            Thread::startVirtualThread);
+    servers.onChange(autoJoin::joinMissing);
+    return autoJoin;
+  }
+
+  private void onPoolEvent(PoolEvent event, boolean inWan) {
+    servers.onPoolEvent(event, inWan);
+    events.onPoolEvent(event, inWan);
+  }
+
+  /// Completes when another member has this agent's name and most members accept that one. This
+  /// agent must stop then.
+  public CompletableFuture<Void> nameLost() {
+    return events.nameLost();
+  }
+
+  /// Waits until the pools have started.
+  ///
+  /// @throws AgentException if one cannot start
+  public void await() {
+    GossipPool _ = lan.await();
+    wan.ifPresent(Pool::await);
+  }
+
+  /// The members of the LAN or WAN pool. The WAN pool of a client agent is empty.
+  public List<Member> members(boolean inWan) {
+    return inWan ? wan.map(Pool::members).orElse(List.of()) : lan.members();
+  }
+
+  /// The number of client agents in the LAN pool that are alive.
+  public long clients() {
+    return lan.members().stream()
+        .filter(member -> member.status() == MemberStatus.ALIVE.number())
+        .filter(member -> !MemberTags.isServer(member.tags()))
+        .count();
+  }
+
+  /// This agent as a member of the LAN pool.
+  public Member self() {
+    return lan.self();
+  }
+
+  String datacenter() {
+    return datacenter;
+  }
+
+  /// The servers according to gossip. Calls are routed with [VerifiedServers].
+  public ServerDirectory servers() {
+    return servers;
+  }
+
+  /// Registers a listener for the names of unknown members that left the LAN pool. It runs on the
+  /// gossip loop and must not block.
+  public void onUnknownLeft(Consumer<String> listener) {
+    events.onUnknownLeft(listener);
+  }
+
+  /// Registers a listener for changes of members in the LAN pool. It runs on the gossip loop and
+  /// must not block.
+  public void onMember(Consumer<MemberEvent> listener) {
+    events.onMember(listener);
+  }
+
+  /// Registers a listener for servers that join or rejoin the LAN pool. It runs on the gossip loop
+  /// and must not block.
+  public void onServer(Runnable listener) {
+    onMember(event -> {
+      if (event.kind() == MemberEvent.Kind.JOINED && MemberTags.isServer(event.member().tags())) {
+        listener.run();
+      }
+    });
+  }
+
+  /// Joins the pool of another agent. Blocks.
+  ///
+  /// @param address `host`, `host:port` or a name with several addresses; the default port is this
+  ///   agent's own port in that pool
+  /// @return the number of agents that were joined
+  /// @throws AgentException if none could be joined
+  public int join(String address, boolean inWan) {
+    if (inWan && wan.isEmpty()) {
+      throw new AgentException("Must be a server to join WAN cluster");
+    }
+    return JoinAttempt.join((inWan ? wan.get() : lan).await(), List.of(address));
+  }
+
+  /// Marks a failed member as left. A server that is removed from the LAN pool is removed from the
+  /// WAN pool, too.
+  ///
+  /// @param name of the node; in the WAN pool, the datacenter may be omitted
+  /// @param prune whether to remove the member from the list at once
+  /// @param onlyWan whether to change only the WAN pool
+  /// @return whether this agent knows the member; if not, nothing is changed
+  public boolean forceLeave(String name, boolean prune, boolean onlyWan) {
+    String full = name.endsWith("." + datacenter) ? name : name + "." + datacenter;
+    boolean found = !onlyWan && forceLeave(lan, name, prune);
+    if (wan.isPresent()) {
+      found |= forceLeave(wan.get(), name, prune) || forceLeave(wan.get(), full, prune);
+    }
+    return found;
+  }
+
+  /// Announces to the other members that a member which this agent does not know has left.
+  public void forceLeaveUnknown(String name, boolean prune) {
+    lan.await().forceLeave(name, prune);
+    wan.ifPresent(pool -> pool.await().forceLeave(name + "." + datacenter, prune));
+  }
+
+  private static boolean forceLeave(Pool pool, String name, boolean prune) {
+    boolean known = pool.members().stream().anyMatch(member -> member.name().equals(name));
+    if (known) {
+      pool.running().ifPresent(running -> running.forceLeave(name, prune));
+    }
+    return known;
+  }
+
+  /// Leaves the WAN pool, then the LAN pool.
+  public CompletableFuture<Void> leave() {
+    retryJoins.forEach(RetryJoin::close);
+    wanAutoJoin.ifPresent(WanAutoJoin::close);
+    return wan.map(Pool::leave)
+        .orElse(CompletableFuture.completedFuture(null))
+        .thenCompose(_ -> lan.leave());
+  }
+
+  /// Whether another member of the LAN pool is alive.
+  public boolean hasOthers() {
+    return lan.hasOthers();
+  }
+
+  /// Sends an event to all agents of the datacenter, including this one. Completes when this agent
+  /// has received it, or fails with an [ApiException] if the event is too long.
+  public CompletableFuture<Void> fire(UserEvent event) {
+    try {
+      return lan.await().fire(UserEventCodec.name(event), UserEventCodec.encode(event), false);
+    } catch (IllegalArgumentException e) {
+      return CompletableFuture.failedFuture(
+          new ApiException(
+              ErrorKind.REFUSED,
+              "1 error occurred:\n\t* error broadcasting event to segment \"\": "
+                  + e.getMessage()
+                  + "\n\n",
+              e));
+    }
+  }
+
+  /// Announces to all members of the LAN pool that this agent is the new leader.
+  public void announceLeader() {
+    lan.announce(MemberEventPublisher.NEW_LEADER, Bytes.utf8(name));
+  }
+
+  /// Registers a listener for user events. It runs on the gossip loop and must not block.
+  public void onEvent(Consumer<UserEvent> listener) {
+    events.onEvent(listener);
+  }
+
+  /// This agent's network coordinate in the LAN pool.
+  public Coordinate coordinate() {
+    return lan.running().map(pool -> toCoordinate(pool.coordinate())).orElse(Coordinate.ORIGIN);
+  }
+
+  static Coordinate toCoordinate(org.consulkv.gossip.coordinate.Coordinate coordinate) {
+    return new Coordinate(
+        coordinate.vector(), coordinate.error(), coordinate.adjustment(), coordinate.height());
+  }
+
+  /// The coordinates of the servers of all datacenters: this datacenter first, the others by
+  /// distance.
+  public CompletableFuture<List<DatacenterCoordinates>> datacenters() {
+    return wan.flatMap(Pool::running)
+        .map(pool -> new WanCoordinates(pool, servers).byDistance(datacenter, name))
+        .orElseGet(() ->
+            CompletableFuture.completedFuture(
+                List.of(new DatacenterCoordinates(datacenter, List.of()))));
+  }
+
+  /// The statistics of a pool for `consul info`; empty if this agent is not a member.
+  public SortedMap<String, String> stats(boolean inWan) {
+    return inWan ? wan.map(Pool::stats).orElseGet(TreeMap::new) : lan.stats();
+  }
+
+  /// Whether this agent is a member of the WAN pool.
+  public boolean isInWan() {
+    return wan.isPresent();
+  }
+
+  /// Lists or changes the keyrings of all members of a pool. The future does not fail.
+  public CompletableFuture<KeyringReport> keyring(KeyringRequest request, boolean inWan) {
+    GossipPool pool = inWan ? wan.orElseThrow().await() : lan.await();
+    return PoolKeyring.run(pool, request, datacenter, inWan);
+  }
+
+  /// Starts to join the configured agents in the background.
+  ///
+  /// @param onGiveUp called when the last permitted attempt has failed
+  public void joinConfigured(AgentConfig config, Timers timers, Runnable onGiveUp) {
+    startJoining(lan, "LAN", config.join().lan(), timers, onGiveUp);
+    wan.ifPresent(pool -> startJoining(pool, "WAN", config.join().wan(), timers, onGiveUp));
+  }
+
+  private void startJoining(
+      Pool pool, String label, JoinConfig.Retry retry, Timers timers, Runnable onGiveUp) {
+    RetryJoin one =
+        new RetryJoin(
+            label,
+            retry,
+            address -> JoinAttempt.join(pool.await(), List.of(address)),
+            timers,
+            Thread::startVirtualThread,
+            onGiveUp);
+    retryJoins.add(one);
+    one.start();
+  }
+
+  /// Stops without leaving the pools.
+  @Override
+  public void close() {
+    retryJoins.forEach(RetryJoin::close);
+    wanAutoJoin.ifPresent(WanAutoJoin::close);
+    wan.ifPresent(Pool::close);
+    lan.close();
+  }
+}

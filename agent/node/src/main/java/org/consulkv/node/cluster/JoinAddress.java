@@ -1,0 +1,40 @@
+package org.consulkv.node.cluster;
+
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.ArrayList;
+import java.util.List;
+import org.consulkv.base.text.HostPort;
+import org.consulkv.gossip.swim.Address;
+import org.consulkv.ports.Bytes;
+
+/// An address to join: `host`, `host:port` or `[v6]:port`, where the host is an address or a name.
+///
+/// @param host without brackets
+record JoinAddress(String host, int port) {
+  /// @param defaultPort the port if the text has none
+  /// @throws IllegalArgumentException if the port is invalid
+  static JoinAddress parse(String text, int defaultPort) {
+    HostPort address;
+    try {
+      address = HostPort.parse(text.strip(), defaultPort);
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException("address " + text + ": invalid port", e);
+    }
+    if (address.port() == 0) {
+      throw new IllegalArgumentException("address " + text + ": invalid port");
+    }
+    return new JoinAddress(address.host(), address.port());
+  }
+
+  /// Returns all addresses of the host. Blocks during the name lookup.
+  ///
+  /// @throws UnknownHostException if there are none
+  List<Address> resolve() throws UnknownHostException {
+    List<Address> all = new ArrayList<>();
+    for (InetAddress one : InetAddress.getAllByName(host)) {
+      all.add(new Address(Bytes.owning(one.getAddress()), port));
+    }
+    return all;
+  }
+}

@@ -1,0 +1,98 @@
+package org.consulkv.node.cluster;
+
+import java.net.UnknownHostException;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletionException;
+import org.consulkv.node.AgentException;
+import org.consulkv.base.text.Ascii;
+import org.consulkv.gossip.net.GossipPool;
+import org.consulkv.gossip.swim.Address;
+
+/// One attempt to join a list of agents.
+///
+/// Threading: confined to the thread that joins, which blocks.
+final class JoinAttempt {
+  private final GossipPool pool;
+  private final List<String> failures = new ArrayList<>();
+  private int joined;
+
+  private JoinAttempt(GossipPool pool) {
+    this.pool = pool;
+  }
+
+  /// Joins all agents that can be reached.
+  ///
+  /// @return their number, without this agent itself
+  /// @throws AgentException if there are none, with the reason for each address
+  static int join(GossipPool pool, List<String> addresses) {
+    JoinAttempt attempt = new JoinAttempt(pool);
+    Set<Address> all = attempt.resolve(addresses);
+    boolean self = all.remove(pool.address());
+    all.forEach(attempt::join);
+    if (attempt.joined == 0 && !self) {
+      throw new AgentException(attempt.message());
+    }
+    return attempt.joined;
+  }
+
+  /// Joins one agent.
+  ///
+  /// @throws AgentException if it cannot be joined
+  static void join(GossipPool pool, Address address) {
+    JoinAttempt attempt = new JoinAttempt(pool);
+    attempt.join(address);
+    if (attempt.joined == 0) {
+      throw new AgentException(attempt.message());
+    }
+  }
+
+  private Set<Address> resolve(List<String> addresses) {
+    Set<Address> all = new LinkedHashSet<>();
+    for (String text : addresses) {
+      try {
+        all.addAll(JoinAddress.parse(text, pool.address().port()).resolve());
+      } catch (UnknownHostException _) {
+        failures.add("Failed to resolve " + text + ": lookup " + text + ": no such host");
+      } catch (IllegalArgumentException e) {
+        failures.add("Failed to resolve " + text + ": " + e.getMessage());
+      }
+    }
+    return all;
+  }
+
+  private void join(Address address) {
+    try {
+      joined += pool.join(List.of(address), true).join();
+    } catch (CompletionException e) {
+      Throwable cause = e.getCause() == null ? e : e.getCause();
+      failures.add(
+          "Failed to join "
+              + address
+              + ": "
+              + describe(address, String.valueOf(cause.getMessage())));
+    }
+  }
+
+  private static String describe(Address address, String message) {
+    String text = Ascii.lower(message);
+    if (text.contains("refused:") || text.contains("connection refused")) {
+      return "dial tcp " + address + ": connect: connection refused";
+    } else if (text.contains("timed out")) {
+      return "dial tcp " + address + ": i/o timeout";
+    } else if (text.contains("no route")) {
+      return "dial tcp " + address + ": connect: no route to host";
+    }
+    return message.substring(message.indexOf(": ") + 1).strip();
+  }
+
+  private String message() {
+    StringBuilder text = new StringBuilder();
+    text.append(failures.size()).append(failures.size() == 1 ? " error" : " errors");
+    text.append(" occurred:\n");
+    failures.forEach(failure -> text.append("\t* ").append(failure).append('\n'));
+    return text.append('\n').toString();
+  }
+}

@@ -1,0 +1,19 @@
+package org.consulkv.node.cluster;
+
+import org.consulkv.node.Member;
+
+/// A change of a member in the LAN pool.
+public record MemberEvent(Kind kind, Member member) {
+  /// What happened.
+  public enum Kind {
+    /// The member is new, or has rejoined.
+    JOINED,
+    /// The member has left gracefully.
+    LEFT,
+    FAILED,
+    /// The member's tags or address have changed.
+    UPDATED,
+    /// The member was removed from the list.
+    REAPED
+  }
+}

@@ -1,0 +1,125 @@
+package org.consulkv.node.cluster;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.consulkv.node.AgentException;
+import org.consulkv.base.text.AddressFormat;
+import org.consulkv.gossip.swim.Address;
+import org.consulkv.ports.RandomSource;
+import org.consulkv.ports.Timers;
+import org.consulkv.ports.Timers.Scheduled;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Joins the servers of the LAN pool to the WAN pool, so that an operator has to join only one of
+/// them. It runs when servers join, and once a minute.
+///
+/// Threading: guarded by its own lock; attempts run on the executor, one at a time.
+final class WanAutoJoin implements AutoCloseable {
+  static final Duration PERIOD = Duration.ofSeconds(60);
+
+  private static final Logger LOG = LoggerFactory.getLogger("agent.server");
+
+  private final Supplier<List<ServerInfo>> servers;
+  private final Supplier<Set<String>> inWan;
+  private final Consumer<Address> join;
+  private final Timers timers;
+  private final RandomSource randomSource;
+  private final Executor blockingExecutor;
+  private Scheduled next;
+  private boolean running;
+  private boolean runAgain;
+  private boolean closed;
+
+  /// @param servers of the LAN pool
+  /// @param inWan the names of the WAN pool's members that are alive
+  /// @param join joins one address, and blocks; fails with an [AgentException]
+  WanAutoJoin(
+      Supplier<List<ServerInfo>> servers,
+      Supplier<Set<String>> inWan,
+      Consumer<Address> join,
+      Timers timers,
+      RandomSource randomSource,
+      Executor blockingExecutor) {
+    this.servers = servers;
+    this.inWan = inWan;
+    this.join = join;
+    this.timers = timers;
+    this.randomSource = randomSource;
+    this.blockingExecutor = blockingExecutor;
+    next = timers.after(pause(), this::runPeriodically);
+  }
+
+  private Duration pause() {
+    return PERIOD.plusNanos(randomSource.below(PERIOD.toNanos() / 16));
+  }
+
+  private void runPeriodically() {
+    synchronized (this) {
+      if (closed) {
+        return;
+      }
+      next = timers.after(pause(), this::runPeriodically);
+    }
+    joinMissing();
+  }
+
+  /// Joins missing servers in the background.
+  void joinMissing() {
+    synchronized (this) {
+      if (closed || running) {
+        runAgain = running;
+        return;
+      }
+      running = true;
+    }
+    blockingExecutor.execute(this::joinAll);
+  }
+
+  private void joinAll() {
+    boolean more;
+    do {
+      Set<String> members = inWan.get();
+      servers.get().stream()
+          .filter(server -> server.alive() && wanPort(server) > 0)
+          .filter(server -> !members.contains(server.name() + "." + server.datacenter()))
+          .forEach(this::joinServer);
+      synchronized (this) {
+        more = runAgain && !closed;
+        runAgain = false;
+        running = more;
+      }
+    } while (more);
+  }
+
+  private void joinServer(ServerInfo server) {
+    try {
+      join.accept(Address.of(AddressFormat.ip(server.address().getAddress()), wanPort(server)));
+      LOG.atInfo().addKeyValue("server", server.name()).log("Joined server to the WAN pool");
+    } catch (AgentException e) {
+      LOG.atDebug()
+          .addKeyValue("server", server.name())
+          .addKeyValue("error", e.getMessage())
+          .log("Failed to join server to the WAN pool");
+    }
+  }
+
+  /// The server's port in the WAN pool; 0 if it is not a member.
+  private static int wanPort(ServerInfo server) {
+    try {
+      return Integer.parseInt(server.tags().getOrDefault("wan_join_port", "0"));
+    } catch (NumberFormatException _) {
+      return 0;
+    }
+  }
+
+  @Override
+  public synchronized void close() {
+    closed = true;
+    next.cancel();
+  }
+}

@@ -1,0 +1,171 @@
+package org.consulkv.node.connect;
+
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import org.consulkv.node.acl.AgentTokens;
+import org.consulkv.node.router.CallWorkers;
+import org.consulkv.node.router.Router;
+import org.consulkv.config.AgentConfig;
+import org.consulkv.config.ConnectConfig;
+import org.consulkv.config.NodeConfig;
+import org.consulkv.ports.Clock;
+import org.consulkv.ports.RandomSource;
+import org.consulkv.ports.Timers;
+import org.consulkv.ports.rpc.RpcMethods;
+import org.consulkv.server.Server;
+import org.consulkv.server.configentry.ConfigReplicationSource;
+import org.consulkv.server.configentry.ConfigReplicator;
+import org.consulkv.server.connect.CaClient;
+import org.consulkv.server.connect.CaMaintenance;
+import org.consulkv.server.connect.CaMaintenance.Creation;
+import org.consulkv.server.connect.PublicCertificate;
+import org.consulkv.server.connect.ServiceAuthority;
+import org.consulkv.state.connect.ServiceCa;
+import org.jspecify.annotations.Nullable;
+
+/// Assembles the parts of an agent that issue certificates to services and replicate intentions.
+///
+/// Threading: thread-safe.
+public final class ServiceIdentities implements AutoCloseable {
+  public static final String DISABLED = "Connect must be enabled in order to use this endpoint";
+
+  private final RenewalThread renewalThread = new RenewalThread();
+  private final LeafCache leaves;
+  private final @Nullable ServiceAuthority authority;
+  private final @Nullable CaMaintenance maintenance;
+  private final Optional<ConfigReplicator> replicator;
+
+  /// @param server empty on a client agent
+  /// @param methods receives the methods of a server
+  public ServiceIdentities(
+      AgentConfig config,
+      Optional<Server> server,
+      Router router,
+      RpcMethods methods,
+      AgentTokens tokens,
+      Clock clock,
+      Timers timers,
+      RandomSource random) {
+    Executor mayBlock = Thread::startVirtualThread;
+    CaClient client;
+    if (server.isEmpty()) {
+      authority = null;
+      maintenance = null;
+      client = new CaRpcClient(router::toServer, router);
+    } else {
+      ConnectConfig connect = config.connect();
+      Optional<CaClient> primary = primary(config.node(), router);
+      authority =
+          new ServiceAuthority(
+              server.get(),
+              connect.ca(),
+              connect.caEncryption(),
+              primary.map(it ->
+                  new ServiceAuthority.Primary(
+                      it, () -> tokens.secret(AgentTokens.Kind.REPLICATION))),
+              clock,
+              random);
+      maintenance =
+          new CaMaintenance(server.get(), authority, primary, creation(config), timers, mayBlock);
+      if (connect.enabled()) {
+        maintenance.start();
+      }
+      var handler =
+          new CaRpcHandler(
+              server.get(),
+              authority,
+              router,
+              timers,
+              renewalThread,
+              connect.enabled(),
+              methods.audit());
+      handler.addTo(methods);
+      client = new CaRpcClient(call -> handler.answer(call.method(), call.request()), router);
+    }
+    leaves =
+        new LeafCache(
+            client, clock, timers, random, mayBlock, renewalThread, LeafCache.MAX_ENTRIES);
+    replicator =
+        server.flatMap(it -> startReplication(config.node(), it, router, methods, tokens, timers));
+  }
+
+  private static Creation creation(AgentConfig config) {
+    return config.connect().explicit() && !config.role().dev()
+        ? Creation.AFTER_ELECTION
+        : Creation.ON_DEMAND;
+  }
+
+  private static Optional<ConfigReplicator> startReplication(
+      NodeConfig node,
+      Server server,
+      Router router,
+      RpcMethods methods,
+      AgentTokens tokens,
+      Timers timers) {
+    Executor worker = Thread::startVirtualThread;
+    if (node.isInPrimaryDatacenter()) {
+      ConfigReplicationRpc.serve(
+          new ConfigReplicationSource(server, timers, CallWorkers::execute), methods);
+      return Optional.empty();
+    }
+    var replicator =
+        new ConfigReplicator(
+            server,
+            new ConfigReplicationRpc(router, node.primaryDatacenter()),
+            () -> tokens.secret(AgentTokens.Kind.REPLICATION),
+            timers,
+            worker);
+    replicator.start();
+    return Optional.of(replicator);
+  }
+
+  /// Empty except on servers of secondary datacenters.
+  public Optional<ConfigReplicator> replicator() {
+    return replicator;
+  }
+
+  private static Optional<CaClient> primary(NodeConfig node, Router router) {
+    String name = node.primaryDatacenter();
+    return node.isInPrimaryDatacenter()
+        ? Optional.empty()
+        : Optional.of(new CaRpcClient(call -> router.toDatacenter(name, call), router));
+  }
+
+  public LeafCache leaves() {
+    return leaves;
+  }
+
+  /// @throws IllegalStateException on a client agent, which forwards the requests that need it
+  public ServiceAuthority authority() {
+    if (authority == null) {
+      throw new IllegalStateException("a client agent has no certificate authority");
+    }
+    return authority;
+  }
+
+  /// When the active root expires. Empty on a client agent, and before the authority exists.
+  public Optional<Instant> rootExpiry() {
+    return stored().map(ca -> PublicCertificate.of(ca.activeRoot()).notAfter());
+  }
+
+  /// Like [#rootExpiry], for the certificate that signs leaves: the root, or the intermediate of a
+  /// secondary datacenter.
+  public Optional<Instant> signerExpiry() {
+    return stored().map(ca -> PublicCertificate.of(ca.signer().certificate()).notAfter());
+  }
+
+  private Optional<ServiceCa> stored() {
+    return authority == null ? Optional.empty() : authority.stored();
+  }
+
+  @Override
+  public void close() {
+    leaves.close();
+    renewalThread.close();
+    replicator.ifPresent(ConfigReplicator::close);
+    if (maintenance != null) {
+      maintenance.close();
+    }
+  }
+}

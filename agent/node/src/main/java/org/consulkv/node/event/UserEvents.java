@@ -1,0 +1,156 @@
+package org.consulkv.node.event;
+
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.consulkv.node.local.LocalService;
+import org.consulkv.ports.Bytes;
+import org.consulkv.ports.RandomSource;
+import org.consulkv.server.ApiException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The latest [#CAPACITY] user events that this node received, and a way to fire one.
+///
+/// Threading: thread-safe; one lock guards the events, and is not held while listeners run.
+public final class UserEvents {
+  /// How many events are kept.
+  public static final int CAPACITY = 256;
+
+  private static final Logger LOG = LoggerFactory.getLogger("agent");
+
+  private final String node;
+  private final Supplier<? extends Map<String, ? extends Collection<String>>> services;
+  private final RandomSource randomSource;
+  private final Function<UserEvent, CompletableFuture<Void>> broadcast;
+  private final Deque<UserEvent> received = new ArrayDeque<>();
+  private final Set<Runnable> listeners = new LinkedHashSet<>();
+  private long lamportTime = 1;
+
+  /// @param node this node's name
+  /// @param services this node's services by name, with their tags
+  /// @param broadcast sends an event to all nodes, including this one, which receives it with
+  ///   [#receive]; its future completes when this node has received it, or fails with an
+  ///   [ApiException]
+  public UserEvents(
+      String node,
+      Supplier<? extends Map<String, ? extends Collection<String>>> services,
+      RandomSource randomSource,
+      Function<UserEvent, CompletableFuture<Void>> broadcast) {
+    this.node = node;
+    this.services = services;
+    this.randomSource = randomSource;
+    this.broadcast = broadcast;
+  }
+
+  /// For a single node, which only sends events to itself.
+  public UserEvents(
+      String node,
+      Supplier<? extends Map<String, ? extends Collection<String>>> services,
+      RandomSource randomSource) {
+    this.node = node;
+    this.services = services;
+    this.randomSource = randomSource;
+    broadcast = this::receiveLocally;
+  }
+
+  /// Sends an event to all nodes that match its filters.
+  ///
+  /// @return the event with its id, but without its Lamport time; completes when this node has
+  ///   received it
+  /// @throws ApiException if a filter is malformed
+  public CompletableFuture<UserEvent> fire(
+      String name, Bytes payload, String nodeFilter, String serviceFilter, String tagFilter) {
+    UserEvent event =
+        new UserEvent(randomSource.uuid(), name, payload, nodeFilter, serviceFilter, tagFilter, 0);
+    EventFilter _ = EventFilter.of(event);
+    return broadcast.apply(event).thenApply(_ -> event);
+  }
+
+  private CompletableFuture<Void> receiveLocally(UserEvent event) {
+    long time;
+    synchronized (this) {
+      time = ++lamportTime;
+    }
+    receive(event.at(time));
+    return CompletableFuture.completedFuture(null);
+  }
+
+  /// Receives an event. It is ignored if its filters do not match this node, or are malformed.
+  public void receive(UserEvent event) {
+    if (!matchesThisNode(event)) {
+      return;
+    }
+    List<Runnable> notified;
+    synchronized (this) {
+      received.addLast(event);
+      if (received.size() > CAPACITY) {
+        received.removeFirst();
+      }
+      notified = List.copyOf(listeners);
+    }
+    LOG.atDebug().addKeyValue("name", event.name()).log("new event");
+    notified.forEach(Runnable::run);
+  }
+
+  private boolean matchesThisNode(UserEvent event) {
+    try {
+      return EventFilter.of(event).matches(node, services.get());
+    } catch (ApiException e) {
+      LOG.atDebug()
+          .addKeyValue("name", event.name())
+          .addKeyValue("error", e.getMessage())
+          .log("Ignoring an event with an invalid filter");
+      return false;
+    }
+  }
+
+  /// The events with a name, or all events if the name is empty, the oldest first.
+  public synchronized List<UserEvent> list(String name) {
+    return received.stream().filter(event -> name.isEmpty() || event.name().equals(name)).toList();
+  }
+
+  /// The index of such a list: that of its last event, or 1 if it is empty. It is unsigned and
+  /// never 0.
+  public static long index(List<UserEvent> events) {
+    long index = events.isEmpty() ? 1 : events.getLast().index();
+    return index == 0 ? 1 : index;
+  }
+
+  /// Registers a listener for all events, which runs on the thread that delivers the event. It has
+  /// no parameter, because listeners read the list again.
+  public synchronized void addListener(Runnable listener) {
+    listeners.add(listener);
+  }
+
+  /// Removes a listener.
+  public synchronized void removeListener(Runnable listener) {
+    listeners.remove(listener);
+  }
+
+  /// Removes all received events.
+  public synchronized void clear() {
+    received.clear();
+  }
+
+  /// An agent's own services by name, with their tags, for the filters of events.
+  public static Map<String, Set<String>> tagsByService(Collection<LocalService> own) {
+    Map<String, Set<String>> services = new TreeMap<>();
+    for (LocalService one : own) {
+      Set<String> tags = services.computeIfAbsent(one.service().name(), name -> new TreeSet<>());
+      if (one.service().tags() != null) {
+        tags.addAll(one.service().tags());
+      }
+    }
+    return services;
+  }
+}

@@ -1,0 +1,116 @@
+package org.consulkv.node.keyring;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.consulkv.node.cluster.ClusterMembership;
+import org.consulkv.node.keyring.KeyringOperations.KeyringReport;
+import org.consulkv.node.keyring.KeyringOperations.KeyringRequest;
+import org.consulkv.node.keyring.KeyringOperations.KeyringRequest.KeyringAction;
+import org.consulkv.node.router.RoutedCall;
+import org.consulkv.node.router.Router;
+import org.consulkv.node.router.RpcErrors;
+import org.consulkv.base.text.Ascii;
+import org.consulkv.ports.Bytes;
+import org.consulkv.ports.rpc.CallAudit;
+import org.consulkv.ports.rpc.RpcMethods;
+import org.consulkv.ports.rpc.RpcPeer;
+import org.consulkv.server.ApiException;
+import org.consulkv.server.ErrorKind;
+import org.consulkv.server.Server;
+import org.consulkv.server.acl.Access;
+import org.consulkv.server.acl.Authorizer;
+import org.consulkv.server.acl.Resource;
+
+/// Lists and changes the keyrings of this server's pools, and those of other datacenters through
+/// their servers.
+///
+/// Threading: immutable.
+public final class DatacenterKeyrings implements KeyringOperations {
+  private static final String METHOD = "keyring";
+
+  /// Longer than a query takes in a pool of any size.
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+  private final ClusterMembership cluster;
+  private final Router router;
+  private final String datacenter;
+
+  public DatacenterKeyrings(ClusterMembership cluster, Router router, String datacenter) {
+    this.cluster = cluster;
+    this.router = router;
+    this.datacenter = datacenter;
+  }
+
+  /// Registers the handler for calls from other datacenters, which need a token of this one.
+  public void addTo(RpcMethods rpc, Server server) {
+    rpc.on(
+        METHOD,
+        encoded -> {
+          KeyringRequest request = KeyringCodec.request(encoded);
+          var call =
+              new CallAudit.Call(
+                  METHOD,
+                  Ascii.lower(request.action().name()),
+                  RpcPeer.current(),
+                  request.token(),
+                  List::of);
+          return RpcErrors.translate(() -> rpc.audit().run(call, () -> answer(server, request)));
+        });
+  }
+
+  private CompletableFuture<Bytes> answer(Server server, KeyringRequest request) {
+    return server.withToken(
+        request.token(),
+        () -> {
+          requireAllowed(server, request);
+          if (request.relays() > KeyringRequest.MAX_RELAYS) {
+            throw new ApiException(
+                ErrorKind.BAD_REQUEST,
+                "the relay factor must be at most " + KeyringRequest.MAX_RELAYS);
+          }
+          return cluster.keyring(request, false).thenApply(KeyringCodec::encode);
+        });
+  }
+
+  private static void requireAllowed(Server server, KeyringRequest request) {
+    Access needed = request.action() == KeyringAction.LIST ? Access.READ : Access.WRITE;
+    Authorizer caller =
+        server.aclResolver().resolve(server.reads().snapshot(), request.token()).authorizer();
+    if (!caller.allows(Resource.KEYRING, needed)) {
+      throw new ApiException(ErrorKind.FORBIDDEN, "Permission denied");
+    }
+  }
+
+  @Override
+  public CompletableFuture<List<KeyringReport>> run(KeyringRequest request) {
+    List<CompletableFuture<KeyringReport>> reports = new ArrayList<>();
+    if (!request.localOnly() && cluster.isInWan()) {
+      reports.add(cluster.keyring(request, true));
+    }
+    reports.add(cluster.keyring(request, false));
+    if (!request.localOnly()) {
+      for (String other : cluster.servers().datacenters()) {
+        if (!other.equals(datacenter)) {
+          reports.add(otherDatacenter(other, request));
+        }
+      }
+    }
+    return CompletableFuture.allOf(reports.toArray(CompletableFuture[]::new))
+        .thenApply(_ -> reports.stream().map(CompletableFuture::join).toList());
+  }
+
+  private CompletableFuture<KeyringReport> otherDatacenter(String other, KeyringRequest request) {
+    Bytes encoded = KeyringCodec.encode(request);
+    // Repeating the call is harmless: installing an existing key has no effect.
+    RoutedCall routedCall = new RoutedCall(METHOD, encoded, true, TIMEOUT, router.nanos());
+    return router
+        .toDatacenter(other, routedCall)
+        .thenApply(KeyringCodec::report)
+        .exceptionally(e -> {
+          Throwable cause = e.getCause() == null ? e : e.getCause();
+          return KeyringReport.failed(false, other, String.valueOf(cause.getMessage()));
+        });
+  }
+}

@@ -1,0 +1,80 @@
+package org.consulkv.node.keyring;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+
+/// Lists and changes the keyrings of all members of all pools.
+///
+/// Threading: thread-safe.
+@FunctionalInterface
+public interface KeyringOperations {
+  /// Runs an operation in the WAN pool, then in the LAN pool of each datacenter. The future does
+  /// not fail; errors are in the reports.
+  CompletableFuture<List<KeyringReport>> run(KeyringRequest request);
+
+  /// The answers of the members of one pool.
+  ///
+  /// @param wan whether it is the WAN pool
+  /// @param datacenter the datacenter of the LAN pool, or the one from which the WAN pool was
+  ///   queried
+  /// @param nodes the number of members
+  /// @param keys how many members have each key, in base64
+  /// @param primaries how many members have each key as their primary one
+  /// @param messages errors and warnings of members, by the member's name
+  /// @param error why the operation failed as a whole; empty if it did not
+  record KeyringReport(
+      boolean wan,
+      String datacenter,
+      int nodes,
+      SortedMap<String, Integer> keys,
+      SortedMap<String, Integer> primaries,
+      SortedMap<String, String> messages,
+      String error) {
+    public KeyringReport {
+      keys = copied(keys);
+      primaries = copied(primaries);
+      messages = copied(messages);
+    }
+
+    private static <T> SortedMap<String, T> copied(Map<String, T> map) {
+      return Collections.unmodifiableSortedMap(new TreeMap<>(map));
+    }
+
+    /// The report for a pool that could not be queried.
+    public static KeyringReport failed(boolean wan, String datacenter, String error) {
+      return new KeyringReport(
+          wan, datacenter, 0, new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), error);
+    }
+  }
+
+  /// An operation on the keyrings of all members.
+  ///
+  /// @param key in base64; empty to list the keys
+  /// @param relays through how many other members each answer is sent additionally, 0 to 5
+  /// @param localOnly whether to query only this datacenter's LAN pool
+  /// @param token the secret of the caller's ACL token, for other datacenters; empty for none
+  record KeyringRequest(
+      KeyringAction action, String key, int relays, boolean localOnly, String token) {
+    public static final int MAX_RELAYS = 5;
+
+    /// Without the key and the token, because the text may be logged.
+    @Override
+    public String toString() {
+      return "KeyringRequest[" + action + "]";
+    }
+
+    /// An operation on the keyrings of a pool's members.
+    public enum KeyringAction {
+      LIST,
+      /// Adds a key, so that members can decrypt messages with it.
+      INSTALL,
+      /// Makes a key the primary one, so that members encrypt with it.
+      USE,
+      REMOVE
+    }
+  }
+}

@@ -1,0 +1,30 @@
+package org.consulkv.node.lifecycle;
+
+import java.util.Optional;
+import org.consulkv.config.AgentConfig;
+import org.consulkv.ports.RandomSource;
+
+/// The id of this agent's node, and its locked data directory.
+///
+/// @param nodeId a UUID
+/// @param directory empty in dev mode
+public record AgentIdentity(String nodeId, Optional<DataDirectory> directory)
+    implements AutoCloseable {
+  /// Locks the data directory and determines the node's id.
+  ///
+  /// @throws org.consulkv.node.AgentException if the directory cannot be used
+  public static AgentIdentity acquire(AgentConfig config, RandomSource randomSource) {
+    Optional<DataDirectory> directory = config.process().dataDir().map(DataDirectory::open);
+    try {
+      return new AgentIdentity(NodeId.of(config.node(), directory, randomSource), directory);
+    } catch (RuntimeException e) {
+      directory.ifPresent(DataDirectory::close);
+      throw e;
+    }
+  }
+
+  @Override
+  public void close() {
+    directory.ifPresent(DataDirectory::close);
+  }
+}

@@ -1,0 +1,112 @@
+package org.consulkv.node.limit;
+
+import java.util.function.Supplier;
+import org.consulkv.node.metrics.Metrics;
+import org.consulkv.config.RequestLimitConfig;
+import org.consulkv.config.RequestLimitConfig.Mode;
+import org.consulkv.ports.Clock;
+import org.consulkv.ports.TokenBucket;
+import org.consulkv.server.ApiException;
+import org.consulkv.server.ErrorKind;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Applies `limits.request_limits` to the requests of one server. A burst may use the requests of
+/// one second.
+///
+/// Threading: thread-safe; the buckets are guarded by this object's lock, which is not taken while
+/// the limits are disabled.
+public final class RequestLimiter {
+  private static final Logger LOG = LoggerFactory.getLogger("agent.server.rpc-rate-limit");
+  private static final int LOG_LINES_PER_SECOND = 10;
+
+  /// What a request counts as.
+  public enum Kind {
+    READ,
+    WRITE,
+    /// A write on the leader, which no other server could execute.
+    LEADER_WRITE
+  }
+
+  private final Supplier<RequestLimitConfig> limits;
+  private final Clock clock;
+  private final Metrics metrics;
+  private final TokenBucket logLines;
+  private RequestLimitConfig current = RequestLimitConfig.DEFAULT;
+  private TokenBucket reads;
+  private TokenBucket writes;
+
+  /// @param limits returns the current limits
+  public RequestLimiter(Supplier<RequestLimitConfig> limits, Clock clock, Metrics metrics) {
+    this.limits = limits;
+    this.clock = clock;
+    this.metrics = metrics;
+    logLines = bucket(LOG_LINES_PER_SECOND);
+    reads = bucket(current.readRate());
+    writes = bucket(current.writeRate());
+  }
+
+  public boolean isEnabled() {
+    return limits.get().mode() != Mode.DISABLED;
+  }
+
+  /// Counts a request.
+  ///
+  /// @param operation a label of the metric, so one of a fixed set
+  /// @param source the caller, for the log
+  /// @throws ApiException if it exceeds an enforced limit
+  public void admit(Kind kind, String operation, Supplier<String> source) {
+    Mode mode = limits.get().mode();
+    if (mode == Mode.DISABLED || tryTake(kind)) {
+      return;
+    }
+    boolean enforced = mode == Mode.ENFORCING;
+    String type = kind == Kind.READ ? "global/read" : "global/write";
+    metrics
+        .counter(
+            "rpc.rate_limit.exceeded",
+            "limit_type",
+            type,
+            "op",
+            operation,
+            "mode",
+            enforced ? "enforcing" : "permissive")
+        .add(1);
+    if (mayLog()) {
+      LOG.debug(
+          "RPC exceeded allowed rate limit: rpc={} source_addr={} limit_type={} limit_enforced={}",
+          operation,
+          source.get(),
+          type,
+          enforced);
+    } else {
+      metrics.counter("rpc.rate_limit.log_dropped").add(1);
+    }
+    if (enforced) {
+      throw kind == Kind.LEADER_WRITE
+          ? new ApiException(
+              ErrorKind.OVERLOADED, "rate limit exceeded on the leader, try again later")
+          : new ApiException(
+              ErrorKind.TOO_MANY_REQUESTS,
+              "rate limit exceeded, try again later or on another server");
+    }
+  }
+
+  private synchronized boolean tryTake(Kind kind) {
+    RequestLimitConfig configured = limits.get();
+    if (!configured.equals(current)) {
+      current = configured;
+      reads = bucket(current.readRate());
+      writes = bucket(current.writeRate());
+    }
+    return (kind == Kind.READ ? reads : writes).tryTake(clock.nanos());
+  }
+
+  private synchronized boolean mayLog() {
+    return logLines.tryTake(clock.nanos());
+  }
+
+  private TokenBucket bucket(double perSecond) {
+    return new TokenBucket(perSecond, (int) Math.ceil(perSecond), clock.nanos());
+  }
+}

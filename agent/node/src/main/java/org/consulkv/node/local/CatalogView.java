@@ -1,0 +1,41 @@
+package org.consulkv.node.local;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.consulkv.state.HeapSize;
+import org.consulkv.state.catalog.Check;
+import org.consulkv.state.catalog.Node;
+import org.consulkv.state.catalog.Service;
+
+/// This agent's node, services and checks in the catalog.
+///
+/// @param node empty if the catalog does not have the node
+public record CatalogView(Optional<Node> node, List<Service> services, List<Check> checks) {
+  public CatalogView {
+    services = List.copyOf(services);
+    checks = List.copyOf(checks);
+  }
+
+  /// Omits the services and checks for which so much memory is not enough, checks first. An agent
+  /// writes its own ones again, and removes foreign ones over several comparisons.
+  public CatalogView within(long limitBytes) {
+    List<Service> keptServices = new ArrayList<>();
+    List<Check> keptChecks = new ArrayList<>();
+    keep(checks, keptChecks, keep(services, keptServices, limitBytes));
+    return new CatalogView(node, keptServices, keptChecks);
+  }
+
+  /// Returns the memory that is left.
+  private static <T> long keep(List<T> rows, List<T> kept, long limitBytes) {
+    long left = limitBytes;
+    for (T row : rows) {
+      long bytes = HeapSize.of(row);
+      if (bytes <= left) {
+        kept.add(row);
+        left -= bytes;
+      }
+    }
+    return left;
+  }
+}

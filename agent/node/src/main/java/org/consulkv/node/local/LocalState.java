@@ -1,0 +1,359 @@
+package org.consulkv.node.local;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListMap;
+import org.consulkv.node.acl.AgentTokens;
+import org.consulkv.node.local.CatalogItem.OfCheck;
+import org.consulkv.node.local.CatalogItem.OfNode;
+import org.consulkv.node.local.CatalogItem.OfService;
+import org.consulkv.node.local.SyncPlan.SyncStep;
+import org.consulkv.base.text.Ascii;
+import org.consulkv.base.text.FoldedName;
+import org.consulkv.checks.CheckDefinition;
+import org.consulkv.checks.CheckSettings.Origin;
+import org.consulkv.checks.CheckStatus;
+import org.consulkv.ports.Clock;
+import org.consulkv.state.catalog.Node;
+
+/// The services and checks of this agent in memory, and which of them differ from the catalog. As
+/// there, ids are compared by their [FoldedName].
+///
+/// Threading: guarded by its own lock, which is not held while listeners run. [#check] reads
+/// without it.
+public final class LocalState {
+  private volatile Node node;
+  private final Clock clock;
+  private final DeferredOutputs deferrals;
+  private final AgentTokens tokens;
+  private final LocalChangeNotifier changes = new LocalChangeNotifier();
+  private final NavigableMap<String, LocalService> services = new TreeMap<>(FoldedName.ORDER);
+  private final NavigableMap<String, LocalCheck> checks =
+      new ConcurrentSkipListMap<>(FoldedName.ORDER);
+  private final Map<String, Set<String>> checksOf = new TreeMap<>(FoldedName.ORDER);
+  private final Map<String, Long> criticalSinceNanos = new TreeMap<>(FoldedName.ORDER);
+  private final UnsyncedItems unsynced = new UnsyncedItems();
+
+  /// Creates the state of an agent without access control.
+  ///
+  /// @param node this agent's node, as it should be in the catalog
+  public LocalState(Node node, Clock clock, DeferredOutputs deferrals) {
+    this(node, clock, deferrals, AgentTokens.DISABLED);
+  }
+
+  /// @param node this agent's, as the catalog is to have it
+  /// @param tokens with which the catalog is written
+  public LocalState(Node node, Clock clock, DeferredOutputs deferrals, AgentTokens tokens) {
+    this.node = node;
+    unsynced.add(new OfNode(node.name()));
+    this.clock = clock;
+    this.deferrals = deferrals;
+    this.tokens = tokens;
+  }
+
+  public Node node() {
+    return node;
+  }
+
+  /// Replaces the node's data. Its name must stay the same.
+  public void node(Node newer) {
+    synchronized (this) {
+      if (!node.equals(newer)) {
+        node = newer;
+        unsynced.add(new OfNode(newer.name()));
+      }
+    }
+    changes.unsynced();
+  }
+
+  /// Notifies listeners of changes.
+  public LocalChangeNotifier changes() {
+    return changes;
+  }
+
+  public synchronized List<LocalService> services() {
+    return List.copyOf(services.values());
+  }
+
+  public synchronized Optional<LocalService> service(String id) {
+    return Optional.ofNullable(services.get(id));
+  }
+
+  public synchronized List<LocalCheck> checks() {
+    return List.copyOf(checks.values());
+  }
+
+  /// Takes no lock, because every TTL heartbeat calls it.
+  public Optional<LocalCheck> check(String id) {
+    return Optional.ofNullable(checks.get(id));
+  }
+
+  /// The checks of a service, or of the node for the empty id, in the order of their ids.
+  public synchronized List<LocalCheck> checksOf(String serviceId) {
+    List<LocalCheck> found = new ArrayList<>();
+    for (String id : idsOf(serviceId)) {
+      Optional.ofNullable(checks.get(id)).ifPresent(found::add);
+    }
+    return found;
+  }
+
+  private Set<String> idsOf(String serviceId) {
+    return checksOf.getOrDefault(serviceId, Set.of());
+  }
+
+  /// Adds a service or replaces its definition, and adds the given checks. Existing checks keep
+  /// their status.
+  ///
+  /// @param replacesChecks whether to remove the service's other checks
+  /// @return the ids of the removed checks
+  Set<String> put(LocalService service, List<LocalCheck> newChecks, boolean replacesChecks) {
+    Set<String> removed = new TreeSet<>(FoldedName.ORDER);
+    synchronized (this) {
+      LocalService old = services.put(service.id(), service);
+      if (old == null
+          || !old.service().equals(service.service())
+          || !old.token().equals(service.token())) {
+        unsynced.add(new OfService(service.id()));
+      }
+      if (replacesChecks) {
+        removed.addAll(idsOf(service.id()));
+        newChecks.forEach(check -> removed.remove(check.id()));
+        removed.forEach(this::remove);
+      }
+      if (old != null && !old.service().name().equals(service.service().name())) {
+        rename(service);
+      }
+      newChecks.forEach(this::add);
+    }
+    changes.services(Set.of(service.id()));
+    changes.checksOf(service.id());
+    changes.unsynced();
+    return removed;
+  }
+
+  private void rename(LocalService service) {
+    for (String id : idsOf(service.id())) {
+      checks.computeIfPresent(id, (_, check) -> check.named(service.service().name()));
+      unsynced.add(new OfCheck(id));
+    }
+  }
+
+  /// Adds a check or replaces its definition. An existing check keeps its status.
+  ///
+  /// @return false if its service does not exist
+  boolean put(LocalCheck check) {
+    synchronized (this) {
+      if (!check.serviceId().isEmpty() && !services.containsKey(check.serviceId())) {
+        return false;
+      }
+      add(check.named(ownerOf(check))); // a saved check may have a former name of its service
+    }
+    changes.checksOf(check.serviceId());
+    changes.unsynced();
+    return true;
+  }
+
+  /// The name of a check's service; empty for a check of the node.
+  private String ownerOf(LocalCheck check) {
+    LocalService service = services.get(check.serviceId());
+    return service == null ? check.check().serviceName() : service.service().name();
+  }
+
+  private void add(LocalCheck given) {
+    LocalCheck old = checks.get(given.id());
+    LocalCheck check = old == null ? given : given.with(old.check().status(), old.check().output());
+    checks.put(check.id(), check);
+    if (old != null && !FoldedName.same(old.serviceId(), check.serviceId())) {
+      removeFromService(old);
+    }
+    checksOf
+        .computeIfAbsent(check.serviceId(), _ -> new TreeSet<>(FoldedName.ORDER))
+        .add(check.id());
+    updateCriticalSince(check);
+    if (old == null || !old.check().equals(check.check()) || !old.token().equals(check.token())) {
+      unsynced.add(new OfCheck(check.id()));
+    }
+  }
+
+  /// Removes a service with its checks.
+  ///
+  /// @return the ids of these checks; empty if there is no such service
+  Optional<Set<String>> removeService(String id) {
+    Set<String> removed;
+    synchronized (this) {
+      LocalService service = services.remove(id);
+      if (service == null) {
+        return Optional.empty();
+      }
+      removed = new TreeSet<>(idsOf(id));
+      for (String check : removed) {
+        remove(check);
+        unsynced.remove(new OfCheck(check)); // the catalog removes it with its service
+      }
+      unsynced.addRemoved(new OfService(id), service.service().name());
+    }
+    changes.services(Set.of(id));
+    changes.checksOf(id);
+    changes.unsynced();
+    return Optional.of(removed);
+  }
+
+  /// @return whether the check existed
+  boolean removeCheck(String id) {
+    LocalCheck check;
+    synchronized (this) {
+      check = checks.get(id);
+      if (check == null) {
+        return false;
+      }
+      remove(id);
+    }
+    changes.checksOf(check.serviceId());
+    changes.unsynced();
+    return true;
+  }
+
+  private void remove(String id) {
+    LocalCheck check = checks.remove(id);
+    if (check != null) {
+      removeFromService(check);
+      criticalSinceNanos.remove(id);
+      deferrals.cancel(id);
+      unsynced.addRemoved(new OfCheck(id), ownerOf(check));
+    }
+  }
+
+  private void removeFromService(LocalCheck check) {
+    Set<String> ids = idsOf(check.serviceId());
+    if (ids.contains(check.id()) && ids.remove(check.id()) && ids.isEmpty()) {
+      checksOf.remove(check.serviceId());
+    }
+  }
+
+  /// Updates the result of a check. A new status is written to the catalog at once, new output
+  /// alone after a delay. The result of a replaced definition is ignored.
+  @SuppressWarnings("ReferenceEquality") // an equal definition registered anew is another one
+  public void report(CheckDefinition definition, CheckStatus status, String output) {
+    String id = definition.id();
+    String serviceId;
+    boolean deferred;
+    synchronized (this) {
+      LocalCheck old = checks.get(id);
+      if (old == null || old.definition() != definition) {
+        return;
+      }
+      boolean sameStatus = old.check().status().equals(status.text());
+      if (sameStatus && old.check().output().equals(output)) {
+        return;
+      }
+      LocalCheck check = old.with(status.text(), output);
+      checks.put(id, check);
+      updateCriticalSince(check);
+      serviceId = check.serviceId();
+      deferred = sameStatus && deferrals.defer(id, () -> outputDue(id));
+      if (!deferred) {
+        deferrals.cancel(id);
+        unsynced.add(new OfCheck(id));
+      }
+    }
+    changes.checksOf(serviceId);
+    if (!deferred) {
+      changes.unsynced();
+    }
+  }
+
+  private void outputDue(String id) {
+    synchronized (this) {
+      if (!deferrals.endDelay(id) || !checks.containsKey(id)) {
+        return;
+      }
+      unsynced.add(new OfCheck(id));
+    }
+    changes.unsynced();
+  }
+
+  private void updateCriticalSince(LocalCheck check) {
+    if (check.check().status().equals(CheckStatus.CRITICAL.text())) {
+      criticalSinceNanos.putIfAbsent(check.id(), clock.nanos());
+    } else {
+      criticalSinceNanos.remove(check.id());
+    }
+  }
+
+  /// The ids of services with a check that has been critical for too long.
+  public synchronized Set<String> servicesToDeregister() {
+    Set<String> ids = new TreeSet<>(FoldedName.ORDER);
+    long nowNanos = clock.nanos();
+    criticalSinceNanos.forEach((id, sinceNanos) -> {
+      LocalCheck check = checks.get(id);
+      Duration limit = check == null ? Duration.ZERO : check.deregisterAfter();
+      if (check != null
+          && limit.isPositive()
+          && !check.serviceId().isEmpty()
+          && nowNanos - sinceNanos > limit.toNanos()) {
+        ids.add(check.serviceId());
+      }
+    });
+    return ids;
+  }
+
+  /// The changes that would update the catalog, as far as differences are known.
+  public synchronized List<SyncStep> steps() {
+    return unsynced.isEmpty() ? List.of() : plan().steps(this::idsOf);
+  }
+
+  /// Returns those of [#steps] that must be completed before the others; usually none.
+  public synchronized List<SyncStep> firstSteps() {
+    return unsynced.isEmpty() ? List.of() : plan().nodeFirst();
+  }
+
+  /// The token with which a check is written to the catalog, and with which it reads its target if
+  /// it is an alias. Empty if only the configuration defines the check and its service, without a
+  /// token: the agent then acts for its operator and not for a caller.
+  synchronized Optional<String> callerToken(LocalCheck check) {
+    LocalService service = services.get(check.serviceId());
+    boolean ofOperator =
+        check.origin() == Origin.LOCAL
+            && check.token().isEmpty()
+            && (service == null || service.token().isEmpty());
+    return ofOperator ? Optional.empty() : Optional.of(plan().token(check));
+  }
+
+  private SyncPlan plan() {
+    return new SyncPlan(node, services, checks, unsynced, tokens);
+  }
+
+  /// Marks the items of a step as synced, after the catalog was changed.
+  public synchronized void markSynced(SyncStep step) {
+    unsynced.markSynced(step);
+  }
+
+  /// Compares the local state with the catalog and records the differences. If a service allows it,
+  /// tags that were changed in the catalog are kept.
+  ///
+  /// The catalog may have another machine under this node's name. Then this agent registers itself,
+  /// but does not change the other machine's services and checks.
+  ///
+  /// @return whether to compare again after this agent was registered
+  public boolean compare(CatalogView found) {
+    boolean isOurs = found.node().filter(this::belongsToOther).isEmpty();
+    CatalogView catalog = isOurs ? found : new CatalogView(Optional.empty(), List.of(), List.of());
+    Set<String> takenTags;
+    synchronized (this) {
+      takenTags = new CatalogDiff(node, services, checks, unsynced, deferrals).with(catalog);
+    }
+    changes.services(takenTags);
+    return !isOurs;
+  }
+
+  private boolean belongsToOther(Node found) {
+    return !found.id().isEmpty() && !Ascii.same(found.id(), node.id());
+  }
+}

@@ -1,0 +1,183 @@
+package org.consulkv.node.log;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.UnsynchronizedAppenderBase;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Map;
+import java.util.TimeZone;
+import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.consulkv.config.LogConfig;
+import org.consulkv.config.LogLevel;
+import org.consulkv.ports.Clock;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+
+/// The agent's log: writes everything that is logged through SLF4J to standard output, a file and
+/// live streams. Loggers are named after Consul's modules, as `agent.server`, or after classes,
+/// which are shown as the module that they belong to.
+///
+/// Threading: thread-safe. Lines are written one at a time, under the log's lock.
+public final class AgentLog implements LogControl, AutoCloseable {
+  /// The module of a class, by the start of its name; the first match counts.
+  private static final Map<String, String> MODULES =
+      new TreeMap<>(
+          Map.ofEntries(
+              Map.entry("org.apache.ratis", "agent.server.raft"),
+              Map.entry("io.netty", "agent.http"),
+              Map.entry("org.consulkv.node", "agent"),
+              Map.entry("org.consulkv.app", "agent"),
+              Map.entry("org.consulkv.checks", "agent"),
+              Map.entry("org.consulkv.config", "agent"),
+              Map.entry("org.consulkv.consensus", "agent.server.raft"),
+              Map.entry("org.consulkv.dns", "agent.dns"),
+              Map.entry("org.consulkv.gossip", "agent.memberlist"),
+              Map.entry("org.consulkv.http", "agent.http"),
+              Map.entry("org.consulkv.server", "agent.server"),
+              Map.entry("org.consulkv.state", "agent.fsm")));
+
+  /// Libraries whose messages below WARN rarely help operators.
+  private static final List<String> LIBRARIES = List.of("org.apache.ratis", "io.netty");
+
+  private final LoggerContext context;
+  private final PrintStream out;
+  private final boolean json;
+  private final @Nullable LogFile file;
+
+  /// Not a `ZoneId`, which searches all jars for providers of zone rules (ADR 0261).
+  private final TimeZone timeZone = TimeZone.getDefault();
+
+  private final List<Stream> streams = new CopyOnWriteArrayList<>();
+  private final Appender appender = new Appender();
+  private volatile LogLevel level;
+
+  private AgentLog(LogConfig config, PrintStream out, Clock clock) throws IOException {
+    this.context = (LoggerContext) LoggerFactory.getILoggerFactory();
+    this.out = out;
+    this.json = config.json();
+    this.level = config.level();
+    this.file = config.file().isEmpty() ? null : new LogFile(config, clock);
+  }
+
+  /// Starts the log and sends all log messages of this process to it.
+  ///
+  /// @throws IOException if the log file cannot be written
+  public static AgentLog start(LogConfig config, PrintStream out, Clock clock) throws IOException {
+    AgentLog log = new AgentLog(config, out, clock);
+    log.appender.setContext(log.context);
+    log.appender.start();
+    root(log.context).addAppender(log.appender);
+    log.applyLevels();
+    return log;
+  }
+
+  @Override
+  public void setLevel(LogLevel newLevel) {
+    level = newLevel;
+    applyLevels();
+  }
+
+  @Override
+  public Subscription subscribe(LogLevel minLevel, boolean asJson, Sink sink) {
+    Stream stream = new Stream(minLevel, asJson, sink);
+    streams.add(stream);
+    applyLevels();
+    return () -> {
+      if (streams.remove(stream)) {
+        applyLevels();
+      }
+    };
+  }
+
+  /// Stops logging and closes the file.
+  @Override
+  public void close() throws IOException {
+    root(context).setLevel(Level.OFF);
+    root(context).detachAppender(appender);
+    appender.stop();
+    if (file != null) {
+      synchronized (appender) {
+        file.close();
+      }
+    }
+  }
+
+  private static Logger root(LoggerContext context) {
+    return context.getLogger(Logger.ROOT_LOGGER_NAME);
+  }
+
+  private synchronized void applyLevels() {
+    LogLevel lowest = level;
+    for (Stream stream : streams) {
+      lowest = stream.level.compareTo(lowest) < 0 ? stream.level : lowest;
+    }
+    Level libraries =
+        lowest == LogLevel.TRACE || lowest == LogLevel.ERROR ? logback(lowest) : Level.WARN;
+    LIBRARIES.forEach(name -> context.getLogger(name).setLevel(libraries));
+    // Last, so that libraries that are starting on other threads never inherit this level.
+    root(context).setLevel(logback(lowest));
+  }
+
+  private static Level logback(LogLevel level) {
+    return Level.valueOf(level.name());
+  }
+
+  /// A live stream of log lines.
+  private record Stream(LogLevel level, boolean json, Sink sink) {}
+
+  /// One line, formatted once for all outputs.
+  private final class FormattedLine {
+    final LogLine line;
+    private String text = "";
+    private String object = "";
+
+    FormattedLine(LogLine line) {
+      this.line = line;
+    }
+
+    String in(boolean asJson) {
+      ZoneOffset zone =
+          ZoneOffset.ofTotalSeconds(timeZone.getOffset(line.time().toEpochMilli()) / 1000);
+      if (asJson) {
+        object = object.isEmpty() ? line.json(zone) : object;
+        return object;
+      }
+      text = text.isEmpty() ? line.text(zone) : text;
+      return text;
+    }
+  }
+
+  private final class Appender extends UnsynchronizedAppenderBase<ILoggingEvent> {
+    @Override
+    protected void append(ILoggingEvent event) {
+      FormattedLine formatted = new FormattedLine(LogEventFormatter.line(event, MODULES));
+      if (formatted.line.level().compareTo(level) >= 0) {
+        write(formatted.in(json));
+      }
+      for (Stream stream : streams) {
+        if (formatted.line.level().compareTo(stream.level) >= 0) {
+          stream.sink.offer(formatted.in(stream.json));
+        }
+      }
+    }
+
+    private synchronized void write(String text) {
+      out.print(text);
+      out.flush();
+      if (file != null) {
+        try {
+          file.write(text);
+        } catch (IOException e) {
+          // The log cannot report its own failure; a full disk must not stop the agent.
+          addError("writing the log file", e);
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,225 @@
+package org.consulkv.node.metrics;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.DoubleSupplier;
+import org.consulkv.node.metrics.Metrics.Counter;
+import org.consulkv.node.metrics.Metrics.Sample;
+import org.consulkv.node.metrics.MetricsDump.Gauge;
+import org.consulkv.node.metrics.MetricsDump.Summary;
+import org.consulkv.config.TelemetryConfig;
+import org.consulkv.ports.Clock;
+import org.consulkv.ports.Timers;
+import org.jspecify.annotations.Nullable;
+
+/// Collects metrics in intervals of ten seconds, as Consul does.
+///
+/// Threading: thread-safe. Recording only changes striped counters. The timer's thread starts a new
+/// interval under this object's lock, which reads hold, too.
+public final class AgentMetrics implements Metrics, AutoCloseable {
+  private static final Duration INTERVAL = Duration.ofSeconds(10);
+
+  /// The maximum number of counters and samples. Further ones are combined as [#OVERFLOW], so that
+  /// a bug cannot exhaust the memory.
+  static final int MAX_METERS = 20_000;
+
+  static final MeterName OVERFLOW = MeterName.of("overflow");
+
+  private static final DateTimeFormatter TIMESTAMP =
+      DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss '+0000 UTC'", Locale.ROOT);
+
+  private volatile TelemetryConfig config;
+  private final String hostname;
+  private final Clock clock;
+  private final Timers timers;
+  private final ConcurrentMap<MeterName, Meter> counters = new ConcurrentHashMap<>();
+  private final ConcurrentMap<MeterName, Meter> samples = new ConcurrentHashMap<>();
+  private final AtomicInteger meterCount = new AtomicInteger();
+  private final ConcurrentMap<MeterName, DoubleSupplier> gauges = new ConcurrentHashMap<>();
+  private Instant started;
+  private @Nullable MetricsDump last;
+
+  /// Created at the end of the first interval, so that it does not delay the start.
+  private @Nullable HistoryRecorder history;
+
+  private Timers.Scheduled tick;
+
+  /// @param hostname part of the names of gauges, unless the configuration disables it
+  public AgentMetrics(TelemetryConfig config, String hostname, Clock clock, Timers timers) {
+    this.config = config;
+    this.hostname = hostname;
+    this.clock = clock;
+    this.timers = timers;
+    this.started = clock.now();
+    this.tick = timers.after(INTERVAL, this::startInterval);
+  }
+
+  @Override
+  public Counter counter(String name, String... labels) {
+    Meter meter = meter(counters, name, labels);
+    return meter::record;
+  }
+
+  @Override
+  public Sample sample(String name, String... labels) {
+    Meter meter = meter(samples, name, labels);
+    return meter::recordNanos;
+  }
+
+  @Override
+  public void gauge(String name, DoubleSupplier value, String... labels) {
+    gauges.put(MeterName.of(name, labels), value);
+  }
+
+  @Override
+  public synchronized MetricsDump dump() {
+    return last == null ? present(false) : last;
+  }
+
+  @Override
+  public synchronized Optional<String> prometheus() {
+    if (!config.prometheusRetention().isPositive()) {
+      return Optional.empty();
+    }
+    PrometheusText text = new PrometheusText();
+    readGauges().forEach((name, value) -> text.gauge(gaugeName(name), name, value));
+    active(counters).forEach(name -> text.counter(fullName(name), name, counters.get(name)));
+    active(samples).forEach(name -> text.summary(fullName(name), name, samples.get(name)));
+    return Optional.of(text.toString());
+  }
+
+  @Override
+  public synchronized MetricsHistory history() {
+    return history == null ? MetricsHistory.EMPTY : history.history();
+  }
+
+  /// Applies a new configuration.
+  public void reload(TelemetryConfig newer) {
+    config = newer;
+  }
+
+  @Override
+  public synchronized void close() {
+    tick.cancel();
+  }
+
+  @SuppressWarnings("ReferenceEquality") // compares the identity of the maps
+  private Meter meter(ConcurrentMap<MeterName, Meter> meters, String name, String... labels) {
+    MeterName key = MeterName.of(name, labels);
+    Meter known = meters.get(key);
+    if (known != null) {
+      return known;
+    }
+    boolean distributed = meters == samples && config.prometheusRetention().isPositive();
+    return meters.computeIfAbsent(
+        meterCount.get() < MAX_METERS ? key : OVERFLOW,
+        _ -> {
+          meterCount.incrementAndGet();
+          return new Meter(distributed, clock.nanos());
+        });
+  }
+
+  private synchronized void startInterval() {
+    counters.values().forEach(meter -> meter.startInterval(clock.nanos()));
+    samples.values().forEach(meter -> meter.startInterval(clock.nanos()));
+    last = present(true);
+    if (history == null) {
+      history = new HistoryRecorder();
+    }
+    history.record(clock.now(), INTERVAL, counters, samples, gauges);
+    started = clock.now();
+    tick = timers.after(INTERVAL, this::startInterval);
+  }
+
+  private MetricsDump present(boolean reset) {
+    List<Gauge> allGauges = new ArrayList<>();
+    readGauges()
+        .forEach((name, value) -> allGauges.add(new Gauge(gaugeName(name), value, name.labels())));
+    return new MetricsDump(
+        TIMESTAMP.format(started.atZone(ZoneOffset.UTC)),
+        allGauges,
+        summaries(counters, reset),
+        summaries(samples, reset));
+  }
+
+  private List<Summary> summaries(ConcurrentMap<MeterName, Meter> meters, boolean reset) {
+    List<Summary> all = new ArrayList<>();
+    for (MeterName name : shown(meters)) {
+      Meter meter = meters.get(name);
+      if (meter == null) {
+        continue;
+      }
+      Meter.Interval interval = meter.interval(reset);
+      if (interval.count() > 0) {
+        all.add(interval.summary(fullName(name), name.labels(), INTERVAL));
+      }
+    }
+    return all;
+  }
+
+  /// The gauges that pass the filters and have a value, sorted.
+  private Map<MeterName, Double> readGauges() {
+    Map<MeterName, Double> values = new LinkedHashMap<>();
+    for (MeterName name : shown(gauges)) {
+      double value = Objects.requireNonNull(gauges.get(name)).getAsDouble();
+      if (!Double.isNaN(value)) {
+        values.put(name, value);
+      }
+    }
+    return values;
+  }
+
+  /// The names that pass the filters, sorted.
+  private List<MeterName> shown(Map<MeterName, ?> meters) {
+    return meters.keySet().stream()
+        .filter(name -> passes(fullName(name)))
+        .sorted(Comparator.comparing(MeterName::toString))
+        .toList();
+  }
+
+  /// The names for Prometheus, without metrics that were not recorded within the retention time.
+  private List<MeterName> active(ConcurrentMap<MeterName, Meter> meters) {
+    return shown(meters).stream()
+        .filter(name -> {
+          Meter meter = meters.get(name);
+          return meter != null && meter.isActive(clock.nanos(), config.prometheusRetention());
+        })
+        .toList();
+  }
+
+  private boolean passes(String name) {
+    boolean pass = config.filterDefault();
+    int longest = -1;
+    for (String filter : config.prefixFilter()) {
+      String prefix = filter.substring(Math.min(1, filter.length()));
+      if (name.startsWith(prefix) && prefix.length() > longest) {
+        longest = prefix.length();
+        pass = filter.startsWith("+");
+      }
+    }
+    return pass;
+  }
+
+  private String fullName(MeterName name) {
+    return config.metricsPrefix() + "." + name.name();
+  }
+
+  private String gaugeName(MeterName name) {
+    return config.disableHostname() || hostname.isEmpty()
+        ? fullName(name)
+        : config.metricsPrefix() + "." + hostname + "." + name.name();
+  }
+}

@@ -1,0 +1,48 @@
+package org.consulkv.node.metrics;
+
+import java.util.Optional;
+import java.util.function.DoubleSupplier;
+
+/// The agent's metrics. Callers should keep the results of [#counter] and [#sample], because
+/// recording is fast, but looking them up is slow.
+///
+/// Threading: thread-safe.
+public interface Metrics {
+  /// The counter of that name (without prefix, as `rpc.query`) and labels (name, value, name, …).
+  Counter counter(String name, String... labels);
+
+  /// The sample of that name (without prefix, as `kvs.apply`) and labels (name, value, name, …).
+  Sample sample(String name, String... labels);
+
+  /// Registers a gauge whose value is read whenever metrics are read. The gauge is omitted while
+  /// its value is NaN.
+  void gauge(String name, DoubleSupplier value, String... labels);
+
+  MetricsDump dump();
+
+  /// Selected metrics of the last hour, whatever the filters of the configuration.
+  MetricsHistory history();
+
+  /// The metrics in Prometheus' text format, version 0.0.4; empty while the retention time is zero.
+  Optional<String> prometheus();
+
+  /// Counts events.
+  ///
+  /// Threading: thread-safe, contention-free.
+  interface Counter {
+    void add(long amount);
+  }
+
+  /// Records durations or sizes.
+  ///
+  /// Threading: thread-safe, contention-free.
+  interface Sample {
+    /// Records a duration in nanoseconds, which is reported in milliseconds.
+    void record(long nanos);
+
+    /// Records a plain number, such as a size, which is reported unchanged.
+    default void recordValue(long value) {
+      record(Math.multiplyExact(value, 1_000_000));
+    }
+  }
+}

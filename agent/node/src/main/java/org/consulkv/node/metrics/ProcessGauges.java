@@ -1,0 +1,28 @@
+package org.consulkv.node.metrics;
+
+import java.lang.management.GarbageCollectorMXBean;
+import java.lang.management.ManagementFactory;
+import java.util.function.ToLongFunction;
+
+/// Gauges of the process, under Consul's names where the JVM has an equivalent.
+public final class ProcessGauges {
+  private static final double NANOS_PER_MILLI = 1e6;
+
+  private ProcessGauges() {}
+
+  /// Registers the gauges. The management beans are loaded when metrics are first read.
+  public static void register(Metrics metrics) {
+    Runtime runtime = Runtime.getRuntime();
+    metrics.gauge("runtime.alloc_bytes", () -> runtime.totalMemory() - runtime.freeMemory());
+    metrics.gauge("runtime.sys_bytes", runtime::totalMemory);
+    metrics.gauge("runtime.num_goroutines", Thread::activeCount);
+    metrics.gauge("runtime.total_gc_runs", () -> sum(GarbageCollectorMXBean::getCollectionCount));
+    metrics.gauge(
+        "runtime.total_gc_pause_ns",
+        () -> sum(GarbageCollectorMXBean::getCollectionTime) * NANOS_PER_MILLI);
+  }
+
+  private static long sum(ToLongFunction<GarbageCollectorMXBean> value) {
+    return ManagementFactory.getGarbageCollectorMXBeans().stream().mapToLong(value).sum();
+  }
+}

@@ -1,0 +1,54 @@
+package org.consulkv.node.router;
+
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Optional;
+import org.consulkv.node.router.Router.Leadership;
+import org.consulkv.ports.Bytes;
+import org.consulkv.ports.rpc.RpcException;
+import org.consulkv.server.ErrorKind;
+
+/// A call to the leader, which is retried while there is none.
+final class LeaderCall extends RetryingCall<Optional<Bytes>> {
+  static final String NO_LEADER = "No cluster leader";
+
+  private final Leadership leadership;
+
+  LeaderCall(Router router, Leadership leadership, RoutedCall routedCall) {
+    super(router, routedCall);
+    this.leadership = leadership;
+  }
+
+  @Override
+  void attempt() {
+    if (leadership.leads()) {
+      leaveWaitingPlace();
+      result.complete(Optional.empty());
+      return;
+    }
+    Optional<InetSocketAddress> leader = leadership.leader();
+    if (leader.isEmpty()) {
+      retryOrFail(NO_LEADER, ErrorKind.NO_LEADER, null);
+      return;
+    }
+    send(
+        router
+            .rpc()
+            .call(leader.get(), routedCall.method(), routedCall.request(), routedCall.maxWait()));
+  }
+
+  @Override
+  Duration pause(int attempt) {
+    return router.leaderPause();
+  }
+
+  @Override
+  void complete(Bytes answer) {
+    result.complete(Optional.of(answer));
+  }
+
+  @Override
+  void attemptFailed(RpcException failure) {
+    retryOrFail(NO_LEADER, ErrorKind.NO_LEADER, failure);
+  }
+}

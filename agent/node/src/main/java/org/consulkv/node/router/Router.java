@@ -1,0 +1,320 @@
+package org.consulkv.node.router;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import org.consulkv.node.cache.AgentCache;
+import org.consulkv.node.cache.CacheCounters;
+import org.consulkv.node.cache.CacheLimits;
+import org.consulkv.node.cache.Fetcher.FetchResult;
+import org.consulkv.node.cluster.ServerDirectory;
+import org.consulkv.node.metrics.Metrics.Counter;
+import org.consulkv.base.time.Durations;
+import org.consulkv.ports.Bytes;
+import org.consulkv.ports.Clock;
+import org.consulkv.ports.RandomSource;
+import org.consulkv.ports.Timers;
+import org.consulkv.ports.Timers.Scheduled;
+import org.consulkv.ports.rpc.RpcClient;
+import org.consulkv.server.LeaderRetryPause;
+
+/// Sends requests to the leader, to any server of this datacenter, and to other datacenters. While
+/// no server can answer, requests wait and are retried up to `rpc_hold_timeout`.
+///
+/// Threading: thread-safe. Futures complete on threads of the network and of timers, which must not
+/// be blocked. Cancelling a future cancels the call.
+public final class Router implements AutoCloseable {
+  private final RpcClient rpc;
+  private final ServerDirectory directory;
+  private final Leadership leadership;
+  private final RouterConfig config;
+  private final Clock clock;
+  private final Timers timers;
+  private final RandomSource randomSource;
+  private final RpcRateLimiter rateLimiter;
+  private final Counter remoteCalls;
+  private final CacheCounters cacheCounters;
+  private final Map<String, ServerSelector> selectors = new ConcurrentHashMap<>();
+  private final AtomicInteger waiting = new AtomicInteger();
+
+  /// Counted apart, so that a datacenter that is down cannot take the places of local requests.
+  private final AtomicInteger waitingForRemote = new AtomicInteger();
+
+  private final List<AgentCache<?>> caches = new ArrayList<>();
+  private Scheduled nextRebalance;
+  private boolean closed;
+
+  /// @param rateLimiter counts and limits calls to any server
+  /// @param remoteCalls counts calls to other datacenters
+  public Router(
+      RpcClient rpc,
+      ServerDirectory directory,
+      Leadership leadership,
+      RouterConfig config,
+      Clock clock,
+      Timers timers,
+      RandomSource randomSource,
+      RpcRateLimiter rateLimiter,
+      Counter remoteCalls,
+      CacheCounters cacheCounters) {
+    this.rpc = rpc;
+    this.directory = directory;
+    this.leadership = leadership;
+    this.config = config;
+    this.clock = clock;
+    this.timers = timers;
+    this.randomSource = randomSource;
+    this.rateLimiter = rateLimiter;
+    this.remoteCalls = remoteCalls;
+    this.cacheCounters = cacheCounters;
+    nextRebalance = timers.after(rebalancePause(), this::shuffleServers);
+  }
+
+  /// Calls the leader.
+  ///
+  /// @return its answer; empty if this agent is the leader and must handle the request itself
+  public CompletableFuture<Optional<Bytes>> toLeader(RoutedCall routedCall) {
+    return new LeaderCall(this, leadership, routedCall).start();
+  }
+
+  /// Calls any server of this datacenter.
+  public CompletableFuture<Bytes> toServer(RoutedCall routedCall) {
+    return rateLimiter.call(
+        () -> new ServerCall(this, config.datacenter(), ServerCall.NO_SERVERS, routedCall).start());
+  }
+
+  /// Calls any server of another datacenter.
+  public CompletableFuture<Bytes> toDatacenter(String datacenter, RoutedCall routedCall) {
+    return rateLimiter.call(
+        () -> new ServerCall(this, datacenter, "No path to datacenter", routedCall).start());
+  }
+
+  /// Whether this agent is the leader.
+  public boolean leads() {
+    return leadership.leads();
+  }
+
+  /// Whether this agent knows servers of a datacenter.
+  public boolean knows(String datacenter) {
+    return !directory.servers(datacenter).isEmpty();
+  }
+
+  /// The current time, for [RoutedCall#sinceNanos].
+  public long nanos() {
+    return clock.nanos();
+  }
+
+  /// Creates a cache for answers of other agents, which is closed with this router.
+  ///
+  /// @param reader decodes an answer
+  public <A> AgentCache<A> cache(CacheLimits limits, Function<Bytes, FetchResult<A>> reader) {
+    AgentCache<A> cache =
+        new AgentCache<>(limits, reader, clock, timers, randomSource, cacheCounters);
+    synchronized (this) {
+      caches.add(cache);
+    }
+    return cache;
+  }
+
+  /// The number of answers in all caches.
+  public int cachedAnswers() {
+    List<AgentCache<?>> all;
+    synchronized (this) {
+      all = List.copyOf(caches);
+    }
+    return all.stream().mapToInt(AgentCache::size).sum();
+  }
+
+  /// Sends and receives bodies of any length. Blocks, also while no server can answer.
+  ///
+  /// @param destination the receiver
+  /// @throws org.consulkv.server.ApiException if no server can answer
+  public InputStream exchange(Destination destination, String method, InputStream request)
+      throws IOException {
+    return rateLimiter.exchange(() -> new StreamingCall(this).send(destination, method, request));
+  }
+
+  /// The receiver of a streaming request.
+  public sealed interface Destination {
+    /// The leader of this datacenter, if it is another agent.
+    record Leader() implements Destination {}
+
+    /// Any server of a datacenter.
+    record Datacenter(String datacenter) implements Destination {}
+  }
+
+  RpcClient rpc() {
+    return rpc;
+  }
+
+  /// The client for one call to a server of a datacenter.
+  RpcClient rpc(String datacenter) {
+    if (datacenter.equals(config.datacenter())) {
+      return rpc;
+    }
+    remoteCalls.add(1);
+    return rpc.in(datacenter);
+  }
+
+  Leadership leadership() {
+    return leadership;
+  }
+
+  ServerSelector selector(String datacenter) {
+    return selectors.computeIfAbsent(
+        datacenter, dc -> new ServerSelector(() -> directory.servers(dc), randomSource));
+  }
+
+  /// Holds a request that failed because there is no leader, and runs the step after a pause.
+  ///
+  /// @return false if `rpc_hold_timeout` has passed, or too many requests are waiting
+  public boolean hold(long sinceNanos, Runnable step) {
+    if (!reserveWaitingPlace(false)) {
+      return false;
+    }
+    boolean scheduled =
+        retryAfterPause(
+            leaderPause(),
+            sinceNanos,
+            () -> {
+              releaseWaitingPlace(false);
+              step.run();
+            });
+    if (!scheduled) {
+      releaseWaitingPlace(false);
+    }
+    return scheduled;
+  }
+
+  /// Any server of this datacenter, as the receiver of a streaming request.
+  public Destination anyServer() {
+    return new Destination.Datacenter(config.datacenter());
+  }
+
+  /// Reserves a place for a waiting request. Returns false if too many are waiting.
+  ///
+  /// @param remote whether it is for another datacenter
+  boolean reserveWaitingPlace(boolean remote) {
+    if ((remote ? waitingForRemote : waiting).incrementAndGet() > config.maxWaiting()) {
+      releaseWaitingPlace(remote);
+      return false;
+    }
+    return true;
+  }
+
+  void releaseWaitingPlace(boolean remote) {
+    (remote ? waitingForRemote : waiting).decrementAndGet();
+  }
+
+  boolean isRemote(String datacenter) {
+    return !datacenter.equals(config.datacenter());
+  }
+
+  /// The pause of a server that waits for a leader.
+  Duration leaderPause() {
+    return LeaderRetryPause.of(waiting.get());
+  }
+
+  /// The pause of an agent that waits for a server. It grows with each attempt, because thousands
+  /// of agents may be waiting.
+  Duration backoff(int attempts) {
+    return config.pause(attempts);
+  }
+
+  /// Runs the step after 50 to 150 % of the pause.
+  ///
+  /// @return false if `rpc_hold_timeout` has passed
+  boolean retryAfterPause(Duration mean, long sinceNanos, Runnable step) {
+    long leftNanos = config.holdTimeout().toNanos() - (clock.nanos() - sinceNanos);
+    if (leftNanos <= 0) {
+      return false;
+    }
+    long pause = mean.toNanos();
+    long delay = Math.min(leftNanos, pause / 2 + randomSource.below(pause));
+    timers.after(Duration.ofNanos(delay), step);
+    return true;
+  }
+
+  private void shuffleServers() {
+    List.copyOf(selectors.values()).forEach(ServerSelector::shuffle);
+    synchronized (this) {
+      if (!closed) {
+        nextRebalance = timers.after(rebalancePause(), this::shuffleServers);
+      }
+    }
+  }
+
+  private Duration rebalancePause() {
+    long minNanos = config.shuffleInterval().toNanos();
+    return Duration.ofNanos(minNanos + randomSource.below(Math.max(1, minNanos / 2)));
+  }
+
+  @Override
+  public void close() {
+    List<AgentCache<?>> open;
+    synchronized (this) {
+      closed = true;
+      nextRebalance.cancel();
+      open = List.copyOf(caches);
+    }
+    open.forEach(AgentCache::close);
+  }
+
+  /// The leader that is known to this agent; it may be outdated.
+  ///
+  /// Threading: thread-safe, and cheap enough for every request.
+  public interface Leadership {
+    /// Whether this agent is the leader.
+    boolean leads();
+
+    /// The leader's address, if another agent is the leader and its address is known.
+    Optional<InetSocketAddress> leader();
+
+    /// For a client agent.
+    Leadership NONE =
+        new Leadership() {
+          @Override
+          public boolean leads() {
+            return false;
+          }
+
+          @Override
+          public Optional<InetSocketAddress> leader() {
+            return Optional.empty();
+          }
+        };
+  }
+
+  /// Settings of a router.
+  ///
+  /// @param datacenter this agent's own
+  /// @param holdTimeout `performance.rpc_hold_timeout`: how long a request waits for a server that
+  ///   can answer
+  /// @param shuffleInterval the minimum time between two changes of the order of servers; up to
+  ///   half of it is added
+  /// @param maxWaiting the maximum number of waiting requests for this datacenter, and again for
+  ///   all others; further ones fail at once
+  public record RouterConfig(
+      String datacenter, Duration holdTimeout, Duration shuffleInterval, int maxWaiting) {
+    private static final Duration FIRST_PAUSE = Duration.ofMillis(20);
+    private static final int DOUBLINGS = 4;
+
+    public static RouterConfig of(String datacenter, Duration holdTimeout) {
+      return new RouterConfig(datacenter, holdTimeout, Duration.ofMinutes(2), 8192);
+    }
+
+    /// The approximate pause after this number of attempts.
+    Duration pause(int tries) {
+      return Durations.multiply(FIRST_PAUSE, 1L << Math.min(tries, DOUBLINGS));
+    }
+  }
+}

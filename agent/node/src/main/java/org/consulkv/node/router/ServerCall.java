@@ -1,0 +1,77 @@
+package org.consulkv.node.router;
+
+import static org.consulkv.ports.rpc.RpcException.Reason.REFUSED;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.consulkv.node.router.ServerSelector.Choice;
+import org.consulkv.ports.Bytes;
+import org.consulkv.ports.rpc.RpcClient;
+import org.consulkv.ports.rpc.RpcException;
+import org.consulkv.server.ErrorKind;
+
+/// A call to any server of a datacenter. If a server does not answer, the next one is tried at
+/// once. After all have failed, the call waits before it is retried.
+final class ServerCall extends RetryingCall<Bytes> {
+  static final String NO_SERVERS = "No known Consul servers";
+
+  private final ServerSelector selector;
+  private final RpcClient rpc;
+  private final String noServersMessage;
+  private final boolean remote;
+  private final Set<String> tried = new HashSet<>();
+
+  /// @param noServersMessage the error message if there is no server
+  ServerCall(Router router, String datacenter, String noServersMessage, RoutedCall routedCall) {
+    super(router, routedCall);
+    selector = router.selector(datacenter);
+    rpc = router.rpc(datacenter);
+    this.noServersMessage = noServersMessage;
+    remote = router.isRemote(datacenter);
+  }
+
+  @Override
+  boolean isRemote() {
+    return remote;
+  }
+
+  @Override
+  void attempt() {
+    List<Choice> choices = selector.choices();
+    for (Choice choice : choices) {
+      if (tried.add(choice.id())) {
+        send(
+            rpc.call(
+                choice.address(), routedCall.method(), routedCall.request(), routedCall.maxWait()),
+            choice);
+        return;
+      }
+    }
+    tried.clear();
+    retryOrFail(noServersMessage, ErrorKind.REFUSED, null);
+  }
+
+  private void send(CompletableFuture<Bytes> call, Choice choice) {
+    var _ =
+        call.whenComplete((_, failure) -> {
+          if (failure != null
+              && !call.isCancelled()
+              && toRpcException(failure).reason() != REFUSED) {
+            selector.failed(choice.id());
+          }
+        });
+    send(call);
+  }
+
+  @Override
+  void complete(Bytes answer) {
+    result.complete(answer);
+  }
+
+  @Override
+  void attemptFailed(RpcException failure) {
+    attempt();
+  }
+}

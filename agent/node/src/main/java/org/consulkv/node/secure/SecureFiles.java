@@ -1,0 +1,179 @@
+package org.consulkv.node.secure;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.consulkv.node.tls.ServerNames;
+import org.consulkv.node.tls.TlsFiles;
+import org.consulkv.base.file.DurableFiles;
+import org.consulkv.config.AgentConfig;
+import org.consulkv.pki.CertificateRequest;
+import org.consulkv.pki.Issuer;
+import org.consulkv.server.hcl.JsonSyntaxParser;
+import org.consulkv.server.hcl.SyntaxException;
+import org.consulkv.server.hcl.SyntaxNode;
+
+/// The directory `secure` in the data directory, and the join files: JSON objects with the names
+/// and contents of the files that another agent needs. Only the owner can read them.
+record SecureFiles(Path directory) {
+  static final String CA = "ca.pem";
+  static final String CA_KEY = "ca-key.pem";
+  static final String GOSSIP_KEY = "gossip.key";
+  static final String AGENT_TOKEN = "agent.token";
+  static final String MANAGEMENT_TOKEN = "management.token";
+  static final String CERTIFICATE = "server.pem";
+  static final String KEY = "server-key.pem";
+  static final String JOIN_SERVER = "join-server.json";
+  static final String JOIN_CLIENT = "join-client.json";
+  static final String CLI = "cli.env";
+
+  /// Settings of the cluster. Written last, so its presence means that the directory is complete.
+  static final String CLUSTER = "cluster.hcl";
+
+  private static final List<String> OF_CLIENTS = List.of(CA, GOSSIP_KEY, AGENT_TOKEN, CLUSTER);
+  private static final List<String> OF_SERVERS =
+      List.of(CA, CA_KEY, GOSSIP_KEY, AGENT_TOKEN, MANAGEMENT_TOKEN, CLUSTER);
+  private static final Duration LIFE = Duration.ofDays(3650);
+  private static final int GOSSIP_KEY_BYTES = 32;
+  private static final int MAX_JOIN_FILE_BYTES = 1 << 20;
+
+  static SecureFiles in(Path dataDirectory) {
+    return new SecureFiles(dataDirectory.toAbsolutePath().normalize().resolve("secure"));
+  }
+
+  Path path(String name) {
+    return directory.resolve(name);
+  }
+
+  boolean has(String name) {
+    return Files.exists(path(name));
+  }
+
+  /// @throws IOException also if the file is empty
+  String read(String name) throws IOException {
+    String content = Files.readString(path(name)).strip();
+    if (content.isEmpty()) {
+      throw new IOException(path(name) + " is empty");
+    }
+    return content;
+  }
+
+  /// Leaves a file with the same content untouched, so a restart works on a full disk.
+  void write(String name, String content) throws IOException {
+    String text = content.strip() + "\n";
+    if (!has(name) || !Files.readString(path(name)).equals(text)) {
+      DurableFiles.writeSecret(path(name), text);
+    }
+  }
+
+  /// Creates the secrets of a new cluster.
+  void create(String clusterSettings) throws IOException, GeneralSecurityException {
+    KeyPair keys = Issuer.newKeys();
+    String name = "Consul Agent CA " + UUID.randomUUID();
+    write(
+        CA,
+        Issuer.of(name, keys)
+            .sign(
+                CertificateRequest.ofAuthority(name, LIFE),
+                keys.getPublic(),
+                InstantSource.system()));
+    write(CA_KEY, Issuer.pem(keys.getPrivate()));
+    byte[] gossipKey = new byte[GOSSIP_KEY_BYTES];
+    new SecureRandom().nextBytes(gossipKey);
+    write(GOSSIP_KEY, Base64.getEncoder().encodeToString(gossipKey));
+    write(AGENT_TOKEN, UUID.randomUUID().toString());
+    write(MANAGEMENT_TOKEN, UUID.randomUUID().toString());
+    write(CLUSTER, clusterSettings);
+  }
+
+  /// Creates this server's certificate if it is missing. A lifetime shorter than the authority's
+  /// would protect nothing, because the authority's key is in the same directory.
+  void certify(AgentConfig config) throws IOException, GeneralSecurityException {
+    if (has(CERTIFICATE)) {
+      return;
+    }
+    TlsFiles.requireMatchingKey(path(CA), path(CA_KEY));
+    KeyPair keys = Issuer.newKeys();
+    String name = ServerNames.of(config.node()).toString();
+    List<String> addresses =
+        Stream.of("127.0.0.1", "::1", config.addresses().advertise()).distinct().toList();
+    String certificate =
+        Issuer.read(path(CA), path(CA_KEY))
+            .sign(
+                CertificateRequest.ofAgent(name, List.of(name, "localhost"), addresses, LIFE),
+                keys.getPublic(),
+                InstantSource.system());
+    write(KEY, Issuer.pem(keys.getPrivate()));
+    write(CERTIFICATE, certificate);
+  }
+
+  /// Writes the join file for servers or for client agents.
+  void writeJoinFile(boolean server, String clusterSettings) throws IOException {
+    StringWriter text = new StringWriter();
+    try (JsonGenerator json = new JsonFactory().createGenerator(text).useDefaultPrettyPrinter()) {
+      json.writeStartObject();
+      for (String name : server ? OF_SERVERS : OF_CLIENTS) {
+        if (has(name)) {
+          json.writeStringField(name, name.equals(CLUSTER) ? clusterSettings : read(name));
+        }
+      }
+      json.writeEndObject();
+    }
+    write(server ? JOIN_SERVER : JOIN_CLIENT, text.toString());
+  }
+
+  /// Copies the contents of a join file. Writes nothing if it is incomplete or for the other role.
+  void importJoinFile(Path file, boolean server) throws IOException {
+    Map<String, String> contents = parse(file);
+    for (String name : OF_CLIENTS) {
+      if (!contents.containsKey(name)) {
+        throw new IOException(file + " is not a join file: " + name + " is missing");
+      }
+    }
+    if (contents.containsKey(CA_KEY) != server) {
+      throw new IOException(
+          file
+              + (server
+                  ? " is for client agents; a server needs " + JOIN_SERVER
+                  : " is for servers; add -server, or use " + JOIN_CLIENT));
+    }
+    for (String name : server ? OF_SERVERS : OF_CLIENTS) {
+      String content = contents.get(name);
+      if (content != null) {
+        write(name, content);
+      }
+    }
+  }
+
+  private static Map<String, String> parse(Path file) throws IOException {
+    Map<String, String> contents = new HashMap<>();
+    try (InputStream in = Files.newInputStream(file)) {
+      String text = new String(in.readNBytes(MAX_JOIN_FILE_BYTES), UTF_8);
+      for (SyntaxNode.Field field : JsonSyntaxParser.parse(text).entries()) {
+        if (field.value() instanceof SyntaxNode.Text(var content, _) && !content.isBlank()) {
+          contents.put(field.name(), content);
+        }
+      }
+    } catch (SyntaxException _) { // its message may quote a secret
+      throw new IOException(file + " is not a join file: malformed JSON");
+    }
+    return contents;
+  }
+}

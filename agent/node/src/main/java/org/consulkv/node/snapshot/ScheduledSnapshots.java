@@ -1,0 +1,174 @@
+package org.consulkv.node.snapshot;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.consulkv.base.file.DurableFiles;
+import org.consulkv.config.RaftConfig.SnapshotSchedule;
+import org.consulkv.ports.Clock;
+import org.consulkv.ports.Timers;
+import org.consulkv.ports.Timers.Scheduled;
+import org.consulkv.server.ApiException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Saves snapshots periodically on the leader, and deletes the oldest ones.
+///
+/// Threading: guarded by its own lock; files are written on the executor.
+public final class ScheduledSnapshots implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(ScheduledSnapshots.class);
+
+  /// The group is a sequence number, which orders the files. The time is only for people, because
+  /// the wall clock can go back.
+  private static final Pattern FILE =
+      Pattern.compile(
+          "consul-(?:(\\d{1,18})-)?\\d{8}T\\d{6}Z\\.snap(?:"
+              + Pattern.quote(DurableFiles.TEMPORARY_SUFFIX)
+              + ")?");
+
+  private static final DateTimeFormatter TIME =
+      DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
+
+  private final SnapshotSchedule schedule;
+  private final Path directory;
+  private final Source source;
+  private final BooleanSupplier leads;
+  private final Clock clock;
+  private final Timers timers;
+  private final Executor blockingExecutor;
+  private boolean closed;
+  private @Nullable Scheduled next;
+
+  /// Writes the current state.
+  @FunctionalInterface
+  public interface Source {
+    void writeTo(OutputStream out) throws IOException;
+  }
+
+  private ScheduledSnapshots(
+      SnapshotSchedule schedule,
+      Path directory,
+      Source source,
+      BooleanSupplier leads,
+      Clock clock,
+      Timers timers,
+      Executor blockingExecutor) {
+    this.schedule = schedule;
+    this.directory = directory;
+    this.source = source;
+    this.leads = leads;
+    this.clock = clock;
+    this.timers = timers;
+    this.blockingExecutor = blockingExecutor;
+  }
+
+  /// Starts the schedule, unless its interval is zero.
+  ///
+  /// @param directory where to save the snapshots; created when needed
+  public static ScheduledSnapshots start(
+      SnapshotSchedule schedule,
+      Path directory,
+      Source source,
+      BooleanSupplier leads,
+      Clock clock,
+      Timers timers,
+      Executor blockingExecutor) {
+    var snapshots =
+        new ScheduledSnapshots(schedule, directory, source, leads, clock, timers, blockingExecutor);
+    if (!schedule.interval().isZero()) {
+      snapshots.scheduleNext();
+    }
+    return snapshots;
+  }
+
+  private synchronized void scheduleNext() {
+    if (!closed) {
+      next = timers.after(schedule.interval(), () -> blockingExecutor.execute(this::saveIfLeader));
+    }
+  }
+
+  private void saveIfLeader() {
+    try {
+      if (leads.getAsBoolean()) {
+        save(clock.now());
+      }
+    } catch (IOException | UncheckedIOException | ApiException e) {
+      LOG.atError()
+          .addKeyValue("error", e.getMessage())
+          .log("Failed to save a scheduled snapshot, will retry at the next interval");
+    } finally {
+      scheduleNext();
+    }
+  }
+
+  private void save(Instant now) throws IOException {
+    List<SnapshotFile> earlier = files();
+    long sequence = earlier.isEmpty() ? 1 : earlier.getLast().sequence() + 1;
+    Path target =
+        directory.resolve(
+            String.format(Locale.ROOT, "consul-%08d-%s.snap", sequence, TIME.format(now)));
+    DurableFiles.writeSecret(target, source::writeTo);
+    LOG.atInfo().addKeyValue("file", target).log("Saved snapshot");
+    // Deletes all but the newest snapshots, and unfinished files that a crash left behind.
+    int kept = 1;
+    for (SnapshotFile file : earlier.reversed()) {
+      if (!file.isComplete() || ++kept > schedule.retain()) {
+        Files.deleteIfExists(file.path());
+      }
+    }
+  }
+
+  private record SnapshotFile(Path path, long sequence) {
+    static Optional<SnapshotFile> of(Path path) {
+      Matcher name = FILE.matcher(path.getFileName().toString());
+      return name.matches()
+          ? Optional.of(
+              new SnapshotFile(
+                  path, Long.parseLong(Objects.requireNonNullElse(name.group(1), "0"))))
+          : Optional.empty();
+    }
+
+    boolean isComplete() {
+      return !path.toString().endsWith(DurableFiles.TEMPORARY_SUFFIX);
+    }
+  }
+
+  /// The files of this schedule, the oldest first.
+  private List<SnapshotFile> files() throws IOException {
+    if (Files.notExists(directory)) {
+      return List.of();
+    }
+    try (Stream<Path> files = Files.list(directory)) {
+      return files
+          .flatMap(file -> SnapshotFile.of(file).stream())
+          .sorted(
+              Comparator.comparingLong(SnapshotFile::sequence).thenComparing(SnapshotFile::path))
+          .toList();
+    }
+  }
+
+  @Override
+  public synchronized void close() {
+    closed = true;
+    if (next != null) {
+      next.cancel();
+      next = null;
+    }
+  }
+}

@@ -1,0 +1,215 @@
+package org.consulkv.node.sync;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.function.IntSupplier;
+import org.consulkv.node.local.LocalChangeNotifier.Subscription;
+import org.consulkv.node.local.LocalState;
+import org.consulkv.node.local.SyncPlan.SyncStep;
+import org.consulkv.ports.RandomSource;
+import org.consulkv.ports.Timers;
+import org.consulkv.ports.Timers.Scheduled;
+import org.consulkv.server.ApiException;
+import org.consulkv.server.ErrorKind;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Keeps this agent's part of the catalog equal to its local state: writes local changes at once,
+/// and compares everything periodically.
+///
+/// Threading: thread-safe; its own lock guards the schedule. Rounds run on the executor and on the
+/// threads that complete the catalog's answers.
+public final class AntiEntropy implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger("agent.anti_entropy");
+
+  /// Limit of concurrent changes; the log batches concurrent changes into one entry.
+  private static final int MAX_CONCURRENT_CHANGES = 64;
+
+  /// Time to the next full sync after taking over the entry of another machine that had this
+  /// agent's name.
+  private static final Duration AFTER_TAKEOVER = Duration.ofSeconds(1);
+
+  private final LocalState state;
+  private final CatalogClient catalog;
+  private final Timers timers;
+  private final RandomSource randomSource;
+  private final Executor executor;
+  private final IntSupplier clusterSize;
+  private final SyncIntervals intervals;
+  private final SyncSchedule schedule = new SyncSchedule();
+  private final Subscription subscription;
+  private @Nullable Scheduled timer;
+  private boolean closed;
+
+  /// Completed at the end of the running round, and of the one after it.
+  private CompletableFuture<Void> thisRound = new CompletableFuture<>();
+
+  private CompletableFuture<Void> nextRound = new CompletableFuture<>();
+
+  private AntiEntropy(
+      LocalState state,
+      CatalogClient catalog,
+      Timers timers,
+      RandomSource randomSource,
+      Executor executor,
+      IntSupplier clusterSize,
+      SyncIntervals intervals) {
+    this.state = state;
+    this.catalog = catalog;
+    this.timers = timers;
+    this.randomSource = randomSource;
+    this.executor = executor;
+    this.clusterSize = clusterSize;
+    this.intervals = intervals;
+    subscription = state.changes().ofUnsyncedItems(this::localStateChanged);
+  }
+
+  /// Starts with a full sync.
+  ///
+  /// @param executor runs the rounds, which do not block
+  /// @param clusterSize the number of nodes; larger clusters sync less often
+  public static AntiEntropy start(
+      LocalState state,
+      CatalogClient catalog,
+      Timers timers,
+      RandomSource randomSource,
+      Executor executor,
+      IntSupplier clusterSize,
+      SyncIntervals intervals) {
+    AntiEntropy antiEntropy =
+        new AntiEntropy(state, catalog, timers, randomSource, executor, clusterSize, intervals);
+    antiEntropy.syncAll();
+    return antiEntropy;
+  }
+
+  /// Retries soon if the last round failed, because a server was discovered.
+  public synchronized void serverDiscovered() {
+    if (!closed && schedule.awaitsRetry()) {
+      schedule(intervals.untilServerSync(randomSource));
+    }
+  }
+
+  private void localStateChanged() {
+    SyncSchedule.Next next;
+    synchronized (this) {
+      next = closed ? SyncSchedule.Next.NONE : schedule.changeOccurred();
+    }
+    start(next);
+  }
+
+  /// Whether a round is in progress.
+  public synchronized boolean isSyncing() {
+    return schedule.isRunning();
+  }
+
+  /// Completes when the local changes so far are in the catalog, or writing them has failed. It
+  /// does not wait for retries, and may not complete after [#close].
+  public synchronized CompletableFuture<Void> synced() {
+    if (closed || !schedule.isRunning()) {
+      return CompletableFuture.completedFuture(null);
+    }
+    return (schedule.hasRequests() ? nextRound : thisRound).copy();
+  }
+
+  /// Starts a full sync, now or after the current round.
+  public void syncAll() {
+    SyncSchedule.Next next;
+    synchronized (this) {
+      next = closed ? SyncSchedule.Next.NONE : schedule.fullSyncDue();
+    }
+    start(next);
+  }
+
+  private void start(SyncSchedule.Next next) {
+    switch (next) {
+      case NONE -> {}
+      case PARTIAL -> executor.execute(() -> runRound(false));
+      case FULL -> executor.execute(() -> runRound(true));
+    }
+  }
+
+  private void runRound(boolean full) {
+    if (!full) {
+      var _ = syncChanges().whenComplete((_, failure) -> roundEnded(Optional.empty(), failure));
+      return;
+    }
+    var _ =
+        catalog
+            .view(state.node().name())
+            .thenApply(state::compare)
+            .thenCompose(takenOver ->
+                syncChanges().thenApply(_ -> takenOver ? AFTER_TAKEOVER : untilNextFullSync()))
+            .whenComplete((next, failure) -> roundEnded(Optional.ofNullable(next), failure));
+  }
+
+  private Duration untilNextFullSync() {
+    return intervals.untilNextFullSync(clusterSize.getAsInt(), randomSource);
+  }
+
+  private CompletableFuture<Void> syncChanges() {
+    return perform(state.firstSteps())
+        .thenCompose(_ -> perform(state.steps()))
+        .thenCompose(_ -> perform(state.steps())); // checks that waited for their services
+  }
+
+  private CompletableFuture<Void> perform(List<SyncStep> steps) {
+    return SyncRound.perform(state, catalog, steps, MAX_CONCURRENT_CHANGES);
+  }
+
+  /// @param nextFull time until the next full sync; empty to keep the scheduled one
+  private void roundEnded(Optional<Duration> nextFull, @Nullable Throwable failure) {
+    SyncSchedule.Next next;
+    List<CompletableFuture<Void>> ended;
+    synchronized (this) {
+      if (closed) {
+        return;
+      }
+      if (failure != null) {
+        Throwable cause = cause(failure);
+        LOG.atError().addKeyValue("error", cause.getMessage()).log("failed to sync remote state");
+        schedule(intervals.untilRetry(isLeaderless(cause), randomSource));
+      }
+      nextFull.ifPresent(this::schedule);
+      next = schedule.roundEnded(failure == null);
+      ended = schedule.isRunning() ? List.of(thisRound) : List.of(thisRound, nextRound);
+      thisRound = schedule.isRunning() ? nextRound : new CompletableFuture<>();
+      nextRound = new CompletableFuture<>();
+    }
+    ended.forEach(round -> round.complete(null));
+    start(next);
+  }
+
+  private void schedule(Duration pause) {
+    if (timer != null) {
+      timer.cancel();
+    }
+    timer = timers.after(pause, this::syncAll);
+  }
+
+  private static Throwable cause(Throwable failure) {
+    return failure instanceof CompletionException && failure.getCause() != null
+        ? failure.getCause()
+        : failure;
+  }
+
+  private static boolean isLeaderless(Throwable cause) {
+    return cause instanceof ApiException api && api.kind() == ErrorKind.NO_LEADER;
+  }
+
+  /// Stops syncing. Changes that were not written yet remain local.
+  @Override
+  public void close() {
+    synchronized (this) {
+      closed = true;
+      if (timer != null) {
+        timer.cancel();
+      }
+    }
+    subscription.close();
+  }
+}

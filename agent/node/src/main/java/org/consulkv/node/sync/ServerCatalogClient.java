@@ -1,0 +1,95 @@
+package org.consulkv.node.sync;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.consulkv.node.local.CatalogView;
+import org.consulkv.node.router.Router;
+import org.consulkv.ports.Bytes;
+import org.consulkv.ports.rpc.CallAudit;
+import org.consulkv.ports.rpc.RpcPeer;
+import org.consulkv.server.Server;
+import org.consulkv.server.catalog.CatalogResources;
+import org.consulkv.state.Command;
+import org.consulkv.state.Indexed;
+import org.consulkv.state.catalog.CatalogCommand;
+import org.consulkv.state.codec.CommandCodec;
+import org.consulkv.state.configentry.ConfigEntry;
+import org.consulkv.state.coordinate.CoordinateCommand;
+import org.consulkv.state.coordinate.NodeCoordinate;
+
+/// Accesses the catalog of a cluster from one of its servers: reads are local, changes go to the
+/// leader.
+///
+/// Threading: thread-safe.
+public final class ServerCatalogClient implements CatalogClient {
+  private final LeaderCatalogClient local;
+  private final Router router;
+  private final CallAudit audit;
+
+  public ServerCatalogClient(Server server, Router router, CallAudit audit) {
+    this.audit = audit;
+    local = new LeaderCatalogClient(server);
+    this.router = router;
+  }
+
+  @Override
+  public CompletableFuture<CatalogView> view(String node) {
+    return local.view(node);
+  }
+
+  @Override
+  public CompletableFuture<Long> awaitEntryChange(String node, long index) {
+    return local.awaitEntryChange(node, index);
+  }
+
+  @Override
+  public CompletableFuture<Indexed<List<ConfigEntry>>> awaitProxyDefaults(long index) {
+    return local.awaitProxyDefaults(index);
+  }
+
+  @Override
+  public CompletableFuture<Void> change(CatalogCommand command, String token) {
+    return change(RpcPeer.SELF, command, token, false);
+  }
+
+  /// Makes a change for an agent, and records it in the audit log.
+  ///
+  /// @param onlyHere whether it must not be forwarded
+  CompletableFuture<Void> change(
+      RpcPeer peer, CatalogCommand command, String token, boolean onlyHere) {
+    String operation = command instanceof CatalogCommand.Register ? "register" : "deregister";
+    return audit.run(
+        new CallAudit.Call(
+            CatalogRpcHandler.CHANGE, operation, peer, token, () -> CatalogResources.of(command)),
+        () -> onlyHere ? local.change(command, token) : onLeader(command, token));
+  }
+
+  private CompletableFuture<Void> onLeader(CatalogCommand command, String token) {
+    if (router.leads()) {
+      return local.change(command, token);
+    }
+    return toLeader(command, token)
+        .thenCompose(answered ->
+            answered ? CompletableFuture.completedFuture(null) : local.change(command, token));
+  }
+
+  @Override
+  public void updateCoordinate(NodeCoordinate coordinate, String token) {
+    if (router.leads()) {
+      local.updateCoordinate(coordinate, token);
+    } else {
+      var _ = toLeader(new CoordinateCommand.Update(java.util.List.of(coordinate)), token);
+    }
+  }
+
+  /// Returns whether the leader made the change; false if this server has become the leader.
+  private CompletableFuture<Boolean> toLeader(Command command, String token) {
+    Bytes request = new CatalogChangeMessage(CommandCodec.encode(command), true, token).encoded();
+    return router
+        .toLeader(RemoteCatalogClient.routedCall(router, CatalogRpcHandler.CHANGE, request, true))
+        .thenApply(answer -> {
+          answer.ifPresent(CatalogChangeMessage::requireAllowed);
+          return answer.isPresent();
+        });
+  }
+}

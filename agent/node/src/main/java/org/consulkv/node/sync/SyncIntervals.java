@@ -1,0 +1,44 @@
+package org.consulkv.node.sync;
+
+import java.time.Duration;
+import org.consulkv.base.time.Durations;
+import org.consulkv.ports.RandomSource;
+
+/// When to sync. As in Consul, a full sync runs once a minute, and less often in large clusters,
+/// which keeps the load of the servers constant.
+///
+/// @param interval between full syncs, in a cluster of up to [#SMALL_CLUSTER] nodes
+/// @param retry after a failed round
+/// @param leaderRetry after a round that failed because there was no leader; also the limit for the
+///   first retry after a server was discovered
+public record SyncIntervals(Duration interval, Duration retry, Duration leaderRetry) {
+  public static final SyncIntervals DEFAULT =
+      new SyncIntervals(Duration.ofSeconds(60), Duration.ofSeconds(15), Duration.ofSeconds(3));
+
+  private static final int SMALL_CLUSTER = 128;
+
+  /// Returns the time to the next full sync: the interval, plus one interval for each doubling of
+  /// the cluster beyond [#SMALL_CLUSTER], plus a random part of up to the same length.
+  Duration untilNextFullSync(int nodes, RandomSource randomSource) {
+    int doublings = 0;
+    for (long size = SMALL_CLUSTER; size < nodes; size *= 2) {
+      doublings++;
+    }
+    Duration scaled = Durations.multiply(interval, 1 + doublings);
+    return scaled.plus(upTo(scaled, randomSource));
+  }
+
+  Duration untilRetry(boolean leaderless, RandomSource randomSource) {
+    Duration pause = leaderless ? leaderRetry : retry;
+    return pause.plus(upTo(pause, randomSource));
+  }
+
+  /// Spreads the agents' retries after a server was discovered.
+  Duration untilServerSync(RandomSource randomSource) {
+    return upTo(leaderRetry, randomSource);
+  }
+
+  private static Duration upTo(Duration limit, RandomSource randomSource) {
+    return Duration.ofNanos(randomSource.below(limit.toNanos() + 1));
+  }
+}

@@ -1,0 +1,126 @@
+package org.consulkv.node.sync;
+
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import org.consulkv.node.local.CatalogItem;
+import org.consulkv.node.local.LocalState;
+import org.consulkv.node.local.SyncPlan.SyncStep;
+import org.consulkv.ports.AsyncErrors;
+import org.consulkv.server.ApiException;
+import org.consulkv.server.ErrorKind;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.spi.LoggingEventBuilder;
+
+/// Executes the steps of one round with limited concurrency. A step that its token does not permit
+/// is only retried by the next full sync, because its result is unlikely to change earlier.
+///
+/// Threading: guarded by its own lock.
+final class SyncRound {
+  private static final Logger LOG = LoggerFactory.getLogger("agent.anti_entropy");
+
+  private final LocalState state;
+  private final CatalogClient catalog;
+  private final Queue<SyncStep> waiting;
+  private final CompletableFuture<Void> done = new CompletableFuture<>();
+  private int inFlight;
+  private @Nullable Throwable failure;
+
+  private SyncRound(LocalState state, CatalogClient catalog, List<SyncStep> steps) {
+    this.state = state;
+    this.catalog = catalog;
+    waiting = new ArrayDeque<>(steps);
+  }
+
+  /// Completes when all steps were tried, with the first failure if there was one.
+  static CompletableFuture<Void> perform(
+      LocalState state, CatalogClient catalog, List<SyncStep> steps, int maxConcurrent) {
+    SyncRound round = new SyncRound(state, catalog, steps);
+    for (int i = 0; i < maxConcurrent; i++) {
+      round.runSteps();
+    }
+    round.endIfDone();
+    return round.done;
+  }
+
+  /// Executes steps until one has to wait for its answer. A loop, so that immediate answers do not
+  /// recurse.
+  private void runSteps() {
+    for (SyncStep step = nextStep(); step != null; step = nextStep()) {
+      SyncStep current = step;
+      CompletableFuture<Void> answer = catalog.change(step.command(), step.token());
+      if (!answer.isDone()) {
+        var _ =
+            answer.whenComplete((_, error) -> {
+              completed(current, error);
+              runSteps();
+            });
+        return;
+      }
+      completed(step, answer.isCompletedExceptionally() ? answer.exceptionNow() : null);
+    }
+    endIfDone();
+  }
+
+  private synchronized @Nullable SyncStep nextStep() {
+    SyncStep step = waiting.poll();
+    if (step != null) {
+      inFlight++;
+    }
+    return step;
+  }
+
+  private void completed(SyncStep step, @Nullable Throwable error) {
+    boolean denied = error != null && isKind(error, ErrorKind.FORBIDDEN);
+    if (error == null) {
+      state.markSynced(step);
+      for (CatalogItem item : step.covers().keySet()) {
+        LOG.atDebug().addKeyValue(item.kind(), item.id()).log("Synced {}", item.kind());
+      }
+    } else if (denied) {
+      state.markSynced(step);
+      warn(step, error, "Sync blocked by access control");
+    } else {
+      warn(step, error, "Sync failed");
+    }
+    synchronized (this) {
+      inFlight--;
+      if (error != null && !denied) {
+        failure = failure == null ? error : failure;
+        if (!isKind(error, ErrorKind.REFUSED) && !isKind(error, ErrorKind.BAD_REQUEST)) {
+          waiting.clear(); // the others would fail, too, each after its own timeout
+        }
+      }
+    }
+  }
+
+  private static boolean isKind(Throwable error, ErrorKind kind) {
+    return AsyncErrors.cause(error) instanceof ApiException api && api.kind() == kind;
+  }
+
+  private static void warn(SyncStep step, Throwable error, String message) {
+    LoggingEventBuilder warning = LOG.atWarn();
+    for (CatalogItem item : step.covers().keySet()) {
+      warning = warning.addKeyValue(item.kind(), item.id());
+    }
+    warning.addKeyValue("error", AsyncErrors.cause(error).getMessage()).log(message);
+  }
+
+  private void endIfDone() {
+    Throwable first;
+    synchronized (this) {
+      if (inFlight > 0 || !waiting.isEmpty()) {
+        return;
+      }
+      first = failure;
+    }
+    if (first == null) {
+      done.complete(null);
+    } else {
+      done.completeExceptionally(first);
+    }
+  }
+}

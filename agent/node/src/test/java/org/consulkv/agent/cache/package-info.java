@@ -1,4 +1,0 @@
-@NullMarked
-package org.consulkv.agent.cache;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package org.consulkv.agent.cluster;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package org.consulkv.agent.coordinate;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package org.consulkv.agent.lifecycle;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package org.consulkv.agent.local;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package org.consulkv.agent.log;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package org.consulkv.agent.metrics;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package org.consulkv.agent.router;
-
-import org.jspecify.annotations.NullMarked;

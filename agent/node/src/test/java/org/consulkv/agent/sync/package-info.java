@@ -1,4 +1,0 @@
-@NullMarked
-package org.consulkv.agent.sync;
-
-import org.jspecify.annotations.NullMarked;

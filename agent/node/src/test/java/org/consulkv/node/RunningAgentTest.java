@@ -1,0 +1,235 @@
+package org.consulkv.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.consulkv.node.lifecycle.AgentIdentity;
+import org.consulkv.node.log.AgentLog;
+import org.consulkv.node.metrics.MetricsDump;
+import org.consulkv.config.AgentConfig;
+import org.consulkv.config.ConfigInput;
+import org.consulkv.config.ConfigLoader;
+import org.consulkv.config.ConfigLoader.LoadedConfig;
+import org.consulkv.config.LogLevel;
+import org.consulkv.ports.Bytes;
+import org.consulkv.ports.SystemClock;
+import org.consulkv.ports.SystemRandomSource;
+import org.consulkv.ports.SystemTimers;
+import org.consulkv.state.Snapshot;
+import org.consulkv.state.WatchSet;
+import org.consulkv.state.catalog.CatalogQueries;
+import org.consulkv.state.kv.Key;
+import org.consulkv.state.kv.KvCommand;
+import org.consulkv.state.kv.KvOutcome;
+import org.consulkv.testkit.machine.Await;
+import org.consulkv.testkit.machine.FreePort;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class RunningAgentTest {
+  private final SystemTimers timers = new SystemTimers();
+  private volatile String logLevel = "info";
+  private volatile String limits = "";
+  private String services = "";
+  private int port;
+  private int gossipPort;
+  private int wanPort;
+
+  @SuppressWarnings("NullAway.Init") // set before each test
+  private AgentLog log;
+
+  @BeforeEach
+  void startLogging() throws IOException {
+    log =
+        AgentLog.start(
+            config().log(),
+            new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8),
+            new SystemClock());
+    port = FreePort.next();
+    gossipPort = FreePort.next();
+    wanPort = FreePort.next();
+  }
+
+  @AfterEach
+  void stopLogging() throws IOException {
+    log.close();
+    timers.close();
+  }
+
+  @Test
+  void reportsItsIdentity() {
+    try (RunningAgent agent = start()) {
+      AgentSelf self = agent.self();
+      assertThat(self.config())
+          .containsEntry("NodeName", "node1")
+          .containsEntry("Datacenter", "east")
+          .containsEntry("Server", true)
+          .containsEntry("Version", Version.NUMBER);
+      assertThat(self.debugConfig()).containsEntry("ConnectEnabled", true);
+      assertThat(self.meta()).containsEntry("consul-network-segment", "");
+      assertThat(self.stats().keySet())
+          .containsExactly("agent", "build", "consul", "raft", "runtime", "serf_lan", "serf_wan");
+      assertThat(self.stats().get("consul")).containsEntry("leader_addr", "127.0.0.1:" + port);
+      assertThat(self.debugConfig()).containsEntry("EncryptKey", "hidden");
+    }
+  }
+
+  @Test
+  void isTheOnlyMemberOfBothPools() {
+    try (RunningAgent agent = start()) {
+      Member member = agent.members(false).getFirst();
+      assertThat(member.name()).isEqualTo("node1");
+      assertThat(member.tags())
+          .containsEntry("role", "consul")
+          .containsEntry("dc", "east")
+          .containsEntry("id", agent.nodeId())
+          .containsEntry("port", Integer.toString(port));
+      assertThat(agent.members(true).getFirst().name()).isEqualTo("node1.east");
+    }
+  }
+
+  @Test
+  void registersItsGauges() {
+    try (RunningAgent agent = start()) {
+      assertThat(agent.metrics().dump().gauges().stream().map(MetricsDump.Gauge::name))
+          .contains(
+              "consul.node1.runtime.alloc_bytes",
+              "consul.node1.server.isLeader",
+              "consul.node1.raft.peers",
+              "consul.node1.members.clients",
+              "consul.node1.session_ttl.active",
+              "consul.node1.state.nodes",
+              "consul.node1.state.services",
+              "consul.node1.state.service_instances");
+      assertThat(agent.metrics().prometheus()).isEmpty();
+    }
+  }
+
+  @Test
+  void countsNodesAndServicesInTheCatalog() {
+    try (RunningAgent agent = start()) {
+      for (String of : List.of("nodes", "services", "service_instances")) {
+        Await.until(() -> gauge(agent, "consul.node1.state." + of) == 1);
+      }
+    }
+  }
+
+  private static double gauge(RunningAgent agent, String name) {
+    return agent.metrics().dump().gauges().stream()
+        .filter(gauge -> gauge.name().equals(name))
+        .findFirst()
+        .orElseThrow()
+        .value();
+  }
+
+  @Test
+  void appliesANewLogLevelOnReload() {
+    try (RunningAgent agent = start()) {
+      logLevel = "warn";
+      agent.reload();
+      assertThat(agent.config().log().level()).isEqualTo(LogLevel.WARN);
+    }
+  }
+
+  @Test
+  void keepsItsConfigurationIfAReloadFails() {
+    try (RunningAgent agent = start()) {
+      logLevel = "bogus";
+      assertThatThrownBy(agent::reload)
+          .isInstanceOf(AgentException.class)
+          .hasMessageContaining("Invalid log level: bogus");
+      assertThat(agent.config().log().level()).isEqualTo(LogLevel.INFO);
+    }
+  }
+
+  @Test
+  void storesValuesUpToTheConfiguredLimit() throws Exception {
+    limits = "kv_max_value_size = 3000000";
+    byte[] value = new byte[3_000_000];
+    try (RunningAgent agent = start()) {
+      KvCommand command = new KvCommand.Set(Key.of("large"), Bytes.owning(value), 0);
+      assertThat(agent.server().orElseThrow().writes().propose(command).get(10, TimeUnit.SECONDS))
+          .isInstanceOf(KvOutcome.Done.class);
+    }
+  }
+
+  @Test
+  void endsWithStatusZeroAfterLeaving() throws Exception {
+    try (RunningAgent agent = start()) {
+      CompletableFuture<Void> left = agent.leave();
+      assertThat(agent.ended().get(10, TimeUnit.SECONDS)).isZero();
+      assertThat(left).isDone();
+    }
+  }
+
+  @Test
+  void failsToStartOnPortsInUse() {
+    try (RunningAgent _ = start()) {
+      assertThatThrownBy(this::start)
+          .isInstanceOf(AgentException.class)
+          .hasMessageContaining("bind: address already in use");
+    }
+  }
+
+  @Test
+  void syncsTheCatalogOnlyOnceItsTokenExists() {
+    CompletableFuture<Void> tokensCreated = new CompletableFuture<>();
+    services = "service { name = \"web\" } ";
+    try (RunningAgent agent = start(tokensCreated)) {
+      Await.until(() -> isInCatalog(agent, "consul")); // the leader registers the servers
+      assertThat(isInCatalog(agent, "web")).isFalse();
+      tokensCreated.complete(null);
+      Await.until(() -> isInCatalog(agent, "web"));
+    }
+  }
+
+  private static boolean isInCatalog(RunningAgent agent, String service) {
+    Snapshot state = agent.server().orElseThrow().reads().snapshot();
+    return !CatalogQueries.health(state, WatchSet.NONE, service).value().isEmpty();
+  }
+
+  private RunningAgent start() {
+    return start(CompletableFuture.completedFuture(null));
+  }
+
+  private RunningAgent start(CompletableFuture<Void> tokensCreated) {
+    AgentConfig config = config();
+    return RunningAgent.start(
+        config,
+        new AgentDependencies(
+            AgentIdentity.acquire(config, new SystemRandomSource()),
+            log,
+            this::load,
+            new SystemClock(),
+            timers,
+            new SystemRandomSource(),
+            _ -> true,
+            tokensCreated));
+  }
+
+  private AgentConfig config() {
+    return load().config();
+  }
+
+  private LoadedConfig load() {
+    String text =
+        "node_name = \"node1\" datacenter = \"east\" log_level = \"%s\" ports { server = %d serf_lan = %d serf_wan = %d }"
+                .formatted(logLevel, port, gossipPort, wanPort)
+            + " "
+            + services
+            + "limits { "
+            + limits
+            + " }";
+    return ConfigLoader.load(
+        new ConfigInput(true, List.of(), Optional.empty(), List.of(text), List.of()));
+  }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package org.consulkv.node.cache;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,56 @@
+package org.consulkv.node.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import org.consulkv.node.cluster.MemberEventPublisher.MemberEventLog;
+import org.consulkv.gossip.serf.PoolEvent;
+import org.consulkv.ports.Bytes;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
+
+class MemberEventPublisherTest {
+  private final Logger logger = (Logger) LoggerFactory.getLogger("agent.server");
+  private final ListAppender<ILoggingEvent> logged = new ListAppender<>();
+  private final MemberEventPublisher publisher = new MemberEventPublisher(new MemberEventLog(true));
+
+  @BeforeEach
+  void listen() {
+    logger.setLevel(Level.INFO);
+    logged.start();
+    logger.addAppender(logged);
+  }
+
+  @AfterEach
+  void stopListening() {
+    logger.detachAppender(logged);
+    logger.setLevel(null);
+  }
+
+  private void receive(String event, boolean inWan) {
+    publisher.onPoolEvent(new PoolEvent.User(1, event, Bytes.utf8("server-2"), false), inWan);
+  }
+
+  @Test
+  void logsAnAnnouncedLeader() {
+    receive("consul:new-leader", false);
+    assertThat(logged.list)
+        .singleElement()
+        .satisfies(line -> {
+          assertThat(line.getMessage()).isEqualTo("New leader elected");
+          assertThat(line.getKeyValuePairs()).hasToString("[payload=\"server-2\"]");
+        });
+  }
+
+  @Test
+  void ignoresOtherEventsAndOtherDatacenters() {
+    receive("consul:other", false);
+    receive("consul:new-leader", true);
+    assertThat(logged.list).isEmpty();
+  }
+}

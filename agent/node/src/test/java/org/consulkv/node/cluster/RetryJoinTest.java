@@ -1,0 +1,166 @@
+package org.consulkv.node.cluster;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.consulkv.node.AgentException;
+import org.consulkv.config.JoinConfig;
+import org.consulkv.testkit.seed.Gen;
+import org.consulkv.testkit.seed.SeededTest;
+import org.consulkv.testkit.time.VirtualTime;
+import org.junit.jupiter.api.Test;
+
+class RetryJoinTest {
+  private static final String SELF = "self";
+
+  private final VirtualTime time = new VirtualTime();
+  private final Set<String> up = new HashSet<>();
+  private final List<String> tried = new ArrayList<>();
+  private boolean gaveUp;
+
+  @Test
+  void endsWhenAllWereJoined() {
+    up.addAll(List.of("a", "b"));
+    start(0, "a", "b");
+    time.advance(ofMinutes(5));
+    assertThat(tried).containsExactly("a", "b");
+  }
+
+  @Test
+  void retriesUntilOneWasJoined() {
+    start(0, "a");
+    time.advance(ofSeconds(95));
+    assertThat(tried).hasSize(11);
+    up.add("a");
+    time.advance(ofMinutes(5));
+    assertThat(tried).hasSize(12);
+  }
+
+  @Test
+  void retriesWithGrowingPausesUpToTheInterval() {
+    start(0, "a");
+    List<Integer> millis = new ArrayList<>();
+    for (int now = 0; now <= 100_000; now += 125) {
+      while (millis.size() < tried.size()) {
+        millis.add(now);
+      }
+      time.advance(ofMillis(125));
+    }
+    assertThat(millis)
+        .containsExactly(0, 125, 375, 875, 1_875, 3_875, 7_875, 15_875, 30_000, 60_000, 90_000);
+  }
+
+  @Test
+  void continuesWithTheMissingOnes() {
+    up.add("a");
+    start(0, "a", "b");
+    time.advance(ofMinutes(1));
+    assertThat(tried).containsExactly("a", "b", "b", "b", "b", "b", "b", "b", "b", "b", "b");
+  }
+
+  @Test
+  void givesUpAfterTheMaximumNumberOfAttempts() {
+    start(3, "a");
+    time.advance(ofSeconds(59));
+    assertThat(gaveUp).isFalse();
+    time.advance(ofMinutes(5));
+    assertThat(gaveUp).isTrue();
+    assertThat(tried).hasSize(3 + 7);
+  }
+
+  @Test
+  void doesNotGiveUpOnceOneWasJoined() {
+    up.add("a");
+    start(2, "a", "b");
+    time.advance(ofMinutes(5));
+    assertThat(gaveUp).isFalse();
+  }
+
+  @Test
+  void succeedsIfTheOnlyAddressIsItsOwn() {
+    start(1, SELF);
+    time.advance(ofMinutes(5));
+    assertThat(gaveUp).isFalse();
+    assertThat(tried).containsExactly(SELF);
+  }
+
+  @Test
+  void stopsWhenClosed() {
+    start(0, "a").close();
+    time.advance(ofMinutes(5));
+    assertThat(tried).hasSize(1);
+  }
+
+  /// Servers with the same list of addresses form one pool, whatever their start order.
+  @SeededTest(runs = 200)
+  void formsOnePoolWhateverTheStartOrder(Gen gen) {
+    List<String> all = List.of("a", "b", "c", "d", "e");
+    Map<String, Set<String>> linked = new HashMap<>();
+    for (String server : all) {
+      time.after(
+          ofSeconds(gen.below(70)),
+          () -> {
+            up.add(server);
+            Set<String> links = linked.computeIfAbsent(server, _ -> new HashSet<>());
+            new RetryJoin(
+                    "LAN",
+                    new JoinConfig.Retry(all, ofSeconds(30), 0),
+                    other -> {
+                      if (other.equals(server)) {
+                        return 0;
+                      }
+                      int joined = join(other);
+                      links.add(other);
+                      return joined;
+                    },
+                    time,
+                    Runnable::run,
+                    () -> {})
+                .start();
+          });
+    }
+    time.advance(ofMinutes(3));
+    Set<String> pool = new HashSet<>(Set.of("a"));
+    for (int i = 0; i < all.size(); i++) {
+      linked.forEach((server, links) -> {
+        if (pool.contains(server) || links.stream().anyMatch(pool::contains)) {
+          pool.add(server);
+          pool.addAll(links);
+        }
+      });
+    }
+    assertThat(pool).containsExactlyInAnyOrderElementsOf(all);
+  }
+
+  private int join(String address) {
+    tried.add(address);
+    if (address.equals(SELF)) {
+      return 0;
+    }
+    if (!up.contains(address)) {
+      throw new AgentException("not there");
+    }
+    return 1;
+  }
+
+  private RetryJoin start(int max, String... addresses) {
+    RetryJoin joining =
+        new RetryJoin(
+            "LAN",
+            new JoinConfig.Retry(List.of(addresses), ofSeconds(30), max),
+            this::join,
+            time,
+            Runnable::run,
+            () -> gaveUp = true);
+    joining.start();
+    return joining;
+  }
+}

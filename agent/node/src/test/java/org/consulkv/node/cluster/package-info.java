@@ -1,0 +1,4 @@
+@NullMarked
+package org.consulkv.node.cluster;
+
+import org.jspecify.annotations.NullMarked;

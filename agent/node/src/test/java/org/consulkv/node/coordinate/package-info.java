@@ -1,0 +1,4 @@
+@NullMarked
+package org.consulkv.node.coordinate;
+
+import org.jspecify.annotations.NullMarked;

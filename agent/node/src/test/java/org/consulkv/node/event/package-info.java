@@ -1,0 +1,4 @@
+@NullMarked
+package org.consulkv.node.event;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,64 @@
+package org.consulkv.node.local;
+
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.consulkv.checks.CheckStatus;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class CriticalServiceReaperTest {
+  private static final String WEB =
+      "{\"Name\":\"web\",\"Check\":{\"TTL\":\"9h\",\"DeregisterCriticalServiceAfter\":\"1m\"}}";
+
+  private final SimulatedAgent agent = new SimulatedAgent().started();
+
+  @BeforeEach
+  void register() {
+    agent.service(WEB);
+  }
+
+  @Test
+  void deregistersAServiceThatIsCriticalForTooLong() {
+    agent.time.advance(ofSeconds(60));
+    assertThat(agent.catalogIds()).contains("web");
+    agent.time.advance(ofSeconds(31));
+    assertThat(agent.catalogIds()).isEmpty();
+    assertThat(agent.state.services()).isEmpty();
+  }
+
+  @Test
+  void restartsTheTimeWhenTheCheckRecovers() {
+    agent.time.advance(ofSeconds(50));
+    agent.result("service:web", CheckStatus.WARNING, "");
+    agent.result("service:web", CheckStatus.CRITICAL, "");
+    agent.time.advance(ofSeconds(50));
+    assertThat(agent.catalogIds()).contains("web");
+    agent.time.advance(ofSeconds(45));
+    assertThat(agent.catalogIds()).isEmpty();
+  }
+
+  @Test
+  void retriesIfTheFileOfTheServiceCannotBeDeleted(@TempDir Path directory) throws IOException {
+    var saving = new SimulatedAgent(1, Duration.ofMinutes(5), Optional.of(directory)).started();
+    saving.service(WEB);
+    Path file;
+    try (Stream<Path> files = Files.list(directory.resolve("services"))) {
+      file = files.findFirst().orElseThrow();
+    }
+    Files.delete(file);
+    Path obstacle = Files.createDirectories(file.resolve("obstacle"));
+    saving.time.advance(ofSeconds(95));
+    assertThat(saving.state.services()).hasSize(1);
+    Files.delete(obstacle);
+    saving.time.advance(ofSeconds(31));
+    assertThat(saving.state.services()).isEmpty();
+  }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package org.consulkv.node.local;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package org.consulkv.node.log;
+
+import org.jspecify.annotations.NullMarked;

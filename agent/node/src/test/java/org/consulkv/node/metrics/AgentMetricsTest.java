@@ -1,0 +1,184 @@
+package org.consulkv.node.metrics;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.consulkv.node.metrics.Metrics.Sample;
+import org.consulkv.config.TelemetryConfig;
+import org.consulkv.testkit.time.VirtualTime;
+import org.junit.jupiter.api.Test;
+
+class AgentMetricsTest {
+  private final VirtualTime time = new VirtualTime();
+
+  @Test
+  void keepsRatesMeansAndGaugesOfEachInterval() {
+    AgentMetrics meters = meters(TelemetryConfig.DEFAULT);
+    meters.sample("api.http", "method", "GET").record(1);
+    meters.sample("api.http", "method", "PUT").record(1);
+    meters.counter("raft.apply").add(30);
+    meters.sample("kvs.apply").record(1_000_000);
+    meters.sample("kvs.apply").record(3_000_000);
+    meters.gauge("state.nodes", () -> 7, "datacenter", "dc1");
+    time.advance(Duration.ofSeconds(21));
+    assertThat(meters.history().series())
+        .containsEntry("http_requests", List.of(0.2f, 0f))
+        .containsEntry("writes", List.of(3f, 0f))
+        .containsEntry("kv_write_ms", List.of(2f, Float.NaN))
+        .containsEntry("nodes", List.of(7f, 7f));
+  }
+
+  @Test
+  void omitsAGaugeWhileItHasNoValue() {
+    AgentMetrics meters = meters(TelemetryConfig.DEFAULT);
+    double[] value = {Double.NaN};
+    meters.gauge("expiry", () -> value[0]);
+    assertThat(meters.dump().gauges()).isEmpty();
+    value[0] = -1;
+    assertThat(meters.dump().gauges()).extracting(MetricsDump.Gauge::value).containsExactly(-1.0);
+  }
+
+  @Test
+  void dropsHistoryThatIsOlderThanAnHour() {
+    AgentMetrics meters = meters(TelemetryConfig.DEFAULT);
+    meters.counter("raft.apply").add(30);
+    time.advance(Duration.ofMinutes(90));
+    assertThat(meters.history().times()).hasSize(360).isSorted().endsWith(time.now());
+    assertThat(meters.history().series().get("writes")).hasSize(360).containsOnly(0f);
+  }
+
+  @Test
+  void sumsUpTheValuesOfAnInterval() {
+    AgentMetrics meters = meters(TelemetryConfig.DEFAULT);
+    Sample sample = meters.sample("kvs.apply");
+    sample.record(1_000_000);
+    sample.record(3_000_000);
+    time.advance(Duration.ofSeconds(11));
+    assertThat(meters.dump().samples())
+        .containsExactly(
+            new MetricsDump.Summary(
+                "consul.kvs.apply", 2, 0.4, 4, 1, 3, 2, Math.sqrt(2), Map.of()));
+    time.advance(Duration.ofSeconds(10));
+    assertThat(meters.dump().samples()).isEmpty();
+  }
+
+  @Test
+  void reportsValuesBeforeTheFirstIntervalEnds() {
+    AgentMetrics meters = meters(TelemetryConfig.DEFAULT);
+    meters.counter("rpc.request").add(2);
+    assertThat(meters.dump().counters())
+        .singleElement()
+        .returns(1L, MetricsDump.Summary::count)
+        .returns(2.0, MetricsDump.Summary::sum);
+  }
+
+  @Test
+  void combinesNewMetricsBeyondTheLimit() {
+    AgentMetrics meters = meters(TelemetryConfig.DEFAULT);
+    meters.counter("known").add(1);
+    for (int i = 1; i < AgentMetrics.MAX_METERS + 5; i++) {
+      meters.counter("http.requests", "path", "/" + i).add(1);
+    }
+    meters.counter("known").add(1);
+    assertThat(meters.dump().counters())
+        .hasSize(AgentMetrics.MAX_METERS + 1)
+        .anyMatch(sum -> sum.name().equals("consul.known") && sum.count() == 2)
+        .anyMatch(sum -> sum.name().equals("consul.overflow") && sum.count() == 5);
+  }
+
+  @Test
+  void addsTheHostNameToGauges() {
+    AgentMetrics meters = meters(TelemetryConfig.DEFAULT);
+    meters.gauge("runtime.x", () -> 1.5);
+    assertThat(meters.dump().gauges())
+        .containsExactly(new MetricsDump.Gauge("consul.node1.runtime.x", 1.5, Map.of()));
+  }
+
+  @Test
+  void filtersByTheLongestPrefix() {
+    AgentMetrics meters =
+        meters(
+            new TelemetryConfig(
+                "consul", true, Duration.ZERO, List.of("-consul.a", "+consul.a.b"), true));
+    for (String name : List.of("a.b.c", "a.x", "b")) {
+      meters.counter(name).add(1);
+    }
+    assertThat(meters.dump().counters().stream().map(MetricsDump.Summary::name))
+        .containsExactly("consul.a.b.c", "consul.b");
+  }
+
+  @Test
+  void writesPrometheusTextIfMetricsAreRetained() {
+    assertThat(meters(TelemetryConfig.DEFAULT).prometheus()).isEmpty();
+    AgentMetrics meters =
+        meters(new TelemetryConfig("consul", true, Duration.ofMinutes(1), List.of(), true));
+    meters.gauge("g", () -> 2);
+    meters.counter("http.requests", "method", "GET").add(3);
+    meters.counter("http.requests", "method", "P\"UT").add(1);
+    meters.sample("kvs.apply").record(1_500_000);
+    time.advance(Duration.ofSeconds(25));
+    meters.sample("kvs.apply").record(500_000);
+    assertThat(meters.prometheus())
+        .hasValue(
+            """
+            # HELP consul_g consul.g
+            # TYPE consul_g gauge
+            consul_g 2
+            # HELP consul_http_requests consul.http.requests
+            # TYPE consul_http_requests counter
+            consul_http_requests{method="GET"} 3
+            consul_http_requests{method="P\\"UT"} 1
+            # HELP consul_kvs_apply consul.kvs.apply
+            # TYPE consul_kvs_apply summary
+            consul_kvs_apply{quantile="0.5"} 0.507904
+            consul_kvs_apply{quantile="0.9"} 0.507904
+            consul_kvs_apply{quantile="0.99"} 0.507904
+            consul_kvs_apply_sum 2
+            consul_kvs_apply_count 2
+            """);
+  }
+
+  @Test
+  void estimatesQuantilesOfTheLastSeconds() {
+    AgentMetrics meters =
+        meters(new TelemetryConfig("consul", true, Duration.ofMinutes(1), List.of(), true));
+    Sample sample = meters.sample("kvs.apply");
+    for (int i = 1; i <= 100; i++) {
+      sample.record(i * 1_000_000L);
+    }
+    for (String line : meters.prometheus().orElseThrow().lines().toList()) {
+      if (line.contains("quantile")) {
+        double part = Double.parseDouble(line.replaceAll(".*quantile=\"([^\"]*)\".*", "$1"));
+        double value = Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1));
+        assertThat(value).isBetween(part * 93, part * 107);
+      }
+    }
+    time.advance(Duration.ofSeconds(30));
+    assertThat(meters.prometheus().orElseThrow())
+        .contains("consul_kvs_apply{quantile=\"0.5\"} NaN")
+        .contains("consul_kvs_apply_count 100");
+  }
+
+  @Test
+  void omitsInactiveMetricsFromThePrometheusText() {
+    AgentMetrics meters =
+        meters(new TelemetryConfig("consul", true, Duration.ofMinutes(1), List.of(), true));
+    meters.counter("c").add(1);
+    meters.counter("never");
+    time.advance(Duration.ofSeconds(50));
+    assertThat(meters.prometheus())
+        .hasValueSatisfying(
+            text -> assertThat(text).contains("consul_c 1").doesNotContain("never"));
+    time.advance(Duration.ofSeconds(60));
+    assertThat(meters.prometheus()).hasValue("");
+    meters.counter("c").add(1);
+    assertThat(meters.prometheus())
+        .hasValueSatisfying(text -> assertThat(text).contains("consul_c 2"));
+  }
+
+  private AgentMetrics meters(TelemetryConfig config) {
+    return new AgentMetrics(config, "node1", time, time);
+  }
+}

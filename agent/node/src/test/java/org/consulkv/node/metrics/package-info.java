@@ -1,0 +1,4 @@
+@NullMarked
+package org.consulkv.node.metrics;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package org.consulkv.node.router;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,146 @@
+package org.consulkv.node.secure;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.consulkv.base.file.DurableFiles;
+import org.consulkv.config.AgentConfig;
+import org.consulkv.config.ConfigInput.FlagValue;
+import org.consulkv.config.ListenAddress;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class SecureModeTest {
+  @TempDir Path folder;
+
+  private AgentConfig load(String directory, String... flags) {
+    List<FlagValue> all =
+        new ArrayList<>(
+            List.of(
+                new FlagValue("data-dir", folder.resolve(directory).toString()),
+                new FlagValue("bind", "127.0.0.1")));
+    for (String flag : flags) {
+      String[] parts = flag.split("=", 2);
+      all.add(new FlagValue(parts[0], parts.length == 1 ? "true" : parts[1]));
+    }
+    return new SecureMode(all).load().config();
+  }
+
+  private Path file(String name) {
+    return folder.resolve("first/secure").resolve(name);
+  }
+
+  private Map<Path, String> contents() throws IOException {
+    Map<Path, String> contents = new HashMap<>();
+    try (Stream<Path> files = Files.list(file(""))) {
+      for (Path file : files.toList()) {
+        contents.put(file, Files.readString(file));
+      }
+    }
+    return contents;
+  }
+
+  @Test
+  void createsPrivateFilesOnceAndBootstrapsAlone() throws IOException {
+    AgentConfig first = load("first", "server", "secure");
+    Map<Path, String> created = contents();
+
+    assertThat(first.role().canBootstrapAlone()).isTrue();
+    assertThat(load("first", "server", "secure").acl()).isEqualTo(first.acl());
+    assertThat(contents()).isEqualTo(created).hasSize(11);
+    for (Path file : created.keySet()) {
+      assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+          .isEqualTo("rw-------");
+    }
+  }
+
+  @Test
+  void passesTheSettingsOfTheClusterToJoiningAgents() {
+    load("first", "server", "secure", "datacenter=east", "bootstrap-expect=3");
+
+    AgentConfig server =
+        load("it's \"second\"", "server", "secure-join=" + file("join-server.json"));
+    AgentConfig client =
+        load("client", "secure-join=" + file("join-client.json"), "client=0.0.0.0");
+
+    assertThat(server.role().bootstrapExpect()).isEqualTo(3);
+    assertThat(Path.of(server.https().certFile())).exists();
+    assertThat(client.node().datacenter()).isEqualTo("east");
+    assertThat(client.addresses().http()).containsExactly(new ListenAddress.Tcp("127.0.0.1", 8500));
+  }
+
+  @Test
+  void givesClientAgentsNoSecretOfServers() throws IOException {
+    load("first", "server", "secure");
+
+    assertThat(file("join-client.json"))
+        .content()
+        .doesNotContain("PRIVATE KEY", Files.readString(file("management.token")).strip());
+  }
+
+  @Test
+  void updatesTheJoinFilesAndTheCertificateAfterARotation() throws IOException {
+    load("first", "server", "secure");
+    String oldKey = Files.readString(file("server-key.pem"));
+    String gossipKey = "MDEyMzQ1Njc4OWFiY2RlZg==";
+    DurableFiles.write(folder.resolve("first/serf/local.keyring"), "[\"" + gossipKey + "\"]");
+    Files.delete(file("server.pem"));
+    Files.delete(file("management.token"));
+
+    load("first", "server", "secure");
+
+    assertThat(file("join-server.json")).content().contains(gossipKey).doesNotContain("management");
+    assertThat(file("server-key.pem")).content().isNotEqualTo(oldKey);
+  }
+
+  @Test
+  void refusesWrongJoinFilesWithoutQuotingThem() {
+    load("first", "server", "secure");
+
+    assertThatThrownBy(() -> load("other", "secure-join=" + file("join-server.json")))
+        .hasMessageContaining("is for servers");
+    assertThatThrownBy(() -> load("other", "server", "secure-join=" + file("join-client.json")))
+        .hasMessageContaining("is for client agents");
+    assertThatThrownBy(() -> load("other", "secure-join=" + file("agent.token")))
+        .hasMessageEndingWith("is not a join file: malformed JSON");
+    assertThatThrownBy(() -> load("other", "secure")).hasMessageContaining("-secure-join=FILE");
+    assertThat(folder.resolve("other/secure")).doesNotExist();
+  }
+
+  @Test
+  void neverChangesTheModeOfADataDirectory() throws IOException {
+    load("first", "server", "secure");
+    Files.createDirectories(folder.resolve("old/raft"));
+
+    assertThatThrownBy(() -> load("first", "server"))
+        .hasMessageContaining("was created with -secure");
+    assertThatThrownBy(() -> load("old", "server", "secure"))
+        .hasMessageContaining("needs a new data directory");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "acl { enabled = false }",
+        "acl { default_policy = \"allow\" }",
+        "encrypt = \"\"",
+        "encrypt_verify_incoming = false",
+        "tls { internal_rpc { verify_incoming = false } }",
+        "tls { internal_rpc { verify_server_hostname = false } }"
+      })
+  void refusesSettingsThatDisableAProtection(String setting) {
+    assertThatThrownBy(() -> load("first", "server", "secure", "hcl=" + setting))
+        .hasMessageStartingWith("-secure requires");
+  }
+}

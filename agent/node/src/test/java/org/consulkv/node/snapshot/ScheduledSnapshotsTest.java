@@ -1,0 +1,126 @@
+package org.consulkv.node.snapshot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.consulkv.config.RaftConfig.SnapshotSchedule;
+import org.consulkv.testkit.time.VirtualTime;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ScheduledSnapshotsTest {
+  private static final Duration HOUR = Duration.ofHours(1);
+
+  @TempDir Path folder;
+
+  private final VirtualTime time = new VirtualTime();
+  private boolean leads = true;
+  private boolean diskFull;
+
+  @Test
+  void savesOnceInEachInterval() throws IOException {
+    start(HOUR, 10);
+    time.advance(Duration.ofHours(2));
+    assertThat(names())
+        .containsExactly(
+            "consul-00000001-20260101T010000Z.snap", "consul-00000002-20260101T020000Z.snap");
+    assertThat(folder.resolve("deep/consul-00000001-20260101T010000Z.snap"))
+        .hasContent("the state");
+    assertThat(Files.getPosixFilePermissions(folder.resolve("deep").resolve(names().getFirst())))
+        .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+  }
+
+  @Test
+  void keepsTheConfiguredNumber() throws IOException {
+    start(HOUR, 2);
+    time.advance(Duration.ofHours(5));
+    assertThat(names())
+        .containsExactly(
+            "consul-00000004-20260101T040000Z.snap", "consul-00000005-20260101T050000Z.snap");
+  }
+
+  @Test
+  void keepsTheNewestAfterTheClockWasAheadAlsoAcrossARestart() throws IOException {
+    ScheduledSnapshots before = start(HOUR, 1);
+    time.moveWallClock(Duration.ofDays(30));
+    time.advance(HOUR);
+    before.close();
+    time.moveWallClock(Duration.ofDays(-30));
+    start(HOUR, 1);
+    time.advance(HOUR);
+    assertThat(names()).singleElement().asString().contains("20260101T020000Z");
+  }
+
+  @Test
+  void neitherCountsNorDeletesSnapshotsWithOtherNames() throws IOException {
+    Files.createFile(Files.createDirectory(folder.resolve("deep")).resolve("consul-manual.snap"));
+    start(HOUR, 1);
+    time.advance(Duration.ofHours(2));
+    assertThat(names()).hasSize(2).contains("consul-manual.snap");
+  }
+
+  @Test
+  void savesOnlyOnTheLeader() throws IOException {
+    leads = false;
+    start(HOUR, 2);
+    time.advance(Duration.ofHours(2));
+    assertThat(names()).isEmpty();
+    leads = true;
+    time.advance(HOUR);
+    assertThat(names()).hasSize(1);
+  }
+
+  @Test
+  void deletesAnUnfinishedFileAndRetries() throws IOException {
+    diskFull = true;
+    start(HOUR, 2);
+    time.advance(HOUR);
+    assertThat(names()).isEmpty();
+    diskFull = false;
+    time.advance(HOUR);
+    assertThat(names()).hasSize(1);
+  }
+
+  @Test
+  void stopsWhenClosed() throws IOException {
+    start(HOUR, 2).close();
+    time.advance(Duration.ofHours(3));
+    assertThat(names()).isEmpty();
+  }
+
+  private ScheduledSnapshots start(Duration interval, int retain) {
+    return ScheduledSnapshots.start(
+        new SnapshotSchedule(interval, retain, Optional.empty()),
+        folder.resolve("deep"),
+        this::write,
+        () -> leads,
+        time,
+        time,
+        Runnable::run);
+  }
+
+  private void write(OutputStream out) throws IOException {
+    out.write("the state".getBytes(java.nio.charset.StandardCharsets.UTF_8));
+    if (diskFull) {
+      throw new IOException("no space left on device");
+    }
+  }
+
+  private List<String> names() throws IOException {
+    Path deep = folder.resolve("deep");
+    if (!Files.exists(deep)) {
+      return List.of();
+    }
+    try (Stream<Path> files = Files.list(deep)) {
+      return files.map(file -> file.getFileName().toString()).sorted().toList();
+    }
+  }
+}

@@ -1,0 +1,108 @@
+package org.consulkv.node.sync;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.consulkv.node.local.CatalogView;
+import org.consulkv.node.sync.LeaderCatalogClient.NodeEntryQuery;
+import org.consulkv.server.ApiException;
+import org.consulkv.server.ErrorKind;
+import org.consulkv.state.Indexed;
+import org.consulkv.state.WatchSet;
+import org.consulkv.state.catalog.CatalogCommand;
+import org.consulkv.state.configentry.ConfigEntry;
+import org.consulkv.state.coordinate.NodeCoordinate;
+
+/// Connects a simulated agent to the leader. Requests that were sent arrive even if the agent has
+/// ended; without a leader they wait for a while.
+final class SimulatedCatalog implements CatalogClient {
+  private static final Duration HOLD = Duration.ofSeconds(7);
+  private static final Duration POLL = Duration.ofMillis(200);
+
+  private final SimulatedCluster cluster;
+  private final SimulatedProcess agent;
+
+  SimulatedCatalog(SimulatedCluster cluster, SimulatedProcess agent) {
+    this.cluster = cluster;
+    this.agent = agent;
+  }
+
+  @Override
+  public CompletableFuture<CatalogView> view(String node) {
+    return call(catalog -> catalog.view(node));
+  }
+
+  @Override
+  public CompletableFuture<Indexed<List<ConfigEntry>>> awaitProxyDefaults(long index) {
+    return call(catalog -> catalog.awaitProxyDefaults(index));
+  }
+
+  @Override
+  public CompletableFuture<Void> change(CatalogCommand command, String token) {
+    return call(catalog -> catalog.change(command, token));
+  }
+
+  @Override
+  public void updateCoordinate(NodeCoordinate coordinate, String token) {}
+
+  private <T> CompletableFuture<T> call(Function<CatalogClient, CompletableFuture<T>> what) {
+    CompletableFuture<T> answer = new CompletableFuture<>();
+    long endNanos = cluster.time.nanos() + HOLD.toNanos();
+    cluster.later(() -> attempt(what, answer, endNanos));
+    return answer;
+  }
+
+  private <T> void attempt(
+      Function<CatalogClient, CompletableFuture<T>> what,
+      CompletableFuture<T> answer,
+      long endNanos) {
+    if (cluster.leader().isPresent() && agent.knowsServers()) {
+      var _ =
+          what.apply(new LeaderCatalogClient(cluster.leader().get()))
+              .whenComplete(
+                  (value, failure) -> cluster.later(() -> answer(answer, value, failure)));
+    } else if (cluster.time.nanos() < endNanos) {
+      cluster.time.after(POLL, () -> attempt(what, answer, endNanos));
+    } else {
+      answer(answer, null, new ApiException(ErrorKind.NO_LEADER, "No cluster leader"));
+    }
+  }
+
+  private <T> void answer(
+      CompletableFuture<T> answer,
+      @org.jspecify.annotations.Nullable T value,
+      @org.jspecify.annotations.Nullable Throwable failure) {
+    if (!agent.running) {
+      return;
+    }
+    if (failure == null) {
+      answer.complete(value);
+    } else {
+      answer.completeExceptionally(failure);
+    }
+  }
+
+  @Override
+  public CompletableFuture<Long> awaitEntryChange(String node, long index) {
+    CompletableFuture<Long> answer = new CompletableFuture<>();
+    poll(new NodeEntryQuery(node), index, answer);
+    return answer;
+  }
+
+  private void poll(NodeEntryQuery question, long index, CompletableFuture<Long> answer) {
+    cluster.time.after(
+        POLL,
+        () -> {
+          Indexed<Boolean> found = question.evaluate(cluster.anyStore().snapshot(), WatchSet.NONE);
+          if (answer.isDone() || !agent.running) {
+            return;
+          }
+          if (found.index() > index) {
+            answer.complete(found.index());
+          } else {
+            poll(question, index, answer);
+          }
+        });
+  }
+}

@@ -1,0 +1,110 @@
+package org.consulkv.node.sync;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.consulkv.node.local.CatalogItem;
+import org.consulkv.node.local.CatalogView;
+import org.consulkv.node.local.DeferredOutputs;
+import org.consulkv.node.local.LocalState;
+import org.consulkv.node.local.SyncPlan.SyncStep;
+import org.consulkv.state.Indexed;
+import org.consulkv.state.catalog.CatalogCommand;
+import org.consulkv.state.catalog.Node;
+import org.consulkv.state.configentry.ConfigEntry;
+import org.consulkv.state.coordinate.NodeCoordinate;
+import org.consulkv.testkit.time.SeededRandomSource;
+import org.consulkv.testkit.time.VirtualTime;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
+
+class SyncRoundTest {
+  private static final SyncStep STEP =
+      new SyncStep(
+          new CatalogCommand.Deregister("n1", "web", ""),
+          Map.of(new CatalogItem.OfService("web"), 1L),
+          "");
+
+  private final Logger logger = (Logger) LoggerFactory.getLogger("agent.anti_entropy");
+  private final ListAppender<ILoggingEvent> logged = new ListAppender<>();
+  private final VirtualTime time = new VirtualTime();
+  private final LocalState state =
+      new LocalState(
+          new Node("", "n1", "127.0.0.1", "dc1", Map.of(), Map.of(), 0, 0),
+          time,
+          new DeferredOutputs(time, new SeededRandomSource(1), Duration.ZERO));
+
+  @BeforeEach
+  void listen() {
+    logger.setLevel(Level.DEBUG);
+    logged.start();
+    logger.addAppender(logged);
+  }
+
+  @AfterEach
+  void stopListening() {
+    logger.detachAppender(logged);
+    logger.setLevel(null);
+  }
+
+  @Test
+  void logsTheNamesOfSyncedItems() {
+    sync(CompletableFuture.completedFuture(null));
+    assertLogged("Synced service", "[service=\"web\"]");
+  }
+
+  @Test
+  void logsSyncErrorsWithoutClassNames() {
+    sync(CompletableFuture.failedFuture(new CompletionException(new IllegalStateException("no"))));
+    assertLogged("Sync failed", "[service=\"web\", error=\"no\"]");
+  }
+
+  private void sync(CompletableFuture<Void> answer) {
+    var _ = SyncRound.perform(state, new FixedAnswerClient(answer), List.of(STEP), 1);
+  }
+
+  private void assertLogged(String message, String details) {
+    assertThat(logged.list)
+        .singleElement()
+        .satisfies(line -> {
+          assertThat(line.getFormattedMessage()).isEqualTo(message);
+          assertThat(line.getKeyValuePairs()).hasToString(details);
+        });
+  }
+
+  /// Returns the same answer for every change.
+  private record FixedAnswerClient(CompletableFuture<Void> answer) implements CatalogClient {
+    @Override
+    public CompletableFuture<CatalogView> view(String node) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public CompletableFuture<Long> awaitEntryChange(String node, long index) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public CompletableFuture<Indexed<List<ConfigEntry>>> awaitProxyDefaults(long index) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public CompletableFuture<Void> change(CatalogCommand command, String token) {
+      return answer;
+    }
+
+    @Override
+    public void updateCoordinate(NodeCoordinate coordinate, String token) {}
+  }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package org.consulkv.node.sync;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,74 @@
+package org.consulkv.ports;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/// An ordered log of commands that is replicated to a majority of servers. Every server applies the
+/// commands to its [StateMachine].
+///
+/// Threading: thread-safe. Futures complete on the log's own threads, which must not be blocked.
+///
+/// @param <R> type of the outcome of a command
+public interface ReplicatedLog<R> extends AutoCloseable {
+  /// Proposes a command. The future completes with its outcome, after the command is durable on a
+  /// majority and applied on this server. It fails with a [LogException], whose reason says whether
+  /// the command can still be applied later.
+  CompletableFuture<R> propose(Bytes command);
+
+  /// A barrier for linearizable reads: when it completes, the local state contains everything that
+  /// was acknowledged to any client before the call. It is already complete if no other server has
+  /// to be asked. Fails with a [LogException] if there is no leader.
+  CompletableFuture<Void> readBarrier();
+
+  /// The current status of this server and its peers. May be slightly outdated.
+  LogStatus status();
+
+  /// Whether this server is the leader, as in [#status]. Cheap enough to call for every request.
+  default boolean leads() {
+    return status().leads();
+  }
+
+  /// The leader's node id, as in [#status]. Cheap enough to call for every request.
+  default Optional<String> leader() {
+    return status().leader();
+  }
+
+  /// Time since the last contact with the leader, as in [#status]. Cheap enough to call for every
+  /// request.
+  default Duration lastContact() {
+    return status().lastContact();
+  }
+
+  /// Index of the last applied entry, as in [#status]. Cheap enough to call for every request.
+  default long appliedIndex() {
+    return status().appliedIndex();
+  }
+
+  /// Completes when the entry with this index has been applied on this server. Already complete for
+  /// a log with only one server.
+  default CompletableFuture<Void> reached(long index) {
+    return CompletableFuture.completedFuture(null);
+  }
+
+  /// Changes the members of the Raft group.
+  default LogMembership membership() {
+    return LogMembership.fixed("the servers of this log cannot be changed");
+  }
+
+  /// Registers a listener that is called on the log's thread, in order, whenever this server gains
+  /// or loses leadership. A new leader has applied all entries of earlier terms when it is called.
+  void onLeadership(LeadershipListener listener);
+
+  /// Writes a snapshot now and truncates the log up to it.
+  CompletableFuture<Void> compact();
+
+  /// Stops this server's log. The outcome of commands in flight is unknown.
+  @Override
+  void close();
+
+  /// Is notified when this server gains or loses leadership.
+  interface LeadershipListener {
+    void leads(boolean leader);
+  }
+}

@@ -1,0 +1,34 @@
+package org.consulkv.ports;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.List;
+
+/// The state to which a replicated log applies its commands, in the same order on every server.
+///
+/// Threading: one call at a time, each seeing the effects of the previous one. Commands are applied
+/// by the log's apply thread; other threads of the log may call the other methods between two
+/// entries. [SnapshotImage#writeTo] may run on any thread while commands are applied.
+///
+/// @param <R> type of the outcome of a command
+public interface StateMachine<R> {
+  /// Applies the commands of one log entry in order and makes them visible to readers together.
+  /// Returns one outcome for each command. Any exception stops the node.
+  List<R> apply(List<Bytes> commands);
+
+  /// Returns the current state in O(1). Later commands do not change it.
+  SnapshotImage capture();
+
+  /// Replaces the whole state by one that [SnapshotImage#writeTo] has written.
+  ///
+  /// @throws IOException if the stream is incomplete, damaged or of an unknown version; the state
+  ///   is then unchanged
+  void restore(InputStream in) throws IOException;
+
+  /// An immutable state.
+  interface SnapshotImage {
+    /// Writes the state. Always writes the same bytes.
+    void writeTo(OutputStream out) throws IOException;
+  }
+}

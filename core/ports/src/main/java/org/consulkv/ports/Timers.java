@@ -1,0 +1,17 @@
+package org.consulkv.ports;
+
+import java.time.Duration;
+
+/// Schedules tasks. They must not block, because they run on an event loop or on the timer thread.
+///
+/// Threading: thread-safe.
+public interface Timers {
+  /// A scheduled task.
+  interface Scheduled {
+    /// Prevents the task from running, unless it has already been started.
+    void cancel();
+  }
+
+  /// Runs the task once after the delay. A negative delay counts as zero.
+  Scheduled after(Duration delay, Runnable task);
+}

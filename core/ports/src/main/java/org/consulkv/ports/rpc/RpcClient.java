@@ -1,0 +1,35 @@
+package org.consulkv.ports.rpc;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.consulkv.ports.Bytes;
+
+/// Calls other agents. All calls to an address share a connection, which is opened on first use.
+///
+/// Threading: thread-safe. Futures complete on network threads, which must not be blocked.
+public interface RpcClient extends AutoCloseable {
+  /// Sends a request and completes with the response, or fails with an [RpcException]. Cancelling
+  /// the future also cancels the call on the other side.
+  ///
+  /// @param timeout time after which the call fails with [RpcException.Reason#LOST]
+  CompletableFuture<Bytes> call(
+      InetSocketAddress to, String method, Bytes request, Duration timeout);
+
+  /// Sends a request of any length and returns the response as a stream. Blocks. Closing the
+  /// response early cancels the call.
+  ///
+  /// @throws RpcException if the other side refuses or is not reachable
+  InputStream exchange(InetSocketAddress to, String method, InputStream request) throws IOException;
+
+  /// Returns a client for the servers of a datacenter, which verifies that they belong to it. It is
+  /// closed with this one.
+  default RpcClient in(String datacenter) {
+    return this;
+  }
+
+  @Override
+  void close();
+}

@@ -1,0 +1,22 @@
+package org.consulkv.ports.rpc;
+
+/// The other end of a connection, as far as this server has verified it.
+///
+/// @param address `host:port`; empty for this agent itself
+/// @param certificate the subject of its trusted certificate; empty if none was verified
+/// @param serial the serial number of that certificate, in hexadecimal
+public record RpcPeer(String address, String certificate, String serial) {
+  public static final RpcPeer SELF = new RpcPeer("", "", "");
+
+  private static final ScopedValue<RpcPeer> CURRENT = ScopedValue.newInstance();
+
+  /// The caller, on the thread that a handler is called on and until it returns; otherwise [#SELF].
+  public static RpcPeer current() {
+    return CURRENT.orElse(SELF);
+  }
+
+  /// Runs a handler for this caller.
+  public <T, E extends Exception> T calls(ScopedValue.CallableOp<T, E> handler) throws E {
+    return ScopedValue.where(CURRENT, this).call(handler);
+  }
+}

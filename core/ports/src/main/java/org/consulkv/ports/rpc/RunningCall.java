@@ -1,0 +1,34 @@
+package org.consulkv.ports.rpc;
+
+import java.util.concurrent.CompletableFuture;
+import org.consulkv.ports.Bytes;
+
+/// The response to a call whose work waits for threads that other callers share. A client agent may
+/// have only a few such calls running on a connection. A call stops counting when it waits for
+/// something else, such as a change. Only then does a cancellation take effect, so that cancelling
+/// cannot be used to queue more work.
+///
+/// Threading: thread-safe.
+public final class RunningCall extends CompletableFuture<Bytes> {
+  private final CompletableFuture<Void> idle = new CompletableFuture<>();
+
+  public RunningCall() {
+    var _ = whenComplete((_, _) -> idle.complete(null));
+  }
+
+  /// Reports that the call waits without using a thread.
+  public void beginWait() {
+    idle.complete(null);
+  }
+
+  /// Runs the action once, when the call is complete or waits.
+  public void whenIdle(Runnable action) {
+    var _ = idle.thenRun(action);
+  }
+
+  @Override
+  public boolean cancel(boolean mayInterrupt) {
+    whenIdle(() -> super.cancel(mayInterrupt));
+    return isCancelled();
+  }
+}

@@ -1,0 +1,5 @@
+/// Interfaces for calls between agents.
+@NullMarked
+package org.consulkv.ports.rpc;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,0 @@
-/// Interfaces to the environment and values that most modules need: clock, timers, randomness, the
-/// replicated log, bytes, invariants and limits.
-@NullMarked
-package org.consulkv.runtime;
-
-import org.jspecify.annotations.NullMarked;

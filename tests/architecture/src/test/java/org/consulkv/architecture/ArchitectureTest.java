@@ -1,0 +1,147 @@
+package org.consulkv.architecture;
+
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/// Dependencies that the poms of the modules cannot forbid.
+class ArchitectureTest {
+  private static final JavaClasses CLASSES =
+      new ClassFileImporter()
+          .importPaths(Repository.modules().stream().map(Repository::classes).toList());
+
+  private static final String[] LIBRARIES = {
+    "org.apache.ratis..",
+    "io.netty..",
+    "com.fasterxml..",
+    "org.slf4j..",
+    "ch.qos..",
+    "io.micrometer.."
+  };
+
+  @Test
+  void stateDependsOnlyOnTheRuntimeAndItsCodec() {
+    classes()
+        .that()
+        .resideInAPackage("org.consulkv.state..")
+        .should()
+        .onlyDependOnClassesThat()
+        .resideInAnyPackage(
+            "org.consulkv.state..",
+            "org.consulkv.ports..",
+            "org.consulkv.base.text..",
+            "java.lang..",
+            "java.util..",
+            "java.io",
+            "java.nio",
+            "java.nio.charset",
+            "java.time",
+            "java.math",
+            "java.security",
+            "com.google.protobuf",
+            "com.google.errorprone.annotations..",
+            "org.jspecify.annotations")
+        .allowEmptyShould(true)
+        .check(CLASSES);
+  }
+
+  @Test
+  void theCoreOfGossipHasNoInputOutputOrThreads() {
+    noClasses()
+        .that()
+        .resideInAnyPackage(
+            "org.consulkv.gossip.swim..",
+            "org.consulkv.gossip.serf..",
+            "org.consulkv.gossip.wire..",
+            "org.consulkv.ports.msgpack..",
+            "org.consulkv.gossip.coordinate..")
+        .should()
+        .dependOnClassesThat()
+        .resideInAnyPackage(
+            "org.consulkv.gossip.net..", "org.slf4j..", "java.nio.file..", "java.util.concurrent..")
+        .check(CLASSES);
+  }
+
+  @Test
+  void onlyConsensusUsesRatis() {
+    onlyIn("org.apache.ratis..", "org.consulkv.consensus..");
+  }
+
+  @Test
+  void onlyModulesWithSocketsUseNetty() {
+    onlyIn(
+        "io.netty..",
+        "org.consulkv.http..",
+        "org.consulkv.checks..",
+        "org.consulkv.benchmarks.load..",
+        "org.consulkv.consensus.rpc..",
+        "org.consulkv.dns..",
+        "org.consulkv.gossip.net..");
+  }
+
+  /// Only one package of the agent uses gossip; the others see members and servers.
+  @Test
+  void onlyTheClusterPackageOfTheAgentUsesGossip() {
+    onlyIn("org.consulkv.gossip..", "org.consulkv.gossip..", "org.consulkv.node.cluster..");
+  }
+
+  @Test
+  void onlyPkiUsesBouncyCastleAndConscrypt() {
+    onlyIn("org.bouncycastle..", "org.consulkv.pki..");
+    onlyIn("org.conscrypt..", "org.consulkv.pki..");
+  }
+
+  @Test
+  void onlyDnsUsesDnsjava() {
+    onlyIn("org.xbill..", "org.consulkv.dns..");
+  }
+
+  /// The command line starts fast because it loads few classes.
+  @Test
+  void keepsTheBaseFreeOfEverythingButTheJdk() {
+    classes()
+        .that()
+        .resideInAPackage("org.consulkv.base..")
+        .should()
+        .onlyDependOnClassesThat()
+        .resideInAnyPackage(
+            "org.consulkv.base..",
+            "java..",
+            "javax..",
+            "com.google.errorprone.annotations..",
+            "org.jspecify.annotations")
+        .check(CLASSES);
+  }
+
+  @Test
+  void theRuntimeUsesNoLibraries() {
+    noClasses()
+        .that()
+        .resideInAPackage("org.consulkv.ports..")
+        .should()
+        .dependOnClassesThat()
+        .resideInAnyPackage(LIBRARIES)
+        .check(CLASSES);
+  }
+
+  @Test
+  void packagesHaveMeaningfulNames() {
+    Stream.of("util", "utils", "impl", "dto", "helper", "helpers", "handlers", "common", "misc")
+        .forEach(name ->
+            noClasses().should().resideInAPackage("org.consulkv.." + name + "..").check(CLASSES));
+  }
+
+  private static void onlyIn(String library, String... users) {
+    noClasses()
+        .that()
+        .resideOutsideOfPackages(users)
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage(library)
+        .check(CLASSES);
+  }
+}

@@ -1,0 +1,85 @@
+package org.consulkv.architecture;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class DocumentationTest {
+  private static final Path RECORDS = Repository.ROOT.resolve("docs/internals/adr");
+  private static final Pattern LINK =
+      Pattern.compile("\\]\\((?!https?:)([^)#\\s]*)(?:#([^)\\s]+))?\\)");
+  private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)$");
+  private static final Pattern CLASS = Pattern.compile("`((?:[a-z]+\\.)+[A-Z][A-Za-z]+)`");
+
+  @Test
+  void everyLinkLeadsToAFileAndItsHeading() throws IOException {
+    List<String> broken = new ArrayList<>();
+    for (Path page : pages()) {
+      Matcher link = LINK.matcher(Files.readString(page, UTF_8));
+      while (link.find()) {
+        Path target = link.group(1).isEmpty() ? page : page.resolveSibling(link.group(1));
+        if (!Files.exists(target)
+            || (link.group(2) != null && !anchors(target).contains(link.group(2)))) {
+          broken.add(Repository.ROOT.relativize(page) + ": " + link.group());
+        }
+      }
+    }
+
+    assertThat(broken).isEmpty();
+  }
+
+  @Test
+  void theIndexListsEveryDecisionRecord() throws IOException {
+    String index = Files.readString(RECORDS.resolve("README.md"), UTF_8);
+
+    assertThat(
+            Repository.filesUnder(RECORDS, ".md")
+                .map(record -> record.getFileName().toString())
+                .filter(name -> !name.equals("README.md") && !index.contains("](" + name + ")")))
+        .as("records to add to their topic in docs/internals/adr/README.md")
+        .isEmpty();
+  }
+
+  @Test
+  void everyClassNamedInTheArchitectureExists() throws IOException {
+    String sources = Repository.sources().toString();
+
+    assertThat(
+            CLASS
+                .matcher(Files.readString(Repository.ROOT.resolve("docs/internals/architecture.md"), UTF_8))
+                .results()
+                .map(name -> name.group(1))
+                .filter(name -> !sources.contains("/" + name.replace('.', '/') + ".java")))
+        .as("classes that docs/internals/architecture.md names and that do not exist")
+        .isEmpty();
+  }
+
+  private static List<Path> pages() throws IOException {
+    try (Stream<Path> files = Files.list(Repository.ROOT)) {
+      return Stream.concat(
+              files.filter(file -> file.toString().endsWith(".md")),
+              Repository.filesUnder(Repository.ROOT.resolve("docs"), ".md"))
+          .toList();
+    }
+  }
+
+  /// The names that GitHub gives to the headings of a page.
+  private static List<String> anchors(Path page) throws IOException {
+    return HEADING
+        .matcher(Files.readString(page, UTF_8))
+        .results()
+        .map(heading -> heading.group(1).toLowerCase(Locale.ROOT))
+        .map(heading -> heading.replaceAll("[^\\p{L}\\p{N} _-]", "").replace(' ', '-'))
+        .toList();
+  }
+}

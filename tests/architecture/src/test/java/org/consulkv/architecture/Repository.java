@@ -1,0 +1,55 @@
+package org.consulkv.architecture;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// The source tree of this build.
+final class Repository {
+  static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
+
+  /// The directories of all modules with compiled classes.
+  static List<Path> modules() {
+    return projects().filter(folder -> Files.isDirectory(classes(folder))).toList();
+  }
+
+  /// The directory of the module with this name, such as `core/state` for `state`.
+  static Path module(String name) {
+    return projects().filter(folder -> folder.endsWith(name)).findAny().orElseThrow();
+  }
+
+  static Path classes(Path module) {
+    return module.resolve("target/classes");
+  }
+
+  /// All Java sources, including tests and this module.
+  static List<Path> sources() {
+    return projects()
+        .map(folder -> folder.resolve("src"))
+        .filter(Files::isDirectory)
+        .flatMap(folder -> filesUnder(folder, ".java"))
+        .sorted()
+        .toList();
+  }
+
+  private static Stream<Path> projects() {
+    try (Stream<Path> folders = Files.walk(ROOT, 2)) {
+      return folders.filter(folder -> Files.exists(folder.resolve("pom.xml"))).sorted().toList().stream();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  static Stream<Path> filesUnder(Path folder, String ending) {
+    try (Stream<Path> files = Files.walk(folder)) {
+      return files.filter(file -> file.toString().endsWith(ending)).toList().stream();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private Repository() {}
+}
