@@ -29,9 +29,11 @@
   <!-- In the order of their dependencies; docs/internals/architecture.md has the picture. -->
   <modules>
     <module>core/base</module>
-    <module>core/pki</module>
     <module>core/ports</module>
     <module>tests/testkit</module>
+    <module>core/hcl</module>
+    <module>core/pki</module>
+    <module>core/rpc</module>
     <module>core/state</module>
     <module>core/consensus</module>
     <module>core/gossip</module>

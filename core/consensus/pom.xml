@@ -9,7 +9,7 @@
   </parent>
   <artifactId>consul-kv-consensus</artifactId>
   <name>consul-kv-consensus</name>
-  <description>Replicated log on Apache Ratis, and RPC between agents</description>
+  <description>Replicated log on Apache Ratis</description>
 
   <dependencies>
     <dependency>
@@ -18,16 +18,9 @@
       <version>${project.version}</version>
     </dependency>
     <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-transport</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-handler</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-transport-classes-epoll</artifactId>
+      <groupId>${project.groupId}</groupId>
+      <artifactId>consul-kv-rpc</artifactId>
+      <version>${project.version}</version>
     </dependency>
     <dependency>
       <groupId>org.apache.ratis</groupId>

@@ -8,9 +8,9 @@ import java.util.Map;
 import org.consulkv.cli.catalog.HclReader;
 import org.consulkv.cli.json.JsonNumber;
 import org.consulkv.cli.json.JsonObject;
-import org.consulkv.server.hcl.HclParser;
-import org.consulkv.server.hcl.SyntaxException;
-import org.consulkv.server.hcl.SyntaxNode;
+import org.consulkv.hcl.HclParser;
+import org.consulkv.hcl.SyntaxException;
+import org.consulkv.hcl.SyntaxNode;
 import org.jspecify.annotations.Nullable;
 
 /// Reads HCL for commands, with the parser of the agent's configuration.

@@ -14,7 +14,7 @@ import org.consulkv.base.text.GoDuration;
 import org.consulkv.config.KeySpec.Kind;
 import org.consulkv.config.Settings.Setting;
 import org.consulkv.config.definition.DefinitionFields;
-import org.consulkv.server.hcl.SyntaxNode;
+import org.consulkv.hcl.SyntaxNode;
 import org.jspecify.annotations.Nullable;
 
 /// Converts the syntax tree of one source to settings, and checks it against [KeySchema]. Collects

@@ -11,10 +11,10 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.consulkv.base.file.FileErrors;
-import org.consulkv.server.hcl.HclParser;
-import org.consulkv.server.hcl.JsonSyntaxParser;
-import org.consulkv.server.hcl.SyntaxException;
-import org.consulkv.server.hcl.SyntaxNode;
+import org.consulkv.hcl.HclParser;
+import org.consulkv.hcl.JsonSyntaxParser;
+import org.consulkv.hcl.SyntaxException;
+import org.consulkv.hcl.SyntaxNode;
 
 /// Finds and reads configuration files. In a directory, these are its files with the extension
 /// `.hcl` or `.json`, in lexical order; subdirectories are not searched.

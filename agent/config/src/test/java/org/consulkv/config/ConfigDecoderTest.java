@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.Map;
 import java.util.Objects;
 import org.consulkv.config.KeySpec.Kind;
-import org.consulkv.server.hcl.HclParser;
-import org.consulkv.server.hcl.SyntaxException;
+import org.consulkv.hcl.HclParser;
+import org.consulkv.hcl.SyntaxException;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 

@@ -6,8 +6,8 @@ import org.consulkv.node.tls.AgentTls;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.config.LimitConfig;
 import org.consulkv.consensus.RatisLogConfig.Snapshots;
-import org.consulkv.consensus.rpc.RpcLimits;
-import org.consulkv.consensus.rpc.RpcTls;
+import org.consulkv.rpc.RpcLimits;
+import org.consulkv.rpc.RpcTls;
 
 /// The settings that a reload may change, for components that read them at each use.
 ///

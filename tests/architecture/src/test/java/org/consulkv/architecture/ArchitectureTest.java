@@ -78,7 +78,7 @@ class ArchitectureTest {
         "org.consulkv.http..",
         "org.consulkv.checks..",
         "org.consulkv.benchmarks.load..",
-        "org.consulkv.consensus.rpc..",
+        "org.consulkv.rpc..",
         "org.consulkv.dns..",
         "org.consulkv.gossip.net..");
   }

@@ -8,8 +8,8 @@ import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.util.Map;
 import java.util.TreeMap;
-import org.consulkv.server.hcl.JsonSyntaxParser;
-import org.consulkv.server.hcl.SyntaxException;
+import org.consulkv.hcl.JsonSyntaxParser;
+import org.consulkv.hcl.SyntaxException;
 import org.jspecify.annotations.Nullable;
 
 /// JSON objects with any content, stored as compact text. Equal objects have equal texts, because

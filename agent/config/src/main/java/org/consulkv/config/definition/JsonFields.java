@@ -7,7 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.consulkv.base.text.GoDuration;
-import org.consulkv.server.hcl.SyntaxNode;
+import org.consulkv.hcl.SyntaxNode;
 import org.jspecify.annotations.Nullable;
 
 /// Fields of a JSON object or HCL block that was written by an agent or validated before. A value

@@ -17,9 +17,9 @@ import org.consulkv.base.text.Ascii;
 import org.consulkv.config.AclConfig;
 import org.consulkv.config.AclTokensConfig;
 import org.consulkv.config.AgentConfig;
-import org.consulkv.server.hcl.JsonSyntaxParser;
-import org.consulkv.server.hcl.SyntaxException;
-import org.consulkv.server.hcl.SyntaxNode;
+import org.consulkv.hcl.JsonSyntaxParser;
+import org.consulkv.hcl.SyntaxException;
+import org.consulkv.hcl.SyntaxNode;
 
 /// The secrets of the agent's own tokens: those of the configuration, until others are set while it
 /// runs. If asked for (`acl.enable_token_persistence`), the latter are kept in a file that only the

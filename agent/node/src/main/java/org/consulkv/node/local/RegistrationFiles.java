@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import org.consulkv.node.local.SavedJson.Heartbeat;
 import org.consulkv.base.file.DurableFiles;
 import org.consulkv.base.text.FoldedName;
-import org.consulkv.server.hcl.SyntaxException;
+import org.consulkv.hcl.SyntaxException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

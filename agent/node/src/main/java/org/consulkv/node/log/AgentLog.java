@@ -39,6 +39,7 @@ public final class AgentLog implements LogControl, AutoCloseable {
               Map.entry("org.consulkv.dns", "agent.dns"),
               Map.entry("org.consulkv.gossip", "agent.memberlist"),
               Map.entry("org.consulkv.http", "agent.http"),
+              Map.entry("org.consulkv.rpc", "agent.server.raft"),
               Map.entry("org.consulkv.server", "agent.server"),
               Map.entry("org.consulkv.state", "agent.fsm")));
 

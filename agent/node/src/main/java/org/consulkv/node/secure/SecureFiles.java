@@ -26,9 +26,9 @@ import org.consulkv.base.file.DurableFiles;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.pki.CertificateRequest;
 import org.consulkv.pki.Issuer;
-import org.consulkv.server.hcl.JsonSyntaxParser;
-import org.consulkv.server.hcl.SyntaxException;
-import org.consulkv.server.hcl.SyntaxNode;
+import org.consulkv.hcl.JsonSyntaxParser;
+import org.consulkv.hcl.SyntaxException;
+import org.consulkv.hcl.SyntaxNode;
 
 /// The directory `secure` in the data directory, and the join files: JSON objects with the names
 /// and contents of the files that another agent needs. Only the owner can read them.

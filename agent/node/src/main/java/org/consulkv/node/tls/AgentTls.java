@@ -12,7 +12,7 @@ import org.consulkv.checks.CheckTls;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.config.AutoEncryptConfig;
 import org.consulkv.config.TlsConfig.RpcTlsConfig;
-import org.consulkv.consensus.rpc.RpcTls;
+import org.consulkv.rpc.RpcTls;
 import org.consulkv.server.ca.CertificateAuthority;
 
 /// The current TLS settings of this agent's calls and checks. They change with a reload, and when

@@ -14,7 +14,7 @@ import org.consulkv.node.router.RpcErrors;
 import org.consulkv.config.AutoEncryptConfig;
 import org.consulkv.config.ConfigException;
 import org.consulkv.config.NodeConfig;
-import org.consulkv.consensus.rpc.RpcTls;
+import org.consulkv.rpc.RpcTls;
 import org.consulkv.pki.CertificateRequest;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.Clock;

@@ -15,7 +15,7 @@ import org.consulkv.checks.CheckTls;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.config.TlsConfig;
 import org.consulkv.config.TlsConfig.RpcTlsConfig;
-import org.consulkv.consensus.rpc.RpcTls;
+import org.consulkv.rpc.RpcTls;
 import org.consulkv.ports.rpc.CallerRole;
 import org.jspecify.annotations.Nullable;
 

@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.config.NodeConfig;
-import org.consulkv.consensus.rpc.RpcTls;
+import org.consulkv.rpc.RpcTls;
 
 /// The names that identify servers in certificates: `server.DATACENTER.DOMAIN`.
 public final class ServerNames {

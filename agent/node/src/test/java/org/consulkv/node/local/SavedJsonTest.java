@@ -6,7 +6,7 @@ import java.util.Map;
 import org.consulkv.checks.CheckDefinition;
 import org.consulkv.checks.CheckSettings.Origin;
 import org.consulkv.config.definition.JsonDocument;
-import org.consulkv.server.hcl.SyntaxException;
+import org.consulkv.hcl.SyntaxException;
 import org.consulkv.state.catalog.MeshSettings;
 import org.consulkv.state.catalog.Proxy;
 import org.consulkv.state.catalog.Service;

@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 import org.consulkv.config.ListenAddress;
-import org.consulkv.consensus.rpc.FrameDecoder;
+import org.consulkv.rpc.FrameDecoder;
 import org.consulkv.dns.DnsLimits;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.ConnectionSlots;

@@ -10,7 +10,7 @@ import org.consulkv.config.definition.DefinitionFields;
 import org.consulkv.config.definition.JsonDocument;
 import org.consulkv.http.json.JsonDecodeException;
 import org.consulkv.http.json.JsonObject;
-import org.consulkv.server.hcl.SyntaxException;
+import org.consulkv.hcl.SyntaxException;
 import org.jspecify.annotations.Nullable;
 
 /// The fields of a definition in a request body, in any spelling that [DefinitionFieldNames]

@@ -17,7 +17,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.consulkv.server.hcl.JsonSyntaxParser;
+import org.consulkv.hcl.JsonSyntaxParser;
 
 /// Parses request bodies as Go does: anything after the first JSON value is ignored, and errors
 /// have Go's text.

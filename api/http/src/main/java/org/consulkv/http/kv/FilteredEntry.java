@@ -10,7 +10,7 @@ import org.consulkv.http.filter.Selectors;
 import org.consulkv.http.json.JsonReader;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;
-import org.consulkv.server.hcl.JsonSyntaxParser;
+import org.consulkv.hcl.JsonSyntaxParser;
 import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.session.SessionId;
 import org.jspecify.annotations.Nullable;

@@ -7,9 +7,9 @@ import java.util.Map;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;
-import org.consulkv.server.hcl.HclParser;
-import org.consulkv.server.hcl.SyntaxException;
-import org.consulkv.server.hcl.SyntaxNode;
+import org.consulkv.hcl.HclParser;
+import org.consulkv.hcl.SyntaxException;
+import org.consulkv.hcl.SyntaxNode;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the rules of a policy, HCL or JSON: `key_prefix "app/" { policy = "read" }`, `operator =

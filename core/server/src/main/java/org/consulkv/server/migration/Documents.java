@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.msgpack.MsgMap;
-import org.consulkv.server.hcl.JsonSyntaxParser;
+import org.consulkv.hcl.JsonSyntaxParser;
 import org.consulkv.state.configentry.ConfigValue;
 import org.consulkv.state.configentry.ConfigValue.Absent;
 import org.consulkv.state.configentry.ConfigValue.Fields;

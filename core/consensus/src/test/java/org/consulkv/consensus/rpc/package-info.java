@@ -1,4 +1,0 @@
-@NullMarked
-package org.consulkv.consensus.rpc;
-
-import org.jspecify.annotations.NullMarked;

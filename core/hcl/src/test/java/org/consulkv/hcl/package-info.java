@@ -1,0 +1,4 @@
+@NullMarked
+package org.consulkv.hcl;
+
+import org.jspecify.annotations.NullMarked;

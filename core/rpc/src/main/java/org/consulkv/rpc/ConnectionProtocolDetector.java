@@ -1,0 +1,228 @@
+package org.consulkv.rpc;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPipeline;
+import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.handler.flush.FlushConsolidationHandler;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import io.netty.handler.timeout.ReadTimeoutHandler;
+import io.netty.util.concurrent.Future;
+import java.net.InetSocketAddress;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import org.consulkv.base.text.AddressFormat;
+import org.consulkv.ports.MemoryBudget;
+import org.consulkv.ports.rpc.CallerRole;
+import org.consulkv.ports.rpc.RpcMethods;
+import org.consulkv.ports.rpc.RpcPeer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Determines from the first bytes of an incoming connection whether it carries calls or a stream,
+/// and installs the handlers for it.
+///
+/// Threading: confined to the event loop of the connection.
+final class ConnectionProtocolDetector extends ByteToMessageDecoder {
+  private static final Logger LOG = LoggerFactory.getLogger(ConnectionProtocolDetector.class);
+
+  /// A connection that receives nothing for this long, not even a heartbeat, is closed.
+  private static final int READ_TIMEOUT_SECONDS = 30;
+
+  /// Number of responses that may share one flush.
+  private static final int MAX_UNFLUSHED_WRITES = 256;
+
+  private static final int PREFACE_BYTES = 5;
+
+  /// Space for the header of a frame and the name of a method.
+  private static final int HEADER_BYTES = 1024;
+
+  /// Limits for callers without a certificate, which can only request one.
+  private static final int ANONYMOUS_REQUEST_BYTES = 64 << 10;
+
+  private static final int ANONYMOUS_CONNECTION_SECONDS = 30;
+
+  private final RpcMethods methods;
+  private final Optional<RpcTls> tls;
+  private final RpcLimits limits;
+  private final Semaphore streams;
+  private @Nullable Future<?> timeout;
+
+  private ConnectionProtocolDetector(
+      RpcMethods methods, Optional<RpcTls> tls, RpcLimits limits, Semaphore streams) {
+    this.tls = tls;
+    this.methods = methods;
+    this.limits = limits;
+    this.streams = streams;
+  }
+
+  /// Installs the handlers of a new connection.
+  ///
+  /// @param streams one permit per stream that may be open
+  static void accept(
+      ChannelPipeline pipeline,
+      RpcMethods methods,
+      Optional<RpcTls> tls,
+      RpcLimits limits,
+      Semaphore streams) {
+    pipeline.addLast(new ReadTimeoutHandler(READ_TIMEOUT_SECONDS, TimeUnit.SECONDS));
+    tls.ifPresent(encryption ->
+        pipeline.addLast(new OptionalTlsHandler(encryption, limits.handshakeTimeout())));
+    pipeline.addLast(new ConnectionProtocolDetector(methods, tls, limits, streams));
+  }
+
+  @Override
+  public void handlerAdded(ChannelHandlerContext context) {
+    startTimeout(context);
+  }
+
+  /// The caller has the full time again after the TLS handshake.
+  @Override
+  public void userEventTriggered(ChannelHandlerContext context, Object event) throws Exception {
+    if (event == SslHandshakeCompletionEvent.SUCCESS) {
+      startTimeout(context);
+    }
+    super.userEventTriggered(context, event);
+  }
+
+  private void startTimeout(ChannelHandlerContext context) {
+    cancelTimeout();
+    timeout =
+        context
+            .executor()
+            .schedule(
+                () -> timedOut(context), limits.handshakeTimeout().toNanos(), TimeUnit.NANOSECONDS);
+  }
+
+  private void cancelTimeout() {
+    if (timeout != null) {
+      timeout.cancel(false);
+    }
+  }
+
+  /// Closes the connection, unless a TLS handshake is in progress, which has its own timeout.
+  private static void timedOut(ChannelHandlerContext context) {
+    SslHandler encryption = context.pipeline().get(SslHandler.class);
+    if (encryption == null || encryption.handshakeFuture().isDone()) {
+      LOG.warn(
+          "closing RPC connection: no request within limits.rpc_handshake_timeout: from={}",
+          context.channel().remoteAddress());
+      var _ = context.close();
+    }
+  }
+
+  @Override
+  protected void handlerRemoved0(ChannelHandlerContext context) {
+    cancelTimeout();
+  }
+
+  @Override
+  protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
+    if (in.readableBytes() < PREFACE_BYTES) {
+      return;
+    }
+    int magic = in.readInt();
+    if (magic != Frame.MAGIC) {
+      reject(context, in, magic >>> (3 * Byte.SIZE));
+      return;
+    }
+    byte kind = in.readByte();
+    CallerRole caller = caller(context);
+    boolean anonymous = caller == CallerRole.ANONYMOUS;
+    if (anonymous) {
+      limitLifetime(context.channel());
+    }
+    switch (kind) {
+      case Frame.CALLS ->
+          serve(
+              context,
+              new CallDecoder(
+                  HEADER_BYTES + (anonymous ? ANONYMOUS_REQUEST_BYTES : limits.messageBytes()),
+                  method -> methods.maxRequestBytes(caller, method)),
+              new ServerCallHandler(
+                  methods, limits, caller, peer(context, caller), CallMemory.PROCESS));
+      case Frame.STREAM ->
+          serve(
+              context,
+              new FrameDecoder(HEADER_BYTES + 2 * Frame.CHUNK, 4, MemoryBudget.INPUT),
+              new ServerStreamHandler(methods, streams, caller, peer(context, caller)));
+      default -> reject(context, in, kind);
+    }
+  }
+
+  private CallerRole caller(ChannelHandlerContext context) {
+    if (tls.isEmpty() || !tls.get().verifyIncoming()) {
+      return CallerRole.SERVER;
+    }
+    SslHandler encryption = context.pipeline().get(SslHandler.class);
+    return encryption == null
+        ? CallerRole.ANONYMOUS
+        : tls.get().roleOf(encryption.engine().getSession());
+  }
+
+  /// The certificate of an anonymous caller is not trusted, so it proves nothing.
+  private RpcPeer peer(ChannelHandlerContext context, CallerRole caller) {
+    String address =
+        context.channel().remoteAddress() instanceof InetSocketAddress remote
+            ? AddressFormat.hostPort(AddressFormat.ip(remote.getAddress()), remote.getPort())
+            : "";
+    SslHandler encryption = context.pipeline().get(SslHandler.class);
+    if (encryption == null
+        || caller == CallerRole.ANONYMOUS
+        || !tls.orElseThrow().verifyIncoming()) {
+      return new RpcPeer(address, "", "");
+    }
+    try {
+      var leaf = (X509Certificate) encryption.engine().getSession().getPeerCertificates()[0];
+      return new RpcPeer(
+          address, leaf.getSubjectX500Principal().getName(), leaf.getSerialNumber().toString(16));
+    } catch (SSLPeerUnverifiedException e) {
+      throw new IllegalStateException("a caller with a role has no certificate", e);
+    }
+  }
+
+  private static void limitLifetime(Channel channel) {
+    Future<?> end =
+        channel
+            .eventLoop()
+            .schedule(
+                () -> {
+                  var _ = channel.close();
+                },
+                ANONYMOUS_CONNECTION_SECONDS,
+                TimeUnit.SECONDS);
+    var _ = channel.closeFuture().addListener(_ -> end.cancel(false));
+  }
+
+  private void serve(ChannelHandlerContext context, FrameDecoder frames, ChannelHandler server) {
+    context
+        .pipeline()
+        .addLast(new FlushConsolidationHandler(MAX_UNFLUSHED_WRITES, true))
+        .addLast(frames)
+        .addLast(server)
+        .remove(this);
+  }
+
+  private static void reject(ChannelHandlerContext context, ByteBuf in, int unrecognized) {
+    LOG.error(
+        "unrecognized RPC byte: byte={} conn=from={}",
+        unrecognized,
+        context.channel().remoteAddress());
+    in.skipBytes(in.readableBytes());
+    var _ = context.close();
+  }
+
+  @Override
+  public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+    LOG.debug("RPC connection failed: from={}", context.channel().remoteAddress(), cause);
+    var _ = context.close();
+  }
+}

@@ -1,0 +1,72 @@
+package org.consulkv.rpc;
+
+import io.netty.util.concurrent.Future;
+import java.net.InetSocketAddress;
+import java.util.concurrent.CompletableFuture;
+import org.consulkv.ports.Bytes;
+import org.consulkv.ports.rpc.RpcException;
+import org.consulkv.ports.rpc.RpcException.Reason;
+import org.jspecify.annotations.Nullable;
+
+/// A call and the future of its response.
+///
+/// Threading: the future is thread-safe; the other fields are confined to the event loop of the
+/// connection.
+final class RpcCall extends CompletableFuture<Bytes> {
+  private final InetSocketAddress to;
+  private final String method;
+  private final Bytes request;
+  private @Nullable Future<?> timeout;
+
+  /// Number of the call on its connection.
+  private long id;
+
+  RpcCall(InetSocketAddress to, String method, Bytes request) {
+    this.to = to;
+    this.method = method;
+    this.request = request;
+  }
+
+  String method() {
+    return method;
+  }
+
+  Bytes request() {
+    return request;
+  }
+
+  long id() {
+    return id;
+  }
+
+  void start(long number, Future<?> timer) {
+    id = number;
+    timeout = timer;
+  }
+
+  void respond(Bytes response) {
+    cancelTimeout();
+    complete(response);
+  }
+
+  void fail(Reason reason, String error) {
+    fail(new RpcException(reason, method + " on " + to + ": " + error));
+  }
+
+  void fail(RpcException error) {
+    cancelTimeout();
+    completeExceptionally(error);
+  }
+
+  void cancelTimeout() {
+    if (timeout != null) {
+      timeout.cancel(false);
+    }
+  }
+
+  /// Dependent stages need none of the fields, so they are plain futures.
+  @Override
+  public <U> CompletableFuture<U> newIncompleteFuture() {
+    return new CompletableFuture<>();
+  }
+}

@@ -1,0 +1,297 @@
+package org.consulkv.rpc;
+
+import io.netty.bootstrap.Bootstrap;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.ChannelPipeline;
+import io.netty.channel.EventLoop;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
+import io.netty.handler.flush.FlushConsolidationHandler;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.timeout.IdleStateEvent;
+import io.netty.handler.timeout.IdleStateHandler;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.consulkv.ports.rpc.RpcException.Reason;
+import org.jspecify.annotations.Nullable;
+
+/// A connection to another agent. It is not reopened after it was closed; [RpcConnections] creates
+/// another one for the next call.
+///
+/// Threading: thread-safe; the fields are confined to `loop`.
+final class RpcConnection {
+  /// The connection is closed after this many intervals without any received byte.
+  private static final int MAX_SILENT_INTERVALS = 3;
+
+  private static final int MAX_UNFLUSHED_WRITES = 256;
+
+  private final InetSocketAddress to;
+  private final EventLoop loop;
+  private final @Nullable RpcTls tls;
+  private final RpcLimits limits;
+  private final Consumer<RpcConnection> ended;
+  private final Map<Long, RpcCall> calls = new HashMap<>();
+  private @Nullable Channel channel;
+  private boolean ready;
+  private boolean closed;
+  private String failure = "the connection is closed";
+  private long lastId;
+  private long lastUseNanos = System.nanoTime();
+  private int silentIntervals;
+
+  /// @param ended called on the loop before the calls fail, so that no further calls use this
+  ///   connection
+  RpcConnection(
+      InetSocketAddress to,
+      EventLoop loop,
+      @Nullable RpcTls tls,
+      RpcLimits limits,
+      Consumer<RpcConnection> ended) {
+    this.to = to;
+    this.loop = loop;
+    this.tls = tls;
+    this.limits = limits;
+    this.ended = ended;
+    run(this::connect);
+  }
+
+  void send(RpcCall call, Duration timeout) {
+    try {
+      loop.execute(() -> start(call, timeout));
+    } catch (RejectedExecutionException stopping) {
+      call.fail(Reason.UNREACHABLE, "this agent is stopping");
+    }
+  }
+
+  void close() {
+    run(() -> end("this agent is stopping"));
+  }
+
+  private void run(Runnable step) {
+    try {
+      loop.execute(step);
+    } catch (RejectedExecutionException stopping) {
+      // The loop closed the connection when it stopped.
+    }
+  }
+
+  private void connect() {
+    ChannelFuture connecting =
+        new Bootstrap()
+            .group(loop)
+            .channel(SocketTransport.connecting())
+            .option(ChannelOption.TCP_NODELAY, true)
+            .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) limits.connectTimeout().toMillis())
+            .handler(
+                new ChannelInitializer<Channel>() {
+                  @Override
+                  protected void initChannel(Channel opened) {
+                    prepare(opened.pipeline());
+                  }
+                })
+            .connect(
+                to.isUnresolved() ? new InetSocketAddress(to.getHostString(), to.getPort()) : to);
+    channel = connecting.channel();
+    var _ =
+        connecting.addListener(done -> {
+          if (!done.isSuccess()) {
+            end(String.valueOf(done.cause().getMessage()));
+          } else if (tls == null) {
+            connected();
+          }
+        });
+  }
+
+  private void prepare(ChannelPipeline pipeline) {
+    if (tls != null) {
+      var encryption = new SslHandler(tls.outgoing());
+      encryption.setHandshakeTimeoutMillis(2 * limits.connectTimeout().toMillis());
+      pipeline.addLast(encryption);
+      var _ =
+          encryption
+              .handshakeFuture()
+              .addListener(done -> {
+                if (done.isSuccess()) {
+                  connected();
+                } else {
+                  end("TLS handshake failed: " + done.cause().getMessage());
+                }
+              });
+    }
+    pipeline
+        .addLast(new ActivityDetector(limits.heartbeatInterval()))
+        .addLast(new FlushConsolidationHandler(MAX_UNFLUSHED_WRITES, true))
+        .addLast(new LengthFieldBasedFrameDecoder(limits.messageBytes() + 1024, 0, 4, 0, 4))
+        .addLast(new ResponseHandler());
+  }
+
+  /// Sends the calls that were waiting for the connection.
+  private void connected() {
+    Channel open = channel;
+    if (closed || open == null) {
+      return;
+    }
+    ready = true;
+    failure = "the connection was lost";
+    var _ = open.write(Frame.preface(Frame.CALLS), open.voidPromise());
+    new ArrayList<>(calls.values()).forEach(call -> write(open, call));
+    open.flush();
+  }
+
+  private void start(RpcCall call, Duration timeout) {
+    if (closed) {
+      call.fail(Reason.UNREACHABLE, failure);
+      return;
+    }
+    if (calls.size() >= limits.callsPerConnection()) {
+      call.fail(Reason.UNREACHABLE, "too many calls are waiting for responses");
+      return;
+    }
+    lastUseNanos = System.nanoTime();
+    long id = ++lastId;
+    calls.put(id, call);
+    call.start(id, loop.schedule(() -> timedOut(call), timeout.toNanos(), TimeUnit.NANOSECONDS));
+    var _ =
+        call.whenComplete((_, _) -> {
+          if (call.isCancelled()) {
+            run(() -> cancel(call));
+          }
+        });
+    if (ready && channel != null) {
+      write(channel, call);
+      channel.flush();
+    }
+  }
+
+  private void write(Channel open, RpcCall call) {
+    ByteBuf request = Frame.request(open.alloc(), call.id(), call.method(), call.request());
+    var _ =
+        open.write(request)
+            .addListener(done -> {
+              if (!done.isSuccess() && calls.remove(call.id()) != null) {
+                String error = closed ? failure : String.valueOf(done.cause().getMessage());
+                call.fail(Reason.UNREACHABLE, error);
+              }
+            });
+  }
+
+  private void timedOut(RpcCall call) {
+    if (ready) {
+      cancel(call);
+      call.fail(Reason.LOST, "timed out waiting for the response");
+    } else if (calls.remove(call.id()) != null) {
+      call.fail(Reason.UNREACHABLE, "timed out waiting for the connection");
+    }
+  }
+
+  private void cancel(RpcCall call) {
+    call.cancelTimeout();
+    if (calls.remove(call.id()) != null && ready && channel != null) {
+      var _ =
+          channel.writeAndFlush(
+              Frame.empty(channel.alloc(), Frame.CANCEL, call.id()), channel.voidPromise());
+    }
+  }
+
+  private void end(String error) {
+    end(error, ready ? Reason.LOST : Reason.UNREACHABLE);
+  }
+
+  /// @param reason outcome of the unanswered calls
+  private void end(String error, Reason reason) {
+    if (closed) {
+      return;
+    }
+    closed = true;
+    ready = false;
+    failure = error;
+    ended.accept(this);
+    if (channel != null) {
+      var _ = channel.close(); // fails unfinished writes: these calls were not executed
+    }
+    List<RpcCall> lost = List.copyOf(calls.values());
+    calls.clear();
+    lost.forEach(call -> call.fail(reason, error));
+  }
+
+  private void heartbeatDue(ChannelHandlerContext context) {
+    boolean unused =
+        calls.isEmpty() && System.nanoTime() - lastUseNanos > limits.idleTimeout().toNanos();
+    if (unused) {
+      end("closed after being idle");
+    } else if (++silentIntervals >= MAX_SILENT_INTERVALS) {
+      end("no heartbeat received");
+    } else if (ready) {
+      var _ =
+          context.writeAndFlush(Frame.empty(context.alloc(), Frame.PING, 0), context.voidPromise());
+    }
+  }
+
+  /// Resets the heartbeat counter for every received byte.
+  private final class ActivityDetector extends IdleStateHandler {
+    ActivityDetector(Duration interval) {
+      super(interval.toMillis(), 0, 0, TimeUnit.MILLISECONDS);
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object bytes) throws Exception {
+      silentIntervals = 0;
+      super.channelRead(context, bytes);
+    }
+  }
+
+  /// Handles received frames.
+  private final class ResponseHandler extends SimpleChannelInboundHandler<ByteBuf> {
+    @Override
+    protected void channelRead0(ChannelHandlerContext context, ByteBuf frame) {
+      byte type = frame.readByte();
+      long id = frame.readLong();
+      if (type == Frame.STOPPING) {
+        end("the server is stopping", Reason.UNREACHABLE);
+        return;
+      }
+      if (type != Frame.RESPONSE && type != Frame.FAILURE) {
+        return;
+      }
+      RpcCall call = calls.remove(id);
+      if (call == null) {
+        return; // it timed out or was cancelled
+      }
+      lastUseNanos = System.nanoTime();
+      if (type == Frame.RESPONSE) {
+        call.respond(Frame.content(frame));
+      } else {
+        call.fail(Frame.failure(frame));
+      }
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) {
+      if (event instanceof IdleStateEvent) {
+        heartbeatDue(context);
+      }
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext context) {
+      end(failure);
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+      end(String.valueOf(cause.getMessage()));
+    }
+  }
+}

@@ -1,0 +1,447 @@
+package org.consulkv.rpc;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPromise;
+import io.netty.channel.SimpleChannelInboundHandler;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.SequencedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import org.consulkv.ports.Bytes;
+import org.consulkv.ports.MemoryBudget;
+import org.consulkv.ports.OutputBudget;
+import org.consulkv.ports.rpc.CallerRole;
+import org.consulkv.ports.rpc.RpcException;
+import org.consulkv.ports.rpc.RpcException.Reason;
+import org.consulkv.ports.rpc.RpcMethods;
+import org.consulkv.ports.rpc.RpcMethods.RpcHandler;
+import org.consulkv.ports.rpc.RpcPeer;
+import org.consulkv.ports.rpc.RunningCall;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Executes the calls of one connection. No further requests are read while the caller does not
+/// read responses. While a long request is being received, heartbeats show the caller that its
+/// bytes arrive.
+///
+/// The calls of a client agent count against [CallMemory], and take turns with the other
+/// connections of the event loop, which include those of Raft.
+///
+/// An anonymous caller gets one call per connection, so its next call presents the certificate that
+/// it may have by then.
+///
+/// Threading: confined to the event loop of the connection; responses complete on any thread.
+final class ServerCallHandler extends SimpleChannelInboundHandler<ByteBuf> {
+  private static final Logger LOG = LoggerFactory.getLogger(ServerCallHandler.class);
+
+  /// Shorter than the heartbeat interval of any caller.
+  private static final long HEARTBEAT_INTERVAL_NANOS = Duration.ofMillis(50).toNanos();
+
+  /// The time that the calls of a client agent may take before other connections proceed.
+  private static final long SLICE_NANOS = Duration.ofMillis(1).toNanos();
+
+  /// The memory of a call apart from its request. Shorter responses are not counted.
+  private static final int CALL_BYTES = 1_024;
+
+  /// The [RunningCall]s of a client agent on one connection; further requests wait.
+  static final int MAX_RUNNING = 128;
+
+  private record Request(String method, Bytes content) {
+    /// The request is held in its encoded and its decoded form.
+    long memoryBytes() {
+      return CALL_BYTES + 2L * content.length();
+    }
+  }
+
+  private final RpcMethods methods;
+  private final RpcLimits limits;
+  private final CallerRole caller;
+  private final Map<Long, CompletableFuture<Bytes>> open = new HashMap<>();
+  private final RpcPeer peer;
+  private final CallMemory memory;
+
+  /// Requests that wait for the next turn of this connection.
+  private final SequencedMap<Long, Request> queued = new LinkedHashMap<>();
+
+  /// Null unless the caller is a client agent.
+  private volatile CallMemory.@Nullable Account account;
+
+  private int running;
+  private long busyNanos;
+  private boolean answering;
+  private boolean frameReceived;
+  private boolean refusalLogged;
+
+  /// Set when the connection is being closed; frames that were already read are ignored then.
+  private boolean failed;
+
+  /// Set when the caller was notified that no further calls are executed.
+  private boolean stopped;
+
+  private long lastHeartbeatNanos = System.nanoTime();
+
+  ServerCallHandler(
+      RpcMethods methods, RpcLimits limits, CallerRole caller, RpcPeer peer, CallMemory memory) {
+    this.peer = peer;
+    this.memory = memory;
+    this.caller = caller;
+    this.methods = methods;
+    this.limits = limits;
+  }
+
+  @Override
+  public void handlerAdded(ChannelHandlerContext context) {
+    if (caller == CallerRole.AGENT) {
+      String host = peer.address().substring(0, Math.max(0, peer.address().lastIndexOf(':')));
+      account = memory.open(host, () -> closeForMemory(context));
+    }
+  }
+
+  private void closeForMemory(ChannelHandlerContext context) {
+    if (context.channel().isOpen()) {
+      LOG.warn("closing RPC connection: its calls use too much memory: from={}", peer.address());
+      var _ = context.close();
+    }
+  }
+
+  @Override
+  public void channelRead(ChannelHandlerContext context, Object message) throws Exception {
+    if (!(message instanceof CallDecoder.TooLong(long call, String method, long limitBytes))) {
+      super.channelRead(context, message);
+    } else if (!failed && !stopped) {
+      fail(
+          context,
+          call,
+          methods.permits(caller, method)
+              ? new RpcException(
+                  Reason.REFUSED,
+                  "the request to " + method + " is longer than " + limitBytes + " bytes")
+              : refusal(caller, method));
+      stopIfAnonymousAndDone(context);
+    }
+  }
+
+  @Override
+  protected void channelRead0(ChannelHandlerContext context, ByteBuf frame) {
+    if (failed || stopped) {
+      return;
+    }
+    frameReceived = true;
+    byte type = frame.readByte();
+    long call = frame.readLong();
+    switch (type) {
+      case Frame.REQUEST -> request(context, call, Frame.method(frame), Frame.content(frame));
+      case Frame.CANCEL -> {
+        cancel(open.remove(call));
+        release(queued.remove(call));
+        stopIfAnonymousAndDone(context);
+      }
+      case Frame.PING -> write(context, Frame.empty(context.alloc(), Frame.PONG, call));
+      default -> LOG.debug("ignored a frame of unknown type: type={}", type);
+    }
+  }
+
+  /// Sends a heartbeat if the bytes belong to an unfinished request: heartbeats that the caller
+  /// requests come after it.
+  @Override
+  public void channelReadComplete(ChannelHandlerContext context) {
+    long nowNanos = System.nanoTime();
+    if (!frameReceived && nowNanos - lastHeartbeatNanos > HEARTBEAT_INTERVAL_NANOS) {
+      lastHeartbeatNanos = nowNanos;
+      write(context, Frame.empty(context.alloc(), Frame.PONG, 0));
+    }
+    frameReceived = false;
+    context.fireChannelReadComplete();
+  }
+
+  @Override
+  public void userEventTriggered(ChannelHandlerContext context, Object event) throws Exception {
+    if (event instanceof RpcServer.StopEvent) {
+      stop(context);
+    }
+    super.userEventTriggered(context, event);
+  }
+
+  /// Cancels the calls in progress, whose outcome is unknown, and notifies the caller that all
+  /// other unanswered calls were not executed. The caller closes the connection then.
+  private void stop(ChannelHandlerContext context) {
+    stopped = true;
+    dropQueued();
+    Map<Long, CompletableFuture<Bytes>> unanswered = Map.copyOf(open);
+    open.clear();
+    unanswered.forEach((call, answer) -> {
+      fail(context, call, new RpcException(Reason.LOST, "the server has stopped"));
+      cancel(answer);
+    });
+    write(context, Frame.empty(context.alloc(), Frame.STOPPING, 0));
+  }
+
+  private void request(ChannelHandlerContext context, long call, String method, Bytes request) {
+    if (caller == CallerRole.ANONYMOUS && !open.isEmpty()) {
+      return; // reported as not executed when the first call ends
+    }
+    if (methods.permits(caller, method)) {
+      admit(context, call, new Request(method, request));
+    } else {
+      if (caller == CallerRole.AGENT && !refusalLogged && methods.handler(method).isPresent()) {
+        refusalLogged = true;
+        LOG.warn(
+            "refused an RPC that requires the certificate of a server: method={} from={}",
+            method,
+            context.channel().remoteAddress());
+      }
+      fail(context, call, refusal(caller, method));
+    }
+    stopIfAnonymousAndDone(context);
+  }
+
+  /// The error for a call that the caller's role does not permit. Another server may accept it.
+  static RpcException refusal(CallerRole caller, String method) {
+    return new RpcException(
+        Reason.UNREACHABLE,
+        caller == CallerRole.ANONYMOUS
+            ? CallerRole.CERTIFICATE_REQUIRED
+            : "unknown method " + method + ", or it requires the certificate of a server");
+  }
+
+  private void stopIfAnonymousAndDone(ChannelHandlerContext context) {
+    if (caller == CallerRole.ANONYMOUS && open.isEmpty() && !stopped) {
+      stop(context);
+    }
+  }
+
+  private void admit(ChannelHandlerContext context, long call, Request request) {
+    if (open.containsKey(call) || queued.containsKey(call)) {
+      throw new IllegalArgumentException("the number of an open call was used again");
+    }
+    if (open.size() + queued.size() >= limits.callsPerConnection()) {
+      fail(
+          context,
+          call,
+          new RpcException(Reason.REFUSED, "too many calls are waiting for responses"));
+    } else if (account == null) {
+      answer(context, call, request);
+    } else if (!account.reserve(request.memoryBytes())) {
+      fail(
+          context,
+          call,
+          new RpcException(Reason.UNREACHABLE, "the open calls of this agent use too much memory"));
+    } else {
+      queued.put(call, request);
+      answerQueued(context);
+    }
+  }
+
+  /// Executes requests until the time of this turn is used up, or the caller stops reading.
+  private void answerQueued(ChannelHandlerContext context) {
+    if (answering) {
+      return; // a response has changed the writability
+    }
+    while (!queued.isEmpty()
+        && running < MAX_RUNNING
+        && busyNanos < SLICE_NANOS
+        && context.channel().isWritable()) {
+      Map.Entry<Long, Request> next = queued.pollFirstEntry();
+      long startNanos = System.nanoTime();
+      answering = true;
+      answer(context, next.getKey(), next.getValue());
+      answering = false;
+      busyNanos += System.nanoTime() - startNanos;
+      if (busyNanos >= SLICE_NANOS) {
+        var _ = context.executor().schedule(() -> nextTurn(context), 0, TimeUnit.NANOSECONDS);
+      }
+    }
+    // Running calls may take seconds, and the caller's heartbeats have to be answered meanwhile.
+    boolean reads = queued.isEmpty() || running >= MAX_RUNNING;
+    context.channel().config().setAutoRead(reads && context.channel().isWritable());
+  }
+
+  private void nextTurn(ChannelHandlerContext context) {
+    busyNanos = 0;
+    answerQueued(context);
+  }
+
+  private void release(@Nullable Request request) {
+    if (account != null && request != null) {
+      account.release(request.memoryBytes());
+    }
+  }
+
+  private void dropQueued() {
+    queued.values().forEach(this::release);
+    queued.clear();
+  }
+
+  private void answer(ChannelHandlerContext context, long call, Request request) {
+    String method = request.method();
+    CompletableFuture<Bytes> answer;
+    try {
+      RpcHandler handler =
+          methods
+              .handler(method)
+              .orElseThrow(() -> new RpcException(Reason.UNREACHABLE, "unknown method " + method));
+      answer = peer.calls(() -> handler.answer(request.content()));
+    } catch (RuntimeException e) {
+      release(request);
+      fail(context, call, toRpcException(method, e));
+      return;
+    }
+    CallMemory.Account counted = account;
+    if (counted != null) {
+      long memoryBytes = request.memoryBytes();
+      var _ = answer.whenComplete((_, _) -> counted.release(memoryBytes));
+      if (answer instanceof RunningCall shared) {
+        running++;
+        shared.whenIdle(() ->
+            onEventLoop(
+                context,
+                () -> {
+                  running--;
+                  answerQueued(context);
+                }));
+      }
+    }
+    open.put(call, answer);
+    var _ =
+        answer.whenComplete((bytes, failure) -> {
+          if (bytes == null) {
+            onEventLoop(
+                context,
+                () -> {
+                  if (open.containsKey(call)) { // otherwise it was cancelled
+                    end(context, call, toRpcException(method, failure));
+                  }
+                });
+          } else {
+            respond(context, call, bytes);
+          }
+        });
+  }
+
+  private static void onEventLoop(ChannelHandlerContext context, Runnable task) {
+    if (context.executor().inEventLoop()) {
+      task.run();
+    } else {
+      context.executor().execute(task);
+    }
+  }
+
+  /// Counts a response before it waits for the event loop. One without room fails with an unknown
+  /// outcome, because its call was executed. Any thread.
+  private void respond(ChannelHandlerContext context, long call, Bytes answer) {
+    int length = answer.length();
+    CallMemory.Account counted = length <= CALL_BYTES ? null : account;
+    if (length > limits.messageBytes()) {
+      onEventLoop(
+          context,
+          () ->
+              end(
+                  context,
+                  call,
+                  new RpcException(
+                      Reason.REFUSED, "the response exceeds the maximum message length")));
+    } else if (counted != null && !counted.reserve(length)) {
+      onEventLoop(
+          context,
+          () ->
+              end(
+                  context,
+                  call,
+                  new RpcException(
+                      Reason.LOST, "the unsent responses to this agent use too much memory")));
+    } else {
+      onEventLoop(
+          context,
+          () -> {
+            ChannelPromise written = countedUntilWritten(context, length, counted);
+            if (open.remove(call) == null) {
+              var _ = written.trySuccess(); // the call was cancelled
+            } else {
+              var _ = context.writeAndFlush(Frame.response(context.alloc(), call, answer), written);
+              stopIfAnonymousAndDone(context);
+            }
+          });
+    }
+  }
+
+  private ChannelPromise countedUntilWritten(
+      ChannelHandlerContext context, int length, CallMemory.@Nullable Account counted) {
+    if (counted == null && length <= MemoryBudget.SMALL_BYTES) {
+      return context.voidPromise();
+    }
+    ChannelPromise written =
+        context.newPromise().addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE);
+    if (counted != null) {
+      var _ = written.addListener(_ -> counted.release(length));
+    }
+    if (length > MemoryBudget.SMALL_BYTES) {
+      var charge = OutputBudget.PROCESS.charge(length, OutputBudget.Shared.NONE);
+      if (counted != null) {
+        charge.beginWait(() -> context.executor().execute(() -> closeForMemory(context)));
+      }
+      var _ = written.addListener(_ -> charge.end());
+    }
+    return written;
+  }
+
+  private void end(ChannelHandlerContext context, long call, RpcException error) {
+    if (open.remove(call) != null) {
+      fail(context, call, error);
+      stopIfAnonymousAndDone(context);
+    }
+  }
+
+  private static void fail(ChannelHandlerContext context, long call, RpcException error) {
+    write(context, Frame.failure(context.alloc(), call, error));
+  }
+
+  private static void write(ChannelHandlerContext context, ByteBuf frame) {
+    var _ = context.writeAndFlush(frame, context.voidPromise());
+  }
+
+  private static RpcException toRpcException(String method, @Nullable Throwable failure) {
+    Throwable cause =
+        failure instanceof CompletionException && failure.getCause() != null
+            ? failure.getCause()
+            : failure;
+    if (cause instanceof RpcException expected) {
+      return expected;
+    }
+    LOG.warn("RPC failed: method={}", method, cause);
+    return new RpcException(
+        Reason.LOST, "internal error, see the log of the agent that was called");
+  }
+
+  private static void cancel(@Nullable CompletableFuture<Bytes> call) {
+    if (call != null) {
+      call.cancel(false);
+    }
+  }
+
+  @Override
+  public void channelWritabilityChanged(ChannelHandlerContext context) {
+    answerQueued(context);
+  }
+
+  @Override
+  public void channelInactive(ChannelHandlerContext context) {
+    dropQueued();
+    Map<Long, CompletableFuture<Bytes>> call = Map.copyOf(open);
+    open.clear();
+    call.values().forEach(ServerCallHandler::cancel);
+  }
+
+  @Override
+  public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+    LOG.debug("RPC connection failed: from={}", context.channel().remoteAddress(), cause);
+    failed = true;
+    var _ = context.close();
+  }
+}

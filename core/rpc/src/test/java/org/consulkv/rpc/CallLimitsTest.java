@@ -1,0 +1,160 @@
+package org.consulkv.rpc;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.UnpooledByteBufAllocator;
+import io.netty.channel.embedded.EmbeddedChannel;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.consulkv.ports.Bytes;
+import org.consulkv.ports.rpc.CallerRole;
+import org.consulkv.ports.rpc.RpcMethods;
+import org.consulkv.ports.rpc.RpcPeer;
+import org.consulkv.ports.rpc.RunningCall;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// The limits for the calls of client agents.
+class CallLimitsTest {
+  private static final int KIB = 1 << 10;
+
+  private final List<CompletableFuture<Bytes>> calls = new ArrayList<>();
+  private final CallMemory memory = new CallMemory(100 * KIB);
+  private final RpcMethods methods = new RpcMethods();
+
+  @BeforeEach
+  void addMethods() {
+    RpcMethods open = methods.openTo(CallerRole.AGENT);
+    open.on(
+        "wait",
+        _ -> {
+          calls.add(new CompletableFuture<>());
+          return calls.getLast();
+        });
+    open.accepting(20 * KIB)
+        .on(
+            "peer",
+            _ -> CompletableFuture.completedFuture(Bytes.utf8(RpcPeer.current().address())));
+    methods.on("raft", CompletableFuture::completedFuture);
+  }
+
+  private EmbeddedChannel connect(String address) {
+    return connect(address, memory);
+  }
+
+  private EmbeddedChannel connect(String address, CallMemory shared) {
+    return new EmbeddedChannel(
+        new CallDecoder(1 << 26, method -> methods.maxRequestBytes(CallerRole.AGENT, method)),
+        new ServerCallHandler(
+            methods, RpcLimits.DEFAULT, CallerRole.AGENT, new RpcPeer(address, "", ""), shared));
+  }
+
+  /// Sends a request in pieces, and returns what the server has answered since the last call.
+  private static String call(EmbeddedChannel connection, long number, String method, int length) {
+    ByteBuf frame =
+        Frame.request(
+            UnpooledByteBufAllocator.DEFAULT, number, method, Bytes.owning(new byte[length]));
+    for (int piece = 7; frame.isReadable() && connection.isOpen(); piece *= 2) {
+      connection.writeInbound(frame.readBytes(Math.min(piece, frame.readableBytes())));
+    }
+    frame.release();
+    return answers(connection);
+  }
+
+  private static String answers(EmbeddedChannel connection) {
+    connection.runPendingTasks();
+    StringBuilder text = new StringBuilder();
+    for (ByteBuf out = connection.readOutbound(); out != null; out = connection.readOutbound()) {
+      text.append(out.toString(UTF_8));
+      out.release();
+    }
+    return text.toString();
+  }
+
+  @Test
+  void discardsARequestThatIsTooLongForItsMethodAndContinues() {
+    EmbeddedChannel connection = connect("a:1");
+
+    assertThat(call(connection, 1, "wait", 16 * KIB + 1)).contains("longer than 16384 bytes");
+    assertThat(call(connection, 2, "peer", 900 * KIB)).contains("longer than 20480 bytes");
+    assertThat(call(connection, 3, "raft", 900 * KIB)).contains("certificate of a server");
+    assertThat(call(connection, 4, "peer", 20 * KIB)).endsWith("a:1");
+    assertThat(calls).isEmpty();
+  }
+
+  @Test
+  void closesAConnectionThatReusesTheNumberOfAnOpenCall() {
+    EmbeddedChannel connection = connect("a:1");
+    call(connection, 1, "wait", 0);
+
+    call(connection, 1, "wait", 0);
+
+    assertThat(connection.isOpen()).isFalse();
+    assertThat(calls).singleElement().matches(CompletableFuture::isCancelled);
+  }
+
+  @Test
+  void theCallerWithTheMostMemoryGivesWay() {
+    EmbeddedChannel greedy = connect("a:1");
+    for (int number = 0; number < 3; number++) {
+      call(greedy, number, "wait", 16 * KIB);
+    }
+
+    assertThat(call(greedy, 3, "wait", 16 * KIB)).contains("too much memory");
+    assertThat(call(connect("b:1"), 1, "peer", 16 * KIB)).endsWith("b:1");
+    assertThat(greedy.isOpen()).isFalse();
+    assertThat(calls).hasSize(3).allMatch(CompletableFuture::isCancelled);
+  }
+
+  @Test
+  void onlyAFewCallsRunAtATimeHoweverManyAreCancelled() {
+    List<RunningCall> started = new ArrayList<>();
+    methods
+        .openTo(CallerRole.AGENT)
+        .on(
+            "run",
+            _ -> {
+              started.add(new RunningCall());
+              return started.getLast();
+            });
+    EmbeddedChannel connection = connect("a:1", new CallMemory(KIB * KIB));
+    for (int number = 0; number < ServerCallHandler.MAX_RUNNING; number++) {
+      call(connection, number, "run", 0);
+      connection.writeInbound(Frame.empty(connection.alloc(), Frame.CANCEL, number));
+    }
+
+    call(connection, 1000, "run", 0);
+    assertThat(started).hasSize(ServerCallHandler.MAX_RUNNING);
+
+    started.getFirst().beginWait();
+    connection.runPendingTasks();
+    assertThat(started.getFirst()).isCancelled();
+    assertThat(started).hasSize(ServerCallHandler.MAX_RUNNING + 1);
+  }
+
+  @Test
+  void answeredCallsHoldNoMemory() {
+    EmbeddedChannel connection = connect("a:1");
+    for (int number = 0; number < 20; number++) {
+      call(connection, number, "wait", 16 * KIB);
+      calls.get(number).complete(Bytes.utf8("x".repeat(30 * KIB)));
+      assertThat(answers(connection)).endsWith("x");
+    }
+  }
+
+  @Test
+  void executesNoCallWhileTheCallerDoesNotRead() {
+    EmbeddedChannel connection = connect("a:1");
+    connection.unsafe().outboundBuffer().setUserDefinedWritability(1, false);
+
+    call(connection, 1, "wait", 0);
+    assertThat(calls).isEmpty();
+
+    connection.unsafe().outboundBuffer().setUserDefinedWritability(1, true);
+    connection.runPendingTasks();
+    assertThat(calls).hasSize(1);
+  }
+}

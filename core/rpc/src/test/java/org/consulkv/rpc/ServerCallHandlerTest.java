@@ -1,0 +1,69 @@
+package org.consulkv.rpc;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.buffer.UnpooledByteBufAllocator;
+import io.netty.channel.embedded.EmbeddedChannel;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import org.consulkv.ports.Bytes;
+import org.consulkv.ports.rpc.RpcMethods;
+import org.junit.jupiter.api.Test;
+
+class ServerCallHandlerTest {
+  private final List<String> executed = new ArrayList<>();
+
+  /// All frames arrive in one segment, so the rest was already read when the connection is closed.
+  @Test
+  void executesNothingThatFollowsAMalformedFrame() {
+    var methods =
+        new RpcMethods()
+            .on(
+                "write",
+                request -> {
+                  executed.add(request.toUtf8());
+                  return CompletableFuture.completedFuture(Bytes.EMPTY);
+                });
+    EmbeddedChannel connection = new EmbeddedChannel();
+    ConnectionProtocolDetector.accept(
+        connection.pipeline(), methods, Optional.empty(), RpcLimits.DEFAULT, new Semaphore(1));
+    ByteBuf malformed = Unpooled.buffer().writeInt(1).writeByte(Frame.REQUEST);
+
+    connection.writeInbound(
+        Unpooled.wrappedBuffer(
+            Frame.preface(Frame.CALLS), call(1, "before"), malformed, call(2, "after")));
+
+    assertThat(executed).containsExactly("before");
+    assertThat(connection.isOpen()).isFalse();
+  }
+
+  @Test
+  void doesNotExposeClassNamesWhenAMethodFails() {
+    var methods =
+        new RpcMethods()
+            .on(
+                "write",
+                _ -> {
+                  throw new IllegalStateException("a bug");
+                });
+    EmbeddedChannel connection = new EmbeddedChannel();
+    ConnectionProtocolDetector.accept(
+        connection.pipeline(), methods, Optional.empty(), RpcLimits.DEFAULT, new Semaphore(1));
+
+    connection.writeInbound(Unpooled.wrappedBuffer(Frame.preface(Frame.CALLS), call(1, "")));
+
+    ByteBuf answer = connection.readOutbound();
+    assertThat(answer.toString(UTF_8)).contains("internal error").doesNotContain("Exception");
+    answer.release();
+  }
+
+  private static ByteBuf call(long number, String request) {
+    return Frame.request(UnpooledByteBufAllocator.DEFAULT, number, "write", Bytes.utf8(request));
+  }
+}

@@ -1,0 +1,41 @@
+package org.consulkv.rpc;
+
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.EventLoopGroup;
+import io.netty.handler.logging.LoggingHandler;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.SocketAddress;
+import java.nio.channels.SocketChannel;
+import org.junit.jupiter.api.Test;
+
+class SocketTransportTest {
+  private static final int ROUNDS = 500;
+
+  @Test
+  void refusesConnectionsAsSoonAsItHasStoppedListening() throws IOException {
+    EventLoopGroup loops = SocketTransport.loops("test", 1);
+    try {
+      var bootstrap =
+          new ServerBootstrap()
+              .group(loops)
+              .channel(SocketTransport.listening())
+              .childHandler(new LoggingHandler());
+      for (int round = 0; round < ROUNDS; round++) {
+        Channel listening =
+            bootstrap.bind(InetAddress.getLoopbackAddress(), 0).syncUninterruptibly().channel();
+        SocketAddress address = listening.localAddress();
+        try (SocketChannel caller = SocketChannel.open()) {
+          SocketTransport.stopListening(listening);
+          assertThatThrownBy(() -> caller.connect(address)).isInstanceOf(IOException.class);
+        }
+      }
+    } finally {
+      var _ = loops.shutdownGracefully(0, 0, SECONDS);
+    }
+  }
+}

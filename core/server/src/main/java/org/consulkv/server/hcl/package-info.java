@@ -1,6 +1,0 @@
-/// Reads HCL and JSON, the languages of configuration files and ACL rules, as a tree that knows its
-/// lines.
-@NullMarked
-package org.consulkv.server.hcl;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package org.consulkv.server.hcl;
-
-import org.jspecify.annotations.NullMarked;
