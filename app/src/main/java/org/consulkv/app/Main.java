@@ -4,10 +4,10 @@ import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.util.List;
 import java.util.Set;
-import org.consulkv.node.Version;
-import org.consulkv.node.lifecycle.Signals;
 import org.consulkv.cli.Cli;
 import org.consulkv.cli.command.ProgramVersion;
+import org.consulkv.node.Version;
+import org.consulkv.node.lifecycle.Signals;
 
 /// Entry point of the `consul` program. Classes of the agent are loaded only for commands that need
 /// them.

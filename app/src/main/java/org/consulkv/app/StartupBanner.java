@@ -1,11 +1,11 @@
 package org.consulkv.app;
 
 import java.util.Locale;
-import org.consulkv.node.Version;
-import org.consulkv.node.cluster.ClusterMembership;
 import org.consulkv.config.AddressConfig;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.config.PortConfig;
+import org.consulkv.node.Version;
+import org.consulkv.node.cluster.ClusterMembership;
 
 /// The text that an agent prints before its log.
 final class StartupBanner {

@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Runs the examples of `docs/guides/kv.md` in a shell, against a server with the configuration of that
-/// page.
+/// Runs the examples of `docs/guides/kv.md` in a shell, against a server with the configuration of
+/// that page.
 @Timeout(180)
 class KvDocumentationTest {
   private static final String CONSUL =

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import javax.net.ssl.KeyManager;
+import org.consulkv.config.AgentConfig;
 import org.consulkv.node.acl.AgentTokens;
 import org.consulkv.node.connect.ServiceIdentities;
 import org.consulkv.node.coordinate.DatacenterCoordinates;
@@ -15,7 +16,6 @@ import org.consulkv.node.local.Registrations;
 import org.consulkv.node.log.LogStream;
 import org.consulkv.node.metrics.Metrics;
 import org.consulkv.node.router.Router;
-import org.consulkv.config.AgentConfig;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.server.Server;
 

@@ -4,6 +4,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import org.consulkv.checks.CheckRunners;
+import org.consulkv.config.AgentConfig;
 import org.consulkv.node.cluster.ClusterMembership;
 import org.consulkv.node.coordinate.CoordinateReporter;
 import org.consulkv.node.lifecycle.DataDirectory;
@@ -17,8 +19,6 @@ import org.consulkv.node.sync.AntiEntropy;
 import org.consulkv.node.sync.CatalogEntryWatch;
 import org.consulkv.node.sync.ProxyDefaultsWatch;
 import org.consulkv.node.sync.SyncIntervals;
-import org.consulkv.checks.CheckRunners;
-import org.consulkv.config.AgentConfig;
 import org.consulkv.server.ApiException;
 import org.consulkv.state.coordinate.NodeCoordinate;
 

@@ -2,10 +2,10 @@ package org.consulkv.node;
 
 import java.util.Map;
 import java.util.Optional;
-import org.consulkv.node.tls.AgentTls;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.config.LimitConfig;
 import org.consulkv.consensus.RatisLogConfig.Snapshots;
+import org.consulkv.node.tls.AgentTls;
 import org.consulkv.rpc.RpcLimits;
 import org.consulkv.rpc.RpcTls;
 

@@ -2,11 +2,11 @@ package org.consulkv.dns;
 
 import java.time.Duration;
 import java.util.function.Supplier;
+import org.consulkv.config.DnsConfig;
+import org.consulkv.dns.listener.QuestionRecorder;
 import org.consulkv.node.metrics.Metrics;
 import org.consulkv.node.metrics.Metrics.Counter;
 import org.consulkv.node.metrics.Metrics.Sample;
-import org.consulkv.config.DnsConfig;
-import org.consulkv.dns.listener.QuestionRecorder;
 
 /// Records answered questions under Consul's names.
 ///

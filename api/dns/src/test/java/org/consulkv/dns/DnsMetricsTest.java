@@ -3,9 +3,9 @@ package org.consulkv.dns;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
-import org.consulkv.node.metrics.AgentMetrics;
 import org.consulkv.config.DnsConfig;
 import org.consulkv.config.TelemetryConfig;
+import org.consulkv.node.metrics.AgentMetrics;
 import org.consulkv.testkit.time.VirtualTime;
 import org.junit.jupiter.api.Test;
 

@@ -12,11 +12,11 @@ import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.X509ExtendedTrustManager;
+import org.consulkv.config.AgentConfig;
+import org.consulkv.config.TlsConfig;
 import org.consulkv.node.AgentException;
 import org.consulkv.node.tls.AgentTrustManager;
 import org.consulkv.node.tls.TlsFiles;
-import org.consulkv.config.AgentConfig;
-import org.consulkv.config.TlsConfig;
 
 /// The TLS configuration of the HTTPS listener.
 final class Certificates {

@@ -3,8 +3,8 @@ package org.consulkv.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.netty.util.AsciiString;
-import org.consulkv.node.limit.RequestLimiter;
 import org.consulkv.http.listener.Response;
+import org.consulkv.node.limit.RequestLimiter;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;
 

@@ -4,11 +4,11 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import org.consulkv.http.access.Permission;
+import org.consulkv.http.listener.HttpLimits;
 import org.consulkv.node.metrics.Metrics;
 import org.consulkv.node.metrics.Metrics.Counter;
 import org.consulkv.node.metrics.Metrics.Sample;
-import org.consulkv.http.access.Permission;
-import org.consulkv.http.listener.HttpLimits;
 import org.jspecify.annotations.Nullable;
 
 /// One path of the API: its methods, which agent may answer each, and the permission that it needs.

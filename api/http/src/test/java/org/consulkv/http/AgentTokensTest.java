@@ -8,13 +8,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
-import org.consulkv.node.AgentException;
-import org.consulkv.node.acl.AgentTokens;
-import org.consulkv.node.acl.AgentTokens.Kind;
 import org.consulkv.config.AclConfig;
 import org.consulkv.config.AclTokensConfig;
 import org.consulkv.http.listener.RawClient;
 import org.consulkv.http.listener.RawClient.Answer;
+import org.consulkv.node.AgentException;
+import org.consulkv.node.acl.AgentTokens;
+import org.consulkv.node.acl.AgentTokens.Kind;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

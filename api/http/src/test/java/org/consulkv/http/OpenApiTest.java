@@ -19,7 +19,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/// Keeps the description complete. `tests/interop/openapi/check` compares it with the recorded scenarios.
+/// Keeps the description complete. `tests/interop/openapi/check` compares it with the recorded
+/// scenarios.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class OpenApiTest {
   /// Routes that only report that an endpoint of Consul is missing here.

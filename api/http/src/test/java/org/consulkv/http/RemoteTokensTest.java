@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import org.consulkv.node.acl.RemoteTokens;
 import org.consulkv.config.AclConfig;
 import org.consulkv.config.AclTokensConfig;
+import org.consulkv.node.acl.RemoteTokens;
 import org.consulkv.ports.Bytes;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;

@@ -8,15 +8,15 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.consulkv.base.text.AddressFormat;
-import org.consulkv.rpc.RpcConnections;
-import org.consulkv.rpc.RpcLimits;
-import org.consulkv.rpc.RpcServer;
 import org.consulkv.ports.AddressBook;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.LogStatus.Peer;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
 import org.consulkv.ports.rpc.RpcMethods;
+import org.consulkv.rpc.RpcConnections;
+import org.consulkv.rpc.RpcLimits;
+import org.consulkv.rpc.RpcServer;
 
 /// Raft messages between servers: the port that this server listens on, and its connections to the
 /// others. Servers are called by node id; their addresses are looked up for every call.

@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.consulkv.ports.LogStatus.Peer;
 import org.consulkv.rpc.RpcLimits;
 import org.consulkv.rpc.RpcTls;
-import org.consulkv.ports.LogStatus.Peer;
 
 /// Configuration of a server's log.
 ///

@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the changes below a prefix (docs/guides/streams.md). After a failure it continues behind the last
-/// complete group.
+/// Reads the changes below a prefix (docs/guides/streams.md). After a failure it continues behind
+/// the last complete group.
 ///
 /// Threading: one reader at a time; any thread may disconnect.
 final class KvStream {

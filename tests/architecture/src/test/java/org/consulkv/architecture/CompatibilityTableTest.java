@@ -15,7 +15,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/// Checks that `docs/internals/compatibility-ledger.md` agrees with the configuration keys and the recorded scenarios.
+/// Checks that `docs/internals/compatibility-ledger.md` agrees with the configuration keys and the
+/// recorded scenarios.
 class CompatibilityTableTest {
   private static final String KEYS = "config/src/main/resources/org/consulkv/config/keys.txt";
   private static final Pattern ROW = Pattern.compile("\\| (.*) \\| ([a-z ]+) \\| (.*) \\|");
@@ -67,7 +68,9 @@ class CompatibilityTableTest {
       }
     }
 
-    assertThat(notRequired).as("done by a scenario that is not in tests/conformance/passing/server.txt").isEmpty();
+    assertThat(notRequired)
+        .as("done by a scenario that is not in tests/conformance/passing/server.txt")
+        .isEmpty();
   }
 
   /// The section of `keys.txt` for a heading of the table, followed by a slash; empty for other

@@ -56,7 +56,9 @@ class DocumentationTest {
 
     assertThat(
             CLASS
-                .matcher(Files.readString(Repository.ROOT.resolve("docs/internals/architecture.md"), UTF_8))
+                .matcher(
+                    Files.readString(
+                        Repository.ROOT.resolve("docs/internals/architecture.md"), UTF_8))
                 .results()
                 .map(name -> name.group(1))
                 .filter(name -> !sources.contains("/" + name.replace('.', '/') + ".java")))

@@ -37,7 +37,11 @@ final class Repository {
 
   private static Stream<Path> projects() {
     try (Stream<Path> folders = Files.walk(ROOT, 2)) {
-      return folders.filter(folder -> Files.exists(folder.resolve("pom.xml"))).sorted().toList().stream();
+      return folders
+          .filter(folder -> Files.exists(folder.resolve("pom.xml")))
+          .sorted()
+          .toList()
+          .stream();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

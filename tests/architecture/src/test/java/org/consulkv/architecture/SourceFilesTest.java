@@ -31,7 +31,9 @@ class SourceFilesTest {
 
     formatter.format(arguments);
 
-    assertThat(changed.toString() + errors).as("files that tests/architecture/format would change").isEmpty();
+    assertThat(changed.toString() + errors)
+        .as("files that tests/architecture/format would change")
+        .isEmpty();
   }
 
   @Test

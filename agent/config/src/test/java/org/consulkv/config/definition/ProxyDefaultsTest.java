@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.consulkv.server.configentry.ConfigEntries;
 import org.consulkv.hcl.JsonSyntaxParser;
+import org.consulkv.server.configentry.ConfigEntries;
 import org.consulkv.state.catalog.Proxy;
 import org.consulkv.state.catalog.Proxy.Upstream;
 import org.consulkv.state.catalog.Service;

@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.consulkv.node.AgentException;
 import org.consulkv.base.file.DurableFiles;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.config.AclConfig;
@@ -20,6 +19,7 @@ import org.consulkv.config.AgentConfig;
 import org.consulkv.hcl.JsonSyntaxParser;
 import org.consulkv.hcl.SyntaxException;
 import org.consulkv.hcl.SyntaxNode;
+import org.consulkv.node.AgentException;
 
 /// The secrets of the agent's own tokens: those of the configuration, until others are set while it
 /// runs. If asked for (`acl.enable_token_persistence`), the latter are kept in a file that only the

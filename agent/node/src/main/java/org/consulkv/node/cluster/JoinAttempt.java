@@ -6,10 +6,10 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
-import org.consulkv.node.AgentException;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.gossip.net.GossipPool;
 import org.consulkv.gossip.swim.Address;
+import org.consulkv.node.AgentException;
 
 /// One attempt to join a list of agents.
 ///

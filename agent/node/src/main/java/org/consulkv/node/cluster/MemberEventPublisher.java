@@ -5,9 +5,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
-import org.consulkv.node.event.UserEvent;
 import org.consulkv.gossip.serf.Member;
 import org.consulkv.gossip.serf.PoolEvent;
+import org.consulkv.node.event.UserEvent;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

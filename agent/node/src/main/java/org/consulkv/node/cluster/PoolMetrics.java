@@ -2,10 +2,10 @@ package org.consulkv.node.cluster;
 
 import java.util.EnumMap;
 import java.util.Map;
+import org.consulkv.gossip.swim.SwimMetrics;
 import org.consulkv.node.metrics.Metrics;
 import org.consulkv.node.metrics.Metrics.Counter;
 import org.consulkv.node.metrics.Metrics.Sample;
-import org.consulkv.gossip.swim.SwimMetrics;
 
 /// Publishes the metrics of a gossip pool, labelled with the network as in Consul.
 ///

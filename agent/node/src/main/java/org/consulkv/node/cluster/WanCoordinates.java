@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import org.consulkv.node.coordinate.DatacenterCoordinates;
 import org.consulkv.gossip.net.GossipPool;
+import org.consulkv.node.coordinate.DatacenterCoordinates;
 import org.consulkv.state.coordinate.Coordinate;
 import org.consulkv.state.coordinate.NodeCoordinate;
 

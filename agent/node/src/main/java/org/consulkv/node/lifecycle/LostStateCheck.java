@@ -3,8 +3,8 @@ package org.consulkv.node.lifecycle;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.consulkv.node.AgentException;
 import org.consulkv.consensus.LogRecovery;
+import org.consulkv.node.AgentException;
 
 /// Refuses to start a server with an empty store if the data directory contains, or should contain,
 /// the state of a server.

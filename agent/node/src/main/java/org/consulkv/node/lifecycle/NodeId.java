@@ -8,10 +8,10 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.regex.Pattern;
-import org.consulkv.node.AgentException;
 import org.consulkv.base.file.DurableFiles;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.config.NodeConfig;
+import org.consulkv.node.AgentException;
 import org.consulkv.ports.RandomSource;
 
 /// The id of this node: the configured one, else the one in the data directory, else one derived

@@ -1,9 +1,9 @@
 package org.consulkv.node.limit;
 
 import java.util.function.Supplier;
-import org.consulkv.node.metrics.Metrics;
 import org.consulkv.config.RequestLimitConfig;
 import org.consulkv.config.RequestLimitConfig.Mode;
+import org.consulkv.node.metrics.Metrics;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.TokenBucket;
 import org.consulkv.server.ApiException;

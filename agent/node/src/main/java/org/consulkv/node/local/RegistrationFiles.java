@@ -13,10 +13,10 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.consulkv.node.local.SavedJson.Heartbeat;
 import org.consulkv.base.file.DurableFiles;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.hcl.SyntaxException;
+import org.consulkv.node.local.SavedJson.Heartbeat;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -3,9 +3,9 @@ package org.consulkv.node.local;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.consulkv.node.local.SavedJson.Heartbeat;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.checks.CheckDefinition;
+import org.consulkv.node.local.SavedJson.Heartbeat;
 import org.jspecify.annotations.Nullable;
 
 /// What an earlier process of this agent saved.

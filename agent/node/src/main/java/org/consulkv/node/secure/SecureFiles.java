@@ -20,15 +20,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.stream.Stream;
-import org.consulkv.node.tls.ServerNames;
-import org.consulkv.node.tls.TlsFiles;
 import org.consulkv.base.file.DurableFiles;
 import org.consulkv.config.AgentConfig;
-import org.consulkv.pki.CertificateRequest;
-import org.consulkv.pki.Issuer;
 import org.consulkv.hcl.JsonSyntaxParser;
 import org.consulkv.hcl.SyntaxException;
 import org.consulkv.hcl.SyntaxNode;
+import org.consulkv.node.tls.ServerNames;
+import org.consulkv.node.tls.TlsFiles;
+import org.consulkv.pki.CertificateRequest;
+import org.consulkv.pki.Issuer;
 
 /// The directory `secure` in the data directory, and the join files: JSON objects with the names
 /// and contents of the files that another agent needs. Only the owner can read them.

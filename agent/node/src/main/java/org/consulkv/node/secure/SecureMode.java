@@ -12,11 +12,6 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
-import org.consulkv.node.AgentException;
-import org.consulkv.node.RunningAgent;
-import org.consulkv.node.cluster.KeyringFile;
-import org.consulkv.node.lifecycle.DataDirectory;
-import org.consulkv.node.tls.ServerNames;
 import org.consulkv.base.file.FileErrors;
 import org.consulkv.base.text.AddressFormat;
 import org.consulkv.config.AgentConfig;
@@ -27,6 +22,11 @@ import org.consulkv.config.ConfigInput.FlagValue;
 import org.consulkv.config.ConfigLoader;
 import org.consulkv.config.ConfigLoader.LoadedConfig;
 import org.consulkv.config.ListenAddress;
+import org.consulkv.node.AgentException;
+import org.consulkv.node.RunningAgent;
+import org.consulkv.node.cluster.KeyringFile;
+import org.consulkv.node.lifecycle.DataDirectory;
+import org.consulkv.node.tls.ServerNames;
 import org.consulkv.ports.Timers;
 import org.consulkv.server.Server;
 
@@ -121,8 +121,8 @@ public final class SecureMode {
       throw new ConfigException(
           "-secure needs a new data directory, but \""
               + data.path()
-              + "\" was used without it; docs/guides/security.md describes how to secure an existing"
-              + " cluster");
+              + "\" was used without it; docs/guides/security.md describes how to secure an"
+              + " existing cluster");
     }
     if (joinFile.isPresent()) {
       files.importJoinFile(joinFile.get(), config.role().server());

@@ -7,11 +7,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import javax.net.ssl.KeyManager;
-import org.consulkv.node.AgentException;
 import org.consulkv.checks.CheckTls;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.config.AutoEncryptConfig;
 import org.consulkv.config.TlsConfig.RpcTlsConfig;
+import org.consulkv.node.AgentException;
 import org.consulkv.rpc.RpcTls;
 import org.consulkv.server.ca.CertificateAuthority;
 

@@ -10,13 +10,13 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 import javax.net.ssl.X509KeyManager;
-import org.consulkv.node.AgentException;
 import org.consulkv.checks.CheckTls;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.config.TlsConfig;
 import org.consulkv.config.TlsConfig.RpcTlsConfig;
-import org.consulkv.rpc.RpcTls;
+import org.consulkv.node.AgentException;
 import org.consulkv.ports.rpc.CallerRole;
+import org.consulkv.rpc.RpcTls;
 import org.jspecify.annotations.Nullable;
 
 /// The certificates and TLS settings of calls between agents, as one configuration names them.

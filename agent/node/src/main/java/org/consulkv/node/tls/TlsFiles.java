@@ -10,10 +10,10 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManagerFactory;
-import org.consulkv.node.AgentException;
 import org.consulkv.base.file.FileErrors;
 import org.consulkv.base.pem.PemKey;
 import org.consulkv.base.pem.PemStores;
+import org.consulkv.node.AgentException;
 
 /// Reads the agent's certificates and private keys. Errors have Consul's wording.
 public final class TlsFiles {

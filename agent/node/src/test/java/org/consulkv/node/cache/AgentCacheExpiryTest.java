@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import org.consulkv.node.cache.CachedResponse.Freshness;
 import org.consulkv.config.CacheConfig;
+import org.consulkv.node.cache.CachedResponse.Freshness;
 import org.consulkv.ports.HeapShare;
 import org.consulkv.testkit.time.SeededRandomSource;
 import org.consulkv.testkit.time.VirtualTime;

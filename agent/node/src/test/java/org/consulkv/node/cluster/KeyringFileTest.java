@@ -10,9 +10,9 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
 import java.util.OptionalInt;
-import org.consulkv.node.AgentException;
 import org.consulkv.config.GossipConfig;
 import org.consulkv.gossip.serf.Keyring;
+import org.consulkv.node.AgentException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

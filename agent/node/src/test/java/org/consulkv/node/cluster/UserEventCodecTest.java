@@ -3,8 +3,8 @@ package org.consulkv.node.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.UUID;
-import org.consulkv.node.event.UserEvent;
 import org.consulkv.gossip.serf.PoolEvent;
+import org.consulkv.node.event.UserEvent;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.msgpack.MsgReader;
 import org.consulkv.ports.msgpack.MsgWriter;

@@ -3,11 +3,11 @@ package org.consulkv.node.limit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
-import org.consulkv.node.limit.RequestLimiter.Kind;
-import org.consulkv.node.metrics.AgentMetrics;
 import org.consulkv.config.RequestLimitConfig;
 import org.consulkv.config.RequestLimitConfig.Mode;
 import org.consulkv.config.TelemetryConfig;
+import org.consulkv.node.limit.RequestLimiter.Kind;
+import org.consulkv.node.metrics.AgentMetrics;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;
 import org.consulkv.testkit.time.VirtualTime;

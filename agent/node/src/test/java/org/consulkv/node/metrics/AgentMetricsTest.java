@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.consulkv.node.metrics.Metrics.Sample;
 import org.consulkv.config.TelemetryConfig;
+import org.consulkv.node.metrics.Metrics.Sample;
 import org.consulkv.testkit.time.VirtualTime;
 import org.junit.jupiter.api.Test;
 

@@ -20,12 +20,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 import org.consulkv.config.ListenAddress;
-import org.consulkv.rpc.FrameDecoder;
 import org.consulkv.dns.DnsLimits;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.ConnectionSlots;
 import org.consulkv.ports.MemoryBudget;
 import org.consulkv.ports.RandomSource;
+import org.consulkv.rpc.FrameDecoder;
 
 /// Listens for DNS queries over UDP and TCP.
 ///

@@ -3,9 +3,9 @@ package org.consulkv.http.access;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.consulkv.config.AclConfig;
 import org.consulkv.node.acl.AgentTokens;
 import org.consulkv.node.acl.TokenSource;
-import org.consulkv.config.AclConfig;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.acl.ResolvedToken;
 

@@ -3,8 +3,8 @@ package org.consulkv.http.agent;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import org.consulkv.node.Agent;
 import org.consulkv.http.ApiCall;
+import org.consulkv.node.Agent;
 
 /// Answers requests that change this agent's services and checks. The response waits for the
 /// catalog, so that the client finds its change there. It reports success even if the servers

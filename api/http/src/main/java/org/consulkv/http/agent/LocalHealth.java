@@ -5,8 +5,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.consulkv.node.local.LocalState;
 import org.consulkv.base.text.FoldedName;
+import org.consulkv.node.local.LocalState;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Service;
 

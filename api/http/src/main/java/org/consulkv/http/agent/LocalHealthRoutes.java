@@ -5,14 +5,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.List;
 import java.util.Optional;
-import org.consulkv.node.local.LocalService;
-import org.consulkv.node.local.LocalState;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.Headers;
 import org.consulkv.http.Routes;
 import org.consulkv.http.access.Permission;
 import org.consulkv.http.listener.Response;
+import org.consulkv.node.local.LocalService;
+import org.consulkv.node.local.LocalState;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;
 import org.consulkv.server.acl.Access;

@@ -1,12 +1,12 @@
 package org.consulkv.http.agent;
 
-import org.consulkv.node.local.LocalService;
-import org.consulkv.node.local.LocalState;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.checks.CheckDefinition;
 import org.consulkv.config.definition.ServiceDefinition;
 import org.consulkv.config.definition.Sidecar;
 import org.consulkv.http.ApiCall;
+import org.consulkv.node.local.LocalService;
+import org.consulkv.node.local.LocalState;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;
 import org.consulkv.server.acl.Access;

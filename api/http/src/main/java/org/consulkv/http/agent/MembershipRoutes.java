@@ -2,11 +2,11 @@ package org.consulkv.http.agent;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import org.consulkv.node.Agent;
-import org.consulkv.node.AgentException;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.Routes;
 import org.consulkv.http.access.Permission;
+import org.consulkv.node.Agent;
+import org.consulkv.node.AgentException;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;
 

@@ -4,11 +4,11 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
-import org.consulkv.node.metrics.Metrics;
-import org.consulkv.node.metrics.MetricsHistory;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.Routes;
 import org.consulkv.http.access.Permission;
+import org.consulkv.node.metrics.Metrics;
+import org.consulkv.node.metrics.MetricsHistory;
 
 /// `GET /v1/agent/metrics/history`: selected metrics of the last hour. Consul has no such endpoint.
 public final class MetricsHistoryRoute {

@@ -2,12 +2,12 @@ package org.consulkv.http.agent;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import org.consulkv.node.log.LogStream;
 import org.consulkv.config.LogLevel;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.Routes;
 import org.consulkv.http.access.Permission;
 import org.consulkv.http.listener.ResponseStream;
+import org.consulkv.node.log.LogStream;
 
 /// `/v1/agent/monitor`: streams the agent's log until the client disconnects.
 public final class MonitorRoute {

@@ -12,10 +12,10 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import org.consulkv.node.log.LogFile;
-import org.consulkv.node.metrics.Metrics;
 import org.consulkv.base.file.FileErrors;
 import org.consulkv.config.AuditConfig;
+import org.consulkv.node.log.LogFile;
+import org.consulkv.node.metrics.Metrics;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.SystemClock;
 

@@ -4,9 +4,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import org.consulkv.config.AuditConfig;
 import org.consulkv.node.log.LogFile;
 import org.consulkv.node.metrics.Metrics;
-import org.consulkv.config.AuditConfig;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -1,10 +1,10 @@
 package org.consulkv.http.connect;
 
-import org.consulkv.node.connect.ServiceIdentities;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.RequestRouting;
 import org.consulkv.http.Route;
+import org.consulkv.node.connect.ServiceIdentities;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;
 

@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Map;
 import org.consulkv.config.definition.DefinitionFields;
 import org.consulkv.config.definition.JsonDocument;
+import org.consulkv.hcl.SyntaxException;
 import org.consulkv.http.json.JsonDecodeException;
 import org.consulkv.http.json.JsonObject;
-import org.consulkv.hcl.SyntaxException;
 import org.jspecify.annotations.Nullable;
 
 /// The fields of a definition in a request body, in any spelling that [DefinitionFieldNames]

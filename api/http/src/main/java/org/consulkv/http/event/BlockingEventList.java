@@ -2,10 +2,10 @@ package org.consulkv.http.event;
 
 import io.netty.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import org.consulkv.node.event.UserEvents;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.access.TokenWatch;
 import org.consulkv.http.listener.PendingResponse;
+import org.consulkv.node.event.UserEvents;
 import org.jspecify.annotations.Nullable;
 
 /// A blocking query of `/v1/event/list`, which waits for the next event.

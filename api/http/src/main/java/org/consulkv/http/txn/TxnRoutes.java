@@ -1,7 +1,6 @@
 package org.consulkv.http.txn;
 
 import java.util.List;
-import org.consulkv.node.metrics.Metrics.Sample;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.RequestRouting;
 import org.consulkv.http.Routes;
@@ -12,6 +11,7 @@ import org.consulkv.http.listener.HttpLimits;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
+import org.consulkv.node.metrics.Metrics.Sample;
 import org.consulkv.server.acl.Authorizer;
 import org.consulkv.server.txn.ResultSize;
 import org.consulkv.server.txn.Transactions;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Map;
+import org.consulkv.config.TelemetryConfig;
 import org.consulkv.node.metrics.AgentMetrics;
 import org.consulkv.node.metrics.MetricsDump;
-import org.consulkv.config.TelemetryConfig;
 import org.consulkv.testkit.time.VirtualTime;
 import org.junit.jupiter.api.Test;
 

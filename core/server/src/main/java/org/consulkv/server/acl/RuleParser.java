@@ -5,11 +5,11 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import org.consulkv.base.text.Ascii;
-import org.consulkv.server.ApiException;
-import org.consulkv.server.ErrorKind;
 import org.consulkv.hcl.HclParser;
 import org.consulkv.hcl.SyntaxException;
 import org.consulkv.hcl.SyntaxNode;
+import org.consulkv.server.ApiException;
+import org.consulkv.server.ErrorKind;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the rules of a policy, HCL or JSON: `key_prefix "app/" { policy = "read" }`, `operator =

@@ -47,7 +47,8 @@ class ConsulFormatTest {
   private static byte[] recorded() throws IOException {
     try (InputStream tar =
         new GZIPInputStream(
-            Files.newInputStream(Path.of("../../tests/conformance/snapshots/consul-1.10.12.snap")))) {
+            Files.newInputStream(
+                Path.of("../../tests/conformance/snapshots/consul-1.10.12.snap")))) {
       long meta = Tar.readHeader(tar).orElseThrow().size();
       tar.skipNBytes(meta);
       Tar.skipPadding(tar, meta);

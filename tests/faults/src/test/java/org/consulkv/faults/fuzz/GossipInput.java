@@ -15,8 +15,9 @@ import org.consulkv.ports.Bytes;
 import org.consulkv.testkit.seed.Gen;
 import org.jspecify.annotations.Nullable;
 
-/// Creates packets and streams for a member of a gossip pool, in the format of `docs/internals/gossip.md`.
-/// They contain only addresses of this machine, because members send messages to them.
+/// Creates packets and streams for a member of a gossip pool, in the format of
+/// `docs/internals/gossip.md`. They contain only addresses of this machine, because members send
+/// messages to them.
 ///
 /// Threading: confined to one thread.
 final class GossipInput {
