@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /// Checks that `docs/internals/compatibility-ledger.md` agrees with the configuration keys and the
 /// recorded scenarios.
 class CompatibilityTableTest {
-  private static final String KEYS = "config/src/main/resources/org/consulkv/config/keys.txt";
+  private static final String KEYS = "agent/config/src/main/resources/org/consulkv/config/keys.txt";
   private static final Pattern ROW = Pattern.compile("\\| (.*) \\| ([a-z ]+) \\| (.*) \\|");
   private static final Pattern SCENARIO = Pattern.compile("`([a-z]+/[a-z_]+)`");
   private static final Map<String, String> STATES =
