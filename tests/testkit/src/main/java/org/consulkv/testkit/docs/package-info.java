@@ -1,0 +1,5 @@
+/// Checks of the pages in `docs`.
+@NullMarked
+package org.consulkv.testkit.docs;
+
+import org.jspecify.annotations.NullMarked;
