@@ -1,0 +1,61 @@
+# The documentation as a site. docs/check builds and checks it; `mkdocs serve` shows it at http://127.0.0.1:8000/.
+site_name: consul-kv
+site_description: A replicated key-value store with service discovery, compatible with Consul
+site_dir: target/site
+strict: true
+hooks:
+  - docs/hooks.py
+
+theme:
+  name: material
+  font: false # the site loads nothing from other hosts
+  features:
+    - navigation.sections
+    - search.highlight
+  palette:
+    - media: "(prefers-color-scheme: light)"
+      scheme: default
+      toggle: { icon: material/weather-night, name: Dark colours }
+    - media: "(prefers-color-scheme: dark)"
+      scheme: slate
+      toggle: { icon: material/weather-sunny, name: Light colours }
+extra_css:
+  - site.css
+
+plugins:
+  - search:
+      separator: '[\s\-.,:=/?`"()]+' # so that `rpc_rate` finds `limits.rpc_rate`
+
+markdown_extensions:
+  - pymdownx.highlight
+  - pymdownx.superfences
+  - sane_lists
+  - toc:
+      permalink: true
+      toc_depth: 3
+      slugify: !!python/object/apply:pymdownx.slugs.slugify { kwds: { case: lower } } # the anchors of GitHub
+
+nav:
+  - Overview: index.md
+  - Guides:
+      - Tutorial: guides/tutorial.md
+      - Key-value store: guides/kv.md
+      - Streams: guides/streams.md
+      - Locks: guides/locks.md
+      - Java: guides/jvm.md
+      - Web interface: guides/web-interface.md
+      - Operations: guides/operations.md
+      - Security: guides/security.md
+      - Service identity: guides/service-identity.md
+      - Migration: guides/migration.md
+  - Reference:
+      - OpenAPI: reference/openapi.md
+      - Glossary: reference/glossary.md
+  - Internals:
+      - Architecture: internals/architecture.md
+      - Gossip: internals/gossip.md
+      - Web interface: internals/web-interface.md
+      - Fault tests: internals/faults.md
+      - Benchmarks: internals/benchmarks.md
+      - Compatibility ledger: internals/compatibility-ledger.md
+      - Decision records: internals/adr/README.md
