@@ -50,9 +50,7 @@
     <module>sdk/client</module>
     <module>sdk/junit</module>
     <module>sdk/bom</module>
-    <module>tests/frameworks</module>
     <module>tests/faults</module>
-    <module>tests/interop</module>
     <module>tests/benchmarks</module>
     <module>tests/architecture</module>
   </modules>
@@ -83,6 +81,9 @@
     <!-- Sources and Javadoc are built late, so that `mvn verify` skips them. Only the public libraries need Javadoc. -->
     <attachments.phase>install</attachments.phase>
     <maven.javadoc.skip>true</maven.javadoc.skip>
+    <!-- A JUnit tag expression. Unit tests have no tag; tests/run selects the other tiers (docs/internals/testing.md). -->
+    <test.tags>none()</test.tags>
+    <test.jvm.options/>
   </properties>
 
   <dependencyManagement>
@@ -273,8 +274,9 @@
           <includes>
             <include>**/*.class</include>
           </includes>
+          <groups>${test.tags}</groups>
           <!-- Tests end before the optimizing compiler pays off. -->
-          <argLine>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:+EnableDynamicAgentLoading --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED</argLine>
+          <argLine>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:+EnableDynamicAgentLoading --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED ${test.jvm.options}</argLine>
           <trimStackTrace>false</trimStackTrace>
         </configuration>
       </plugin>
@@ -377,6 +379,27 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <!-- -Dtest=SomeTest runs that test, whatever its tier, and none in the modules that it depends on. -->
+    <profile>
+      <id>named-tests</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <test.tags>any() | none()</test.tags>
+        <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+      </properties>
+    </profile>
+    <!-- The modules that download Spring, Micronaut and other projects' clients. `tests/run processes` builds them. -->
+    <profile>
+      <id>interop</id>
+      <modules>
+        <module>tests/frameworks</module>
+        <module>tests/interop</module>
+      </modules>
     </profile>
     <!-- What Maven Central requires; docs/guides/jvm.md has the commands. -->
     <profile>

@@ -13,6 +13,8 @@
 
   <properties>
     <maven.javadoc.skip>false</maven.javadoc.skip>
+    <!-- EmbeddedAgentTest clears soft references by asking for an array that is larger than the heap. -->
+    <test.jvm.options>-Xmx3g</test.jvm.options>
   </properties>
 
   <dependencies>

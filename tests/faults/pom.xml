@@ -70,13 +70,6 @@
             <junit.jupiter.execution.parallel.enabled>${faults.parallel}</junit.jupiter.execution.parallel.enabled>
           </systemPropertyVariables>
         </configuration>
-        <executions>
-          <!-- After the distribution is packaged, so `mvn verify` runs these tests and `mvn test` does not. -->
-          <execution>
-            <id>default-test</id>
-            <phase>integration-test</phase>
-          </execution>
-        </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

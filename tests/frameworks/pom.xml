@@ -159,6 +159,8 @@
         <version>3.5.4</version>
         <configuration>
           <argLine>-XX:+UseSerialGC -XX:TieredStopAtLevel=1</argLine>
+          <!-- tests/run passes -DskipTests for the modules that this one depends on. -->
+          <skipTests>false</skipTests>
           <forkedProcessTimeoutInSeconds>600</forkedProcessTimeoutInSeconds>
         </configuration>
         <executions>

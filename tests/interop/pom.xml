@@ -54,20 +54,7 @@
   </dependencyManagement>
 
   <dependencies>
-    <!-- Only for the build order: the tests run the distribution. -->
-    <dependency>
-      <groupId>${project.groupId}</groupId>
-      <artifactId>consul-kv-app</artifactId>
-      <version>${project.version}</version>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <!-- For free ports only. -->
+    <!-- For free ports and the tier only. -->
     <dependency>
       <groupId>${project.groupId}</groupId>
       <artifactId>consul-kv-testkit</artifactId>
@@ -109,17 +96,12 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
+          <!-- tests/run passes -DskipTests for the modules that this one depends on. -->
+          <skipTests>false</skipTests>
           <systemPropertyVariables>
             <consul.dist>${project.basedir}/../../app/target/dist</consul.dist>
           </systemPropertyVariables>
         </configuration>
-        <executions>
-          <!-- After the distribution is packaged, so `mvn verify` runs these tests and `mvn test` does not. -->
-          <execution>
-            <id>default-test</id>
-            <phase>integration-test</phase>
-          </execution>
-        </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

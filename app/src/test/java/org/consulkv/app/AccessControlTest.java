@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.consulkv.testkit.machine.Await;
+import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Three servers and a client agent that deny by default: whatever way a request takes, its token
 /// decides.
 @Timeout(120)
+@ProcessTier
 class AccessControlTest {
   private static final String ROOT = "3f0e8a52-7c1d-4b6e-9a2f-0c5d1e7b9a11";
   private static final String CLIENT = "3f0e8a52-7c1d-4b6e-9a2f-0c5d1e7b9a12";

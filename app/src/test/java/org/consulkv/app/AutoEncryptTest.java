@@ -36,6 +36,7 @@ import org.consulkv.rpc.RpcServer;
 import org.consulkv.rpc.RpcTls;
 import org.consulkv.state.codec.ProtobufFields;
 import org.consulkv.testkit.machine.Await;
+import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -47,6 +48,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// A server and a client agent with the settings of Consul's deployment guide.
 @Timeout(120)
 @SuppressWarnings("NullAway.Init") // by start
+@ProcessTier
 class AutoEncryptTest {
   private static final String NODE_TOKEN = "6e1c2a0f-7d9b-4c56-9b7e-2f1f6f0c8a11";
   private static final Duration TIMEOUT = Duration.ofSeconds(30);

@@ -24,6 +24,7 @@ import org.consulkv.state.catalog.Proxy;
 import org.consulkv.state.catalog.Service;
 import org.consulkv.state.codec.CommandCodec;
 import org.consulkv.state.codec.ProtobufFields;
+import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Named;
@@ -37,6 +38,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// node `evil` and the service `own`.
 @Timeout(120)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@ProcessTier
 class CatalogChangeCallTest {
   private static final Node EVIL = new Node("", "evil", "10.0.0.6", "dc1", null, null, 0, 0);
   private static final Service OWN = Service.of("evil", "own", "own", 80);

@@ -12,6 +12,7 @@ import org.consulkv.state.configentry.ConfigValue.Fields;
 import org.consulkv.state.configentry.ConfigValue.Numeric;
 import org.consulkv.state.connect.ServiceCa;
 import org.consulkv.testkit.machine.Await;
+import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// `consul intention`, `consul connect ca` and the watches of certificates, with a real agent.
 @Timeout(60)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@ProcessTier
 class ConnectCommandsTest {
   private static final String CLUSTER = "11111111-2222-3333-4444-555555555555";
 

@@ -3,10 +3,12 @@ package org.consulkv.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
+@ProcessTier
 class DatacenterKeyringsTest {
   private static final String FIRST = "pUqJrVyVRj5jsiYEkM/tFQYfWyJIv4s3XkvDwy7Cu5s=";
   private static final String SECOND = "HS5lJ+XuTlYKWaeGYyG+/A6cUP2MqlLkoIvJ5nbIcMw=";

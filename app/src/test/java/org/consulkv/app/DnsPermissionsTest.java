@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import org.consulkv.node.acl.AgentTokens;
 import org.consulkv.testkit.machine.Await;
+import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// Every kind of DNS name with every kind of token, on a server and on a client agent.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@ProcessTier
 class DnsPermissionsTest {
   private final SecuredServer secured = new SecuredServer(true, "");
   private final TestAgent client =

@@ -12,12 +12,14 @@ import org.consulkv.cli.client.ClientConfig;
 import org.consulkv.cli.client.ClientError;
 import org.consulkv.node.AgentException;
 import org.consulkv.testkit.machine.Await;
+import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(60)
+@ProcessTier
 class HttpsTest {
   @TempDir Path folder;
 

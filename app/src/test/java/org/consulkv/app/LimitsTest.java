@@ -9,12 +9,14 @@ import java.net.Socket;
 import java.nio.file.Path;
 import java.util.List;
 import org.consulkv.testkit.machine.Await;
+import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The configured limits have their effect in a running agent.
 @Timeout(120)
+@ProcessTier
 class LimitsTest {
   private static final String METRICS = "/v1/agent/metrics?format=prometheus";
 

@@ -20,10 +20,12 @@ import org.consulkv.gossip.wire.PacketCodec;
 import org.consulkv.node.Member;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.machine.FreePort;
+import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Agents that move, are cloned, are forged, or failed long ago.
+@ProcessTier
 class MembershipTest {
   /// No failure is detected during a test.
   private static final String RARE_PROBES = " gossip_lan { probe_interval = \"600s\" }";

@@ -14,10 +14,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.consulkv.cli.Cli;
+import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Runs every line of the shell examples in `docs/guides/migration.md`, in the order of the page.
+@ProcessTier
 class MigrationGuideTest {
   private static final Path GUIDE = Path.of("../docs/guides/migration.md");
   private static final String TOKEN = "management";

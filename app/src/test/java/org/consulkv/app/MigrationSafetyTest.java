@@ -17,10 +17,12 @@ import org.consulkv.base.tar.Tar;
 import org.consulkv.cli.client.Response;
 import org.consulkv.ports.msgpack.MsgWriter;
 import org.consulkv.testkit.machine.Await;
+import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A migration must not lose protections or data without notice.
+@ProcessTier
 class MigrationSafetyTest {
   @TempDir private Path folder = Path.of("");
 

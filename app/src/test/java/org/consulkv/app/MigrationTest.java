@@ -30,13 +30,15 @@ import org.consulkv.cli.client.ClientConfig;
 import org.consulkv.cli.client.Response;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.machine.FreePort;
+import org.consulkv.testkit.machine.RealConsul;
+import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Migrates from and to HashiCorp Consul with the commands of `docs/guides/migration.md`.
+@ProcessTier
 class MigrationTest {
   private static final Path RECORDED = Path.of("../tests/conformance/snapshots");
   private static final String SNAPSHOT = RECORDED.resolve("consul-1.10.12.snap").toString();
@@ -429,7 +431,6 @@ class MigrationTest {
 
   /// `CONSUL_PEER` names the executable of HashiCorp Consul. Its dev mode does not keep snapshots.
   @Test
-  @EnabledIfEnvironmentVariable(named = "CONSUL_PEER", matches = ".+")
   void goesToARealConsulAndBack() throws IOException {
     int port = FreePort.next();
     String ports =
@@ -438,7 +439,7 @@ class MigrationTest {
     Path log = folder.resolve("peer.log");
     Process peer =
         new ProcessBuilder(
-                System.getenv("CONSUL_PEER"),
+                RealConsul.executable(),
                 "agent",
                 "-server",
                 "-bootstrap",

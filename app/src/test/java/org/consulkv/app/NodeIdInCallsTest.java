@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import org.consulkv.ports.Bytes;
 import org.consulkv.state.codec.ProtobufFields;
+import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// Calls between agents are authorized for the name of a node, so its id must not find it.
 @Timeout(120)
+@ProcessTier
 class NodeIdInCallsTest {
   private static final String ID = "0a1b2c3d-0000-4000-8000-000000000001";
 

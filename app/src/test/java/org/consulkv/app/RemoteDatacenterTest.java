@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.consulkv.cli.client.Response;
 import org.consulkv.testkit.machine.Await;
+import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Requests for another datacenter, sent to a server and to a client agent.
 @Timeout(60)
+@ProcessTier
 class RemoteDatacenterTest {
   @SuppressWarnings("NullAway.Init") // by the method below
   private static TwoDatacenters both;

@@ -43,6 +43,7 @@ import org.consulkv.state.query.PreparedQuery;
 import org.consulkv.state.query.QueryCommand;
 import org.consulkv.state.query.QueryQueries;
 import org.consulkv.testkit.machine.Await;
+import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
@@ -59,6 +60,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// attacker's.
 @Timeout(120)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@ProcessTier
 class RpcPermissionsTest {
   /// They carry no token. TLS protects them.
   private static final Set<String> BETWEEN_SERVERS =

@@ -27,6 +27,7 @@ import org.consulkv.cli.Cli;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.machine.FreePort;
 import org.consulkv.testkit.oidc.FakeOidcProvider;
+import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Runs a server and a client agent as processes at trace level, uses every kind of secret in valid
 /// and invalid requests, and searches everything that they reveal for these secrets.
 @Timeout(300)
+@ProcessTier
 class SecretsTest {
   /// All tokens begin with this.
   private static final String TOKEN = "5ec2e75e-7c1d-4b6e-9a2f-0c5d1e7b9a";

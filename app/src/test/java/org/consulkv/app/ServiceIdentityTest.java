@@ -28,12 +28,14 @@ import org.consulkv.pki.CertificateRequest;
 import org.consulkv.pki.Issuer;
 import org.consulkv.pki.KeyPairs;
 import org.consulkv.testkit.machine.Await;
+import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Certificates of services in real TLS connections.
 @Timeout(120)
+@ProcessTier
 class ServiceIdentityTest {
   private static final String LEAF = "/v1/agent/connect/ca/leaf/";
 

@@ -7,12 +7,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.consulkv.testkit.machine.Await;
+import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Operations of running agents appear in their metrics.
 @Timeout(120)
+@ProcessTier
 class TelemetryTest {
   @TempDir Path folder;
 

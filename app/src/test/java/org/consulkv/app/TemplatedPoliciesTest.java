@@ -11,6 +11,7 @@ import org.consulkv.server.Server;
 import org.consulkv.server.acl.Authorizer;
 import org.consulkv.server.acl.RuleParser;
 import org.consulkv.testkit.machine.Await;
+import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// Templated policies from the command line to the permission check, and the other flags for tokens
 /// that are newer than Consul 1.10.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@ProcessTier
 class TemplatedPoliciesTest {
   private final TestAgent agent =
       new TestAgent(

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import org.consulkv.cli.client.Response;
+import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// `translate_wan_addrs` for the agents of the first datacenter, tested with requests to a server
 /// and to a client agent.
 @Timeout(60)
+@ProcessTier
 class TranslatedAddressesTest {
   /// A node that is registered in both datacenters.
   private static final String NODE =

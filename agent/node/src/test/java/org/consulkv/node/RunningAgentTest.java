@@ -31,10 +31,12 @@ import org.consulkv.state.kv.KvCommand;
 import org.consulkv.state.kv.KvOutcome;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.machine.FreePort;
+import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+@ProcessTier
 class RunningAgentTest {
   private final SystemTimers timers = new SystemTimers();
   private volatile String logLevel = "info";

@@ -4,7 +4,6 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import java.io.IOException;
 import java.io.OutputStream;
@@ -24,6 +23,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.consulkv.ports.LogException;
 import org.consulkv.ports.LogException.Reason;
 import org.consulkv.testkit.machine.Await;
+import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -90,6 +90,7 @@ class DiskSpaceGuardTest {
   }
 
   @Test
+  @ProcessTier
   void keepsEveryAcknowledgedWriteWhenTheDiskIsFull() throws Exception {
     mountSmallDisk();
     server.with(DiskSpaceGuard.of(directory)).open();
@@ -103,6 +104,7 @@ class DiskSpaceGuardTest {
   }
 
   @Test
+  @ProcessTier
   void keepsEveryAcknowledgedWriteWhenRatisRunsOutOfSpace() throws Exception {
     mountSmallDisk();
     server.open(); // with a guard that sees no limit
@@ -123,6 +125,7 @@ class DiskSpaceGuardTest {
   /// The entries of these writes may be complete on the disk. The process ends before the
   /// supervisor could start Ratis again.
   @Test
+  @ProcessTier
   void neverAppliesWritesThatFailedWithAStorageError() throws Exception {
     mountSmallDisk();
     server.with(new DiskSpaceGuard(directory, DiskSpaceGuardTest::noneForTheSupervisor)).open();
@@ -138,6 +141,7 @@ class DiskSpaceGuardTest {
   }
 
   @Test
+  @ProcessTier
   void writesFailWithAStorageErrorWhileTheServerCannotStoreItsVote() throws Exception {
     mountSmallDisk();
     var starts = new AtomicInteger();
@@ -156,6 +160,7 @@ class DiskSpaceGuardTest {
   }
 
   @Test
+  @ProcessTier
   void startsAgainAfterItCouldNotWriteItsVote() throws Exception {
     openWithoutRoomForItsVote();
     server.close();
@@ -252,13 +257,8 @@ class DiskSpaceGuardTest {
   }
 
   private void mountSmallDisk() throws Exception {
-    assumeThat(System.getProperty("user.name")).as("may mount").isEqualTo("root");
-    int status =
-        new ProcessBuilder("mount", "-t", "tmpfs", "-o", "size=32m", "none", directory.toString())
-            .redirectErrorStream(true)
-            .start()
-            .waitFor();
-    assumeThat(status).as("may mount").isZero();
+    assertThat(System.getProperty("user.name")).as("only root can mount").isEqualTo("root");
+    runCommand("mount", "-t", "tmpfs", "-o", "size=32m", "none", directory.toString());
     mounted = true;
   }
 

@@ -3,7 +3,6 @@ package org.consulkv.embedded;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import java.io.File;
 import java.io.IOException;
@@ -28,9 +27,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.machine.FreePort;
+import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@ProcessTier
 class EmbeddedAgentTest {
   private static final int MAX_ARRAY_LENGTH = Integer.MAX_VALUE - 8;
 
@@ -88,7 +89,6 @@ class EmbeddedAgentTest {
   /// initializers.
   @Test
   void fiftyAgentsLeaveNothingBehind(@TempDir Path directory) throws Exception {
-    assumeThat(Path.of("/proc/self/fd")).exists();
     Set<Thread> threads = Thread.getAllStackTraces().keySet();
     Thread.UncaughtExceptionHandler handler = Thread.getDefaultUncaughtExceptionHandler();
     initializeJdk();
@@ -102,7 +102,9 @@ class EmbeddedAgentTest {
         () -> "threads remain: " + threadsBesides(threads));
     assertThat(Thread.getDefaultUncaughtExceptionHandler()).isSameAs(handler);
     assertThat(new HashMap<>(System.getProperties())).isEqualTo(properties);
-    assumeThat(Runtime.getRuntime().maxMemory()).isLessThan(8L * MAX_ARRAY_LENGTH);
+    assertThat(Runtime.getRuntime().maxMemory())
+        .as("the heap, limited in pom.xml")
+        .isLessThan(8L * MAX_ARRAY_LENGTH);
     Await.until(
         Duration.ofSeconds(30),
         () -> {

@@ -10,11 +10,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import org.consulkv.testkit.tier.Benchmark;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /// Prints the times of docs/guides/jvm.md. Run it alone, so that the first start is a cold one.
-@EnabledIfSystemProperty(named = "measure", matches = "true")
+@Benchmark
 class EmbeddedBenchmark {
   /// Prints the time of the first start, in a JVM that has loaded nothing else.
   public static void main(String[] args) {

@@ -8,6 +8,7 @@ import java.util.List;
 import org.consulkv.client.ConsulClient;
 import org.consulkv.client.KvEntry;
 import org.consulkv.client.ServiceInstance;
+import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.RepeatedTest;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Timeout;
 
 @ConsulTest(exportAddress = true)
 @Timeout(120)
+@ProcessTier
 class ConsulExtensionTest {
   @BeforeAll
   static void fixture(ConsulClient client) {

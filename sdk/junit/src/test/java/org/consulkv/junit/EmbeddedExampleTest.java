@@ -9,11 +9,13 @@ import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.spi.ToolProvider;
+import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The module `examples` runs the other examples of the page, without `consul-kv-embedded` on its
 /// class path.
+@ProcessTier
 class EmbeddedExampleTest {
   @Test
   void theDependencyOfTheDocumentationIsThisModule() throws Exception {

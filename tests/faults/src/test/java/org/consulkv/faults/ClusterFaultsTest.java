@@ -1,7 +1,6 @@
 package org.consulkv.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -13,13 +12,12 @@ import org.consulkv.faults.cluster.Cluster;
 import org.consulkv.faults.cluster.Fault;
 import org.consulkv.faults.cluster.Replicas;
 import org.consulkv.faults.cluster.WriteAvailability;
-import org.consulkv.faults.network.Network;
 import org.consulkv.faults.node.Node;
 import org.consulkv.faults.node.NodeSettings;
 import org.consulkv.faults.node.RandomDelays;
 import org.consulkv.faults.workload.Load;
 import org.consulkv.faults.workload.WatchedKeys;
-import org.junit.jupiter.api.BeforeEach;
+import org.consulkv.testkit.tier.FaultTier;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,6 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// A cluster on separate hosts, with clients at every server, during a sequence of faults.
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
+@FaultTier
 class ClusterFaultsTest {
   private static final int CLIENTS = 12;
   private static final int WATCHERS = 30;
@@ -39,11 +38,6 @@ class ClusterFaultsTest {
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   Path folder;
-
-  @BeforeEach
-  void requireNetwork() {
-    assumeTrue(Network.allowed(), "only root can make a network");
-  }
 
   static List<TestScale.FaultSequence> faultSequences() {
     return TestScale.ofThisRun().faultSequences();

@@ -13,6 +13,7 @@ import org.consulkv.faults.node.Node;
 import org.consulkv.faults.node.NodeSettings;
 import org.consulkv.faults.workload.IndexedWrites;
 import org.consulkv.testkit.machine.Await;
+import org.consulkv.testkit.tier.FaultTier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
+@FaultTier
 class CorruptFilesTest {
   private static final int VALUE_BYTES = 100;
   private static final String OPEN_SEGMENT = "raft/.*/log_inprogress_\\d+";

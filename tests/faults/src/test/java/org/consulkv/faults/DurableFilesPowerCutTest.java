@@ -1,13 +1,13 @@
 package org.consulkv.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.consulkv.base.file.DurableFiles;
 import org.consulkv.faults.node.Filesystem;
+import org.consulkv.testkit.tier.FaultTier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Each test changes files on a disk image, copies the image at once and examines the copy, which
 /// is what a power failure would have left.
+@FaultTier
 class DurableFilesPowerCutTest {
   private static final int DISK_MEBIBYTES = 16;
 
@@ -25,7 +26,6 @@ class DurableFilesPowerCutTest {
 
   @BeforeEach
   void mount() {
-    assumeTrue(Filesystem.allowed(), "only root can mount a disk image");
     disk = Filesystem.inImage(folder.resolve("disk.img"), folder.resolve("disk"), DISK_MEBIBYTES);
   }
 

@@ -1,7 +1,6 @@
 package org.consulkv.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,6 +16,7 @@ import org.consulkv.faults.node.Node;
 import org.consulkv.faults.node.NodeSettings;
 import org.consulkv.faults.workload.IndexedWrites;
 import org.consulkv.testkit.machine.Await;
+import org.consulkv.testkit.tier.FaultTier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
+@FaultTier
 class FullDiskTest {
   private static final int DISK_MEBIBYTES = 64;
   private static final int VALUE_BYTES = 30_000;
@@ -39,7 +40,6 @@ class FullDiskTest {
 
   @BeforeEach
   void startOnASmallDisk() {
-    assumeTrue(Filesystem.allowed(), "only root can mount a small filesystem");
     disk = Filesystem.inMemory(folder.resolve("disk"), DISK_MEBIBYTES);
     node = new Node(NodeSettings.alone(folder).in(disk.root().resolve("data"))).start();
     keys = new IndexedWrites(node, VALUE_BYTES);

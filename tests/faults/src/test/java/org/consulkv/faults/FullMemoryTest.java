@@ -1,19 +1,18 @@
 package org.consulkv.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.consulkv.faults.cluster.Cluster;
-import org.consulkv.faults.network.Network;
 import org.consulkv.faults.node.Answer;
 import org.consulkv.faults.node.Client;
 import org.consulkv.faults.node.Node;
 import org.consulkv.faults.node.NodeSettings;
 import org.consulkv.testkit.machine.Await;
+import org.consulkv.testkit.tier.FaultTier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -21,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Fills the heap of a server with values.
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@FaultTier
 class FullMemoryTest {
   private static final String VALUE = "x".repeat(500_000);
   private static final String SMALL_HEAP = "-Xmx160m";
@@ -48,7 +48,6 @@ class FullMemoryTest {
 
   @Test
   void aLeaderRefusesWritesThatAnotherServerHasNoMemoryFor() {
-    assumeTrue(Network.allowed(), "only root can make a network");
     try (Cluster cluster =
         Cluster.start(
             folder,

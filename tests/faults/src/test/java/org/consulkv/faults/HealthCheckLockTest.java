@@ -16,6 +16,7 @@ import org.consulkv.faults.node.Client;
 import org.consulkv.faults.node.Node;
 import org.consulkv.faults.node.NodeSettings;
 import org.consulkv.testkit.machine.Await;
+import org.consulkv.testkit.tier.FaultTier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// The health check of a service fails: the catalog, sessions that depend on the check, their locks
 /// and blocking queries on these must all follow.
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
+@FaultTier
 class HealthCheckLockTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 

@@ -1,7 +1,6 @@
 package org.consulkv.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -13,10 +12,9 @@ import org.consulkv.faults.cluster.Cluster;
 import org.consulkv.faults.cluster.Fault;
 import org.consulkv.faults.cluster.Replicas;
 import org.consulkv.faults.cluster.WriteAvailability;
-import org.consulkv.faults.network.Network;
 import org.consulkv.faults.node.Node;
 import org.consulkv.faults.node.RandomDelays;
-import org.junit.jupiter.api.BeforeEach;
+import org.consulkv.testkit.tier.FaultTier;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,6 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// the long form apply to an otherwise idle machine.
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 @Isolated
+@FaultTier
 class LeaderLossTest {
   private static final Duration LIMIT = Duration.ofSeconds(30);
   private static final Duration MAX_MEDIAN = Duration.ofSeconds(TestScale.isLong() ? 2 : 6);
@@ -37,11 +36,6 @@ class LeaderLossTest {
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   Path folder;
-
-  @BeforeEach
-  void requireNetwork() {
-    assumeTrue(Network.allowed(), "only root can make a network");
-  }
 
   static List<Fault> losses() {
     return TestScale.ofThisRun().losses();

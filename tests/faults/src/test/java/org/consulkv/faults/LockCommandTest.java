@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import org.consulkv.faults.node.Node;
 import org.consulkv.faults.node.NodeSettings;
 import org.consulkv.testkit.machine.Await;
+import org.consulkv.testkit.tier.FaultTier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Runs `consul lock` and `consul watch` as separate processes against a real server.
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
+@FaultTier
 class LockCommandTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 

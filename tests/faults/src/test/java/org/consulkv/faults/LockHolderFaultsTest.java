@@ -17,6 +17,7 @@ import org.consulkv.faults.node.Node;
 import org.consulkv.faults.node.NodeSettings;
 import org.consulkv.faults.node.Ports;
 import org.consulkv.testkit.machine.Await;
+import org.consulkv.testkit.tier.FaultTier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// The holder of a lock stops before its successor starts, with `consul lock` and with the Java
 /// client. The programs also lock a file, which is free only when all their processes have ended.
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
+@FaultTier
 class LockHolderFaultsTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
 

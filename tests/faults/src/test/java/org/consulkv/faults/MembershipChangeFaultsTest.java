@@ -1,7 +1,6 @@
 package org.consulkv.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -13,7 +12,6 @@ import org.consulkv.faults.cluster.Fault;
 import org.consulkv.faults.cluster.Replicas;
 import org.consulkv.faults.cluster.Voters;
 import org.consulkv.faults.cluster.WriteAvailability;
-import org.consulkv.faults.network.Network;
 import org.consulkv.faults.node.Node;
 import org.consulkv.faults.node.NodeSettings;
 import org.consulkv.faults.node.RandomDelays;
@@ -21,7 +19,7 @@ import org.consulkv.faults.node.Shell;
 import org.consulkv.faults.workload.Load;
 import org.consulkv.faults.workload.WatchedKeys;
 import org.consulkv.testkit.machine.Await;
-import org.junit.jupiter.api.BeforeEach;
+import org.consulkv.testkit.tier.FaultTier;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,6 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// Servers join and leave a cluster during a fault, with clients and watchers at the servers that
 /// stay.
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
+@FaultTier
 class MembershipChangeFaultsTest {
   private static final int CLIENTS = 9;
   private static final int WATCHERS = 12;
@@ -41,11 +40,6 @@ class MembershipChangeFaultsTest {
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   Path folder;
-
-  @BeforeEach
-  void requireNetwork() {
-    assumeTrue(Network.allowed(), "only root can make a network");
-  }
 
   static List<TestScale.MembershipFault> membershipFaults() {
     return TestScale.ofThisRun().membershipFaults();

@@ -1,7 +1,5 @@
 package org.consulkv.faults;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -9,7 +7,6 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.consulkv.faults.cluster.Cluster;
 import org.consulkv.faults.cluster.WriteAvailability;
-import org.consulkv.faults.network.Network;
 import org.consulkv.faults.node.Answer;
 import org.consulkv.faults.node.Filesystem;
 import org.consulkv.faults.node.Node;
@@ -17,7 +14,7 @@ import org.consulkv.faults.node.NodeSettings;
 import org.consulkv.faults.node.RandomDelays;
 import org.consulkv.faults.workload.Load;
 import org.consulkv.testkit.machine.Await;
-import org.junit.jupiter.api.BeforeEach;
+import org.consulkv.testkit.tier.FaultTier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -26,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Simulates power failures. The data directory is on a disk image, and the server continues on a
 /// copy of it, which lacks all data that was written but not synced.
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@FaultTier
 class PowerCutTest {
   private static final int DISK_MEBIBYTES = 192;
   private static final int CLIENTS = 8;
@@ -38,11 +36,6 @@ class PowerCutTest {
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   Path folder;
-
-  @BeforeEach
-  void requireMount() {
-    assumeTrue(Filesystem.allowed(), "only root can mount a disk image");
-  }
 
   @Test
   void losesNoAcknowledgedWrite() {
@@ -82,7 +75,6 @@ class PowerCutTest {
   /// unless the server syncs it.
   @Test
   void startsFromASnapshotThatItJustReceived() {
-    assumeTrue(Network.allowed(), "only root can make a network");
     Path disk = folder.resolve("disk");
     var onImage = new ArrayList<String>();
     Filesystem filesystem = Filesystem.inImage(image(0), disk, DISK_MEBIBYTES);

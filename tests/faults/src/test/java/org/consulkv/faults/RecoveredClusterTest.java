@@ -1,7 +1,6 @@
 package org.consulkv.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,13 +11,12 @@ import java.util.concurrent.TimeUnit;
 import org.consulkv.faults.cluster.Cluster;
 import org.consulkv.faults.cluster.Replicas;
 import org.consulkv.faults.cluster.WriteAvailability;
-import org.consulkv.faults.network.Network;
 import org.consulkv.faults.node.Answer;
 import org.consulkv.faults.node.Node;
 import org.consulkv.faults.node.NodeSettings;
 import org.consulkv.faults.node.Shell;
 import org.consulkv.testkit.machine.Await;
-import org.junit.jupiter.api.BeforeEach;
+import org.consulkv.testkit.tier.FaultTier;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,6 +26,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// Two of three servers are lost and the third one is recovered as described in
 /// `docs/guides/operations.md`. Then the lost servers start again with their old data.
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
+@FaultTier
 class RecoveredClusterTest {
   private static final Duration LIMIT = Duration.ofSeconds(30);
 
@@ -39,11 +38,6 @@ class RecoveredClusterTest {
     RUNS,
     /// The lost servers cannot learn of the recovery, so they elect a leader and accept writes.
     IS_PAUSED
-  }
-
-  @BeforeEach
-  void requireNetwork() {
-    assumeTrue(Network.allowed(), "only root can make a network");
   }
 
   @ParameterizedTest

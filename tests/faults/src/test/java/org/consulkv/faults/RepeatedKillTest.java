@@ -8,12 +8,14 @@ import org.consulkv.faults.node.NodeSettings;
 import org.consulkv.faults.node.RandomDelays;
 import org.consulkv.faults.workload.Load;
 import org.consulkv.testkit.machine.Await;
+import org.consulkv.testkit.tier.FaultTier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
+@FaultTier
 class RepeatedKillTest {
   private static final int CLIENTS = 16;
 

@@ -1,7 +1,6 @@
 package org.consulkv.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -10,14 +9,13 @@ import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import org.consulkv.faults.cluster.Cluster;
 import org.consulkv.faults.cluster.Voters;
-import org.consulkv.faults.network.Network;
 import org.consulkv.faults.node.Answer;
 import org.consulkv.faults.node.Node;
 import org.consulkv.faults.node.NodeSettings;
 import org.consulkv.faults.node.Shell;
 import org.consulkv.faults.workload.StrictClients;
 import org.consulkv.testkit.machine.Await;
-import org.junit.jupiter.api.BeforeEach;
+import org.consulkv.testkit.tier.FaultTier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -26,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// All servers are stopped gracefully and started again, one after the other, while clients use a
 /// client agent or a server that is not being restarted.
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
+@FaultTier
 class RollingRestartTest {
   private static final Duration HEALTHY = Duration.ofSeconds(60);
 
@@ -33,11 +32,6 @@ class RollingRestartTest {
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   Path folder;
-
-  @BeforeEach
-  void requireNetwork() {
-    assumeTrue(Network.allowed(), "only root can make a network");
-  }
 
   /// Ways to stop a server.
   enum Stop {

@@ -1,7 +1,6 @@
 package org.consulkv.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -10,13 +9,12 @@ import java.util.concurrent.TimeUnit;
 import org.consulkv.faults.cluster.Cluster;
 import org.consulkv.faults.cluster.Replicas;
 import org.consulkv.faults.cluster.WriteAvailability;
-import org.consulkv.faults.network.Network;
 import org.consulkv.faults.node.Answer;
 import org.consulkv.faults.node.Distribution;
 import org.consulkv.faults.node.Node;
 import org.consulkv.faults.workload.Load;
 import org.consulkv.testkit.machine.Await;
-import org.junit.jupiter.api.BeforeEach;
+import org.consulkv.testkit.tier.FaultTier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -25,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Three servers of an older release are upgraded to the current one, one after the other, while
 /// clients write and read.
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
+@FaultTier
 class RollingUpgradeTest {
   private static final int CLIENTS = 9;
   private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -35,11 +34,6 @@ class RollingUpgradeTest {
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   Path folder;
-
-  @BeforeEach
-  void requireNetwork() {
-    assumeTrue(Network.allowed(), "only root can make a network");
-  }
 
   @Test
   void losesNoWriteAndRefusesNewFeaturesUntilAllServersSupportThem() {

@@ -19,6 +19,7 @@ import org.consulkv.faults.node.Ports;
 import org.consulkv.faults.node.Shell;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.machine.FreePort;
+import org.consulkv.testkit.tier.FaultTier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Follows the instructions that `consul agent -server -secure` prints.
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@FaultTier
 class SecureClusterTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 

@@ -1,7 +1,6 @@
 package org.consulkv.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,7 +14,6 @@ import org.consulkv.faults.cluster.Cluster;
 import org.consulkv.faults.cluster.Replicas;
 import org.consulkv.faults.cluster.Voters;
 import org.consulkv.faults.cluster.WriteAvailability;
-import org.consulkv.faults.network.Network;
 import org.consulkv.faults.node.FileCorruption;
 import org.consulkv.faults.node.Filesystem;
 import org.consulkv.faults.node.Node;
@@ -23,16 +21,17 @@ import org.consulkv.faults.node.NodeSettings;
 import org.consulkv.faults.node.RandomDelays;
 import org.consulkv.faults.workload.Load;
 import org.consulkv.testkit.machine.Await;
-import org.junit.jupiter.api.BeforeEach;
+import org.consulkv.testkit.tier.FaultTier;
+import org.consulkv.testkit.tier.LongFaultsOnly;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Servers restart with other addresses, join, leave, lose the end of their log or run out of disk
 /// space, while clients use the cluster.
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@FaultTier
 class ServerReplacementTest {
   private static final int CLIENTS = 9;
   private static final int DISK_MEBIBYTES = 64;
@@ -43,11 +42,6 @@ class ServerReplacementTest {
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   Path folder;
-
-  @BeforeEach
-  void requireNetwork() {
-    assumeTrue(Network.allowed(), "only root can make a network");
-  }
 
   private Cluster cluster() {
     return Cluster.start(folder, 3, UnaryOperator.identity());
@@ -88,7 +82,7 @@ class ServerReplacementTest {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "faults", matches = "long", disabledReason = "takes long")
+  @LongFaultsOnly
   void aFourthServerJoinsAndTheLeaderLeaves() {
     try (Cluster cluster = cluster();
         Load load = Load.startOn(cluster.nodes().subList(0, 3), CLIENTS, scale.seed())) {
@@ -144,7 +138,7 @@ class ServerReplacementTest {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "faults", matches = "long", disabledReason = "takes long")
+  @LongFaultsOnly
   void acceptsWritesWhileTheDiskOfAFollowerIsFull() {
     try (Disks disks = new Disks(folder);
         Cluster cluster = disks.cluster();
@@ -161,7 +155,7 @@ class ServerReplacementTest {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "faults", matches = "long", disabledReason = "takes long")
+  @LongFaultsOnly
   void losesNoWriteWhenTheDiskOfTheLeaderIsFull() {
     try (Disks disks = new Disks(folder);
         Cluster cluster = disks.cluster();
@@ -181,7 +175,6 @@ class ServerReplacementTest {
     private final Map<String, Filesystem> disks = new TreeMap<>();
 
     Disks(Path folder) {
-      assumeTrue(Filesystem.allowed(), "only root can mount a filesystem");
       this.folder = folder;
     }
 

@@ -9,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 import org.consulkv.faults.node.Node;
 import org.consulkv.faults.node.NodeSettings;
 import org.consulkv.testkit.machine.Await;
+import org.consulkv.testkit.tier.FaultTier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// No command ends on a signal that Consul 1.7.3 was observed to survive.
 @EnabledOnOs(OS.LINUX)
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
+@FaultTier
 class SignalsTest {
   private static final String SURVIVED =
       "USR1 USR2 PIPE ALRM CHLD CONT URG XCPU XFSZ VTALRM PROF WINCH IO PWR $(seq 34 64)";

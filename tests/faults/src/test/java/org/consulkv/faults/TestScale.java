@@ -7,8 +7,8 @@ import java.util.stream.Stream;
 import org.consulkv.faults.cluster.Change;
 import org.consulkv.faults.cluster.Fault;
 
-/// Number and duration of the faults in this run. The default is the short form, which every build
-/// runs; `-Dfaults=long` selects the long form. Other system properties, described in
+/// Number and duration of the faults in this run. The default is the short form, which `tests/run
+/// faults` runs; `-Dfaults=long` selects the long form. Other system properties, described in
 /// `docs/internals/faults.md`, change single values.
 ///
 /// @param failovers how often a leader is lost to measure the time until writes succeed

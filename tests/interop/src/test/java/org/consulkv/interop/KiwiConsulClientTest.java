@@ -13,6 +13,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -33,6 +34,7 @@ import org.kiwiproject.consul.option.ImmutablePutOptions;
 
 /// Tests the Java client `org.kiwiproject:consul-client`.
 @SuppressWarnings("NullAway.Init") // set before all tests
+@ProcessTier
 class KiwiConsulClientTest {
   private static final long TTL_SECONDS = 60;
 

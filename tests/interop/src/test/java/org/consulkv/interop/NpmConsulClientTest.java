@@ -1,7 +1,6 @@
 package org.consulkv.interop;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.File;
 import java.io.IOException;
@@ -9,16 +8,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Tests the npm package `consul` with the program `src/test/npm/main.mjs`.
+@ProcessTier
 class NpmConsulClientTest {
   private static final long MINUTES = 3;
 
   @Test
   void runsItsMainFunctions(@TempDir Path folder) throws Exception {
-    assumeTrue(isOnPath("npm"), "npm is not installed");
     for (String file : List.of("package.json", "package-lock.json", "main.mjs")) {
       Files.copy(Path.of("src/test/npm", file), folder.resolve(file));
     }
@@ -41,14 +41,5 @@ class NpmConsulClientTest {
         .as(String.join(" ", command) + "\n" + text)
         .isTrue();
     return text;
-  }
-
-  private static boolean isOnPath(String program) {
-    for (String entry : System.getenv().getOrDefault("PATH", "").split(":", -1)) {
-      if (Files.isExecutable(Path.of(entry, program))) {
-        return true;
-      }
-    }
-    return false;
   }
 }

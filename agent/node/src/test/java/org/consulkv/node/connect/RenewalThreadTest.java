@@ -2,7 +2,6 @@ package org.consulkv.node.connect;
 
 import static java.util.concurrent.CompletableFuture.supplyAsync;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -14,6 +13,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
+import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -28,8 +28,9 @@ class RenewalThreadTest {
   }
 
   @Test
+  @ProcessTier
   void hasALongSliceAndTheNormalWeight() throws IOException {
-    assumeCustomSlices();
+    requireCustomSlices();
     Map<String, String> normal = scheduling();
     assertThat(supplyAsync(RenewalThreadTest::scheduling, renewals).join())
         .containsEntry("se.slice", Long.toString(TimeSlice.LONG.toNanos()))
@@ -38,8 +39,9 @@ class RenewalThreadTest {
   }
 
   @Test
+  @ProcessTier
   void doesNotPassItsSliceToThreadsThatItStarts() throws IOException {
-    assumeCustomSlices();
+    requireCustomSlices();
     Executor child = task -> renewals.execute(() -> Thread.ofPlatform().start(task));
     assertThat(supplyAsync(RenewalThreadTest::scheduling, child).join())
         .containsEntry("se.slice", scheduling().get("se.slice"));
@@ -74,11 +76,13 @@ class RenewalThreadTest {
     }
   }
 
-  private static void assumeCustomSlices() throws IOException {
-    assumeTrue(Files.exists(SCHEDULING) && !TimeSlice.mayBeFiltered());
+  private static void requireCustomSlices() throws IOException {
     String release = System.getProperty("os.version").replaceFirst("[^0-9.].*", "");
-    assumeTrue(Version.parse(release).compareTo(Version.parse("6.12")) >= 0);
-    assumeTrue("0".equals(scheduling().get("policy")));
+    assertThat(Version.parse(release))
+        .as("the release of Linux")
+        .isGreaterThanOrEqualTo(Version.parse("6.12"));
+    assertThat(TimeSlice.mayBeFiltered()).as("a seccomp filter is active").isFalse();
+    assertThat(scheduling()).as("the default scheduling policy").containsEntry("policy", "0");
   }
 
   private static Map<String, String> scheduling() {

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import org.consulkv.cli.FakeAgent;
 import org.consulkv.cli.command.Terminal;
+import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,6 +33,7 @@ class DebugTest {
   }
 
   @Test
+  @ProcessTier
   void collectsTheDataOfAnAgentInAnArchive() throws IOException, InterruptedException {
     prepare();
     Path output = folder.resolve("report");

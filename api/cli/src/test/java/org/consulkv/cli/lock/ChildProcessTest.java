@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.consulkv.testkit.machine.Await;
+import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// All processes of a program share the lock of a file, which is free when the last one has ended.
 @EnabledOnOs(OS.LINUX)
+@ProcessTier
 class ChildProcessTest {
   @TempDir private Path folder = Path.of("");
 

@@ -6,11 +6,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.consulkv.cli.CliRunner;
 import org.consulkv.cli.FakeAgent;
+import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@ProcessTier
 class LockTest {
   private static final String FLAGS = "3304740253564472344";
   private static final String READ = "GET /v1/kv/job/.lock?consistent=";

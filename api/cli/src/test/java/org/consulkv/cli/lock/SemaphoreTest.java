@@ -6,10 +6,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import org.consulkv.cli.CliRunner;
 import org.consulkv.cli.FakeAgent;
+import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+@ProcessTier
 class SemaphoreTest {
   private static final String FLAGS = "16210313421097356768";
   private static final String LIST = "GET /v1/kv/pool/?consistent=&recurse=";

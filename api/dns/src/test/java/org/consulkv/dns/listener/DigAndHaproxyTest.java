@@ -2,7 +2,6 @@ package org.consulkv.dns.listener;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
@@ -24,11 +23,13 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import org.consulkv.dns.TestCatalog;
 import org.consulkv.testkit.machine.FreePort;
+import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Runs DNS clients from Linux distributions.
+@ProcessTier
 class DigAndHaproxyTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final int TRIES = 16;
@@ -49,7 +50,6 @@ class DigAndHaproxyTest {
 
   @Test
   void digResolvesOverUdpAndTcp() throws Exception {
-    assumeTrue(installed("dig"), "dig is not installed");
     catalog.node("a", "10.0.0.1").instance("a", "web", 8080);
 
     assertThat(dig("web.service.consul", "SRV", "+short"))
@@ -76,7 +76,6 @@ class DigAndHaproxyTest {
 
   @Test
   void haproxyStopsUsingAnInstanceThatFails() throws Exception {
-    assumeTrue(installed("haproxy"), "HAProxy is not installed");
     for (String name : List.of("a", "b")) {
       int port = backend(name);
       catalog.node(name, "127.0.0.1").instance(name, "web", port);
@@ -176,10 +175,5 @@ class DigAndHaproxyTest {
       }
     }
     return answers;
-  }
-
-  private static boolean installed(String program) {
-    return List.of("/usr/bin/", "/usr/sbin/").stream()
-        .anyMatch(folder -> Files.isExecutable(Path.of(folder + program)));
   }
 }

@@ -10,6 +10,7 @@ import org.consulkv.gossip.serf.Keyring;
 import org.consulkv.gossip.serf.PoolEvent.Joined;
 import org.consulkv.gossip.serf.PoolEvent.User;
 import org.consulkv.ports.Bytes;
+import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.Test;
 
 class EncryptedGossipPoolTest {
@@ -17,6 +18,7 @@ class EncryptedGossipPoolTest {
   private static final String SECOND = "QUFBQUFBQUFBQUFBQUFBQQ==";
 
   @Test
+  @ProcessTier
   void changesKeysTogetherWithARealSerfAgent() throws Exception {
     try (SerfAgent serf = SerfAgent.start("real", "-encrypt=" + FIRST);
         TestMember ours = TestMember.start("ours", Keyring.of(FIRST), c -> c)) {
@@ -54,6 +56,7 @@ class EncryptedGossipPoolTest {
   }
 
   @Test
+  @ProcessTier
   void rejectsMembersWithAnotherKeyOrNone() throws Exception {
     try (SerfAgent serf = SerfAgent.start("real", "-encrypt=" + FIRST);
         TestMember other = TestMember.start("other", Keyring.of(SECOND), c -> c);

@@ -19,15 +19,15 @@ import org.consulkv.ports.Bytes;
 import org.consulkv.ports.SystemClock;
 import org.consulkv.ports.SystemRandomSource;
 import org.consulkv.testkit.machine.FreePort;
-import org.junit.jupiter.api.Assumptions;
+import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.Test;
 
 class GossipPoolTest {
   @Test
+  @ProcessTier
   void worksOverIpv6() throws Exception {
     InetAddress loopback = InetAddress.ofLiteral("::1");
-    Assumptions.assumeTrue(
-        NetworkInterface.getByInetAddress(loopback) != null, "there is no IPv6 here");
+    assertThat(NetworkInterface.getByInetAddress(loopback)).as("an interface with ::1").isNotNull();
     try (TestMember first = listeningOn("first", loopback);
         TestMember second = listeningOn("second", loopback)) {
       second.join(first.pool().address());

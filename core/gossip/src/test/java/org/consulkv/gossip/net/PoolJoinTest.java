@@ -12,6 +12,7 @@ import org.consulkv.gossip.serf.PoolEvent.Joined;
 import org.consulkv.gossip.serf.PoolEvent.User;
 import org.consulkv.ports.Bytes;
 import org.consulkv.testkit.machine.FreePort;
+import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -64,6 +65,7 @@ class PoolJoinTest {
   }
 
   @Test
+  @ProcessTier
   void rejoinsFromTheSnapshotFileOfARealSerfAgent() throws Exception {
     Path file = folder.resolve("serf.snapshot");
     try (TestMember other = TestMember.start("other")) {

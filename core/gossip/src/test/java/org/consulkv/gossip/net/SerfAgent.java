@@ -13,7 +13,6 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.consulkv.gossip.swim.Address;
 import org.consulkv.testkit.machine.FreePort;
-import org.junit.jupiter.api.Assumptions;
 
 /// An agent of the real Serf, from Debian's package `serf`, on the loopback address.
 final class SerfAgent implements AutoCloseable {
@@ -34,19 +33,7 @@ final class SerfAgent implements AutoCloseable {
     this.process = process;
   }
 
-  static boolean isInstalled() {
-    try {
-      return new ProcessBuilder("serf", "version").start().waitFor() == 0;
-    } catch (IOException _) {
-      return false;
-    } catch (InterruptedException e) {
-      throw new IllegalStateException(e);
-    }
-  }
-
-  /// Starts an agent, or skips the test if the program is not installed.
   static SerfAgent start(String name, String... options) throws IOException {
-    Assumptions.assumeTrue(isInstalled(), "serf is not installed");
     int port = FreePort.next();
     String rpc = ANY + FreePort.next();
     List<String> command =

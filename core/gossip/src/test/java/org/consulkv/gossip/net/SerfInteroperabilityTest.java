@@ -19,8 +19,10 @@ import org.consulkv.gossip.serf.QueryFilter;
 import org.consulkv.gossip.serf.QueryOptions;
 import org.consulkv.ports.Bytes;
 import org.consulkv.testkit.machine.Await;
+import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.Test;
 
+@ProcessTier
 class SerfInteroperabilityTest {
   @Test
   void joinsThroughASerfAgent() throws Exception {

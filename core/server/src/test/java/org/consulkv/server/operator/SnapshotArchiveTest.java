@@ -17,6 +17,7 @@ import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import org.consulkv.ports.LogStatus.Peer;
 import org.consulkv.server.ApiException;
+import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -34,6 +35,7 @@ class SnapshotArchiveTest {
   }
 
   @Test
+  @ProcessTier
   void canBeListedByTar() throws Exception {
     Path file = spool.resolve("a.snap");
     Files.write(file, archive());

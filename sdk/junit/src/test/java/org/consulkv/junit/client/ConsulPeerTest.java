@@ -22,15 +22,16 @@ import org.consulkv.client.Locks;
 import org.consulkv.client.ServiceInstance;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.machine.FreePort;
+import org.consulkv.testkit.machine.RealConsul;
+import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 
 /// Runs the client against the executable of HashiCorp Consul that `CONSUL_PEER` names.
-@EnabledIfEnvironmentVariable(named = "CONSUL_PEER", matches = ".+")
 @Timeout(120)
+@ProcessTier
 class ConsulPeerTest {
   private final int port = FreePort.next();
   private final ConsulClient client = ConsulClient.of(URI.create("http://127.0.0.1:" + port));
@@ -40,7 +41,7 @@ class ConsulPeerTest {
   ConsulPeerTest() throws IOException {
     peer =
         new ProcessBuilder(
-                System.getenv("CONSUL_PEER"),
+                RealConsul.executable(),
                 "agent",
                 "-dev",
                 "-hcl=disable_update_check = true",

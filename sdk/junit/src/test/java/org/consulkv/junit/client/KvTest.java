@@ -16,6 +16,7 @@ import org.consulkv.client.KvOperation;
 import org.consulkv.client.TxnResult;
 import org.consulkv.junit.ConsulTest;
 import org.consulkv.junit.TestConsul;
+import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Timeout;
             + " agent = \"root\" } }",
     token = "root")
 @Timeout(60)
+@ProcessTier
 class KvTest {
   @Test
   void keepsUnusualKeysAndValues(ConsulClient client) {

@@ -19,11 +19,13 @@ import org.consulkv.client.KvOperation;
 import org.consulkv.client.Locks;
 import org.consulkv.junit.ConsulTest;
 import org.consulkv.junit.TestConsul;
+import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @ConsulTest
 @Timeout(60)
+@ProcessTier
 class LocksTest {
   @Test
   void holdersTakeTurnsWithGrowingFences(ConsulClient client) throws Exception {

@@ -38,11 +38,13 @@ import org.consulkv.embedded.EmbeddedAgent;
 import org.consulkv.junit.ConsulTest;
 import org.consulkv.junit.TestConsul;
 import org.consulkv.testkit.machine.Await;
+import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @ConsulTest
 @Timeout(120)
+@ProcessTier
 class ServiceIdentityTest {
   @Test
   void twoServicesLoseNoConnectionWhileTheRootRotates(TestConsul consul, ConsulClient client)

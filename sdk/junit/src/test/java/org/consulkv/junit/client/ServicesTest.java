@@ -14,9 +14,11 @@ import org.consulkv.client.ServiceInstance;
 import org.consulkv.client.Subscription;
 import org.consulkv.junit.ConsulTest;
 import org.consulkv.testkit.machine.Await;
+import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.Test;
 
 @ConsulTest
+@ProcessTier
 class ServicesTest {
   private static final ServiceInstance ONE =
       ServiceInstance.of("web", "::1", 1).withTags("v 1").withMeta(Map.of("zone", "a"));

@@ -30,6 +30,7 @@ import org.consulkv.faults.bounds.Message.Variant;
 import org.consulkv.faults.node.Node;
 import org.consulkv.faults.node.NodeSettings;
 import org.consulkv.pki.Issuer;
+import org.consulkv.testkit.tier.FaultTier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
@@ -54,6 +55,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Timeout(value = 3, unit = TimeUnit.HOURS)
+@FaultTier
 class CallBoundsTest {
   private static final String READ =
       "node_prefix \"\" {policy=\"read\"} service_prefix \"\" {policy=\"read\"}";

@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import org.consulkv.faults.bounds.Attacks.Attack;
 import org.consulkv.faults.bounds.Request.Response;
 import org.consulkv.faults.node.Credentials;
+import org.consulkv.testkit.tier.FaultTier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Timeout(value = 3, unit = TimeUnit.HOURS)
+@FaultTier
 class RouteBoundsTest {
   /// The rules of the tokens that are tried, in this order.
   private static final List<String> GRANTS =

@@ -15,6 +15,7 @@ import org.consulkv.faults.node.NodeSettings;
 import org.consulkv.ports.Bytes;
 import org.consulkv.testkit.seed.Gen;
 import org.consulkv.testkit.seed.SeededTest;
+import org.consulkv.testkit.tier.FaultTier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Timeout;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Sends mutated messages to every port of a server with a small heap.
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
+@FaultTier
 class HostileInputTest {
   /// Connections per run.
   private static final int CONNECTIONS = 40;

@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import org.consulkv.faults.node.NodeSettings;
 import org.consulkv.ports.Bytes;
 import org.consulkv.testkit.machine.Await;
+import org.consulkv.testkit.tier.FaultTier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 /// Attacks the open ports of a server with a heap of 256 MB while another client uses it.
 @Isolated
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
+@FaultTier
 class ServerUnderAttackTest {
   /// The short form shares its machine with a build.
   private static final Duration SLOWEST_ANSWER =

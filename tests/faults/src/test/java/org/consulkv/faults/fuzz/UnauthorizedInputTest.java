@@ -16,6 +16,7 @@ import org.consulkv.ports.Bytes;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.seed.Gen;
 import org.consulkv.testkit.seed.SeededTest;
+import org.consulkv.testkit.tier.FaultTier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Timeout;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Sends mutated messages without a valid token or key to a secured server with a small heap. None
 /// may change or reveal its data.
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
+@FaultTier
 class UnauthorizedInputTest {
   private static final Duration QUICK = Duration.ofMillis(50);
   private static final Duration TIMEOUT = Duration.ofSeconds(20);

@@ -63,17 +63,14 @@ public final class Network implements AutoCloseable {
     machines.forEach(this::startReader);
   }
 
-  /// Whether this process may create networks: it must be root, and the kernel must support TUN
-  /// devices.
-  public static boolean allowed() {
-    return "root".equals(System.getProperty("user.name"))
-        && Files.isWritable(Path.of("/dev/net/tun"));
-  }
-
   /// Creates a network.
   ///
   /// @param hosts at most 15
   public static Network of(int hosts) {
+    if (!"root".equals(System.getProperty("user.name"))
+        || !Files.isWritable(Path.of("/dev/net/tun"))) {
+      throw new IllegalStateException("a network needs root and /dev/net/tun");
+    }
     return new Network(hosts);
   }
 

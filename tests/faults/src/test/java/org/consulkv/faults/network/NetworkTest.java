@@ -2,7 +2,6 @@ package org.consulkv.faults.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.net.DatagramPacket;
@@ -11,6 +10,7 @@ import java.net.InetAddress;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import org.consulkv.testkit.tier.FaultTier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -19,6 +19,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 
 @Isolated
 @Timeout(value = 1, unit = TimeUnit.MINUTES)
+@FaultTier
 class NetworkTest {
   /// Limit for expected packets, even on a slow machine; [#WHILE] is the time to wait for
   /// unexpected ones.
@@ -37,7 +38,6 @@ class NetworkTest {
 
   @BeforeEach
   void createNetwork() {
-    assumeTrue(Network.allowed(), "only root can make a network");
     network = Network.of(2);
     one = network.machines().get(0);
     two = network.machines().get(1);

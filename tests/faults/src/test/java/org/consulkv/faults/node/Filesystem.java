@@ -15,11 +15,6 @@ public final class Filesystem implements AutoCloseable {
     this.root = root;
   }
 
-  /// Whether this process may mount filesystems.
-  public static boolean allowed() {
-    return "root".equals(System.getProperty("user.name")) && Files.exists(Path.of("/dev/loop0"));
-  }
-
   /// Mounts a tmpfs.
   ///
   /// @param folder the mount point; created if missing
@@ -69,6 +64,9 @@ public final class Filesystem implements AutoCloseable {
   }
 
   private static Filesystem mount(Path folder, String... how) {
+    if (!"root".equals(System.getProperty("user.name"))) {
+      throw new IllegalStateException("only root can mount a file system");
+    }
     try {
       Files.createDirectories(folder);
     } catch (IOException e) {

@@ -8,12 +8,14 @@ import java.util.concurrent.TimeUnit;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.consulkv.faults.workload.FaultyFakeServer.Fault;
 import org.consulkv.testkit.machine.Await;
+import org.consulkv.testkit.tier.FaultTier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@FaultTier
 class LoadTest {
   private static final int CLIENTS = 8;
   private static final int OPERATIONS = 2_500;
