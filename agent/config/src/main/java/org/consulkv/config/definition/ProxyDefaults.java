@@ -22,8 +22,8 @@ import org.consulkv.state.configentry.ConfigValue.Fields;
 import org.jspecify.annotations.Nullable;
 
 /// Defaults for proxies and gateways from the configuration entries `service-defaults` and
-/// `proxy-defaults`. A proxy's own definition takes precedence, then the defaults of
-/// serviceDefaults service, then those of all proxies.
+/// `proxy-defaults`. A proxy's own definition takes precedence, then the defaults of its service,
+/// then those of all proxies.
 ///
 /// @param global the entry `proxy-defaults`
 /// @param services the entries `service-defaults`, by the service's name in lower case
