@@ -15,7 +15,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class DocumentationTest {
-  private static final Path RECORDS = Repository.ROOT.resolve("docs/internals/adr");
   private static final Pattern LINK =
       Pattern.compile("\\]\\((?!https?:)([^)#\\s]*)(?:#([^)\\s]+))?\\)");
   private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)$");
@@ -36,18 +35,6 @@ class DocumentationTest {
     }
 
     assertThat(broken).isEmpty();
-  }
-
-  @Test
-  void theIndexListsEveryDecisionRecord() throws IOException {
-    String index = Files.readString(RECORDS.resolve("README.md"), UTF_8);
-
-    assertThat(
-            Repository.filesUnder(RECORDS, ".md")
-                .map(record -> record.getFileName().toString())
-                .filter(name -> !name.equals("README.md") && !index.contains("](" + name + ")")))
-        .as("records to add to their topic in docs/internals/adr/README.md")
-        .isEmpty();
   }
 
   @Test

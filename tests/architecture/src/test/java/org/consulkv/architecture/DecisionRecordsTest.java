@@ -1,0 +1,256 @@
+package org.consulkv.architecture;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.toSet;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.Charset;
+import java.nio.file.FileVisitResult;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/// Checks the form of the architecture decision records, and what they and others refer to.
+class DecisionRecordsTest {
+  private static final Path FOLDER = Repository.ROOT.resolve("docs/internals/adr");
+  private static final List<String> SECTIONS =
+      List.of("Context", "Decision", "Consequences", "Rejected", "What would reopen it");
+  private static final int MAX_LINES = 60;
+  private static final int MAX_WORDS = 500;
+
+  /// Folders that tools fill.
+  private static final Set<String> GENERATED = Set.of(".git", "target", "node_modules");
+
+  /// Larger files are not written by people.
+  private static final long MAX_FILE_BYTES = 1 << 20;
+
+  private static final Pattern SECTION = Pattern.compile("(?m)^## (.*)\\n\\s*+(?!#|\\z)");
+  private static final Pattern WORD = Pattern.compile("\\S*\\w\\S*");
+
+  /// The number may be on the next line of a comment.
+  private static final Pattern NUMBER_REFERENCE = Pattern.compile("ADR[\\s/#*]+(\\d{4})");
+
+  private static final Pattern FILE_REFERENCE = Pattern.compile("adr/(\\d{4}[\\w-]*\\.md)");
+
+  /// A package, optionally followed by a class and its members, as in `http.Route.on`.
+  private static final Pattern QUALIFIED_NAME =
+      Pattern.compile(
+          "`(?:org\\.consulkv\\.)?([a-z]+(?:\\.[a-z]+)*)\\.([A-Z]\\w*)((?:\\.\\w+)*)[`(]");
+
+  /// The first parts of packages that are not ours.
+  private static final Set<String> FOREIGN =
+      Set.of("java", "javax", "jdk", "sun", "org", "io", "com");
+
+  private static final Pattern MEMBER = Pattern.compile("`([A-Z]\\w*)((?:\\.\\w+)+)[`(]");
+  private static final Pattern TEST_CLASS = Pattern.compile("`([A-Z]\\w*Test)`");
+
+  private final List<Decision> records =
+      Repository.filesUnder(FOLDER, ".md")
+          .filter(file -> !file.endsWith("README.md"))
+          .sorted()
+          .map(file -> new Decision(file.getFileName().toString(), read(file, UTF_8)))
+          .toList();
+
+  private record Decision(String file, String text) {
+    String number() {
+      return file.substring(0, 4);
+    }
+
+    String title() {
+      return text.lines().findFirst().orElse("").replaceFirst("^# \\d+: ", "");
+    }
+
+    boolean hasStandardHead() {
+      return text.startsWith("# " + number() + ": " + title() + "\n\nStatus: ");
+    }
+
+    Stream<MatchResult> find(Pattern pattern) {
+      return pattern.matcher(text).results();
+    }
+  }
+
+  @Test
+  void everyRecordHasANumberOfItsOwn() {
+    assertThat(records).extracting(Decision::number).isNotEmpty().doesNotHaveDuplicates();
+  }
+
+  @Test
+  void everyRecordBeginsWithItsNumberTitleAndStatus() {
+    assertThat(filesOf(records.stream().filter(record -> !record.hasStandardHead())))
+        .as("records that do not begin with '# NNNN: Title', an empty line and 'Status: '")
+        .isEmpty();
+  }
+
+  @Test
+  void everyRecordHasTheStandardSections() {
+    assertThat(filesOf(records.stream().filter(record -> !sections(record).equals(SECTIONS))))
+        .as("records that do not have exactly the sections %s, each with text", SECTIONS)
+        .isEmpty();
+  }
+
+  @Test
+  void everyRecordFitsOnOnePage() {
+    assertThat(filesOf(records.stream().filter(DecisionRecordsTest::isTooLong)))
+        .as(
+            "records of more than %d lines or %d words; figures of experiments belong in commits",
+            MAX_LINES, MAX_WORDS)
+        .isEmpty();
+  }
+
+  @Test
+  void theIndexListsEveryRecordWithItsTitle() {
+    String index = read(FOLDER.resolve("README.md"), UTF_8);
+
+    assertThat(
+            records.stream()
+                .map(record ->
+                    "- %s [%s](%s)".formatted(record.number(), record.title(), record.file()))
+                .filter(line -> !index.contains(line)))
+        .as("lines to add to their topic in docs/internals/adr/README.md")
+        .isEmpty();
+  }
+
+  @Test
+  void everyRecordThatTheRepositoryMentionsExists() throws IOException {
+    Set<String> known =
+        records.stream()
+            .flatMap(record -> Stream.of(record.number(), record.file()))
+            .collect(toSet());
+    List<String> missing = new ArrayList<>();
+    for (Path file : allFiles()) {
+      String text = read(file, ISO_8859_1); // decodes binary files too
+      Stream.of(NUMBER_REFERENCE, FILE_REFERENCE)
+          .flatMap(pattern -> pattern.matcher(text).results())
+          .map(reference -> reference.group(1))
+          .filter(reference -> !known.contains(reference))
+          .forEach(reference -> missing.add(Repository.ROOT.relativize(file) + ": " + reference));
+    }
+
+    assertThat(missing).as("references to records that do not exist").isEmpty();
+  }
+
+  @Test
+  void everyClassThatARecordNamesWithItsPackageExists() {
+    List<Path> sources = Repository.sources();
+
+    assertThat(
+            unknownNames(
+                QUALIFIED_NAME,
+                name -> {
+                  String folder = name.group(1).replace('.', '/');
+                  String file = "org/consulkv/" + folder + "/" + name.group(2) + ".java";
+                  return FOREIGN.contains(folder.split("/", 2)[0])
+                      || sources.stream()
+                          .anyMatch(source -> source.endsWith(file) && has(source, name.group(3)));
+                }))
+        .as("classes or members that records name and that do not exist")
+        .isEmpty();
+  }
+
+  /// A class that is named without a package and is not ours counts as a class of a library.
+  @Test
+  void everyMemberThatARecordNamesExists() {
+    Map<String, List<Path>> classes = sourcesByClass();
+
+    assertThat(
+            unknownNames(
+                MEMBER,
+                name ->
+                    !classes.containsKey(name.group(1))
+                        || classes.get(name.group(1)).stream()
+                            .anyMatch(source -> has(source, name.group(2)))))
+        .as("members that records name and that do not exist")
+        .isEmpty();
+  }
+
+  @Test
+  void everyTestThatARecordNamesExists() {
+    Set<String> classes = sourcesByClass().keySet();
+
+    assertThat(unknownNames(TEST_CLASS, name -> classes.contains(name.group(1))))
+        .as("tests that records name and that do not exist")
+        .isEmpty();
+  }
+
+  /// The matches of the pattern in all records for which `exists` is false.
+  private List<String> unknownNames(Pattern pattern, Predicate<MatchResult> exists) {
+    return records.stream()
+        .flatMap(record ->
+            record
+                .find(pattern)
+                .filter(exists.negate())
+                .map(name -> record.file() + ": " + name.group()))
+        .toList();
+  }
+
+  /// Whether the source contains each of the members, such as `.Trait.CACHED`, as a word.
+  private static boolean has(Path source, String members) {
+    String text = read(source, UTF_8);
+    return Pattern.compile("\\w+")
+        .matcher(members)
+        .results()
+        .allMatch(member -> Pattern.compile("\\b" + member.group() + "\\b").matcher(text).find());
+  }
+
+  private static List<String> sections(Decision record) {
+    return record.find(SECTION).map(heading -> heading.group(1)).toList();
+  }
+
+  private static boolean isTooLong(Decision record) {
+    return record.text().lines().count() > MAX_LINES || record.find(WORD).count() > MAX_WORDS;
+  }
+
+  private static List<String> filesOf(Stream<Decision> records) {
+    return records.map(Decision::file).toList();
+  }
+
+  private static Map<String, List<Path>> sourcesByClass() {
+    return Repository.sources().stream()
+        .collect(groupingBy(file -> file.getFileName().toString().replace(".java", "")));
+  }
+
+  private static List<Path> allFiles() throws IOException {
+    List<Path> files = new ArrayList<>();
+    Files.walkFileTree(
+        Repository.ROOT,
+        new SimpleFileVisitor<>() {
+          @Override
+          public FileVisitResult preVisitDirectory(Path folder, BasicFileAttributes attributes) {
+            return GENERATED.stream().anyMatch(Repository.ROOT.relativize(folder)::endsWith)
+                ? FileVisitResult.SKIP_SUBTREE
+                : FileVisitResult.CONTINUE;
+          }
+
+          @Override
+          public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
+            if (attributes.isRegularFile() && attributes.size() <= MAX_FILE_BYTES) {
+              files.add(file);
+            }
+            return FileVisitResult.CONTINUE;
+          }
+        });
+    return files;
+  }
+
+  private static String read(Path file, Charset charset) {
+    try {
+      return Files.readString(file, charset);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}
