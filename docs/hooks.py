@@ -41,7 +41,7 @@ def on_nav(nav, config, files):
 
 def on_page_markdown(markdown, page, config, files):
     markdown = RELATIVE_LINK.sub(lambda link: replace_link_to_repository(link, page), markdown)
-    return "\n".join(map(unescape_pipes, indent_lists(markdown.split("\n"))))
+    return "\n".join(map(unescape_pipes, adapt_lists(markdown.split("\n"))))
 
 
 def replace_link_to_repository(link, page):
@@ -57,23 +57,35 @@ def replace_link_to_repository(link, page):
     return f"`{path}`" if text.strip("`/") in (path, target.name) else f"{text} (`{path}` in the repository)"
 
 
-def indent_lists(lines):
-    """Indents the content of list items by four spaces, as MkDocs needs it. GitHub aligns it with the item's text."""
+def adapt_lists(lines):
+    """Rewrites lists for MkDocs, which needs their content indented by four spaces, and a blank line between a
+    paragraph and the next item. GitHub aligns the content with the item's text, and needs no blank line."""
     columns = []  # where the text of each open item starts
+    block = None  # what the lines since the last blank one are: "items" or "paragraph"
     fenced = False
     for line in lines:
         text = line.lstrip(" ")
         if not text:
+            block = None
             yield line
             continue
         indent = len(line) - len(text)
+        marker = None if fenced else LIST_MARKER.match(text)
+        if marker and block == "paragraph":
+            if columns or marker[1] in ("-", "*", "1."):
+                block = None
+                yield ""
+            else:
+                marker = None  # a number at the start of a wrapped line
         while columns and indent < columns[-1] and not fenced:
             columns.pop()
         yield " " * 4 * len(columns) + line[min(indent, columns[-1]) :] if columns else line
-        if FENCE.match(line):
-            fenced = not fenced
-        elif not fenced and (marker := LIST_MARKER.match(text)):
+        block = block or ("items" if marker else "paragraph")
+        if marker:
             columns.append(indent + marker.end())
+        elif FENCE.match(line):
+            fenced = not fenced
+            block = "paragraph"
 
 
 def unescape_pipes(line):
