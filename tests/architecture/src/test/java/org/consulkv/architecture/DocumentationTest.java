@@ -57,7 +57,8 @@ class DocumentationTest {
     try (Stream<Path> files = Files.list(Repository.ROOT)) {
       return Stream.concat(
               files.filter(file -> file.toString().endsWith(".md")),
-              Repository.filesUnder(Repository.ROOT.resolve("docs"), ".md"))
+              Stream.of("docs", "examples")
+                  .flatMap(folder -> Repository.filesUnder(Repository.ROOT.resolve(folder), ".md")))
           .toList();
     }
   }

@@ -35,10 +35,12 @@ final class Repository {
         .toList();
   }
 
+  /// The Maven projects of the build, to which the examples for users do not belong.
   private static Stream<Path> projects() {
     try (Stream<Path> folders = Files.walk(ROOT, 2)) {
       return folders
           .filter(folder -> Files.exists(folder.resolve("pom.xml")))
+          .filter(folder -> !folder.startsWith(ROOT.resolve("examples")))
           .sorted()
           .toList()
           .stream();
