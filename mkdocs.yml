@@ -57,5 +57,6 @@ nav:
       - Web interface: internals/web-interface.md
       - Fault tests: internals/faults.md
       - Benchmarks: internals/benchmarks.md
+      - Releasing: internals/releasing.md
       - Compatibility ledger: internals/compatibility-ledger.md
       - Decision records: internals/adr/README.md

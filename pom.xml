@@ -401,7 +401,7 @@
         <module>tests/interop</module>
       </modules>
     </profile>
-    <!-- What Maven Central requires; docs/guides/jvm.md has the commands. -->
+    <!-- What Maven Central requires; docs/internals/releasing.md has the commands. -->
     <profile>
       <id>release</id>
       <properties>

@@ -13,7 +13,7 @@ import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The module `examples` runs the other examples of the page, without `consul-kv-embedded` on its
+/// `tests/frameworks` runs the other examples of the page, without `consul-kv-embedded` on its
 /// class path.
 @ProcessTier
 class EmbeddedExampleTest {
