@@ -40,7 +40,9 @@ export function accessControlTests() {
     await field(page, "Rules").fill('key "a" {\n  policy =\n}');
     await see(page, "At 3:1");
     await field(page, "Rules").fill('key_prefx "a" { policy = "deny" }');
-    await see(page, '"key_prefx" is not a kind of rule');
+    await see(page, 'line 1: "key_prefx" is not a kind of rule and has no effect; did you mean "key_prefix"?');
+    await field(page, "Rules").fill('key "a" {\n  policy = "raed"\n}');
+    await see(page, 'Invalid key policy: "raed" in line 2');
     await field(page, "Rules").fill('key_prefix "r/" { policy = "write" }\nkey "r/secret" { policy = "deny" }');
     await press(page, "Save");
     await see(page.locator("h1"), "reports");

@@ -152,6 +152,19 @@ class TemplatedPoliciesTest {
   }
 
   @Test
+  void warnsOfMisspelledRulesWhenAPolicyIsCreatedOrUpdated(@TempDir Path directory)
+      throws IOException {
+    Path file = directory.resolve("rules.hcl");
+    Files.writeString(file, "\nkeys_prefix \"a\" { policy = \"read\" }\n\"nöde\" = 1");
+
+    for (String command : List.of("create", "update")) {
+      assertThat(acl("policy " + command + " -name=misspelled -rules=@" + file))
+          .contains("ID:", "Warning: line 2: \"keys_prefix\"", "did you mean \"key_prefix\"?")
+          .contains("Warning: line 3: \"n?de\"");
+    }
+  }
+
+  @Test
   void anExpandedTokenShowsTheRulesOfItsRoles() {
     assertThat(acl("role create -name=admin -policy-name=global-management")).contains("ID:");
     String token = token("-service-identity=web");

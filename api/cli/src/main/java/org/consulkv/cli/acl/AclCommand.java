@@ -2,6 +2,7 @@ package org.consulkv.cli.acl;
 
 import java.nio.charset.StandardCharsets;
 import org.consulkv.cli.client.Request;
+import org.consulkv.cli.client.Response;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.ExitCode;
@@ -48,8 +49,14 @@ abstract class AclCommand extends ClientCommand {
   ///
   /// @return the stored entry from the response
   static JsonObject send(Request request, JsonObject entry) {
-    Object stored =
-        request.body(JsonWriter.compact(entry).getBytes(StandardCharsets.UTF_8)).sendOk().json();
-    return stored instanceof JsonObject object ? object : new JsonObject();
+    return stored(submit(request, entry));
+  }
+
+  static Response submit(Request request, JsonObject entry) {
+    return request.body(JsonWriter.compact(entry).getBytes(StandardCharsets.UTF_8)).sendOk();
+  }
+
+  static JsonObject stored(Response response) {
+    return response.json() instanceof JsonObject object ? object : new JsonObject();
   }
 }

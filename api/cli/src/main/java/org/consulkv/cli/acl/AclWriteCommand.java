@@ -1,7 +1,9 @@
 package org.consulkv.cli.acl;
 
+import java.io.Console;
 import java.util.List;
 import org.consulkv.cli.client.Client;
+import org.consulkv.cli.client.Response;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
@@ -61,6 +63,26 @@ abstract class AclWriteCommand extends AclCommand {
     }
     JsonObject entry = entry(client, terminal);
     String path = creates ? kind.path() : kind.path(id(entry));
-    return show(send(client.put(path), entry), meta.isOn(), terminal);
+    Response response = submit(client.put(path), entry);
+    int status = show(stored(response), meta.isOn(), terminal);
+    for (String warning : response.headers("X-Consul-Warning")) {
+      if (!isAboutForeignRule(warning) || isInteractive()) {
+        terminal.error("Warning: " + warning);
+      }
+    }
+    return status;
+  }
+
+  @SuppressWarnings("SystemConsoleNull") // Java 25 returns null again if there is no terminal
+  private static boolean isInteractive() {
+    Console console = System.console();
+    return console != null && console.isTerminal();
+  }
+
+  /// Whether the name of a rule resembles none of ours, so that it is no misspelling. Consul prints
+  /// nothing for such a rule, and scripts get the same; a person at a terminal gets the warning.
+  private static boolean isAboutForeignRule(String warning) {
+    return warning.contains(" is not a kind of rule and has no effect; expected ")
+        && !warning.contains("_prefix\" is not");
   }
 }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// `consul acl policy create` and `update`.
 public final class PolicyWrite extends AclWriteCommand {
   private static final Pattern RULE_ERROR =
-      Pattern.compile("Failed to parse ACL rules|Invalid .* (policy|intentions): ");
+      Pattern.compile("Failed to parse ACL rules|Invalid .* policy: ");
 
   private final Flag name = flags.string("name", "The name of the policy.");
   private final Flag description = flags.string("description", "What the policy is for.");
@@ -123,8 +123,7 @@ public final class PolicyWrite extends AclWriteCommand {
     if (given.startsWith("@")) {
       return "\nCheck the rules in "
           + given.substring(1)
-          + ". Expected HCL or JSON such as: key_prefix \"app/\" { policy = \"read\" }\n"
-          + "A policy is \"read\", \"write\", \"deny\" or, for keys, \"list\".";
+          + ". Expected HCL or JSON such as: key_prefix \"app/\" { policy = \"read\" }";
     }
     return new File(given).isFile() ? "\nTo read the rules from a file, use -rules=@" + given : "";
   }

@@ -92,15 +92,26 @@ public final class Response implements AutoCloseable {
     return header(headers, name);
   }
 
+  /// Returns the values of a header that may be repeated.
+  public List<String> headers(String name) {
+    return values(headers, name);
+  }
+
   private static String header(List<String> headers, String name) {
+    List<String> values = values(headers, name);
+    return values.isEmpty() ? "" : values.getFirst();
+  }
+
+  private static List<String> values(List<String> headers, String name) {
+    List<String> values = new ArrayList<>();
     for (String line : headers) {
       if (line.length() > name.length()
           && line.charAt(name.length()) == ':'
           && line.regionMatches(true, 0, name, 0, name.length())) {
-        return line.substring(name.length() + 1).trim();
+        values.add(line.substring(name.length() + 1).trim());
       }
     }
-    return "";
+    return values;
   }
 
   /// Makes reading the body fail if nothing arrives for this long.

@@ -9,12 +9,20 @@ import org.consulkv.http.Routes;
 import org.consulkv.http.access.Permission;
 import org.consulkv.http.acl.AclBody.NewPolicy;
 import org.consulkv.http.acl.AclBody.NewRole;
+import org.consulkv.http.listener.Response;
 import org.consulkv.server.acl.AclWrites;
+import org.consulkv.server.acl.RuleParser;
 import org.consulkv.state.acl.AclId;
+import org.consulkv.state.acl.Policy;
 import org.consulkv.state.acl.Role;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// `/v1/acl/policy`, `/v1/acl/policies`, `/v1/acl/role` and `/v1/acl/roles`.
 final class PolicyRoutes {
+  private static final Logger LOG = LoggerFactory.getLogger(PolicyRoutes.class);
+  private static final Response.HeaderName WARNING = Response.HeaderName.of("X-Consul-Warning");
+
   private static final String POLICY_LOOKUP = "failed acl policy lookup";
   private static final String ROLE_LOOKUP = "failed acl role lookup";
 
@@ -76,7 +84,20 @@ final class PolicyRoutes {
         () ->
             writes.createPolicy(
                 asked.name(), asked.description(), asked.rules(), asked.datacenters()),
-        policy -> call.json(json -> AclJson.policy(json, policy)));
+        policy -> answerWrite(call, policy));
+  }
+
+  /// Rules without effect are accepted, so they are reported in headers and in the log.
+  private static void answerWrite(ApiCall call, Policy policy) {
+    Response reply = call.reply(200);
+    for (String warning : RuleParser.warnings(policy.rules())) {
+      LOG.atWarn()
+          .addKeyValue("policy", policy.name())
+          .addKeyValue("warning", warning)
+          .log("part of an ACL policy has no effect");
+      reply.header(WARNING, warning.replaceAll("[^ -~]", "?"));
+    }
+    call.json(reply, json -> AclJson.policy(json, policy));
   }
 
   private static NewPolicy policy(ApiCall call) {
@@ -95,7 +116,7 @@ final class PolicyRoutes {
         () ->
             writes.updatePolicy(
                 id, asked.name(), asked.description(), asked.rules(), asked.datacenters()),
-        policy -> call.json(json -> AclJson.policy(json, policy)));
+        policy -> answerWrite(call, policy));
   }
 
   private void readPolicy(ApiCall call) {

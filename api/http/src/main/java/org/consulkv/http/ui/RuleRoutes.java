@@ -66,9 +66,9 @@ public final class RuleRoutes {
     call.json(json -> {
       json.writeStartObject();
       writeRules(json, Authorizer.of(rules, false));
-      json.writeArrayFieldStart("Ignored");
-      for (String name : RuleParser.ignoredNames(text)) {
-        json.writeString(name);
+      json.writeArrayFieldStart("Warnings");
+      for (String warning : RuleParser.warnings(text)) {
+        json.writeString(warning);
       }
       json.writeEndArray();
       json.writeEndObject();

@@ -3,8 +3,12 @@ package org.consulkv.server.acl;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.consulkv.base.text.Ascii;
+import org.consulkv.base.text.Choices;
 import org.consulkv.hcl.HclParser;
 import org.consulkv.hcl.SyntaxException;
 import org.consulkv.hcl.SyntaxNode;
@@ -13,8 +17,8 @@ import org.consulkv.server.ErrorKind;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the rules of a policy, HCL or JSON: `key_prefix "app/" { policy = "read" }`, `operator =
-/// "write"`. Blocks and settings with unknown names are ignored, as in Consul; names are compared
-/// without case.
+/// "write"`. Blocks and settings with unknown names are ignored, as in Consul, and reported by
+/// [#warnings]. Names are compared without case.
 public final class RuleParser {
   private static final String UNREADABLE = "Failed to parse ACL rules: ";
   private static final String PREFIX = "_prefix";
@@ -26,16 +30,38 @@ public final class RuleParser {
   /// apply one name to a list of rules.
   private static final int MAX_REPEATED_CHARS = 64 * 1024;
 
+  /// Warnings are sent in response headers, for which proxies allow only a few kilobytes.
+  private static final int MAX_WARNINGS = 8;
+
+  private static final String POLICY = "policy";
+  private static final String INTENTIONS = "intentions";
+
+  /// The names that are valid at the top level.
+  private static final List<String> KINDS = kinds();
+
   /// Whether rules for a name are for all names that start with it.
   private final boolean legacy;
 
   private final List<Rule> rules = new ArrayList<>();
   private final Map<Resource, Rule> unnamed = new EnumMap<>(Resource.class);
-  private final List<String> ignored = new ArrayList<>();
+  private final List<IgnoredName> ignored = new ArrayList<>();
   private long remainingNameChars;
 
   private RuleParser(boolean legacy) {
     this.legacy = legacy;
+  }
+
+  private static List<String> kinds() {
+    List<String> kinds = new ArrayList<>();
+    for (Resource resource : Resource.values()) {
+      if (resource != Resource.INTENTION) {
+        kinds.add(resource.word());
+        if (resource.isNamed()) {
+          kinds.add(resource.word() + PREFIX);
+        }
+      }
+    }
+    return List.copyOf(kinds);
   }
 
   /// @throws ApiException if the text is malformed or a rule grants something unknown
@@ -47,9 +73,30 @@ public final class RuleParser {
   ///
   /// @throws ApiException as [#parse]
   public static List<String> ignoredNames(String text) {
+    return ignored(text).stream()
+        .filter(ignored -> ignored.rule().isEmpty())
+        .map(IgnoredName::name)
+        .distinct()
+        .toList();
+  }
+
+  /// Describes the first rules and fields that have no effect, each with its line and the valid
+  /// names, and counts the rest.
+  ///
+  /// @throws ApiException as [#parse]
+  public static List<String> warnings(String text) {
+    List<IgnoredName> ignored = ignored(text);
+    int rest = ignored.size() - MAX_WARNINGS;
+    return Stream.concat(
+            ignored.stream().limit(MAX_WARNINGS).map(IgnoredName::warning),
+            rest > 0 ? Stream.of("further names without effect: " + rest) : Stream.empty())
+        .toList();
+  }
+
+  private static List<IgnoredName> ignored(String text) {
     RuleParser parser = new RuleParser(false);
     var _ = parser.read(text);
-    return parser.ignored.stream().distinct().toList();
+    return parser.ignored;
   }
 
   /// Reads the rules of a token that was created before Consul 1.4: a rule for a name is for all
@@ -120,7 +167,7 @@ public final class RuleParser {
       if (resource == null
           || resource == Resource.INTENTION
           || (prefix && (legacy || !resource.isNamed()))) {
-        ignored.add(entry.name());
+        ignored.add(new IgnoredName(entry.name(), entry.line(), "", KINDS));
         continue;
       }
       if (resource.isNamed()) {
@@ -150,11 +197,27 @@ public final class RuleParser {
 
   private static Access single(Resource resource, SyntaxNode value) {
     if (!(value instanceof SyntaxNode.Text text)) {
-      throw unreadable(value, resource.word() + " must be a string");
+      throw unreadable(value, resource.word() + " must be a string: " + levels(resource));
     }
-    return Access.parse(text.value())
-        .filter(access -> access != Access.LIST)
-        .orElseThrow(() -> invalid(resource.word() + " policy", text.value()));
+    return access(resource, text.value())
+        .orElseThrow(() -> invalid(resource.word(), text, "", resource));
+  }
+
+  private static Optional<Access> access(Resource resource, String word) {
+    return Access.parse(word).filter(access -> isValid(resource, access));
+  }
+
+  private static boolean isValid(Resource resource, Access access) {
+    return access != Access.LIST || resource == Resource.KEY;
+  }
+
+  /// The levels of access that a rule for the resource may have, as a phrase.
+  private static String levels(Resource resource) {
+    return Choices.list(
+        Stream.of(Access.READ, Access.LIST, Access.WRITE, Access.DENY)
+            .filter(access -> isValid(resource, access))
+            .map(access -> '"' + access.word() + '"')
+            .toList());
   }
 
   /// Reads `word "name" { … }`: an object whose fields are names. JSON may have lists of them.
@@ -167,7 +230,7 @@ public final class RuleParser {
           readRule(resource, word, prefix, named.name(), named.value());
         }
       }
-      default -> throw unreadable(value, word + " must be a block with a name");
+      default -> throw notABlock(value, word);
     }
   }
 
@@ -181,17 +244,42 @@ public final class RuleParser {
         if (remainingNameChars < 0) {
           throw unreadable(value, "too many rules repeat the name of a " + word + " block");
         }
-        String policy = text(settings, "policy");
-        Access access =
-            Access.parse(policy == null ? "" : Ascii.lower(policy))
-                .filter(level -> level != Access.LIST || resource == Resource.KEY)
-                .orElseThrow(() -> invalidRule(resource, word, name, policy == null ? "" : policy));
-        rules.add(new Rule(resource, name, prefix, access));
-        if (resource == Resource.SERVICE) {
-          rules.add(new Rule(Resource.INTENTION, name, prefix, intentions(settings, access)));
-        }
+        readFields(resource, word, prefix, name, settings);
       }
-      default -> throw unreadable(value, word + " must be a block with a name");
+      default -> throw notABlock(value, word);
+    }
+  }
+
+  private void readFields(
+      Resource resource, String word, boolean prefix, String name, SyntaxNode.Fields settings) {
+    List<String> fields =
+        resource == Resource.SERVICE ? List.of(POLICY, INTENTIONS) : List.of(POLICY);
+    int earlier = ignored.size();
+    for (SyntaxNode.Field field : settings.entries()) {
+      if (!fields.contains(Ascii.lower(field.name()))) {
+        ignored.add(new IgnoredName(field.name(), field.line(), word, fields));
+      }
+    }
+    SyntaxNode.Text policy = text(settings, POLICY, resource);
+    if (policy == null) {
+      throw new ApiException(
+          ErrorKind.REFUSED,
+          String.format(
+              Locale.ROOT,
+              "Invalid %s policy: missing in line %d%s: policy must be %s%s",
+              word,
+              settings.line(),
+              in(word, name),
+              levels(resource),
+              ignored.size() > earlier ? "; " + ignored.get(earlier).warning() : ""));
+    }
+    Access access =
+        access(resource, Ascii.lower(policy.value()))
+            .orElseThrow(() -> invalid(word, policy, in(word, name), resource));
+    rules.add(new Rule(resource, name, prefix, access));
+    if (resource == Resource.SERVICE) {
+      rules.add(
+          new Rule(Resource.INTENTION, name, prefix, intentions(word, name, settings, access)));
     }
   }
 
@@ -200,25 +288,27 @@ public final class RuleParser {
     return service == Access.DENY ? Access.DENY : Access.READ;
   }
 
-  private static Access intentions(SyntaxNode.Fields settings, Access service) {
-    String given = text(settings, "intentions");
-    if (given == null || given.isEmpty()) {
+  private static Access intentions(
+      String word, String name, SyntaxNode.Fields settings, Access service) {
+    SyntaxNode.Text given = text(settings, INTENTIONS, Resource.INTENTION);
+    if (given == null || given.value().isEmpty()) {
       return impliedIntentions(service);
     }
-    return Access.parse(Ascii.lower(given))
-        .filter(access -> access != Access.LIST)
-        .orElseThrow(() -> invalid("service intentions", given));
+    return access(Resource.INTENTION, Ascii.lower(given.value()))
+        .orElseThrow(
+            () -> invalid(word + " " + INTENTIONS, given, in(word, name), Resource.INTENTION));
   }
 
   /// The last text with this name; null if there is none.
-  private static @Nullable String text(SyntaxNode.Fields settings, String name) {
-    String found = null;
+  private static SyntaxNode.@Nullable Text text(
+      SyntaxNode.Fields settings, String name, Resource resource) {
+    SyntaxNode.Text found = null;
     for (SyntaxNode.Field setting : settings.entries()) {
       if (Ascii.same(setting.name(), name)) {
         if (!(setting.value() instanceof SyntaxNode.Text text)) {
-          throw unreadable(setting.value(), name + " must be a string");
+          throw unreadable(setting.value(), name + " must be a string: " + levels(resource));
         }
-        found = text.value();
+        found = text;
       }
     }
     return found;
@@ -228,22 +318,29 @@ public final class RuleParser {
     return new ApiException(ErrorKind.REFUSED, UNREADABLE + "line " + at.line() + ": " + problem);
   }
 
-  private static ApiException invalidRule(
-      Resource resource, String word, String name, String policy) {
-    return resource == Resource.KEY
-        ? new ApiException(
-            ErrorKind.REFUSED,
-            "Invalid "
-                + word
-                + " policy: &acl.KeyRule{Prefix:\""
-                + name
-                + "\", Policy:\""
-                + policy
-                + "\", EnterpriseRule:acl.EnterpriseRule{}}")
-        : invalid(word + " \"" + name + "\" policy", policy);
+  private static ApiException notABlock(SyntaxNode at, String word) {
+    return unreadable(
+        at,
+        word + " must be a block with a name, such as " + word + " \"web\" { policy = \"read\" }");
   }
 
-  private static ApiException invalid(String what, String value) {
-    return new ApiException(ErrorKind.REFUSED, "Invalid " + what + ": \"" + value + '"');
+  /// Names a rule, because JSON often has all rules in one line.
+  private static String in(String word, String name) {
+    return " (" + word + " " + IgnoredName.shown(name) + ")";
+  }
+
+  /// Programs search for the phrase before the first colon.
+  private static ApiException invalid(
+      String what, SyntaxNode.Text value, String rule, Resource resource) {
+    return new ApiException(
+        ErrorKind.REFUSED,
+        String.format(
+            Locale.ROOT,
+            "Invalid %s policy: %s in line %d%s: must be %s",
+            what,
+            IgnoredName.shown(value.value()),
+            value.line(),
+            rule,
+            levels(resource)));
   }
 }

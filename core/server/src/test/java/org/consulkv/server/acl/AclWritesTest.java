@@ -69,7 +69,9 @@ class AclWritesTest {
     assertRefused(
         policy("global-management", ""),
         "Invalid Policy: A Policy with Name \"global-management\" already exists");
-    assertRefused(policy("pb3", "keyring = \"list\""), "Invalid keyring policy: \"list\"");
+    assertRefused(
+        policy("pb3", "keyring = \"list\""),
+        "Invalid keyring policy: \"list\" in line 1: must be \"read\", \"write\" or \"deny\"");
   }
 
   @Test

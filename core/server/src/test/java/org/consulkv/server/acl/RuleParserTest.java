@@ -3,9 +3,12 @@ package org.consulkv.server.acl;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.List;
 import org.consulkv.server.ApiException;
 import org.consulkv.state.acl.Policy;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class RuleParserTest {
 
@@ -93,22 +96,22 @@ class RuleParserTest {
   }
 
   @Test
-  void refusesMalformedRulesWithTheTextsOfConsul() {
+  void refusesMalformedRulesWithThePhrasesThatProgramsSearchFor() {
     assertRefused(
         "frob",
         "Failed to parse ACL rules: At 1:6: key 'frob' expected start of object ('{') or assignment"
             + " ('=')");
     assertRefused(
         "key \"a\" { policy = \"frob\" }",
-        "Invalid key policy: &acl.KeyRule{Prefix:\"a\", Policy:\"frob\","
-            + " EnterpriseRule:acl.EnterpriseRule{}}");
+        "Invalid key policy: \"frob\" in line 1 (key \"a\"): must be \"read\", \"list\", \"write\""
+            + " or \"deny\"");
     assertRefused("keyring = \"list\"", "Invalid keyring policy: \"list\"");
   }
 
   @Test
   void refusesGrantsThatAreMissingOrOfAnotherResource() {
     assertRefused("key \"a\" {}", "Invalid key policy");
-    assertRefused("session \"a\" { policy = \"list\" }", "Invalid session \"a\" policy: \"list\"");
+    assertRefused("session \"a\" { policy = \"list\" }", "Invalid session policy: \"list\"");
 
     assertRefused("acl = \"WRITE\"", "Invalid acl policy: \"WRITE\"");
     assertRefused("acl = 1", "acl must be a string");
@@ -118,8 +121,79 @@ class RuleParserTest {
     assertRefused("key \"a\" { policy = [\"read\"] }", "policy must be a string");
     assertRefused(
         "service \"a\" { policy = \"read\" intentions = \"frob\" }",
-        "Invalid service intentions: \"frob\"");
+        "Invalid service intentions policy: \"frob\"");
     assertRefused("key \"a\" {", "Failed to parse ACL rules: At 1:");
+  }
+
+  @ParameterizedTest
+  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "INTENTION")
+  void namesTheLineAndTheValidValuesOfAMisspelledPolicy(Resource resource) {
+    String valid =
+        resource == Resource.KEY
+            ? "must be \"read\", \"list\", \"write\" or \"deny\""
+            : "must be \"read\", \"write\" or \"deny\"";
+    List<String> suffixes = resource.isNamed() ? List.of("", "_prefix") : List.of("");
+    List<String> forms =
+        resource.isNamed()
+            ? List.of(
+                "\nKIND \"a\" {\npolicy = \"raed\" }",
+                "{\"KIND\":\n{\"a\":\n{\"policy\": \"raed\"}}}")
+            : List.of("\n\nKIND = \"raed\"", "{\n\n\"KIND\": \"raed\"}");
+    for (String suffix : suffixes) {
+      String kind = resource.word() + suffix;
+      for (String form : forms) {
+        assertThatThrownBy(() -> RuleParser.parse(form.replace("KIND", kind)))
+            .hasMessageStartingWith("Invalid " + kind + " policy: \"raed\" in line 3")
+            .hasMessageEndingWith(valid);
+      }
+    }
+  }
+
+  @Test
+  void namesTheLineOfMisspelledIntentions() {
+    assertRefused(
+        "service_prefix \"\" {\npolicy = \"read\"\nintentions = \"list\" }",
+        "Invalid service_prefix intentions policy: \"list\" in line 3 (service_prefix \"\"): must"
+            + " be \"read\", \"write\" or \"deny\"");
+  }
+
+  @Test
+  void pointsToAMisspelledFieldIfThePolicyIsMissing() {
+    assertRefused(
+        "node \"a\" {\npolcy = \"read\" }",
+        "Invalid node policy: missing in line 1 (node \"a\"): policy must be \"read\", \"write\" or"
+            + " \"deny\"; line 2: \"polcy\" is not a field of node rules and has no effect; did you"
+            + " mean \"policy\"?");
+  }
+
+  @Test
+  void warnsOfRulesAndFieldsWithoutEffect() {
+    String rules =
+        """
+        keys_prefix "a" { policy = "read" }
+        service "web" {
+          Policy = "read"
+          intention = "write"
+        }
+        node "n" { policy = "read" intentions = "read" }
+        """;
+    assertThat(RuleParser.warnings(rules))
+        .containsExactly(
+            "line 1: \"keys_prefix\" is not a kind of rule and has no effect; did you mean"
+                + " \"key_prefix\"?",
+            "line 4: \"intention\" is not a field of service rules and has no effect; did you mean"
+                + " \"intentions\"?",
+            "line 6: \"intentions\" is not a field of node rules and has no effect; expected"
+                + " policy");
+    assertThat(RuleParser.ignoredNames(rules)).containsExactly("keys_prefix");
+    assertThat(RuleParser.warnings(Policy.globalManagement().rules())).isEmpty();
+  }
+
+  @Test
+  void boundsTheNumberAndLengthOfWarnings() {
+    List<String> warnings = RuleParser.warnings(("x".repeat(1000) + " = 1\n").repeat(100));
+    assertThat(warnings).hasSize(9).endsWith("further names without effect: 92");
+    assertThat(String.join("", warnings)).hasSizeLessThan(3000);
   }
 
   private static void assertRefused(String rules, String message) {

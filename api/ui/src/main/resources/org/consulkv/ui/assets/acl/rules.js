@@ -8,7 +8,7 @@ import { encodePath, param } from "../core/router.js";
 import { ACL_READ } from "./kinds.js";
 
 /** @typedef {{ Resource: string, Name: string, Prefix: boolean, Access: string }} Rule */
-/** @typedef {{ Error?: string, Rules?: Rule[], Ignored?: string[] }} RuleCheck */
+/** @typedef {{ Error?: string, Rules?: Rule[], Warnings?: string[] }} RuleCheck */
 
 const NAMED_RESOURCES = ["key", "service", "node", "agent", "session", "event", "query"];
 
@@ -24,9 +24,7 @@ export function policyEffect(check) {
   const verdict = check?.Error
     ? html`<p class="notice critical">${check.Error}</p>`
     : badge("passing", "The rules are valid");
-  const warnings = check?.Ignored?.map(
-    (name) => html`<p class="notice warning">"${name}" is not a kind of rule and has no effect.</p>`,
-  );
+  const warnings = check?.Warnings?.map((warning) => html`<p class="notice warning">${warning}</p>`);
   return html`
     <h2>What this policy allows</h2>
     <div class="stack" role="status">${warnings?.length ? warnings : check && html`<div>${verdict}</div>`}</div>
