@@ -142,6 +142,22 @@
         <artifactId>exec-maven-plugin</artifactId>
         <executions>
           <execution>
+            <id>dist-release</id>
+            <phase>package</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>sh</executable>
+              <arguments>
+                <argument>${project.basedir}/src/build/write-release</argument>
+                <argument>${project.basedir}/..</argument>
+                <argument>${project.version}</argument>
+                <argument>${dist}/lib/release</argument>
+              </arguments>
+            </configuration>
+          </execution>
+          <execution>
             <id>dist-finish</id>
             <phase>package</phase>
             <goals>

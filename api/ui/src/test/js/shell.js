@@ -34,6 +34,13 @@ async function accessibilityProblems(page, name) {
 }
 
 export function shellTests() {
+  browserTest("names the release and the commit of the agent", async (page) => {
+    const { Config } = await agent.json("agent/self");
+    assert.match(Config.Release, /^\d+\.\d+\.\d+/);
+    await visit(page, "kv");
+    await see(page, `consul-kv ${Config.Release} (commit ${Config.Commit})`);
+  });
+
   browserTest("meets WCAG 2.2 AA, fits a phone, and downloads less than 250 kB", async (page, test) => {
     await visit(page, "kv/conflict.yaml/edit");
     await page.evaluate(axe.source);

@@ -4,6 +4,7 @@ import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.util.List;
 import java.util.Set;
+import org.consulkv.base.release.Release;
 import org.consulkv.cli.Cli;
 import org.consulkv.cli.command.ProgramVersion;
 import org.consulkv.node.Version;
@@ -13,7 +14,7 @@ import org.consulkv.node.lifecycle.Signals;
 /// them.
 public final class Main {
   /// The version of Consul whose behaviour this program has; clients may depend on it.
-  static final ProgramVersion VERSION = new ProgramVersion(Version.NUMBER, "");
+  static final ProgramVersion VERSION = new ProgramVersion(Version.NUMBER, Release.current());
 
   /// Commands that run until they are interrupted. Others are too short to pay for a signal
   /// handler.

@@ -1,8 +1,13 @@
 package org.consulkv.app;
 
+import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
+import org.consulkv.base.release.Release;
+import org.consulkv.base.text.AddressFormat;
 import org.consulkv.config.AddressConfig;
 import org.consulkv.config.AgentConfig;
+import org.consulkv.config.ListenAddress;
 import org.consulkv.config.PortConfig;
 import org.consulkv.node.Version;
 import org.consulkv.node.cluster.ClusterMembership;
@@ -20,11 +25,12 @@ final class StartupBanner {
         """
         ==> Starting Consul agent...
                    Version: '%s'
+                   Product: %s
                    Node ID: '%s'
                  Node name: '%s'
                 Datacenter: '%s' (Segment: '%s')
                     Server: %s (Bootstrap: %s)
-               Client Addr: %s (HTTP: %s, HTTPS: %s, gRPC: %s, DNS: %s)
+               Client Addr: %s (HTTP: %s, HTTPS: %s, DNS: %s)%s
               Cluster Addr: %s (LAN: %s, WAN: %s)
                    Encrypt: Gossip: %s, TLS-Outgoing: %s, TLS-Incoming: %s, Auto-Encrypt-TLS: %s
 
@@ -32,6 +38,7 @@ final class StartupBanner {
 
         """,
         Version.NUMBER,
+        Release.current().description(),
         nodeId,
         config.node().name(),
         config.node().datacenter(),
@@ -41,9 +48,8 @@ final class StartupBanner {
         "[" + String.join(" ", addresses.client()) + "]",
         ports.http(),
         ports.https(),
-        // No gRPC port is opened. Only -dev shows one, as its recorded output does.
-        config.role().dev() ? ports.grpc() : -1,
         ports.dns(),
+        webInterface(config).map(url -> "\n     Web interface: " + url).orElse(""),
         addresses.advertise(),
         ports.serfLan(),
         ports.serfWan(),
@@ -51,5 +57,30 @@ final class StartupBanner {
         config.rpcTls().verifyOutgoing(),
         config.rpcTls().certificates().verifyIncoming(),
         config.rpcTls().autoEncrypt().tls() || config.rpcTls().autoEncrypt().allowTls());
+  }
+
+  /// The address for a browser on this machine; empty if no TCP port serves the web interface.
+  private static Optional<String> webInterface(AgentConfig config) {
+    if (!config.ui().enabled()) {
+      return Optional.empty();
+    }
+    return origin("http", config.addresses().http())
+        .or(() -> origin("https", config.addresses().https()))
+        .map(origin -> origin + config.ui().contentPath());
+  }
+
+  private static Optional<String> origin(String scheme, List<ListenAddress> listeners) {
+    for (ListenAddress listener : listeners) {
+      if (listener instanceof ListenAddress.Tcp tcp) {
+        String reachable =
+            switch (tcp.host()) {
+              case "0.0.0.0" -> "127.0.0.1";
+              case "::" -> "::1";
+              default -> tcp.host();
+            };
+        return Optional.of(scheme + "://" + AddressFormat.hostPort(reachable, tcp.port()));
+      }
+    }
+    return Optional.empty();
   }
 }

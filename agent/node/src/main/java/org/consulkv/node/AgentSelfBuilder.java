@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.consulkv.base.release.Release;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.config.AgentConfig;
@@ -59,6 +60,9 @@ final class AgentSelfBuilder {
     map.put("Revision", "");
     map.put("Server", config.role().server());
     map.put("Version", Version.NUMBER);
+    map.put("Product", Release.PRODUCT);
+    map.put("Release", Release.current().number());
+    map.put("Commit", Release.current().commit());
     return map;
   }
 
@@ -79,7 +83,8 @@ final class AgentSelfBuilder {
   private SortedMap<String, SortedMap<String, String>> stats() {
     SortedMap<String, SortedMap<String, String>> stats = new TreeMap<>();
     stats.put("agent", agent());
-    stats.put("build", section("prerelease", "", "revision", "", "version", Version.NUMBER));
+    String commit = Release.current().commit();
+    stats.put("build", section("prerelease", "", "revision", commit, "version", Version.NUMBER));
     stats.put("runtime", runtime());
     stats.put("serf_lan", cluster.stats(false));
     server.ifPresentOrElse(

@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.consulkv.base.release.Release;
 import org.consulkv.cli.agent.AgentRuntime;
 import org.consulkv.cli.catalog.HclReader;
 import org.consulkv.cli.command.ProgramVersion;
@@ -127,7 +128,7 @@ public final class CliRunner {
   public int run(String... args) {
     out.reset();
     err.reset();
-    return new Cli(new ProgramVersion("1.2.3", "abc"), node)
+    return new Cli(new ProgramVersion("1.2.3", new Release("0.4.5", "abc")), node)
         .run(List.of(args), environment, new ByteArrayInputStream(in), out, err);
   }
 

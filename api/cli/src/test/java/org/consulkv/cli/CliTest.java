@@ -15,13 +15,17 @@ class CliTest {
   @ValueSource(strings = {"version", "-v", "-version", "--version"})
   void printsTheVersion(String word) {
     assertThat(shell.run(word)).isZero();
-    assertThat(shell.out()).startsWith("Consul v1.2.3\nProtocol 2 spoken by default");
+    assertThat(shell.out())
+        .startsWith("Consul v1.2.3\nconsul-kv 0.4.5 (commit abc)\nProtocol 2 spoken by default");
   }
 
   @Test
   void printsTheVersionAsJson() {
     shell.run("version", "-format=json");
-    assertThat(shell.out()).contains("\"Version\":\"1.2.3\"").contains("\"Revision\":\"abc\"");
+    assertThat(shell.out())
+        .contains("\"Version\":\"1.2.3\"")
+        .contains("\"Revision\":\"abc\"")
+        .contains("\"Product\":\"consul-kv\",\"Release\":\"0.4.5\",\"Commit\":\"abc\"");
     assertThat(shell.run("version", "-format=bogus")).isEqualTo(1);
     assertThat(shell.err()).isEqualTo("Unknown format: bogus\n");
   }

@@ -1,6 +1,7 @@
 package org.consulkv.cli.agent;
 
 import java.util.List;
+import org.consulkv.base.release.Release;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.command.Command;
 import org.consulkv.cli.command.ExitCode;
@@ -43,6 +44,8 @@ public final class Version extends Command {
   private String pretty() {
     return "Consul v"
         + version.number()
+        + "\n"
+        + version.release().description()
         + "\nProtocol 2 spoken by default, understands 2 to 3 (agent will automatically use"
         + " protocol >2 when speaking to compatible agents)\n";
   }
@@ -51,7 +54,13 @@ public final class Version extends Command {
     return "{\"Version\":"
         + Quoting.go(version.number())
         + ",\"Revision\":"
-        + Quoting.go(version.revision())
+        + Quoting.go(version.release().commit())
+        + ",\"Product\":"
+        + Quoting.go(Release.PRODUCT)
+        + ",\"Release\":"
+        + Quoting.go(version.release().number())
+        + ",\"Commit\":"
+        + Quoting.go(version.release().commit())
         + ",\"Prerelease\":\"\",\"RPC\":{\"Default\":2,\"Min\":2,\"Max\":3}}";
   }
 }

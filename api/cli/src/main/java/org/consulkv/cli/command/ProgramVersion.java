@@ -1,7 +1,8 @@
 package org.consulkv.cli.command;
 
+import org.consulkv.base.release.Release;
+
 /// The version that `consul version` prints.
 ///
 /// @param number such as `1.10.12`, without a leading `v`
-/// @param revision the revision of the source code; empty if unknown
-public record ProgramVersion(String number, String revision) {}
+public record ProgramVersion(String number, Release release) {}

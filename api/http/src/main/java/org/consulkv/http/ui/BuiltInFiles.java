@@ -11,6 +11,7 @@ import java.util.Base64;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import org.consulkv.base.release.Release;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.listener.SharedBody;
 
@@ -62,6 +63,8 @@ final class BuiltInFiles {
         template
             .replace("{{base}}", pathToRoot(name))
             .replace("{{api}}", pathToRoot(contentPath.substring(1)) + "v1/")
+            .replace("{{release}}", URLEncoder.encode(Release.current().number(), UTF_8))
+            .replace("{{commit}}", URLEncoder.encode(Release.current().commit(), UTF_8))
             .replace("{{acl}}", String.valueOf(aclEnabled))
             .replace("{{datacenter}}", URLEncoder.encode(datacenter, UTF_8))
             .getBytes(UTF_8);

@@ -1,11 +1,13 @@
 // What all views share: the agent's settings, the token and the user's preferences.
 
-const { api = "", acl, datacenter = "" } = document.documentElement.dataset;
+const { api = "", acl, datacenter = "", release = "", commit = "" } = document.documentElement.dataset;
 
 export const agent = {
   api: new URL(api, document.baseURI).href,
   aclEnabled: acl === "true",
   datacenter: decodeURIComponent(datacenter),
+  release: decodeURIComponent(release),
+  commit: decodeURIComponent(commit),
 };
 
 /** Fires "change" when shared state or the route has changed. */

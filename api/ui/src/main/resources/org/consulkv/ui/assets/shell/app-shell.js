@@ -53,6 +53,7 @@ export class AppShell extends View {
         <span class="brand"><img src="assets/logo.svg" alt="" width="26" height="26" />consul-kv</span>
         ${SECTIONS.map(navigationItem)}
         <button class="help" @click=${openShortcutHelp}>Shortcuts <kbd>?</kbd></button>
+        <span class="release">consul-kv ${agent.release} (commit&nbsp;${agent.commit})</span>
       </nav>
       <header class="row">
         ${this.#datacenters()}

@@ -1,0 +1,4 @@
+@NullMarked
+package org.consulkv.base.release;
+
+import org.jspecify.annotations.NullMarked;
