@@ -59,6 +59,6 @@ public record AclConfig(
         tokenPersistence,
         tokenReplication,
         tokenTtl,
-        newer.tokens);
+        tokens.reloaded(newer.tokens));
   }
 }

@@ -32,4 +32,9 @@ public record CheckConfig(
   public CheckSettings settings() {
     return new CheckSettings(outputMaxSize, discardOutput, scripts, localScripts);
   }
+
+  /// Returns these settings with the reloadable ones of a newer configuration.
+  CheckConfig reloaded(CheckConfig newer) {
+    return new CheckConfig(newer.updateInterval, outputMaxSize, newer.discardOutput, scripts, localScripts, newer.agentTls);
+  }
 }

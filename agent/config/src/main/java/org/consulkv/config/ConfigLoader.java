@@ -110,18 +110,25 @@ public final class ConfigLoader {
         warnings.add(String.format(Locale.ROOT, "The '%s' field has no effect any more.", path));
       }
     }
-    settings
-        .all()
-        .forEach((path, setting) -> {
-          if (setting.spec().state() == State.INACTIVE) {
-            warnings.add(
-                String.format(
-                    Locale.ROOT,
-                    "The '%s' field (%s) is accepted but not in effect in this version.",
-                    path,
-                    setting.origin()));
-          }
-        });
+    settings.all().forEach(this::warnIfInactive);
+  }
+
+  private void warnIfInactive(String path, Setting setting) {
+    if (setting.spec().state() == State.INACTIVE) {
+      warnings.add(
+          String.format(
+              Locale.ROOT,
+              "The '%s' field (%s) is accepted but not in effect in this version.",
+              path,
+              setting.origin()));
+    }
+    if (setting.value() instanceof List<?> blocks) {
+      for (Object block : blocks) {
+        if (block instanceof Settings nested) {
+          nested.all().forEach(this::warnIfInactive);
+        }
+      }
+    }
   }
 
   private void addWarnings(AgentConfig config, ConfigValues values) {

@@ -18,7 +18,8 @@ import org.consulkv.config.KeySpec.State;
 import org.consulkv.ports.Invariant;
 import org.jspecify.annotations.Nullable;
 
-/// All configuration keys with their types, read from `keys.txt`.
+/// All configuration keys with their types, read from `keys.txt`. The indented lines of that
+/// file describe the keys for the reference, and are skipped here.
 ///
 /// Threading: immutable, so thread-safe.
 final class KeySchema {
@@ -41,7 +42,7 @@ final class KeySchema {
         if (line.startsWith("[")) {
           current = new HashMap<>();
           blocks.put(line.substring(1, line.length() - 1), current);
-        } else if (!line.isEmpty() && !line.startsWith("#")) {
+        } else if (!line.isEmpty() && !line.startsWith("#") && !line.startsWith(" ")) {
           KeySpec spec = spec(line);
           current.put(spec.name(), spec);
         }

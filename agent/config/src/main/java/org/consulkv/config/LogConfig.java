@@ -19,4 +19,9 @@ public record LogConfig(
 
   public static final LogConfig DEFAULT =
       new LogConfig(LogLevel.INFO, false, "", 0, Duration.ofHours(24), 0, false, "LOCAL0");
+
+  /// Returns these settings with the reloadable ones of a newer configuration.
+  LogConfig reloaded(LogConfig newer) {
+    return new LogConfig(newer.level, json, file, rotateBytes, rotateDuration, rotateMaxFiles, syslog, syslogFacility);
+  }
 }

@@ -101,6 +101,15 @@ class ConfigLoaderTest {
   }
 
   @Test
+  void warnsAboutInactiveKeysInListsOfBlocks() {
+    String watch = "watches = [{ type = \"nodes\" args = [\"true\"] token_file = \"t\" }]";
+    assertThat(files.load("x.hcl", watch).warnings())
+        .singleElement()
+        .asString()
+        .contains("watches[0].token_file", "not in effect");
+  }
+
+  @Test
   void warnsIfHttpsHasNoCertificate() {
     String warning = "ports.https is set without a certificate";
     String certificate = "cert_file = \"/c.pem\" ";
