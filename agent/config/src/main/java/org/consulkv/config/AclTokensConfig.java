@@ -19,9 +19,17 @@ public record AclTokensConfig(
     String replication) {
   public static final AclTokensConfig NONE = new AclTokensConfig("", "", "", "", "", "", "");
 
-  /// Returns the tokens of a newer configuration, except the one that servers read only at start-up.
+  /// Returns the tokens of a newer configuration, except the one that servers read only at
+  /// start-up.
   AclTokensConfig reloaded(AclTokensConfig newer) {
-    return new AclTokensConfig(initialManagement, newer.standard, newer.agent, newer.agentRecovery, newer.configFileRegistration, newer.dns, newer.replication);
+    return new AclTokensConfig(
+        initialManagement,
+        newer.standard,
+        newer.agent,
+        newer.agentRecovery,
+        newer.configFileRegistration,
+        newer.dns,
+        newer.replication);
   }
 
   /// Omits the secrets, so that they never appear in logs.

@@ -35,6 +35,12 @@ public record CheckConfig(
 
   /// Returns these settings with the reloadable ones of a newer configuration.
   CheckConfig reloaded(CheckConfig newer) {
-    return new CheckConfig(newer.updateInterval, outputMaxSize, newer.discardOutput, scripts, localScripts, newer.agentTls);
+    return new CheckConfig(
+        newer.updateInterval,
+        outputMaxSize,
+        newer.discardOutput,
+        scripts,
+        localScripts,
+        newer.agentTls);
   }
 }

@@ -18,8 +18,8 @@ import org.consulkv.config.KeySpec.State;
 import org.consulkv.ports.Invariant;
 import org.jspecify.annotations.Nullable;
 
-/// All configuration keys with their types, read from `keys.txt`. The indented lines of that
-/// file describe the keys for the reference, and are skipped here.
+/// All configuration keys with their types, read from `keys.txt`. The indented lines of that file
+/// describe the keys for the reference, and are skipped here.
 ///
 /// Threading: immutable, so thread-safe.
 final class KeySchema {

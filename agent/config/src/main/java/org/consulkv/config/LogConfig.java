@@ -22,6 +22,14 @@ public record LogConfig(
 
   /// Returns these settings with the reloadable ones of a newer configuration.
   LogConfig reloaded(LogConfig newer) {
-    return new LogConfig(newer.level, json, file, rotateBytes, rotateDuration, rotateMaxFiles, syslog, syslogFacility);
+    return new LogConfig(
+        newer.level,
+        json,
+        file,
+        rotateBytes,
+        rotateDuration,
+        rotateMaxFiles,
+        syslog,
+        syslogFacility);
   }
 }

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-
 import java.util.stream.Collectors;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.config.KeySpec.Kind;
@@ -83,15 +82,27 @@ class ConfigurationReferenceTest {
     table(KEYS.stream().filter(key -> key.parent() == null).toList());
     KEYS.stream().filter(ConfigurationReferenceTest::hasSection).forEach(this::section);
     renamed();
-    withoutEffect(State.REFUSED, "Refused keys", """
+    withoutEffect(
+        State.REFUSED,
+        "Refused keys",
+        """
         These keys ask for a protection that is not available, so the agent does not start with them. Values that ask for
-        nothing are accepted: `false`, `""`, `"default"`, an empty list, or a block that enables nothing.""");
-    withoutEffect(State.INACTIVE, "Inactive keys",
-        "These keys belong to features that are not available. The agent accepts them and logs a warning.");
-    withoutEffect(State.IGNORED, "Ignored keys",
+        nothing are accepted: `false`, `""`, `"default"`, an empty list, or a block that enables nothing.\
+        """);
+    withoutEffect(
+        State.INACTIVE,
+        "Inactive keys",
+        "These keys belong to features that are not available. The agent accepts them and logs a"
+            + " warning.");
+    withoutEffect(
+        State.IGNORED,
+        "Ignored keys",
         "The agent accepts these keys without a warning, because there is nothing to configure.");
-    withoutEffect(State.REMOVED, "Removed keys",
-        "These keys have no effect in Consul 1.11 either. The agent accepts them and logs a warning.");
+    withoutEffect(
+        State.REMOVED,
+        "Removed keys",
+        "These keys have no effect in Consul 1.11 either. The agent accepts them and logs a"
+            + " warning.");
 
     GeneratedPage.check(PAGE, page.toString());
   }
@@ -121,8 +132,13 @@ class ConfigurationReferenceTest {
   }
 
   private void renamed() {
-    page.append("\n## Renamed keys\n\nEach of these keys sets its replacement, and the agent logs a warning.\n");
-    page.append("`acl_datacenter` is an error unless `acl.enabled` is set, because it once enabled access control.\n");
+    page.append(
+        "\n"
+            + "## Renamed keys\n\n"
+            + "Each of these keys sets its replacement, and the agent logs a warning.\n");
+    page.append(
+        "`acl_datacenter` is an error unless `acl.enabled` is set, because it once enabled access"
+            + " control.\n");
     header("key", "type", "replacement");
     for (KeyDescription key : KEYS) {
       if (key.state() == State.RENAMED) {
@@ -142,7 +158,9 @@ class ConfigurationReferenceTest {
   }
 
   private static String name(KeyDescription key) {
-    return "`" + key.path() + "`"
+    return "`"
+        + key.path()
+        + "`"
         + ConfigFlags.KEYS.entrySet().stream()
             .filter(flag -> flag.getValue().equals(key.path()))
             .map(Map.Entry::getKey)

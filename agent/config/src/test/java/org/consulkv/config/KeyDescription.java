@@ -19,12 +19,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param lines the indented lines, without their indentation
 /// @param parent the block or list of blocks that contains the key; null at the top level
-record KeyDescription(String path, KeySpec spec, List<String> lines, @Nullable KeyDescription parent) {
+record KeyDescription(
+    String path, KeySpec spec, List<String> lines, @Nullable KeyDescription parent) {
   private static final String DEFAULT = "default: ";
   private static final String RELOAD = "reload: ";
 
-  /// Returns all keys in the order of `keys.txt`, each block followed by its keys. The keys of a list
-  /// of blocks appear once, under the first list that has them.
+  /// Returns all keys in the order of `keys.txt`, each block followed by its keys. The keys of a
+  /// list of blocks appear once, under the first list that has them.
   static List<KeyDescription> all() {
     List<KeyDescription> all = new ArrayList<>();
     collect(readSections(), "root", null, all);
@@ -73,7 +74,10 @@ record KeyDescription(String path, KeySpec spec, List<String> lines, @Nullable K
   KeyDescription owner(List<KeyDescription> all) {
     return spec.kind() == Kind.BLOCK
         ? this
-        : all.stream().filter(key -> Objects.equals(key.spec.block(), spec.block())).findFirst().orElseThrow();
+        : all.stream()
+            .filter(key -> Objects.equals(key.spec.block(), spec.block()))
+            .findFirst()
+            .orElseThrow();
   }
 
   /// Returns the innermost list of blocks that contains the key; null if there is none.

@@ -26,7 +26,8 @@ class KeyDescriptionsTest {
           "audit.sink", "audit { sink \"main\" { path = \"audit.json\" %s } }",
           "check", "check { %s }",
           "service", "service { name = \"web\" %s }",
-          "service.proxy.expose.paths", "service { name = \"web\" proxy { expose { paths = [{ %s }] } } }",
+          "service.proxy.expose.paths",
+              "service { name = \"web\" proxy { expose { paths = [{ %s }] } } }",
           "service.proxy.upstreams", "service { name = \"web\" proxy { upstreams = [{ %s }] } }",
           "watches", "watches = [{ type = \"nodes\" %s }]");
 
@@ -46,54 +47,70 @@ class KeyDescriptionsTest {
 
   @TestFactory
   Stream<DynamicTest> settingTheDefaultEqualsLeavingTheKeyOut() {
-    return forKeys(key -> !key.defaultValue().matches("(as |unset|required).*"), key -> {
-      for (Role role : Role.values()) {
-        AgentConfig without = load(role, context(key, ""));
-        if (role != Role.SERVER || !key.path().equals("server")) {
-          assertThat(load(role, setting(key, defaultFor(key, without)))).as("%s", role).isEqualTo(without);
-        }
-      }
-    });
+    return forKeys(
+        key -> !key.defaultValue().matches("(as |unset|required).*"),
+        key -> {
+          for (Role role : Role.values()) {
+            AgentConfig without = load(role, context(key, ""));
+            if (role != Role.SERVER || !key.path().equals("server")) {
+              assertThat(load(role, setting(key, defaultFor(key, without))))
+                  .as("%s", role)
+                  .isEqualTo(without);
+            }
+          }
+        });
   }
 
   @TestFactory
   Stream<DynamicTest> inheritedDefaultsFollowTheOtherKey() {
-    return forKeys(key -> key.defaultValue().startsWith("as "), key -> {
-      String other = key.defaultValue().substring("as ".length());
-      String value = KeyExamples.value(other);
-      String inherited = "\n" + KeyExamples.entry(other, value);
-      assertThat(load(Role.CLIENT, setting(key, value) + inherited))
-          .isEqualTo(load(Role.CLIENT, context(key, "") + inherited));
-    });
+    return forKeys(
+        key -> key.defaultValue().startsWith("as "),
+        key -> {
+          String other = key.defaultValue().substring("as ".length());
+          String value = KeyExamples.value(other);
+          String inherited = "\n" + KeyExamples.entry(other, value);
+          assertThat(load(Role.CLIENT, setting(key, value) + inherited))
+              .isEqualTo(load(Role.CLIENT, context(key, "") + inherited));
+        });
   }
 
   @TestFactory
   Stream<DynamicTest> unsetKeysDifferFromTheEmptyValue() {
-    return forKeys(key -> key.defaultValue().startsWith("unset"), key -> {
-      String value = key.spec().kind() == Kind.FLOAT ? "1000000" : key.emptyValue(); // a rate cannot be 0
-      assertThat(load(Role.CLIENT, setting(key, value))).isNotEqualTo(load(Role.CLIENT, context(key, "")));
-    });
+    return forKeys(
+        key -> key.defaultValue().startsWith("unset"),
+        key -> {
+          String value =
+              key.spec().kind() == Kind.FLOAT ? "1000000" : key.emptyValue(); // a rate cannot be 0
+          assertThat(load(Role.CLIENT, setting(key, value)))
+              .isNotEqualTo(load(Role.CLIENT, context(key, "")));
+        });
   }
 
   @TestFactory
   Stream<DynamicTest> requiredKeysCannotBeEmpty() {
-    return forKeys(key -> key.defaultValue().equals("required"), key -> {
-      AgentConfig _ = load(Role.CLIENT, context(key, ""));
-      assertThatThrownBy(() -> load(Role.CLIENT, setting(key, key.emptyValue())))
-          .isInstanceOf(ConfigException.class);
-    });
+    return forKeys(
+        key -> key.defaultValue().equals("required"),
+        key -> {
+          AgentConfig _ = load(Role.CLIENT, context(key, ""));
+          assertThatThrownBy(() -> load(Role.CLIENT, setting(key, key.emptyValue())))
+              .isInstanceOf(ConfigException.class);
+        });
   }
 
   @TestFactory
   Stream<DynamicTest> aReloadTakesExactlyTheKeysThatSaySo() {
-    return forKeys(key -> key.list() == null, key -> {
-      AgentConfig running = load(Role.CLIENT, context(key, ""));
-      AgentConfig newer = load(Role.CLIENT, setting(key, KeyExamples.value(key.path())));
-      assertThat(running.reloaded(newer)).isEqualTo(key.reload().equals("no") ? running : newer);
-    });
+    return forKeys(
+        key -> key.list() == null,
+        key -> {
+          AgentConfig running = load(Role.CLIENT, context(key, ""));
+          AgentConfig newer = load(Role.CLIENT, setting(key, KeyExamples.value(key.path())));
+          assertThat(running.reloaded(newer))
+              .isEqualTo(key.reload().equals("no") ? running : newer);
+        });
   }
 
-  private static Stream<DynamicTest> forKeys(Predicate<KeyDescription> selected, Consumer<KeyDescription> test) {
+  private static Stream<DynamicTest> forKeys(
+      Predicate<KeyDescription> selected, Consumer<KeyDescription> test) {
     return KEYS.stream()
         .filter(key -> key.state() == State.ACTIVE && key.spec().kind() != Kind.BLOCK)
         .filter(selected)
@@ -129,16 +146,23 @@ class KeyDescriptionsTest {
         switch (list.path()) {
           case "check" ->
               (key.path().equals("check.name") ? "id = \"c\" " : "name = \"c\" ")
-                  + (key.path().equals("check.ttl") ? "tcp = \"db:1\" interval = \"1s\"" : "ttl = \"1s\"");
-          case "watches" -> key.path().equals("watches.args") ? "handler = \"true\"" : "args = [\"true\"]";
+                  + (key.path().equals("check.ttl")
+                      ? "tcp = \"db:1\" interval = \"1s\""
+                      : "ttl = \"1s\"");
+          case "watches" ->
+              key.path().equals("watches.args") ? "handler = \"true\"" : "args = [\"true\"]";
           default -> "";
         };
-    return Objects.requireNonNull(ELEMENTS.get(list.path()), list.path()).replace("%s", others + " " + entry);
+    return Objects.requireNonNull(ELEMENTS.get(list.path()), list.path())
+        .replace("%s", others + " " + entry);
   }
 
   private static AgentConfig load(Role role, String hcl) {
-    String base = "data_dir = \"no-such-directory\"" + (role == Role.SERVER ? " server = true" : "");
-    var input = new ConfigInput(role == Role.DEV, List.of(), Optional.empty(), List.of(base, hcl), List.of());
+    String base =
+        "data_dir = \"no-such-directory\"" + (role == Role.SERVER ? " server = true" : "");
+    var input =
+        new ConfigInput(
+            role == Role.DEV, List.of(), Optional.empty(), List.of(base, hcl), List.of());
     return ConfigLoader.check(input).config();
   }
 }

@@ -82,7 +82,8 @@ final class KeyExamples {
   private static final String CERTIFICATES =
       "ca_file = \"ca.pem\"\ncert_file = \"c.pem\"\nkey_file = \"k.pem\"";
 
-  private static final String AUTO_ENCRYPT = CERTIFICATES + "\nserver = false\nauto_encrypt { tls = true }";
+  private static final String AUTO_ENCRYPT =
+      CERTIFICATES + "\nserver = false\nauto_encrypt { tls = true }";
 
   /// Other keys that must be set before a key has an effect.
   private static final Map<String, String> COMPANIONS =
@@ -125,7 +126,10 @@ final class KeyExamples {
 
   /// Returns `ports { http = 1 }` for the path `ports.http` and the value `1`.
   static String entry(String path, String value) {
-    return path.replace(".", " { ") + " = " + value + " }".repeat(path.replaceAll("[^.]", "").length());
+    return path.replace(".", " { ")
+        + " = "
+        + value
+        + " }".repeat(path.replaceAll("[^.]", "").length());
   }
 
   private static String anyValue(KeySpec spec) {

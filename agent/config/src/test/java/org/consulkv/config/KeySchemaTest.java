@@ -19,9 +19,7 @@ class KeySchemaTest {
     return KeySchema.CONSUL.paths().entrySet().stream()
         .filter(key -> key.getValue().state() == State.ACTIVE)
         .filter(key -> !key.getKey().equals("connect.ca_provider")) // has only one valid value
-        .map(key ->
-            DynamicTest.dynamicTest(
-                key.getKey(), () -> assertChanges(key.getKey())))
+        .map(key -> DynamicTest.dynamicTest(key.getKey(), () -> assertChanges(key.getKey())))
         .toList();
   }
 

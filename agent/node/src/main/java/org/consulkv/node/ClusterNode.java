@@ -4,6 +4,7 @@ import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.consulkv.node.metrics.CounterMetric;
 import org.consulkv.config.AclConfig;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.config.RequestLimitConfig;
@@ -198,7 +199,7 @@ final class ClusterNode implements AutoCloseable {
         dependencies.timers(),
         dependencies.randomSource(),
         rateLimiter,
-        metrics.counter("rpc.cross-dc"),
+        metrics.counter(CounterMetric.RPC_CROSS_DC),
         CacheCounters.of(metrics));
   }
 

@@ -2,6 +2,7 @@ package org.consulkv.node;
 
 import java.util.Arrays;
 import java.util.function.IntFunction;
+import org.consulkv.node.metrics.SampleMetric;
 import org.consulkv.node.metrics.Metrics;
 import org.consulkv.node.metrics.Metrics.Sample;
 import org.consulkv.ports.Bytes;
@@ -28,13 +29,13 @@ final class CommandSamples {
   static CommandSamples ofWrites(Metrics metrics) {
     return new CommandSamples(kind ->
         switch (kind) {
-          case 1, 2, 3, 4, 5, 6, 7, 11, 12, 16 -> metrics.sample("kvs.apply");
-          case 8 -> metrics.sample("leader.reapTombstones");
-          case 20, 21 -> metrics.sample("session.apply");
-          case 30 -> metrics.sample("catalog.register");
-          case 31 -> metrics.sample("catalog.deregister");
-          case 40 -> metrics.sample("txn.apply");
-          case 70, 71 -> metrics.sample("prepared-query.apply");
+          case 1, 2, 3, 4, 5, 6, 7, 11, 12, 16 -> metrics.sample(SampleMetric.KVS_APPLY);
+          case 8 -> metrics.sample(SampleMetric.LEADER_REAP_TOMBSTONES);
+          case 20, 21 -> metrics.sample(SampleMetric.SESSION_APPLY);
+          case 30 -> metrics.sample(SampleMetric.CATALOG_REGISTER);
+          case 31 -> metrics.sample(SampleMetric.CATALOG_DEREGISTER);
+          case 40 -> metrics.sample(SampleMetric.TXN_APPLY);
+          case 70, 71 -> metrics.sample(SampleMetric.PREPARED_QUERY_APPLY);
           default -> NONE;
         });
   }
@@ -43,23 +44,23 @@ final class CommandSamples {
   static CommandSamples ofState(Metrics metrics) {
     return new CommandSamples(kind ->
         switch (kind) {
-          case 1 -> metrics.sample("fsm.kvs", "op", "set");
-          case 2 -> metrics.sample("fsm.kvs", "op", "cas");
-          case 3 -> metrics.sample("fsm.kvs", "op", "delete");
-          case 4 -> metrics.sample("fsm.kvs", "op", "delete-cas");
-          case 5 -> metrics.sample("fsm.kvs", "op", "delete-tree");
-          case 6 -> metrics.sample("fsm.kvs", "op", "lock");
-          case 7 -> metrics.sample("fsm.kvs", "op", "unlock");
-          case 8 -> metrics.sample("fsm.tombstone", "op", "reap");
-          case 20 -> metrics.sample("fsm.session", "op", "create");
-          case 21 -> metrics.sample("fsm.session", "op", "destroy");
-          case 30 -> metrics.sample("fsm.register");
-          case 31 -> metrics.sample("fsm.deregister");
-          case 35 -> metrics.sample("fsm.coordinate.batch-update");
-          case 40 -> metrics.sample("fsm.txn");
-          case 70 -> metrics.sample("fsm.prepared-query", "op", "update");
-          case 71 -> metrics.sample("fsm.prepared-query", "op", "delete");
-          case 80 -> metrics.sample("fsm.autopilot");
+          case 1 -> metrics.sample(SampleMetric.FSM_KVS, "set");
+          case 2 -> metrics.sample(SampleMetric.FSM_KVS, "cas");
+          case 3 -> metrics.sample(SampleMetric.FSM_KVS, "delete");
+          case 4 -> metrics.sample(SampleMetric.FSM_KVS, "delete-cas");
+          case 5 -> metrics.sample(SampleMetric.FSM_KVS, "delete-tree");
+          case 6 -> metrics.sample(SampleMetric.FSM_KVS, "lock");
+          case 7 -> metrics.sample(SampleMetric.FSM_KVS, "unlock");
+          case 8 -> metrics.sample(SampleMetric.FSM_TOMBSTONE, "reap");
+          case 20 -> metrics.sample(SampleMetric.FSM_SESSION, "create");
+          case 21 -> metrics.sample(SampleMetric.FSM_SESSION, "destroy");
+          case 30 -> metrics.sample(SampleMetric.FSM_REGISTER);
+          case 31 -> metrics.sample(SampleMetric.FSM_DEREGISTER);
+          case 35 -> metrics.sample(SampleMetric.FSM_COORDINATE_BATCH_UPDATE);
+          case 40 -> metrics.sample(SampleMetric.FSM_TXN);
+          case 70 -> metrics.sample(SampleMetric.FSM_PREPARED_QUERY, "update");
+          case 71 -> metrics.sample(SampleMetric.FSM_PREPARED_QUERY, "delete");
+          case 80 -> metrics.sample(SampleMetric.FSM_AUTOPILOT);
           default -> NONE;
         });
   }

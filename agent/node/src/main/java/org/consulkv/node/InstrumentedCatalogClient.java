@@ -2,6 +2,7 @@ package org.consulkv.node;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.consulkv.node.metrics.CounterMetric;
 import org.consulkv.node.local.CatalogView;
 import org.consulkv.node.metrics.Metrics;
 import org.consulkv.node.sync.CatalogClient;
@@ -25,19 +26,19 @@ record InstrumentedCatalogClient(CatalogClient catalog, Metrics metrics) impleme
           if (failure != null
               && AsyncErrors.cause(failure) instanceof ApiException api
               && api.kind() == ErrorKind.FORBIDDEN) {
-            metrics.counter("acl.blocked." + operation(command)).add(1);
+            metrics.counter(blocked(command)).add(1);
           }
         });
     return result;
   }
 
-  private static String operation(CatalogCommand command) {
+  private static CounterMetric blocked(CatalogCommand command) {
     return switch (command) {
-      case CatalogCommand.Register added when added.service().isPresent() -> "service.registration";
+      case CatalogCommand.Register added when added.service().isPresent() -> CounterMetric.ACL_BLOCKED_SERVICE_REGISTRATION;
       case CatalogCommand.Register added ->
-          added.checks().isEmpty() ? "node.registration" : "check.registration";
+          added.checks().isEmpty() ? CounterMetric.ACL_BLOCKED_NODE_REGISTRATION : CounterMetric.ACL_BLOCKED_CHECK_REGISTRATION;
       case CatalogCommand.Deregister removed ->
-          removed.serviceId().isEmpty() ? "check.deregistration" : "service.deregistration";
+          removed.serviceId().isEmpty() ? CounterMetric.ACL_BLOCKED_CHECK_DEREGISTRATION : CounterMetric.ACL_BLOCKED_SERVICE_DEREGISTRATION;
     };
   }
 

@@ -3,6 +3,8 @@ package org.consulkv.node;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.consulkv.node.metrics.SampleMetric;
+import org.consulkv.node.metrics.CounterMetric;
 import org.consulkv.node.metrics.Metrics;
 import org.consulkv.node.metrics.Metrics.Counter;
 import org.consulkv.node.metrics.Metrics.Sample;
@@ -24,11 +26,11 @@ final class InstrumentedLog<R> implements ReplicatedLog<R> {
 
   InstrumentedLog(ReplicatedLog<R> log, Metrics metrics) {
     this.log = log;
-    this.applied = metrics.counter("raft.apply");
-    this.commitTime = metrics.sample("raft.commitTime");
+    this.applied = metrics.counter(CounterMetric.RAFT_APPLY);
+    this.commitTime = metrics.sample(SampleMetric.RAFT_COMMIT_TIME);
     this.writes = CommandSamples.ofWrites(metrics);
-    this.leaderChecks = metrics.counter("raft.verify_leader");
-    this.leaderCheckTime = metrics.sample("rpc.consistentRead");
+    this.leaderChecks = metrics.counter(CounterMetric.RAFT_VERIFY_LEADER);
+    this.leaderCheckTime = metrics.sample(SampleMetric.RPC_CONSISTENT_READ);
   }
 
   @Override

@@ -3,6 +3,8 @@ package org.consulkv.node;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
+import org.consulkv.node.metrics.GaugeMetric;
+import org.consulkv.node.metrics.SampleMetric;
 import org.consulkv.node.metrics.Metrics;
 import org.consulkv.node.metrics.Metrics.Sample;
 import org.consulkv.ports.Bytes;
@@ -27,14 +29,14 @@ final class InstrumentedStateMachine<R> implements StateMachine<R> {
 
   InstrumentedStateMachine(StateMachine<R> machine, Metrics metrics) {
     this.machine = machine;
-    applyTime = metrics.sample("raft.fsm.apply");
+    applyTime = metrics.sample(SampleMetric.RAFT_FSM_APPLY);
     commands = CommandSamples.ofState(metrics);
-    captureTime = metrics.sample("raft.fsm.snapshot");
-    writeTime = metrics.sample("raft.snapshot.persist");
-    persistTime = metrics.sample("fsm.persist");
-    restoreTime = metrics.sample("raft.fsm.restore");
-    metrics.gauge("raft.commitNumLogs", () -> lastBatch);
-    metrics.gauge("raft.fsm.lastRestoreDuration", () -> lastRestoreNanos / NANOS_PER_MILLI);
+    captureTime = metrics.sample(SampleMetric.RAFT_FSM_SNAPSHOT);
+    writeTime = metrics.sample(SampleMetric.RAFT_SNAPSHOT_PERSIST);
+    persistTime = metrics.sample(SampleMetric.FSM_PERSIST);
+    restoreTime = metrics.sample(SampleMetric.RAFT_FSM_RESTORE);
+    metrics.gauge(GaugeMetric.RAFT_COMMIT_NUM_LOGS, () -> lastBatch);
+    metrics.gauge(GaugeMetric.RAFT_FSM_LAST_RESTORE_DURATION, () -> lastRestoreNanos / NANOS_PER_MILLI);
   }
 
   @Override

@@ -1,6 +1,7 @@
 package org.consulkv.node;
 
 import java.time.Duration;
+import org.consulkv.node.metrics.SampleMetric;
 import org.consulkv.node.metrics.Metrics;
 import org.consulkv.node.metrics.Metrics.Sample;
 import org.consulkv.ports.Timers;
@@ -28,7 +29,7 @@ final class LeaderContactMetrics implements AutoCloseable {
   }
 
   static LeaderContactMetrics start(Server server, Metrics metrics, Timers timers) {
-    return new LeaderContactMetrics(server, metrics.sample("raft.leader.lastContact"), timers);
+    return new LeaderContactMetrics(server, metrics.sample(SampleMetric.RAFT_LEADER_LAST_CONTACT), timers);
   }
 
   private void measure() {

@@ -3,6 +3,8 @@ package org.consulkv.node;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import org.consulkv.node.metrics.SampleMetric;
+import org.consulkv.node.metrics.CounterMetric;
 import org.consulkv.consensus.RaftObserver;
 import org.consulkv.node.metrics.Metrics;
 import org.consulkv.node.metrics.Metrics.Counter;
@@ -17,11 +19,11 @@ import org.consulkv.ports.rpc.RpcMethods.RpcHandler;
 /// Threading: thread-safe.
 final class RpcMetrics implements RpcMethods.Decorator, RaftObserver {
   /// Consul's names for the Raft methods.
-  private static final Map<String, String> RAFT =
+  private static final Map<String, SampleMetric> RAFT =
       Map.of(
-          "raft.append", "raft.rpc.appendEntries",
-          "raft.vote", "raft.rpc.requestVote",
-          "raft.snapshot", "raft.rpc.installSnapshot");
+          "raft.append", SampleMetric.RAFT_RPC_APPEND_ENTRIES,
+          "raft.vote", SampleMetric.RAFT_RPC_REQUEST_VOTE,
+          "raft.snapshot", SampleMetric.RAFT_RPC_INSTALL_SNAPSHOT);
 
   private final Metrics metrics;
   private final Counter requests;
@@ -35,16 +37,16 @@ final class RpcMetrics implements RpcMethods.Decorator, RaftObserver {
 
   RpcMetrics(Metrics metrics) {
     this.metrics = metrics;
-    heartbeats = metrics.sample("raft.rpc.processHeartBeat");
-    requests = metrics.counter("rpc.request");
-    errors = metrics.counter("rpc.request_error");
-    elections = metrics.counter("raft.state.candidate");
-    replication = metrics.sample("raft.replication.appendEntries");
+    heartbeats = metrics.sample(SampleMetric.RAFT_RPC_PROCESS_HEART_BEAT);
+    requests = metrics.counter(CounterMetric.RPC_REQUEST);
+    errors = metrics.counter(CounterMetric.RPC_REQUEST_ERROR);
+    elections = metrics.counter(CounterMetric.RAFT_STATE_CANDIDATE);
+    replication = metrics.sample(SampleMetric.RAFT_REPLICATION_APPEND_ENTRIES);
   }
 
   @Override
   public RpcHandler decorate(String method, RpcHandler handler) {
-    String raft = RAFT.get(method);
+    SampleMetric raft = RAFT.get(method);
     if (raft != null) {
       return timed(handler, metrics.sample(raft));
     }
@@ -105,18 +107,18 @@ final class RpcMetrics implements RpcMethods.Decorator, RaftObserver {
 
   @Override
   public void snapshotTaken(long nanos) {
-    metrics.sample("raft.snapshot.takeSnapshot").record(nanos);
+    metrics.sample(SampleMetric.RAFT_SNAPSHOT_TAKE_SNAPSHOT).record(nanos);
   }
 
   @Override
   public void connectionAccepted() {
-    metrics.counter("rpc.accept_conn").add(1);
+    metrics.counter(CounterMetric.RPC_ACCEPT_CONN).add(1);
   }
 
   private Follower follower(String id) {
     return new Follower(
-        metrics.sample("raft.replication.heartbeat", "peer_id", id),
-        metrics.sample("raft.replication.appendEntries.rpc", "peer_id", id),
-        metrics.counter("raft.replication.appendEntries.logs", "peer_id", id));
+        metrics.sample(SampleMetric.RAFT_REPLICATION_HEARTBEAT, id),
+        metrics.sample(SampleMetric.RAFT_REPLICATION_APPEND_ENTRIES_RPC, id),
+        metrics.counter(CounterMetric.RAFT_REPLICATION_APPEND_ENTRIES_LOGS, id));
   }
 }

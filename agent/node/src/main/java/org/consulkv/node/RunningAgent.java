@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import javax.net.ssl.KeyManager;
+import org.consulkv.node.metrics.GaugeMetric;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.node.acl.AgentTokens;
 import org.consulkv.node.cluster.ClusterMembership;
@@ -225,30 +226,28 @@ public final class RunningAgent implements Agent {
     identities
         .replicator()
         .ifPresent(replicator -> {
-          metrics.gauge(
-              "leader.replication.config-entries.status", () -> replicator.isHealthy() ? 1 : 0);
-          metrics.gauge("leader.replication.config-entries.index", replicator::index);
+          metrics.gauge(GaugeMetric.LEADER_REPLICATION_CONFIG_ENTRIES_STATUS, () -> replicator.isHealthy() ? 1 : 0);
+          metrics.gauge(GaugeMetric.LEADER_REPLICATION_CONFIG_ENTRIES_INDEX, replicator::index);
         });
     ProcessGauges.register(metrics);
-    metrics.gauge("version", () -> 1, "version", Version.NUMBER, "pre_release", "");
-    metrics.gauge("cache.entries_count", node.router()::cachedAnswers);
-    registerExpiryGauge("agent.tls.cert.expiry", node.tls()::certificateExpiry);
-    registerExpiryGauge("mesh.active-root-ca.expiry", identities::rootExpiry);
-    registerExpiryGauge("mesh.active-signing-ca.expiry", identities::signerExpiry);
+    metrics.gauge(GaugeMetric.VERSION, () -> 1, Version.NUMBER, "");
+    metrics.gauge(GaugeMetric.CACHE_ENTRIES_COUNT, node.router()::cachedAnswers);
+    registerExpiryGauge(GaugeMetric.AGENT_TLS_CERT_EXPIRY, node.tls()::certificateExpiry);
+    registerExpiryGauge(GaugeMetric.MESH_ACTIVE_ROOT_CA_EXPIRY, identities::rootExpiry);
+    registerExpiryGauge(GaugeMetric.MESH_ACTIVE_SIGNING_CA_EXPIRY, identities::signerExpiry);
     String datacenter = config.node().datacenter();
     node.server()
         .ifPresent(server -> ServerHealthGauges.register(metrics, server, cluster, datacenter));
     if (node.server().isPresent() && config.process().dataDir().isPresent()) {
       Path raft = config.process().dataDir().get().resolve("raft");
-      metrics.gauge("raft.disk_bytes", new DirectorySizeGauge(raft, Thread::startVirtualThread));
+      metrics.gauge(GaugeMetric.RAFT_DISK_BYTES, new DirectorySizeGauge(raft, Thread::startVirtualThread));
     }
   }
 
   /// Reports the seconds until a certificate expires. Without a certificate the gauge is omitted,
   /// because any value could trigger alerts.
-  private void registerExpiryGauge(String name, Supplier<Optional<Instant>> expiry) {
-    metrics.gauge(
-        name,
+  private void registerExpiryGauge(GaugeMetric metric, Supplier<Optional<Instant>> expiry) {
+    metrics.gauge(metric,
         () ->
             expiry
                 .get()

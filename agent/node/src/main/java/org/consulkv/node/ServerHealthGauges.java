@@ -1,6 +1,7 @@
 package org.consulkv.node;
 
 import java.time.Instant;
+import org.consulkv.node.metrics.GaugeMetric;
 import org.consulkv.node.cluster.ClusterMembership;
 import org.consulkv.node.metrics.Metrics;
 import org.consulkv.ports.LogStatus;
@@ -15,20 +16,20 @@ final class ServerHealthGauges {
   static void register(
       Metrics metrics, Server server, ClusterMembership cluster, String datacenter) {
     StateGauges.register(metrics, server.reads()::snapshot, datacenter);
-    metrics.gauge("raft.applied_index", () -> server.status().appliedIndex());
-    metrics.gauge("raft.last_index", () -> server.status().lastLogIndex());
-    metrics.gauge("raft.commitIndex", () -> server.status().commitIndex());
-    metrics.gauge("server.isLeader", () -> server.leads() ? 1 : 0);
-    metrics.gauge("autopilot.failure_tolerance", () -> failureTolerance(server));
-    metrics.gauge("autopilot.healthy", () -> healthy(server));
-    metrics.gauge("autopilot.replicas_differing", () -> server.replicas().differing());
-    metrics.gauge("raft.peers", () -> server.status().peers().size());
-    metrics.gauge("members.servers", () -> server.status().peers().size());
-    metrics.gauge("members.clients", cluster::clients);
-    metrics.gauge("state.kv_entries", () -> server.store().keys(), "datacenter", datacenter);
-    metrics.gauge("state.store_bytes", () -> server.capacity().used());
-    metrics.gauge("state.store_capacity_bytes", () -> server.capacity().known());
-    metrics.gauge("session_ttl.active", () -> server.sessions().timed());
+    metrics.gauge(GaugeMetric.RAFT_APPLIED_INDEX, () -> server.status().appliedIndex());
+    metrics.gauge(GaugeMetric.RAFT_LAST_INDEX, () -> server.status().lastLogIndex());
+    metrics.gauge(GaugeMetric.RAFT_COMMIT_INDEX, () -> server.status().commitIndex());
+    metrics.gauge(GaugeMetric.SERVER_IS_LEADER, () -> server.leads() ? 1 : 0);
+    metrics.gauge(GaugeMetric.AUTOPILOT_FAILURE_TOLERANCE, () -> failureTolerance(server));
+    metrics.gauge(GaugeMetric.AUTOPILOT_HEALTHY, () -> healthy(server));
+    metrics.gauge(GaugeMetric.AUTOPILOT_REPLICAS_DIFFERING, () -> server.replicas().differing());
+    metrics.gauge(GaugeMetric.RAFT_PEERS, () -> server.status().peers().size());
+    metrics.gauge(GaugeMetric.MEMBERS_SERVERS, () -> server.status().peers().size());
+    metrics.gauge(GaugeMetric.MEMBERS_CLIENTS, cluster::clients);
+    metrics.gauge(GaugeMetric.STATE_KV_ENTRIES, () -> server.store().keys(), datacenter);
+    metrics.gauge(GaugeMetric.STATE_STORE_BYTES, () -> server.capacity().used());
+    metrics.gauge(GaugeMetric.STATE_STORE_CAPACITY_BYTES, () -> server.capacity().known());
+    metrics.gauge(GaugeMetric.SESSION_TTL_ACTIVE, () -> server.sessions().timed());
     if (server.config().acl().secondary().isPresent()) {
       registerReplication(metrics, server.aclReplicator(), server.config().acl().storesTokens());
     }
@@ -36,14 +37,13 @@ final class ServerHealthGauges {
 
   private static void registerReplication(
       Metrics metrics, AclReplicator replicator, boolean withTokens) {
-    String prefix = "leader.replication.acl-";
-    metrics.gauge(prefix + "policies.status", () -> replicating(replicator.status()));
-    metrics.gauge(prefix + "policies.index", () -> replicator.status().indexes().policies());
-    metrics.gauge(prefix + "roles.status", () -> replicating(replicator.status()));
-    metrics.gauge(prefix + "roles.index", () -> replicator.status().indexes().roles());
+    metrics.gauge(GaugeMetric.LEADER_REPLICATION_ACL_POLICIES_STATUS, () -> replicating(replicator.status()));
+    metrics.gauge(GaugeMetric.LEADER_REPLICATION_ACL_POLICIES_INDEX, () -> replicator.status().indexes().policies());
+    metrics.gauge(GaugeMetric.LEADER_REPLICATION_ACL_ROLES_STATUS, () -> replicating(replicator.status()));
+    metrics.gauge(GaugeMetric.LEADER_REPLICATION_ACL_ROLES_INDEX, () -> replicator.status().indexes().roles());
     if (withTokens) {
-      metrics.gauge(prefix + "tokens.status", () -> replicating(replicator.status()));
-      metrics.gauge(prefix + "tokens.index", () -> replicator.status().indexes().tokens());
+      metrics.gauge(GaugeMetric.LEADER_REPLICATION_ACL_TOKENS_STATUS, () -> replicating(replicator.status()));
+      metrics.gauge(GaugeMetric.LEADER_REPLICATION_ACL_TOKENS_INDEX, () -> replicator.status().indexes().tokens());
     }
   }
 

@@ -1,5 +1,7 @@
 package org.consulkv.node;
 
+import org.consulkv.node.metrics.SampleMetric;
+import org.consulkv.node.metrics.CounterMetric;
 import org.consulkv.node.metrics.Metrics;
 import org.consulkv.node.metrics.Metrics.Counter;
 import org.consulkv.node.metrics.Metrics.Sample;
@@ -17,21 +19,21 @@ final class ServerMetrics implements ServerObserver {
 
   ServerMetrics(Metrics metrics) {
     this.metrics = metrics;
-    tokenMisses = metrics.counter("acl.token.cache_miss");
-    tokenTime = metrics.sample("acl.ResolveToken");
+    tokenMisses = metrics.counter(CounterMetric.ACL_TOKEN_CACHE_MISS);
+    tokenTime = metrics.sample(SampleMetric.ACL_RESOLVE_TOKEN);
   }
 
   @Override
   public Runnable started(Operation operation) {
     return switch (operation) {
-      case RECONCILE -> timer(metrics.sample("leader.reconcile"));
-      case RECONCILE_MEMBER -> timer(metrics.sample("leader.reconcileMember"));
-      case EXPIRE_SESSION -> timer(metrics.sample("session_ttl.invalidate"));
+      case RECONCILE -> timer(metrics.sample(SampleMetric.LEADER_RECONCILE));
+      case RECONCILE_MEMBER -> timer(metrics.sample(SampleMetric.LEADER_RECONCILE_MEMBER));
+      case EXPIRE_SESSION -> timer(metrics.sample(SampleMetric.SESSION_TTL_INVALIDATE));
       case RESOLVE_TOKEN -> {
         tokenMisses.add(1);
         yield timer(tokenTime);
       }
-      case RESTORE -> () -> metrics.counter("raft.restore").add(1);
+      case RESTORE -> () -> metrics.counter(CounterMetric.RAFT_RESTORE).add(1);
     };
   }
 

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.consulkv.node.metrics.CounterMetric;
 import org.consulkv.base.text.AddressFormat;
 import org.consulkv.base.time.Durations;
 import org.consulkv.config.AclConfig;
@@ -145,10 +146,10 @@ final class ServerNode implements AutoCloseable {
     LanMembers pool =
         new LanMembers(cluster, servers, config, reloadable::nodeMeta, dependencies.timers());
     Server server = server(config, dependencies, metrics, pool, store, log, clusterRpc);
-    metrics.counter("raft.state.follower").add(1);
+    metrics.counter(CounterMetric.RAFT_STATE_FOLLOWER).add(1);
     log.log()
         .onLeadership(leads -> {
-          metrics.counter(leads ? "raft.state.leader" : "raft.state.follower").add(1);
+          metrics.counter(leads ? CounterMetric.RAFT_STATE_LEADER : CounterMetric.RAFT_STATE_FOLLOWER).add(1);
           if (leads) {
             cluster.announceLeader();
             createBootstrapEntries(config, server);

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.function.DoubleSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
+import org.consulkv.node.metrics.GaugeMetric;
 import org.consulkv.node.metrics.Metrics;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.Table;
@@ -45,47 +46,34 @@ final class StateGauges {
   private StateGauges() {}
 
   static void register(Metrics metrics, Supplier<Snapshot> state, String datacenter) {
-    String[] labels = {"datacenter", datacenter};
-    metrics.gauge(
-        "state.nodes",
+    metrics.gauge(GaugeMetric.STATE_NODES,
         counted(
             state,
             CatalogTables.NODES,
-            now -> CatalogQueries.nodes(now, WatchSet.NONE).value().size()),
-        labels);
-    metrics.gauge(
-        "state.services",
+            now -> CatalogQueries.nodes(now, WatchSet.NONE).value().size()), datacenter);
+    metrics.gauge(GaugeMetric.STATE_SERVICES,
         counted(
             state,
             CatalogTables.SERVICES,
-            now -> CatalogQueries.services(now, WatchSet.NONE).value().size()),
-        labels);
-    metrics.gauge(
-        "state.service_instances",
+            now -> CatalogQueries.services(now, WatchSet.NONE).value().size()), datacenter);
+    metrics.gauge(GaugeMetric.STATE_SERVICE_INSTANCES,
         counted(
             state,
             CatalogTables.SERVICES,
-            now -> now.everything(CatalogTables.SERVICE_NAME, WatchSet.NONE).toList().size()),
-        labels);
+            now -> now.everything(CatalogTables.SERVICE_NAME, WatchSet.NONE).toList().size()), datacenter);
     for (String kind : MESH_KINDS) {
-      metrics.gauge(
-          "state.connect_instances",
+      metrics.gauge(GaugeMetric.STATE_CONNECT_INSTANCES,
           counted(state, CatalogTables.SERVICES, now -> meshInstances(now, kind)),
-          "datacenter",
           datacenter,
-          "kind",
           kind);
     }
     for (String kind : ENTRY_KINDS) {
-      metrics.gauge(
-          "state.config_entries",
+      metrics.gauge(GaugeMetric.STATE_CONFIG_ENTRIES,
           counted(
               state,
               ConfigTable.TABLE,
               now -> ConfigQueries.list(now, WatchSet.NONE, kind).value().size()),
-          "datacenter",
           datacenter,
-          "kind",
           kind);
     }
   }

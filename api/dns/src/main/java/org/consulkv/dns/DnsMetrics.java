@@ -2,6 +2,8 @@ package org.consulkv.dns;
 
 import java.time.Duration;
 import java.util.function.Supplier;
+import org.consulkv.node.metrics.SampleMetric;
+import org.consulkv.node.metrics.CounterMetric;
 import org.consulkv.config.DnsConfig;
 import org.consulkv.dns.listener.QuestionRecorder;
 import org.consulkv.node.metrics.Metrics;
@@ -32,9 +34,9 @@ final class DnsMetrics implements QuestionRecorder {
       Supplier<DnsConfig> config,
       Supplier<Duration> lastContact,
       long nowNanos) {
-    forwardTime = metrics.sample("dns.domain_query", "node", node);
-    reverseTime = metrics.sample("dns.ptr_query", "node", node);
-    staleAnswers = metrics.counter("dns.stale_queries");
+    forwardTime = metrics.sample(SampleMetric.DNS_DOMAIN_QUERY, node);
+    reverseTime = metrics.sample(SampleMetric.DNS_PTR_QUERY, node);
+    staleAnswers = metrics.counter(CounterMetric.DNS_STALE_QUERIES);
     this.config = config;
     this.lastContact = lastContact;
     nextCheckNanos = nowNanos;

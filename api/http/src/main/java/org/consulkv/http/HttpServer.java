@@ -10,6 +10,9 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import javax.net.ssl.KeyManager;
+import org.consulkv.node.metrics.GaugeMetric;
+import org.consulkv.node.metrics.SampleMetric;
+import org.consulkv.node.metrics.CounterMetric;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.config.ListenAddress;
 import org.consulkv.http.access.AccessControl;
@@ -215,8 +218,8 @@ public final class HttpServer implements AutoCloseable {
             new SystemRandomSource(),
             config.defaultWait(),
             config.maxWait(),
-            agent.metrics().counter("rpc.query"));
-    agent.metrics().gauge("rpc.queries_blocking", () -> server.blockingQueries().parked());
+            agent.metrics().counter(CounterMetric.RPC_QUERY));
+    agent.metrics().gauge(GaugeMetric.RPC_QUERIES_BLOCKING, () -> server.blockingQueries().parked());
     var kv = new KvRoutes(reading, server, routing);
     Supplier<Routes> kvAndStatus =
         () -> {
@@ -252,7 +255,7 @@ public final class HttpServer implements AutoCloseable {
             routing,
             config.datacenter(),
             config.maxValueBytes(),
-            agent.metrics().sample("txn.read"))
+            agent.metrics().sample(SampleMetric.TXN_READ))
         .addTo(routes, config.maxTxnBytes());
     new SessionRoutes(reading, server.sessions(), routing).addTo(routes);
     new QueryRoutes(reading, server.queries(), routing).addTo(routes);

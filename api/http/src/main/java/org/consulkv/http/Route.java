@@ -4,10 +4,10 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import org.consulkv.node.metrics.SampleMetric;
 import org.consulkv.http.access.Permission;
 import org.consulkv.http.listener.HttpLimits;
 import org.consulkv.node.metrics.Metrics;
-import org.consulkv.node.metrics.Metrics.Counter;
 import org.consulkv.node.metrics.Metrics.Sample;
 import org.jspecify.annotations.Nullable;
 
@@ -87,7 +87,7 @@ public final class Route {
   private final Set<Trait> traits = EnumSet.noneOf(Trait.class);
   private final List<Method> methods = new ArrayList<>();
   private String allow = "OPTIONS";
-  private @Nullable String timer;
+  private @Nullable SampleMetric timer;
 
   Route(String path) {
     this.path = path;
@@ -134,7 +134,7 @@ public final class Route {
     String label = path.substring(1).replace('/', '_');
     methods.replaceAll(method -> {
       Recorder operation = operationRecorder(metrics, node, method.name());
-      Sample time = metrics.sample("api.http", "method", method.name(), "path", label);
+      Sample time = metrics.sample(SampleMetric.API_HTTP, method.name(), label);
       return method.measuredBy((nanos, status) -> {
         time.record(nanos);
         if (operation != null) {
@@ -145,7 +145,7 @@ public final class Route {
   }
 
   /// Also records the duration of requests under this name.
-  public Route timedAs(String metric) {
+  public Route timedAs(SampleMetric metric) {
     timer = metric;
     return this;
   }
@@ -156,7 +156,7 @@ public final class Route {
       Sample time = metrics.sample(timer);
       return (nanos, _) -> time.record(nanos);
     }
-    String aclWrite = method.equals("GET") ? null : aclWrite(method.equals("DELETE"));
+    SampleMetric aclWrite = method.equals("GET") ? null : aclWrite(method.equals("DELETE"));
     if (aclWrite != null) {
       return (nanos, status) -> {
         if (status == 200) {
@@ -164,55 +164,22 @@ public final class Route {
         }
       };
     }
-    String counted = catalogRequests();
-    if (counted == null) {
-      return null;
-    }
-    Counter requests = metrics.counter("client.api." + counted, "node", node);
-    Counter successes = metrics.counter("client.api.success." + counted, "node", node);
-    Counter errors = metrics.counter("client.rpc.error." + counted, "node", node);
-    return (_, status) -> {
-      requests.add(1);
-      if (status == 200) {
-        successes.add(1);
-      } else if (status >= 500) {
-        errors.add(1);
-        if (counted.equals("catalog_service_nodes")) { // Consul documents both names
-          metrics.counter("client.api.error." + counted, "node", node).add(1);
-        }
-      }
-    };
+    return CatalogCounters.of(metrics, path, node);
   }
 
   /// The name of Consul's timer for ACL writes to this path; null if there is none.
-  private @Nullable String aclWrite(boolean deletes) {
+  private @Nullable SampleMetric aclWrite(boolean deletes) {
     return switch (path) {
-      case "/v1/acl/token", "/v1/acl/token/" -> deletes ? "acl.token.delete" : "acl.token.upsert";
+      case "/v1/acl/token", "/v1/acl/token/" -> deletes ? SampleMetric.ACL_TOKEN_DELETE : SampleMetric.ACL_TOKEN_UPSERT;
       case "/v1/acl/policy", "/v1/acl/policy/" ->
-          deletes ? "acl.policy.delete" : "acl.policy.upsert";
-      case "/v1/acl/role", "/v1/acl/role/" -> deletes ? "acl.role.delete" : "acl.role.upsert";
+          deletes ? SampleMetric.ACL_POLICY_DELETE : SampleMetric.ACL_POLICY_UPSERT;
+      case "/v1/acl/role", "/v1/acl/role/" -> deletes ? SampleMetric.ACL_ROLE_DELETE : SampleMetric.ACL_ROLE_UPSERT;
       case "/v1/acl/auth-method", "/v1/acl/auth-method/" ->
-          deletes ? "acl.authmethod.delete" : "acl.authmethod.upsert";
+          deletes ? SampleMetric.ACL_AUTHMETHOD_DELETE : SampleMetric.ACL_AUTHMETHOD_UPSERT;
       case "/v1/acl/binding-rule", "/v1/acl/binding-rule/" ->
-          deletes ? "acl.bindingrule.delete" : "acl.bindingrule.upsert";
-      case "/v1/acl/login" -> "acl.login";
-      case "/v1/acl/logout" -> "acl.logout";
-      default -> null;
-    };
-  }
-
-  /// The name of Consul's counter for requests to this path; null if there is none.
-  private @Nullable String catalogRequests() {
-    return switch (path) {
-      case "/v1/catalog/register" -> "catalog_register";
-      case "/v1/catalog/deregister" -> "catalog_deregister";
-      case "/v1/catalog/datacenters" -> "catalog_datacenters";
-      case "/v1/catalog/nodes" -> "catalog_nodes";
-      case "/v1/catalog/services" -> "catalog_services";
-      case "/v1/catalog/service/" -> "catalog_service_nodes";
-      case "/v1/catalog/node/" -> "catalog_node_services";
-      case "/v1/catalog/node-services/" -> "catalog_node_service_list";
-      case "/v1/catalog/gateway-services/" -> "catalog_gateway_services";
+          deletes ? SampleMetric.ACL_BINDINGRULE_DELETE : SampleMetric.ACL_BINDINGRULE_UPSERT;
+      case "/v1/acl/login" -> SampleMetric.ACL_LOGIN;
+      case "/v1/acl/logout" -> SampleMetric.ACL_LOGOUT;
       default -> null;
     };
   }

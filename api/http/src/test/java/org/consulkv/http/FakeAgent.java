@@ -9,6 +9,9 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.DoubleSupplier;
+import org.consulkv.node.metrics.GaugeMetric;
+import org.consulkv.node.metrics.SampleMetric;
+import org.consulkv.node.metrics.CounterMetric;
 import org.consulkv.checks.AliasSource;
 import org.consulkv.checks.CheckRunners;
 import org.consulkv.checks.CheckSettings;
@@ -190,17 +193,17 @@ final class FakeAgent implements Agent {
   public Metrics metrics() {
     return new Metrics() {
       @Override
-      public Counter counter(String name, String... labels) {
+      public Counter counter(CounterMetric metric, String... labels) {
         return amount -> {};
       }
 
       @Override
-      public Sample sample(String name, String... labels) {
+      public Sample sample(SampleMetric metric, String... labels) {
         return nanos -> {};
       }
 
       @Override
-      public void gauge(String name, DoubleSupplier value, String... labels) {}
+      public void gauge(GaugeMetric metric, DoubleSupplier value, String... labels) {}
 
       @Override
       public MetricsHistory history() {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Map;
 import java.util.Objects;
+import org.consulkv.node.metrics.SampleMetric;
 import org.consulkv.config.TelemetryConfig;
 import org.consulkv.http.access.Permission;
 import org.consulkv.node.metrics.AgentMetrics;
@@ -56,7 +57,7 @@ class RouteMetricsTest {
 
   @Test
   void recordsTheDurationUnderTheNameOfTheOperation() {
-    answer(new Route("/v1/session/renew/").timedAs("session.renew"), 200);
+    answer(new Route("/v1/session/renew/").timedAs(SampleMetric.SESSION_RENEW), 200);
 
     assertThat(meters.dump().samples())
         .extracting(MetricsDump.Summary::name)

@@ -1,5 +1,6 @@
 package org.consulkv.node.cache;
 
+import org.consulkv.node.metrics.CounterMetric;
 import org.consulkv.node.metrics.Metrics;
 import org.consulkv.node.metrics.Metrics.Counter;
 
@@ -9,9 +10,9 @@ import org.consulkv.node.metrics.Metrics.Counter;
 public record CacheCounters(Counter fetched, Counter failed, Counter expired) {
   public static CacheCounters of(Metrics metrics) {
     return new CacheCounters(
-        metrics.counter("cache.fetch_success"),
-        metrics.counter("cache.fetch_error"),
-        metrics.counter("cache.evict_expired"));
+        metrics.counter(CounterMetric.CACHE_FETCH_SUCCESS),
+        metrics.counter(CounterMetric.CACHE_FETCH_ERROR),
+        metrics.counter(CounterMetric.CACHE_EVICT_EXPIRED));
   }
 
   /// Counts nothing.

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
+import org.consulkv.node.metrics.GaugeMetric;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.gossip.net.GossipPool;
@@ -99,7 +100,7 @@ final class Pool implements AutoCloseable {
                 return meters;
               }
             });
-    metrics.gauge("memberlist.health.score", pool::healthScore, "network", network);
+    metrics.gauge(GaugeMetric.MEMBERLIST_HEALTH_SCORE, pool::healthScore, network);
     return pool;
   }
 

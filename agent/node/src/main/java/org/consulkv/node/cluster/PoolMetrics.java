@@ -2,6 +2,8 @@ package org.consulkv.node.cluster;
 
 import java.util.EnumMap;
 import java.util.Map;
+import org.consulkv.node.metrics.SampleMetric;
+import org.consulkv.node.metrics.CounterMetric;
 import org.consulkv.gossip.swim.SwimMetrics;
 import org.consulkv.node.metrics.Metrics;
 import org.consulkv.node.metrics.Metrics.Counter;
@@ -18,13 +20,13 @@ final class PoolMetrics implements SwimMetrics {
   /// @param network `lan` or `wan`
   PoolMetrics(Metrics metrics, String network) {
     for (CounterName name : CounterName.values()) {
-      counters.put(name, metrics.counter(name.metric(), "network", network));
+      counters.put(name, metrics.counter(metric(name), network));
     }
     for (TimerName name : TimerName.values()) {
-      timers.put(name, metrics.sample(name.metric(), "network", network));
+      timers.put(name, metrics.sample(metric(name), network));
     }
     for (GaugeName name : GaugeName.values()) {
-      gauges.put(name, metrics.sample(name.metric(), "network", network));
+      gauges.put(name, metrics.sample(metric(name), network));
     }
   }
 
@@ -50,5 +52,48 @@ final class PoolMetrics implements SwimMetrics {
     if (sample != null) {
       sample.recordValue(value);
     }
+  }
+
+  private static CounterMetric metric(CounterName name) {
+    return switch (name) {
+      case ALIVE -> CounterMetric.MEMBERLIST_MSG_ALIVE;
+      case SUSPECT -> CounterMetric.MEMBERLIST_MSG_SUSPECT;
+      case DEAD -> CounterMetric.MEMBERLIST_MSG_DEAD;
+      case DEGRADED_PROBE -> CounterMetric.MEMBERLIST_DEGRADED_PROBE;
+      case DEGRADED_TIMEOUT -> CounterMetric.MEMBERLIST_DEGRADED_TIMEOUT;
+      case UDP_SENT -> CounterMetric.MEMBERLIST_UDP_SENT;
+      case UDP_RECEIVED -> CounterMetric.MEMBERLIST_UDP_RECEIVED;
+      case TCP_SENT -> CounterMetric.MEMBERLIST_TCP_SENT;
+      case TCP_CONNECT -> CounterMetric.MEMBERLIST_TCP_CONNECT;
+      case TCP_ACCEPT -> CounterMetric.MEMBERLIST_TCP_ACCEPT;
+      case JOIN -> CounterMetric.SERF_MEMBER_JOIN;
+      case LEFT -> CounterMetric.SERF_MEMBER_LEFT;
+      case FAILED -> CounterMetric.SERF_MEMBER_FAILED;
+      case FLAP -> CounterMetric.SERF_MEMBER_FLAP;
+      case UPDATE -> CounterMetric.SERF_MEMBER_UPDATE;
+      case EVENTS -> CounterMetric.SERF_EVENTS;
+      case QUERIES -> CounterMetric.SERF_QUERIES;
+      case COORDINATE_REJECTED -> CounterMetric.SERF_COORDINATE_REJECTED;
+    };
+  }
+
+  private static SampleMetric metric(TimerName name) {
+    return switch (name) {
+      case GOSSIP -> SampleMetric.MEMBERLIST_GOSSIP;
+      case PROBE -> SampleMetric.MEMBERLIST_PROBE_NODE;
+      case PUSH_PULL -> SampleMetric.MEMBERLIST_PUSH_PULL_NODE;
+      case ADJUSTMENT -> SampleMetric.SERF_COORDINATE_ADJUSTMENT_MS;
+    };
+  }
+
+  private static SampleMetric metric(GaugeName name) {
+    return switch (name) {
+      case SENT -> SampleMetric.SERF_MSGS_SENT;
+      case RECEIVED -> SampleMetric.SERF_MSGS_RECEIVED;
+      case BROADCASTS -> SampleMetric.MEMBERLIST_QUEUE_BROADCASTS;
+      case INTENTS -> SampleMetric.SERF_QUEUE_INTENT;
+      case EVENTS -> SampleMetric.SERF_QUEUE_EVENT;
+      case QUERIES -> SampleMetric.SERF_QUEUE_QUERY;
+    };
   }
 }

@@ -1,6 +1,7 @@
 package org.consulkv.node.limit;
 
 import java.util.function.Supplier;
+import org.consulkv.node.metrics.CounterMetric;
 import org.consulkv.config.RequestLimitConfig;
 import org.consulkv.config.RequestLimitConfig.Mode;
 import org.consulkv.node.metrics.Metrics;
@@ -63,13 +64,9 @@ public final class RequestLimiter {
     boolean enforced = mode == Mode.ENFORCING;
     String type = kind == Kind.READ ? "global/read" : "global/write";
     metrics
-        .counter(
-            "rpc.rate_limit.exceeded",
-            "limit_type",
+        .counter(CounterMetric.RPC_RATE_LIMIT_EXCEEDED,
             type,
-            "op",
             operation,
-            "mode",
             enforced ? "enforcing" : "permissive")
         .add(1);
     if (mayLog()) {
@@ -80,7 +77,7 @@ public final class RequestLimiter {
           type,
           enforced);
     } else {
-      metrics.counter("rpc.rate_limit.log_dropped").add(1);
+      metrics.counter(CounterMetric.RPC_RATE_LIMIT_LOG_DROPPED).add(1);
     }
     if (enforced) {
       throw kind == Kind.LEADER_WRITE

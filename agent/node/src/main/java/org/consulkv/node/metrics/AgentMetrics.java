@@ -32,11 +32,9 @@ import org.jspecify.annotations.Nullable;
 public final class AgentMetrics implements Metrics, AutoCloseable {
   private static final Duration INTERVAL = Duration.ofSeconds(10);
 
-  /// The maximum number of counters and samples. Further ones are combined as [#OVERFLOW], so that
+  /// The maximum number of counters and samples. Further ones are combined as `overflow`, so that
   /// a bug cannot exhaust the memory.
   static final int MAX_METERS = 20_000;
-
-  static final MeterName OVERFLOW = MeterName.of("overflow");
 
   private static final DateTimeFormatter TIMESTAMP =
       DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss '+0000 UTC'", Locale.ROOT);
@@ -68,20 +66,20 @@ public final class AgentMetrics implements Metrics, AutoCloseable {
   }
 
   @Override
-  public Counter counter(String name, String... labels) {
-    Meter meter = meter(counters, name, labels);
+  public Counter counter(CounterMetric metric, String... labels) {
+    Meter meter = meter(counters, MeterName.of(metric, labels), CounterMetric.OVERFLOW);
     return meter::record;
   }
 
   @Override
-  public Sample sample(String name, String... labels) {
-    Meter meter = meter(samples, name, labels);
+  public Sample sample(SampleMetric metric, String... labels) {
+    Meter meter = meter(samples, MeterName.of(metric, labels), SampleMetric.OVERFLOW);
     return meter::recordNanos;
   }
 
   @Override
-  public void gauge(String name, DoubleSupplier value, String... labels) {
-    gauges.put(MeterName.of(name, labels), value);
+  public void gauge(GaugeMetric metric, DoubleSupplier value, String... labels) {
+    gauges.put(MeterName.of(metric, labels), value);
   }
 
   @Override
@@ -117,15 +115,14 @@ public final class AgentMetrics implements Metrics, AutoCloseable {
   }
 
   @SuppressWarnings("ReferenceEquality") // compares the identity of the maps
-  private Meter meter(ConcurrentMap<MeterName, Meter> meters, String name, String... labels) {
-    MeterName key = MeterName.of(name, labels);
+  private Meter meter(ConcurrentMap<MeterName, Meter> meters, MeterName key, Metric overflow) {
     Meter known = meters.get(key);
     if (known != null) {
       return known;
     }
     boolean distributed = meters == samples && config.prometheusRetention().isPositive();
     return meters.computeIfAbsent(
-        meterCount.get() < MAX_METERS ? key : OVERFLOW,
+        meterCount.get() < MAX_METERS ? key : MeterName.of(overflow),
         _ -> {
           meterCount.incrementAndGet();
           return new Meter(distributed, clock.nanos());
@@ -186,7 +183,7 @@ public final class AgentMetrics implements Metrics, AutoCloseable {
   private List<MeterName> shown(Map<MeterName, ?> meters) {
     return meters.keySet().stream()
         .filter(name -> passes(fullName(name)))
-        .sorted(Comparator.comparing(MeterName::toString))
+        .sorted(Comparator.comparing(name -> name.name() + "," + name.labels()))
         .toList();
   }
 

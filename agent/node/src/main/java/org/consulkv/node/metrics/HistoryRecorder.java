@@ -26,26 +26,26 @@ final class HistoryRecorder {
 
   private final List<Figure> figures =
       List.of(
-          new Figure("http_requests", Kind.RATE, "api.http"),
-          new Figure("reads", Kind.RATE, "rpc.query"),
-          new Figure("writes", Kind.RATE, "raft.apply"),
-          new Figure("dns_queries", Kind.RATE, "dns.domain_query"),
-          new Figure("rpc_requests", Kind.RATE, "rpc.request"),
-          new Figure("rpc_errors", Kind.RATE, "rpc.request_error"),
-          new Figure("kv_write_ms", Kind.MEAN, "kvs.apply"),
-          new Figure("txn_ms", Kind.MEAN, "txn.apply"),
-          new Figure("commit_ms", Kind.MEAN, "raft.commitTime"),
-          new Figure("dns_ms", Kind.MEAN, "dns.domain_query"),
-          new Figure("leader_contact_ms", Kind.MEAN, "raft.leader.lastContact"),
-          new Figure("heap_used_bytes", Kind.GAUGE, "runtime.alloc_bytes"),
-          new Figure("heap_bytes", Kind.GAUGE, "runtime.sys_bytes"),
-          new Figure("store_bytes", Kind.GAUGE, "state.store_bytes"),
-          new Figure("log_bytes", Kind.GAUGE, "raft.disk_bytes"),
-          new Figure("blocking_queries", Kind.GAUGE, "rpc.queries_blocking"),
-          new Figure("threads", Kind.GAUGE, "runtime.num_goroutines"),
-          new Figure("nodes", Kind.GAUGE, "state.nodes"),
-          new Figure("service_instances", Kind.GAUGE, "state.service_instances"),
-          new Figure("failure_tolerance", Kind.GAUGE, "autopilot.failure_tolerance"));
+          new Figure("http_requests", Kind.RATE, SampleMetric.API_HTTP),
+          new Figure("reads", Kind.RATE, CounterMetric.RPC_QUERY),
+          new Figure("writes", Kind.RATE, CounterMetric.RAFT_APPLY),
+          new Figure("dns_queries", Kind.RATE, SampleMetric.DNS_DOMAIN_QUERY),
+          new Figure("rpc_requests", Kind.RATE, CounterMetric.RPC_REQUEST),
+          new Figure("rpc_errors", Kind.RATE, CounterMetric.RPC_REQUEST_ERROR),
+          new Figure("kv_write_ms", Kind.MEAN, SampleMetric.KVS_APPLY),
+          new Figure("txn_ms", Kind.MEAN, SampleMetric.TXN_APPLY),
+          new Figure("commit_ms", Kind.MEAN, SampleMetric.RAFT_COMMIT_TIME),
+          new Figure("dns_ms", Kind.MEAN, SampleMetric.DNS_DOMAIN_QUERY),
+          new Figure("leader_contact_ms", Kind.MEAN, SampleMetric.RAFT_LEADER_LAST_CONTACT),
+          new Figure("heap_used_bytes", Kind.GAUGE, GaugeMetric.RUNTIME_ALLOC_BYTES),
+          new Figure("heap_bytes", Kind.GAUGE, GaugeMetric.RUNTIME_SYS_BYTES),
+          new Figure("store_bytes", Kind.GAUGE, GaugeMetric.STATE_STORE_BYTES),
+          new Figure("log_bytes", Kind.GAUGE, GaugeMetric.RAFT_DISK_BYTES),
+          new Figure("blocking_queries", Kind.GAUGE, GaugeMetric.RPC_QUERIES_BLOCKING),
+          new Figure("threads", Kind.GAUGE, GaugeMetric.RUNTIME_NUM_GOROUTINES),
+          new Figure("nodes", Kind.GAUGE, GaugeMetric.STATE_NODES),
+          new Figure("service_instances", Kind.GAUGE, GaugeMetric.STATE_SERVICE_INSTANCES),
+          new Figure("failure_tolerance", Kind.GAUGE, GaugeMetric.AUTOPILOT_FAILURE_TOLERANCE));
   private final long[] epochSeconds = new long[INTERVALS];
   private long recorded;
 
@@ -53,12 +53,12 @@ final class HistoryRecorder {
   private static final class Figure {
     final String name;
     final Kind kind;
-    final String metric;
+    final Metric metric;
     final float[] values = new float[INTERVALS];
     double earlierCount;
     double earlierSum;
 
-    Figure(String name, Kind kind, String metric) {
+    Figure(String name, Kind kind, Metric metric) {
       this.name = name;
       this.kind = kind;
       this.metric = metric;
@@ -90,7 +90,7 @@ final class HistoryRecorder {
     private <T> List<T> matching(Map<MeterName, T> all) {
       List<T> found = new ArrayList<>();
       for (MeterName candidate : all.keySet()) {
-        if (candidate.name().equals(metric)) {
+        if (candidate.metric().equals(metric)) {
           found.add(all.get(candidate));
         }
       }

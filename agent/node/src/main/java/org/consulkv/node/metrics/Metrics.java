@@ -8,15 +8,15 @@ import java.util.function.DoubleSupplier;
 ///
 /// Threading: thread-safe.
 public interface Metrics {
-  /// The counter of that name (without prefix, as `rpc.query`) and labels (name, value, name, …).
-  Counter counter(String name, String... labels);
+  /// The counter with these values of its labels, in the order of the declaration.
+  Counter counter(CounterMetric metric, String... labels);
 
-  /// The sample of that name (without prefix, as `kvs.apply`) and labels (name, value, name, …).
-  Sample sample(String name, String... labels);
+  /// The sample with these values of its labels, in the order of the declaration.
+  Sample sample(SampleMetric metric, String... labels);
 
   /// Registers a gauge whose value is read whenever metrics are read. The gauge is omitted while
   /// its value is NaN.
-  void gauge(String name, DoubleSupplier value, String... labels);
+  void gauge(GaugeMetric metric, DoubleSupplier value, String... labels);
 
   MetricsDump dump();
 

@@ -17,20 +17,20 @@ final class PrometheusText {
   private String described = "";
 
   void gauge(String fullName, MeterName name, double value) {
-    String shown = describe(fullName, "gauge");
+    String shown = describe(fullName, name.metric(), "gauge");
     line(shown, "", name.labels(), value);
   }
 
   void counter(String fullName, MeterName name, @Nullable Meter meter) {
     if (meter != null) {
-      String shown = describe(fullName, "counter");
+      String shown = describe(fullName, name.metric(), "counter");
       line(shown, "", name.labels(), meter.totalSum());
     }
   }
 
   void summary(String fullName, MeterName name, @Nullable Meter meter) {
     if (meter != null) {
-      String shown = describe(fullName, "summary");
+      String shown = describe(fullName, name.metric(), "summary");
       for (String part : QUANTILES) {
         Map<String, String> labels = new TreeMap<>(name.labels());
         labels.put("quantile", part);
@@ -46,12 +46,16 @@ final class PrometheusText {
     return out.toString();
   }
 
+  static String nameOf(String fullName) {
+    return fullName.replaceAll("[^a-zA-Z0-9_]", "_");
+  }
+
   /// Starts the lines of a metric, once for all of its labels.
-  private String describe(String fullName, String type) {
-    String name = fullName.replaceAll("[^a-zA-Z0-9_]", "_");
+  private String describe(String fullName, Metric metric, String type) {
+    String name = nameOf(fullName);
     if (!name.equals(described)) {
       described = name;
-      out.append("# HELP ").append(name).append(' ').append(fullName).append('\n');
+      out.append("# HELP ").append(name).append(' ').append(metric.definition().meaning()).append('\n');
       out.append("# TYPE ").append(name).append(' ').append(type).append('\n');
     }
     return name;

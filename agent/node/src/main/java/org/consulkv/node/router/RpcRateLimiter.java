@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.consulkv.node.metrics.CounterMetric;
 import org.consulkv.config.LimitConfig;
 import org.consulkv.node.metrics.Metrics;
 import org.consulkv.node.metrics.Metrics.Counter;
@@ -52,9 +53,9 @@ public final class RpcRateLimiter {
     return new RpcRateLimiter(
         limits,
         clock::nanos,
-        metrics.counter("client.rpc"),
-        metrics.counter("client.rpc.exceeded"),
-        metrics.counter("client.rpc.failed"));
+        metrics.counter(CounterMetric.CLIENT_RPC),
+        metrics.counter(CounterMetric.CLIENT_RPC_EXCEEDED),
+        metrics.counter(CounterMetric.CLIENT_RPC_FAILED));
   }
 
   /// Starts the call, unless it exceeds the limit.

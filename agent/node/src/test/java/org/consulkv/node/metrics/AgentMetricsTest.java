@@ -16,12 +16,12 @@ class AgentMetricsTest {
   @Test
   void keepsRatesMeansAndGaugesOfEachInterval() {
     AgentMetrics meters = meters(TelemetryConfig.DEFAULT);
-    meters.sample("api.http", "method", "GET").record(1);
-    meters.sample("api.http", "method", "PUT").record(1);
-    meters.counter("raft.apply").add(30);
-    meters.sample("kvs.apply").record(1_000_000);
-    meters.sample("kvs.apply").record(3_000_000);
-    meters.gauge("state.nodes", () -> 7, "datacenter", "dc1");
+    meters.sample(SampleMetric.API_HTTP, "GET", "v1_kv_").record(1);
+    meters.sample(SampleMetric.API_HTTP, "PUT", "v1_kv_").record(1);
+    meters.counter(CounterMetric.RAFT_APPLY).add(30);
+    meters.sample(SampleMetric.KVS_APPLY).record(1_000_000);
+    meters.sample(SampleMetric.KVS_APPLY).record(3_000_000);
+    meters.gauge(GaugeMetric.STATE_NODES, () -> 7, "dc1");
     time.advance(Duration.ofSeconds(21));
     assertThat(meters.history().series())
         .containsEntry("http_requests", List.of(0.2f, 0f))
@@ -34,7 +34,7 @@ class AgentMetricsTest {
   void omitsAGaugeWhileItHasNoValue() {
     AgentMetrics meters = meters(TelemetryConfig.DEFAULT);
     double[] value = {Double.NaN};
-    meters.gauge("expiry", () -> value[0]);
+    meters.gauge(GaugeMetric.AGENT_TLS_CERT_EXPIRY, () -> value[0]);
     assertThat(meters.dump().gauges()).isEmpty();
     value[0] = -1;
     assertThat(meters.dump().gauges()).extracting(MetricsDump.Gauge::value).containsExactly(-1.0);
@@ -43,7 +43,7 @@ class AgentMetricsTest {
   @Test
   void dropsHistoryThatIsOlderThanAnHour() {
     AgentMetrics meters = meters(TelemetryConfig.DEFAULT);
-    meters.counter("raft.apply").add(30);
+    meters.counter(CounterMetric.RAFT_APPLY).add(30);
     time.advance(Duration.ofMinutes(90));
     assertThat(meters.history().times()).hasSize(360).isSorted().endsWith(time.now());
     assertThat(meters.history().series().get("writes")).hasSize(360).containsOnly(0f);
@@ -52,7 +52,7 @@ class AgentMetricsTest {
   @Test
   void sumsUpTheValuesOfAnInterval() {
     AgentMetrics meters = meters(TelemetryConfig.DEFAULT);
-    Sample sample = meters.sample("kvs.apply");
+    Sample sample = meters.sample(SampleMetric.KVS_APPLY);
     sample.record(1_000_000);
     sample.record(3_000_000);
     time.advance(Duration.ofSeconds(11));
@@ -67,7 +67,7 @@ class AgentMetricsTest {
   @Test
   void reportsValuesBeforeTheFirstIntervalEnds() {
     AgentMetrics meters = meters(TelemetryConfig.DEFAULT);
-    meters.counter("rpc.request").add(2);
+    meters.counter(CounterMetric.RPC_REQUEST).add(2);
     assertThat(meters.dump().counters())
         .singleElement()
         .returns(1L, MetricsDump.Summary::count)
@@ -77,23 +77,23 @@ class AgentMetricsTest {
   @Test
   void combinesNewMetricsBeyondTheLimit() {
     AgentMetrics meters = meters(TelemetryConfig.DEFAULT);
-    meters.counter("known").add(1);
+    meters.counter(CounterMetric.RPC_QUERY).add(1);
     for (int i = 1; i < AgentMetrics.MAX_METERS + 5; i++) {
-      meters.counter("http.requests", "path", "/" + i).add(1);
+      meters.counter(CounterMetric.CATALOG_SERVICE_QUERY, "/" + i).add(1);
     }
-    meters.counter("known").add(1);
+    meters.counter(CounterMetric.RPC_QUERY).add(1);
     assertThat(meters.dump().counters())
         .hasSize(AgentMetrics.MAX_METERS + 1)
-        .anyMatch(sum -> sum.name().equals("consul.known") && sum.count() == 2)
+        .anyMatch(sum -> sum.name().equals("consul.rpc.query") && sum.count() == 2)
         .anyMatch(sum -> sum.name().equals("consul.overflow") && sum.count() == 5);
   }
 
   @Test
   void addsTheHostNameToGauges() {
     AgentMetrics meters = meters(TelemetryConfig.DEFAULT);
-    meters.gauge("runtime.x", () -> 1.5);
+    meters.gauge(GaugeMetric.RUNTIME_SYS_BYTES, () -> 1.5);
     assertThat(meters.dump().gauges())
-        .containsExactly(new MetricsDump.Gauge("consul.node1.runtime.x", 1.5, Map.of()));
+        .containsExactly(new MetricsDump.Gauge("consul.node1.runtime.sys_bytes", 1.5, Map.of()));
   }
 
   @Test
@@ -101,12 +101,12 @@ class AgentMetricsTest {
     AgentMetrics meters =
         meters(
             new TelemetryConfig(
-                "consul", true, Duration.ZERO, List.of("-consul.a", "+consul.a.b"), true));
-    for (String name : List.of("a.b.c", "a.x", "b")) {
+                "consul", true, Duration.ZERO, List.of("-consul.client", "+consul.client.rpc.f"), true));
+    for (var name : List.of(CounterMetric.CLIENT_RPC_FAILED, CounterMetric.CLIENT_RPC, CounterMetric.RPC_QUERY)) {
       meters.counter(name).add(1);
     }
     assertThat(meters.dump().counters().stream().map(MetricsDump.Summary::name))
-        .containsExactly("consul.a.b.c", "consul.b");
+        .containsExactly("consul.client.rpc.failed", "consul.rpc.query");
   }
 
   @Test
@@ -114,23 +114,23 @@ class AgentMetricsTest {
     assertThat(meters(TelemetryConfig.DEFAULT).prometheus()).isEmpty();
     AgentMetrics meters =
         meters(new TelemetryConfig("consul", true, Duration.ofMinutes(1), List.of(), true));
-    meters.gauge("g", () -> 2);
-    meters.counter("http.requests", "method", "GET").add(3);
-    meters.counter("http.requests", "method", "P\"UT").add(1);
-    meters.sample("kvs.apply").record(1_500_000);
+    meters.gauge(GaugeMetric.SERVER_IS_LEADER, () -> 2);
+    meters.counter(CounterMetric.CATALOG_SERVICE_QUERY, "GET").add(3);
+    meters.counter(CounterMetric.CATALOG_SERVICE_QUERY, "P\"UT").add(1);
+    meters.sample(SampleMetric.KVS_APPLY).record(1_500_000);
     time.advance(Duration.ofSeconds(25));
-    meters.sample("kvs.apply").record(500_000);
+    meters.sample(SampleMetric.KVS_APPLY).record(500_000);
     assertThat(meters.prometheus())
         .hasValue(
             """
-            # HELP consul_g consul.g
-            # TYPE consul_g gauge
-            consul_g 2
-            # HELP consul_http_requests consul.http.requests
-            # TYPE consul_http_requests counter
-            consul_http_requests{method="GET"} 3
-            consul_http_requests{method="P\\"UT"} 1
-            # HELP consul_kvs_apply consul.kvs.apply
+            # HELP consul_server_isLeader 1 if this server is the leader.
+            # TYPE consul_server_isLeader gauge
+            consul_server_isLeader 2
+            # HELP consul_catalog_service_query Catalog requests for the instances of a service.
+            # TYPE consul_catalog_service_query counter
+            consul_catalog_service_query{service="GET"} 3
+            consul_catalog_service_query{service="P\\"UT"} 1
+            # HELP consul_kvs_apply Time from proposing a write of keys to its result.
             # TYPE consul_kvs_apply summary
             consul_kvs_apply{quantile="0.5"} 0.507904
             consul_kvs_apply{quantile="0.9"} 0.507904
@@ -144,7 +144,7 @@ class AgentMetricsTest {
   void estimatesQuantilesOfTheLastSeconds() {
     AgentMetrics meters =
         meters(new TelemetryConfig("consul", true, Duration.ofMinutes(1), List.of(), true));
-    Sample sample = meters.sample("kvs.apply");
+    Sample sample = meters.sample(SampleMetric.KVS_APPLY);
     for (int i = 1; i <= 100; i++) {
       sample.record(i * 1_000_000L);
     }
@@ -165,17 +165,17 @@ class AgentMetricsTest {
   void omitsInactiveMetricsFromThePrometheusText() {
     AgentMetrics meters =
         meters(new TelemetryConfig("consul", true, Duration.ofMinutes(1), List.of(), true));
-    meters.counter("c").add(1);
-    meters.counter("never");
+    meters.counter(CounterMetric.RPC_QUERY).add(1);
+    meters.counter(CounterMetric.RAFT_RESTORE);
     time.advance(Duration.ofSeconds(50));
     assertThat(meters.prometheus())
         .hasValueSatisfying(
-            text -> assertThat(text).contains("consul_c 1").doesNotContain("never"));
+            text -> assertThat(text).contains("consul_rpc_query 1").doesNotContain("restore"));
     time.advance(Duration.ofSeconds(60));
     assertThat(meters.prometheus()).hasValue("");
-    meters.counter("c").add(1);
+    meters.counter(CounterMetric.RPC_QUERY).add(1);
     assertThat(meters.prometheus())
-        .hasValueSatisfying(text -> assertThat(text).contains("consul_c 2"));
+        .hasValueSatisfying(text -> assertThat(text).contains("consul_rpc_query 2"));
   }
 
   private AgentMetrics meters(TelemetryConfig config) {

@@ -11,6 +11,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.DoubleSupplier;
+import org.consulkv.node.metrics.GaugeMetric;
+import org.consulkv.node.metrics.SampleMetric;
+import org.consulkv.node.metrics.CounterMetric;
 import org.consulkv.config.LimitConfig;
 import org.consulkv.node.metrics.Metrics;
 import org.consulkv.node.metrics.Metrics.Counter;
@@ -111,17 +114,17 @@ class RpcRateLimiterTest {
     final Map<String, Long> counted = new TreeMap<>();
 
     @Override
-    public Counter counter(String name, String... labels) {
-      return amount -> counted.merge(name, amount, Long::sum);
+    public Counter counter(CounterMetric metric, String... labels) {
+      return amount -> counted.merge(metric.definition().name(), amount, Long::sum);
     }
 
     @Override
-    public Sample sample(String name, String... labels) {
+    public Sample sample(SampleMetric metric, String... labels) {
       return _ -> {};
     }
 
     @Override
-    public void gauge(String name, DoubleSupplier value, String... labels) {}
+    public void gauge(GaugeMetric metric, DoubleSupplier value, String... labels) {}
 
     @Override
     public MetricsHistory history() {

@@ -12,6 +12,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.consulkv.node.metrics.CounterMetric;
 import org.consulkv.base.file.FileErrors;
 import org.consulkv.config.AuditConfig;
 import org.consulkv.node.log.LogFile;
@@ -55,7 +56,7 @@ public final class AuditLog implements AutoCloseable {
                 sink,
                 new LogFile(sink, clock),
                 writer(),
-                metrics.counter("audit.dropped", "sink", sink.name())));
+                metrics.counter(CounterMetric.AUDIT_DROPPED, sink.name())));
       } catch (IOException e) {
         close(sinks);
         throw new IOException(

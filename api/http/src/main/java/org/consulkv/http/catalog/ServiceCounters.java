@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
+import org.consulkv.node.metrics.CounterMetric;
 import org.consulkv.node.metrics.Metrics;
 import org.consulkv.node.metrics.Metrics.Counter;
 
@@ -28,7 +29,7 @@ final class ServiceCounters {
 
   void count(String service, List<String> tags) {
     Counter known = byService.get(service);
-    (known == null ? add(byService, service, "catalog.service.query", "service", service) : known)
+    (known == null ? add(byService, service, CounterMetric.CATALOG_SERVICE_QUERY, service) : known)
         .add(1);
     if (!tags.isEmpty()) {
       withTags(service, tags).add(1);
@@ -37,21 +38,21 @@ final class ServiceCounters {
 
   void countNotFound(String service) {
     Counter known = missing.get(service);
-    (known == null ? add(missing, service, "catalog.service.not-found", "service", service) : known)
+    (known == null ? add(missing, service, CounterMetric.CATALOG_SERVICE_NOT_FOUND, service) : known)
         .add(1);
   }
 
   private Counter withTags(String service, List<String> tags) {
-    String label = tags.size() == 1 ? "tag" : "tags";
+    CounterMetric metric = tags.size() == 1 ? CounterMetric.CATALOG_SERVICE_QUERY_TAG : CounterMetric.CATALOG_SERVICE_QUERY_TAGS;
     String joined = String.join(",", tags);
-    List<String> key = List.of(service, label, joined);
+    List<String> key = List.of(service, metric.name(), joined);
     Counter known = byTags.get(key);
     return known == null
-        ? add(byTags, key, "catalog.service.query-" + label, "service", service, label, joined)
+        ? add(byTags, key, metric, service, joined)
         : known;
   }
 
-  private <K> Counter add(Map<K, Counter> known, K key, String metric, String... labels) {
+  private <K> Counter add(Map<K, Counter> known, K key, CounterMetric metric, String... labels) {
     if (counters.get() >= MAX_COUNTERS
         || Stream.of(labels).anyMatch(label -> label.length() > MAX_LABEL_LENGTH)) {
       return metrics.counter(metric);

@@ -6,6 +6,7 @@ import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.consulkv.node.metrics.SampleMetric;
 import org.consulkv.base.text.AddressFormat;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.GoNumberParser;
@@ -77,13 +78,13 @@ public final class QueryRoutes {
         .with(Route.Trait.OPTIONS_RETURNS_JSON);
     routes
         .between("/v1/query/", EXECUTE)
-        .timedAs("prepared-query.execute")
+        .timedAs(SampleMetric.PREPARED_QUERY_EXECUTE)
         .on("GET", Permission.FILTERED, this::execute)
         .with(traits)
         .with(Route.Trait.OPTIONS_RETURNS_JSON, Route.Trait.CACHED);
     routes
         .between("/v1/query/", EXPLAIN)
-        .timedAs("prepared-query.explain")
+        .timedAs(SampleMetric.PREPARED_QUERY_EXPLAIN)
         .on("GET", Permission.FILTERED, this::explain)
         .with(traits)
         .with(Route.Trait.OPTIONS_RETURNS_JSON);

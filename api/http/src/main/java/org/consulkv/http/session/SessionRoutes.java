@@ -2,6 +2,7 @@ package org.consulkv.http.session;
 
 import java.util.List;
 import java.util.Optional;
+import org.consulkv.node.metrics.SampleMetric;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.RequestRouting;
 import org.consulkv.http.Route;
@@ -47,7 +48,7 @@ public final class SessionRoutes {
                 .on("PUT", Permission.DECIDED_BY_ENDPOINT, this::destroy),
             routes
                 .at("/v1/session/renew/")
-                .timedAs("session.renew")
+                .timedAs(SampleMetric.SESSION_RENEW)
                 .on("PUT", Permission.DECIDED_BY_ENDPOINT, this::renew),
             routes.at("/v1/session/info/").onBlockingGet(Permission.FILTERED, this::info),
             routes.at("/v1/session/node/").onBlockingGet(Permission.FILTERED, this::node),

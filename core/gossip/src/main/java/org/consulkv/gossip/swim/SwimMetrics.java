@@ -6,92 +6,62 @@ package org.consulkv.gossip.swim;
 ///
 /// @see "Consul, agent telemetry: cluster health"
 public interface SwimMetrics {
-  /// Counters, with the names that Consul documents.
+  /// Counters.
   enum CounterName {
     /// Alive messages that were news.
-    ALIVE("memberlist.msg.alive"),
+    ALIVE,
     /// Members that became suspect.
-    SUSPECT("memberlist.msg.suspect"),
+    SUSPECT,
     /// Members that died or left.
-    DEAD("memberlist.msg.dead"),
+    DEAD,
     /// Probes that took longer because the local health score was above 0.
-    DEGRADED_PROBE("memberlist.degraded.probe"),
+    DEGRADED_PROBE,
     /// Suspects that were declared dead with fewer confirmations than expected.
-    DEGRADED_TIMEOUT("memberlist.degraded.timeout"),
+    DEGRADED_TIMEOUT,
     /// Bytes.
-    UDP_SENT("memberlist.udp.sent"),
+    UDP_SENT,
     /// Bytes.
-    UDP_RECEIVED("memberlist.udp.received"),
+    UDP_RECEIVED,
     /// Bytes.
-    TCP_SENT("memberlist.tcp.sent"),
+    TCP_SENT,
     /// State exchanges that this member started.
-    TCP_CONNECT("memberlist.tcp.connect"),
+    TCP_CONNECT,
     /// Messages that others sent over TCP.
-    TCP_ACCEPT("memberlist.tcp.accept"),
-    JOIN("serf.member.join"),
-    LEFT("serf.member.left"),
-    FAILED("serf.member.failed"),
+    TCP_ACCEPT,
+    JOIN,
+    LEFT,
+    FAILED,
     /// Members that were alive again soon after they had failed.
-    FLAP("serf.member.flap"),
-    UPDATE("serf.member.update"),
-    EVENTS("serf.events"),
-    QUERIES("serf.queries"),
-    COORDINATE_REJECTED("serf.coordinate.rejected");
-
-    private final String metric;
-
-    CounterName(String metric) {
-      this.metric = metric;
-    }
-
-    public String metric() {
-      return metric;
-    }
+    FLAP,
+    UPDATE,
+    EVENTS,
+    QUERIES,
+    COORDINATE_REJECTED
   }
 
   /// Durations.
   enum TimerName {
     /// A round of gossip: choosing, encoding and sending.
-    GOSSIP("memberlist.gossip"),
+    GOSSIP,
     /// From the first ping until an ack or the suspicion.
-    PROBE("memberlist.probeNode"),
+    PROBE,
     /// A state exchange that this member started.
-    PUSH_PULL("memberlist.pushPullNode"),
+    PUSH_PULL,
     /// By how much the own network coordinate moved.
-    ADJUSTMENT("serf.coordinate.adjustment-ms");
-
-    private final String metric;
-
-    TimerName(String metric) {
-      this.metric = metric;
-    }
-
-    public String metric() {
-      return metric;
-    }
+    ADJUSTMENT
   }
 
   /// Sizes.
   enum GaugeName {
     /// Bytes of each sent message of Serf.
-    SENT("serf.msgs.sent"),
+    SENT,
     /// Bytes of each received message of Serf.
-    RECEIVED("serf.msgs.received"),
+    RECEIVED,
     /// Queue lengths, sampled periodically; so are the following.
-    BROADCASTS("memberlist.queue.broadcasts"),
-    INTENTS("serf.queue.Intent"),
-    EVENTS("serf.queue.Event"),
-    QUERIES("serf.queue.Query");
-
-    private final String metric;
-
-    GaugeName(String metric) {
-      this.metric = metric;
-    }
-
-    public String metric() {
-      return metric;
-    }
+    BROADCASTS,
+    INTENTS,
+    EVENTS,
+    QUERIES
   }
 
   void count(CounterName what, long amount);
