@@ -49,6 +49,9 @@ nav:
       - Service identity: guides/service-identity.md
       - Migration: guides/migration.md
   - Reference:
+      - Configuration: reference/configuration.md
+      - Metrics: reference/metrics.md
+      - Compatibility with Consul: reference/compatibility.md
       - OpenAPI: reference/openapi.md
       - Glossary: reference/glossary.md
   - Internals:

@@ -133,12 +133,13 @@ class ConfigurationReferenceTest {
 
   private void renamed() {
     page.append(
-        "\n"
-            + "## Renamed keys\n\n"
-            + "Each of these keys sets its replacement, and the agent logs a warning.\n");
-    page.append(
-        "`acl_datacenter` is an error unless `acl.enabled` is set, because it once enabled access"
-            + " control.\n");
+        """
+
+        ## Renamed keys
+
+        Each of these keys sets its replacement, and the agent logs a warning. `acl_datacenter` is an error unless
+        `acl.enabled` is set, because it enabled access control in old releases of Consul.
+        """);
     header("key", "type", "replacement");
     for (KeyDescription key : KEYS) {
       if (key.state() == State.RENAMED) {

@@ -2,9 +2,9 @@ package org.consulkv.node;
 
 import java.util.Arrays;
 import java.util.function.IntFunction;
-import org.consulkv.node.metrics.SampleMetric;
 import org.consulkv.node.metrics.Metrics;
 import org.consulkv.node.metrics.Metrics.Sample;
+import org.consulkv.node.metrics.SampleMetric;
 import org.consulkv.ports.Bytes;
 import org.consulkv.state.codec.CommandCodec;
 

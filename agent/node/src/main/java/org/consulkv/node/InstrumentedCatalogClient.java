@@ -2,8 +2,8 @@ package org.consulkv.node;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.consulkv.node.metrics.CounterMetric;
 import org.consulkv.node.local.CatalogView;
+import org.consulkv.node.metrics.CounterMetric;
 import org.consulkv.node.metrics.Metrics;
 import org.consulkv.node.sync.CatalogClient;
 import org.consulkv.ports.AsyncErrors;
@@ -34,11 +34,16 @@ record InstrumentedCatalogClient(CatalogClient catalog, Metrics metrics) impleme
 
   private static CounterMetric blocked(CatalogCommand command) {
     return switch (command) {
-      case CatalogCommand.Register added when added.service().isPresent() -> CounterMetric.ACL_BLOCKED_SERVICE_REGISTRATION;
+      case CatalogCommand.Register added when added.service().isPresent() ->
+          CounterMetric.ACL_BLOCKED_SERVICE_REGISTRATION;
       case CatalogCommand.Register added ->
-          added.checks().isEmpty() ? CounterMetric.ACL_BLOCKED_NODE_REGISTRATION : CounterMetric.ACL_BLOCKED_CHECK_REGISTRATION;
+          added.checks().isEmpty()
+              ? CounterMetric.ACL_BLOCKED_NODE_REGISTRATION
+              : CounterMetric.ACL_BLOCKED_CHECK_REGISTRATION;
       case CatalogCommand.Deregister removed ->
-          removed.serviceId().isEmpty() ? CounterMetric.ACL_BLOCKED_CHECK_DEREGISTRATION : CounterMetric.ACL_BLOCKED_SERVICE_DEREGISTRATION;
+          removed.serviceId().isEmpty()
+              ? CounterMetric.ACL_BLOCKED_CHECK_DEREGISTRATION
+              : CounterMetric.ACL_BLOCKED_SERVICE_DEREGISTRATION;
     };
   }
 

@@ -4,9 +4,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 import org.consulkv.node.metrics.GaugeMetric;
-import org.consulkv.node.metrics.SampleMetric;
 import org.consulkv.node.metrics.Metrics;
 import org.consulkv.node.metrics.Metrics.Sample;
+import org.consulkv.node.metrics.SampleMetric;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.StateMachine;
 
@@ -36,7 +36,8 @@ final class InstrumentedStateMachine<R> implements StateMachine<R> {
     persistTime = metrics.sample(SampleMetric.FSM_PERSIST);
     restoreTime = metrics.sample(SampleMetric.RAFT_FSM_RESTORE);
     metrics.gauge(GaugeMetric.RAFT_COMMIT_NUM_LOGS, () -> lastBatch);
-    metrics.gauge(GaugeMetric.RAFT_FSM_LAST_RESTORE_DURATION, () -> lastRestoreNanos / NANOS_PER_MILLI);
+    metrics.gauge(
+        GaugeMetric.RAFT_FSM_LAST_RESTORE_DURATION, () -> lastRestoreNanos / NANOS_PER_MILLI);
   }
 
   @Override

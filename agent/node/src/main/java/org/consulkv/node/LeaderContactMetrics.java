@@ -1,9 +1,9 @@
 package org.consulkv.node;
 
 import java.time.Duration;
-import org.consulkv.node.metrics.SampleMetric;
 import org.consulkv.node.metrics.Metrics;
 import org.consulkv.node.metrics.Metrics.Sample;
+import org.consulkv.node.metrics.SampleMetric;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.Timers.Scheduled;
 import org.consulkv.server.Server;
@@ -29,7 +29,8 @@ final class LeaderContactMetrics implements AutoCloseable {
   }
 
   static LeaderContactMetrics start(Server server, Metrics metrics, Timers timers) {
-    return new LeaderContactMetrics(server, metrics.sample(SampleMetric.RAFT_LEADER_LAST_CONTACT), timers);
+    return new LeaderContactMetrics(
+        server, metrics.sample(SampleMetric.RAFT_LEADER_LAST_CONTACT), timers);
   }
 
   private void measure() {

@@ -9,7 +9,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import javax.net.ssl.KeyManager;
-import org.consulkv.node.metrics.GaugeMetric;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.node.acl.AgentTokens;
 import org.consulkv.node.cluster.ClusterMembership;
@@ -25,6 +24,7 @@ import org.consulkv.node.local.Registrations;
 import org.consulkv.node.log.LogStream;
 import org.consulkv.node.metrics.AgentMetrics;
 import org.consulkv.node.metrics.DirectorySizeGauge;
+import org.consulkv.node.metrics.GaugeMetric;
 import org.consulkv.node.metrics.Metrics;
 import org.consulkv.node.metrics.ProcessGauges;
 import org.consulkv.node.router.Router;
@@ -226,7 +226,9 @@ public final class RunningAgent implements Agent {
     identities
         .replicator()
         .ifPresent(replicator -> {
-          metrics.gauge(GaugeMetric.LEADER_REPLICATION_CONFIG_ENTRIES_STATUS, () -> replicator.isHealthy() ? 1 : 0);
+          metrics.gauge(
+              GaugeMetric.LEADER_REPLICATION_CONFIG_ENTRIES_STATUS,
+              () -> replicator.isHealthy() ? 1 : 0);
           metrics.gauge(GaugeMetric.LEADER_REPLICATION_CONFIG_ENTRIES_INDEX, replicator::index);
         });
     ProcessGauges.register(metrics);
@@ -240,14 +242,16 @@ public final class RunningAgent implements Agent {
         .ifPresent(server -> ServerHealthGauges.register(metrics, server, cluster, datacenter));
     if (node.server().isPresent() && config.process().dataDir().isPresent()) {
       Path raft = config.process().dataDir().get().resolve("raft");
-      metrics.gauge(GaugeMetric.RAFT_DISK_BYTES, new DirectorySizeGauge(raft, Thread::startVirtualThread));
+      metrics.gauge(
+          GaugeMetric.RAFT_DISK_BYTES, new DirectorySizeGauge(raft, Thread::startVirtualThread));
     }
   }
 
   /// Reports the seconds until a certificate expires. Without a certificate the gauge is omitted,
   /// because any value could trigger alerts.
   private void registerExpiryGauge(GaugeMetric metric, Supplier<Optional<Instant>> expiry) {
-    metrics.gauge(metric,
+    metrics.gauge(
+        metric,
         () ->
             expiry
                 .get()

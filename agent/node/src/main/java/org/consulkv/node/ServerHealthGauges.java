@@ -1,8 +1,8 @@
 package org.consulkv.node;
 
 import java.time.Instant;
-import org.consulkv.node.metrics.GaugeMetric;
 import org.consulkv.node.cluster.ClusterMembership;
+import org.consulkv.node.metrics.GaugeMetric;
 import org.consulkv.node.metrics.Metrics;
 import org.consulkv.ports.LogStatus;
 import org.consulkv.server.Server;
@@ -37,13 +37,22 @@ final class ServerHealthGauges {
 
   private static void registerReplication(
       Metrics metrics, AclReplicator replicator, boolean withTokens) {
-    metrics.gauge(GaugeMetric.LEADER_REPLICATION_ACL_POLICIES_STATUS, () -> replicating(replicator.status()));
-    metrics.gauge(GaugeMetric.LEADER_REPLICATION_ACL_POLICIES_INDEX, () -> replicator.status().indexes().policies());
-    metrics.gauge(GaugeMetric.LEADER_REPLICATION_ACL_ROLES_STATUS, () -> replicating(replicator.status()));
-    metrics.gauge(GaugeMetric.LEADER_REPLICATION_ACL_ROLES_INDEX, () -> replicator.status().indexes().roles());
+    metrics.gauge(
+        GaugeMetric.LEADER_REPLICATION_ACL_POLICIES_STATUS, () -> replicating(replicator.status()));
+    metrics.gauge(
+        GaugeMetric.LEADER_REPLICATION_ACL_POLICIES_INDEX,
+        () -> replicator.status().indexes().policies());
+    metrics.gauge(
+        GaugeMetric.LEADER_REPLICATION_ACL_ROLES_STATUS, () -> replicating(replicator.status()));
+    metrics.gauge(
+        GaugeMetric.LEADER_REPLICATION_ACL_ROLES_INDEX,
+        () -> replicator.status().indexes().roles());
     if (withTokens) {
-      metrics.gauge(GaugeMetric.LEADER_REPLICATION_ACL_TOKENS_STATUS, () -> replicating(replicator.status()));
-      metrics.gauge(GaugeMetric.LEADER_REPLICATION_ACL_TOKENS_INDEX, () -> replicator.status().indexes().tokens());
+      metrics.gauge(
+          GaugeMetric.LEADER_REPLICATION_ACL_TOKENS_STATUS, () -> replicating(replicator.status()));
+      metrics.gauge(
+          GaugeMetric.LEADER_REPLICATION_ACL_TOKENS_INDEX,
+          () -> replicator.status().indexes().tokens());
     }
   }
 

@@ -1,10 +1,10 @@
 package org.consulkv.node;
 
-import org.consulkv.node.metrics.SampleMetric;
 import org.consulkv.node.metrics.CounterMetric;
 import org.consulkv.node.metrics.Metrics;
 import org.consulkv.node.metrics.Metrics.Counter;
 import org.consulkv.node.metrics.Metrics.Sample;
+import org.consulkv.node.metrics.SampleMetric;
 import org.consulkv.server.ServerObserver;
 
 /// Records the infrequent operations of a server under Consul's names.

@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import org.consulkv.node.metrics.CounterMetric;
 import org.consulkv.base.text.AddressFormat;
 import org.consulkv.base.time.Durations;
 import org.consulkv.config.AclConfig;
@@ -22,6 +21,7 @@ import org.consulkv.node.cluster.VerifiedServers;
 import org.consulkv.node.lifecycle.LostStateCheck;
 import org.consulkv.node.lifecycle.ServerMetadataFile;
 import org.consulkv.node.lifecycle.ServerPort;
+import org.consulkv.node.metrics.CounterMetric;
 import org.consulkv.node.metrics.Metrics;
 import org.consulkv.node.snapshot.ScheduledSnapshots;
 import org.consulkv.ports.AsyncErrors;
@@ -149,7 +149,9 @@ final class ServerNode implements AutoCloseable {
     metrics.counter(CounterMetric.RAFT_STATE_FOLLOWER).add(1);
     log.log()
         .onLeadership(leads -> {
-          metrics.counter(leads ? CounterMetric.RAFT_STATE_LEADER : CounterMetric.RAFT_STATE_FOLLOWER).add(1);
+          metrics
+              .counter(leads ? CounterMetric.RAFT_STATE_LEADER : CounterMetric.RAFT_STATE_FOLLOWER)
+              .add(1);
           if (leads) {
             cluster.announceLeader();
             createBootstrapEntries(config, server);

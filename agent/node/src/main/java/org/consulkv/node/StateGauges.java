@@ -46,29 +46,37 @@ final class StateGauges {
   private StateGauges() {}
 
   static void register(Metrics metrics, Supplier<Snapshot> state, String datacenter) {
-    metrics.gauge(GaugeMetric.STATE_NODES,
+    metrics.gauge(
+        GaugeMetric.STATE_NODES,
         counted(
             state,
             CatalogTables.NODES,
-            now -> CatalogQueries.nodes(now, WatchSet.NONE).value().size()), datacenter);
-    metrics.gauge(GaugeMetric.STATE_SERVICES,
+            now -> CatalogQueries.nodes(now, WatchSet.NONE).value().size()),
+        datacenter);
+    metrics.gauge(
+        GaugeMetric.STATE_SERVICES,
         counted(
             state,
             CatalogTables.SERVICES,
-            now -> CatalogQueries.services(now, WatchSet.NONE).value().size()), datacenter);
-    metrics.gauge(GaugeMetric.STATE_SERVICE_INSTANCES,
+            now -> CatalogQueries.services(now, WatchSet.NONE).value().size()),
+        datacenter);
+    metrics.gauge(
+        GaugeMetric.STATE_SERVICE_INSTANCES,
         counted(
             state,
             CatalogTables.SERVICES,
-            now -> now.everything(CatalogTables.SERVICE_NAME, WatchSet.NONE).toList().size()), datacenter);
+            now -> now.everything(CatalogTables.SERVICE_NAME, WatchSet.NONE).toList().size()),
+        datacenter);
     for (String kind : MESH_KINDS) {
-      metrics.gauge(GaugeMetric.STATE_CONNECT_INSTANCES,
+      metrics.gauge(
+          GaugeMetric.STATE_CONNECT_INSTANCES,
           counted(state, CatalogTables.SERVICES, now -> meshInstances(now, kind)),
           datacenter,
           kind);
     }
     for (String kind : ENTRY_KINDS) {
-      metrics.gauge(GaugeMetric.STATE_CONFIG_ENTRIES,
+      metrics.gauge(
+          GaugeMetric.STATE_CONFIG_ENTRIES,
           counted(
               state,
               ConfigTable.TABLE,

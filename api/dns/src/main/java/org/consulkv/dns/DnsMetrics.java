@@ -2,13 +2,13 @@ package org.consulkv.dns;
 
 import java.time.Duration;
 import java.util.function.Supplier;
-import org.consulkv.node.metrics.SampleMetric;
-import org.consulkv.node.metrics.CounterMetric;
 import org.consulkv.config.DnsConfig;
 import org.consulkv.dns.listener.QuestionRecorder;
+import org.consulkv.node.metrics.CounterMetric;
 import org.consulkv.node.metrics.Metrics;
 import org.consulkv.node.metrics.Metrics.Counter;
 import org.consulkv.node.metrics.Metrics.Sample;
+import org.consulkv.node.metrics.SampleMetric;
 
 /// Records answered questions under Consul's names.
 ///

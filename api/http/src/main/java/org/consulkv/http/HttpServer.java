@@ -10,9 +10,6 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import javax.net.ssl.KeyManager;
-import org.consulkv.node.metrics.GaugeMetric;
-import org.consulkv.node.metrics.SampleMetric;
-import org.consulkv.node.metrics.CounterMetric;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.config.ListenAddress;
 import org.consulkv.http.access.AccessControl;
@@ -73,6 +70,9 @@ import org.consulkv.node.Agent;
 import org.consulkv.node.acl.RemoteTokens;
 import org.consulkv.node.acl.ServerTokens;
 import org.consulkv.node.acl.TokenSource;
+import org.consulkv.node.metrics.CounterMetric;
+import org.consulkv.node.metrics.GaugeMetric;
+import org.consulkv.node.metrics.SampleMetric;
 import org.consulkv.ports.MemoryBudget;
 import org.consulkv.ports.SystemClock;
 import org.consulkv.ports.SystemRandomSource;
@@ -219,7 +219,9 @@ public final class HttpServer implements AutoCloseable {
             config.defaultWait(),
             config.maxWait(),
             agent.metrics().counter(CounterMetric.RPC_QUERY));
-    agent.metrics().gauge(GaugeMetric.RPC_QUERIES_BLOCKING, () -> server.blockingQueries().parked());
+    agent
+        .metrics()
+        .gauge(GaugeMetric.RPC_QUERIES_BLOCKING, () -> server.blockingQueries().parked());
     var kv = new KvRoutes(reading, server, routing);
     Supplier<Routes> kvAndStatus =
         () -> {

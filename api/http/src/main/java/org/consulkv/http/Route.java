@@ -4,11 +4,11 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
-import org.consulkv.node.metrics.SampleMetric;
 import org.consulkv.http.access.Permission;
 import org.consulkv.http.listener.HttpLimits;
 import org.consulkv.node.metrics.Metrics;
 import org.consulkv.node.metrics.Metrics.Sample;
+import org.consulkv.node.metrics.SampleMetric;
 import org.jspecify.annotations.Nullable;
 
 /// One path of the API: its methods, which agent may answer each, and the permission that it needs.
@@ -170,10 +170,12 @@ public final class Route {
   /// The name of Consul's timer for ACL writes to this path; null if there is none.
   private @Nullable SampleMetric aclWrite(boolean deletes) {
     return switch (path) {
-      case "/v1/acl/token", "/v1/acl/token/" -> deletes ? SampleMetric.ACL_TOKEN_DELETE : SampleMetric.ACL_TOKEN_UPSERT;
+      case "/v1/acl/token", "/v1/acl/token/" ->
+          deletes ? SampleMetric.ACL_TOKEN_DELETE : SampleMetric.ACL_TOKEN_UPSERT;
       case "/v1/acl/policy", "/v1/acl/policy/" ->
           deletes ? SampleMetric.ACL_POLICY_DELETE : SampleMetric.ACL_POLICY_UPSERT;
-      case "/v1/acl/role", "/v1/acl/role/" -> deletes ? SampleMetric.ACL_ROLE_DELETE : SampleMetric.ACL_ROLE_UPSERT;
+      case "/v1/acl/role", "/v1/acl/role/" ->
+          deletes ? SampleMetric.ACL_ROLE_DELETE : SampleMetric.ACL_ROLE_UPSERT;
       case "/v1/acl/auth-method", "/v1/acl/auth-method/" ->
           deletes ? SampleMetric.ACL_AUTHMETHOD_DELETE : SampleMetric.ACL_AUTHMETHOD_UPSERT;
       case "/v1/acl/binding-rule", "/v1/acl/binding-rule/" ->

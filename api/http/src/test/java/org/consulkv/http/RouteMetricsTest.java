@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Map;
 import java.util.Objects;
-import org.consulkv.node.metrics.SampleMetric;
 import org.consulkv.config.TelemetryConfig;
 import org.consulkv.http.access.Permission;
 import org.consulkv.node.metrics.AgentMetrics;
 import org.consulkv.node.metrics.MetricsDump;
+import org.consulkv.node.metrics.SampleMetric;
 import org.consulkv.testkit.time.VirtualTime;
 import org.junit.jupiter.api.Test;
 

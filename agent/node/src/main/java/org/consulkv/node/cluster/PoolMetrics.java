@@ -2,12 +2,12 @@ package org.consulkv.node.cluster;
 
 import java.util.EnumMap;
 import java.util.Map;
-import org.consulkv.node.metrics.SampleMetric;
-import org.consulkv.node.metrics.CounterMetric;
 import org.consulkv.gossip.swim.SwimMetrics;
+import org.consulkv.node.metrics.CounterMetric;
 import org.consulkv.node.metrics.Metrics;
 import org.consulkv.node.metrics.Metrics.Counter;
 import org.consulkv.node.metrics.Metrics.Sample;
+import org.consulkv.node.metrics.SampleMetric;
 
 /// Publishes the metrics of a gossip pool, labelled with the network as in Consul.
 ///

@@ -1,9 +1,9 @@
 package org.consulkv.node.limit;
 
 import java.util.function.Supplier;
-import org.consulkv.node.metrics.CounterMetric;
 import org.consulkv.config.RequestLimitConfig;
 import org.consulkv.config.RequestLimitConfig.Mode;
+import org.consulkv.node.metrics.CounterMetric;
 import org.consulkv.node.metrics.Metrics;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.TokenBucket;
@@ -64,7 +64,8 @@ public final class RequestLimiter {
     boolean enforced = mode == Mode.ENFORCING;
     String type = kind == Kind.READ ? "global/read" : "global/write";
     metrics
-        .counter(CounterMetric.RPC_RATE_LIMIT_EXCEEDED,
+        .counter(
+            CounterMetric.RPC_RATE_LIMIT_EXCEEDED,
             type,
             operation,
             enforced ? "enforcing" : "permissive")

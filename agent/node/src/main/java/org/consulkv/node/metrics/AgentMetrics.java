@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
 public final class AgentMetrics implements Metrics, AutoCloseable {
   private static final Duration INTERVAL = Duration.ofSeconds(10);
 
-  /// The maximum number of counters and samples. Further ones are combined as `overflow`, so that
-  /// a bug cannot exhaust the memory.
+  /// The maximum number of counters and samples. Further ones are combined as `overflow`, so that a
+  /// bug cannot exhaust the memory.
   static final int MAX_METERS = 20_000;
 
   private static final DateTimeFormatter TIMESTAMP =

@@ -5,48 +5,135 @@ import java.util.List;
 /// The metrics that report a current value. See [Metric].
 @SuppressWarnings("ImmutableEnumChecker") // a definition is immutable
 public enum GaugeMetric implements Metric {
-  AGENT_TLS_CERT_EXPIRY("agent.tls.cert.expiry", "seconds", "Time until the certificate for calls between agents expires; absent without one."),
-  AUTOPILOT_FAILURE_TOLERANCE("autopilot.failure_tolerance", "servers", "Voters that can fail without loss of the majority. Followers assume all are healthy."),
-  AUTOPILOT_HEALTHY("autopilot.healthy", "0 or 1", "On the leader, 1 if all servers are healthy. On a follower, 1 if there is a leader."),
-  AUTOPILOT_REPLICAS_DIFFERING("autopilot.replicas_differing", "servers", "Servers whose checksum of the data differs from this one's. Not in Consul."),
+  AGENT_TLS_CERT_EXPIRY(
+      "agent.tls.cert.expiry",
+      "seconds",
+      "Time until the certificate for calls between agents expires; absent without one."),
+  AUTOPILOT_FAILURE_TOLERANCE(
+      "autopilot.failure_tolerance",
+      "servers",
+      "Voters that can fail without loss of the majority. Followers assume all are healthy."),
+  AUTOPILOT_HEALTHY(
+      "autopilot.healthy",
+      "0 or 1",
+      "On the leader, 1 if all servers are healthy. On a follower, 1 if there is a leader."),
+  AUTOPILOT_REPLICAS_DIFFERING(
+      "autopilot.replicas_differing",
+      "servers",
+      "Servers whose checksum of the data differs from this one's. Not in Consul."),
   CACHE_ENTRIES_COUNT("cache.entries_count", "responses", "Responses in the agent's cache."),
-  LEADER_REPLICATION_ACL_POLICIES_INDEX("leader.replication.acl-policies.index", "index", "Index of the primary datacenter up to which policies are copied."),
-  LEADER_REPLICATION_ACL_POLICIES_STATUS("leader.replication.acl-policies.status", "0 or 1", "1 if this server copies policies from the primary datacenter without error."),
-  LEADER_REPLICATION_ACL_ROLES_INDEX("leader.replication.acl-roles.index", "index", "Index of the primary datacenter up to which roles are copied."),
-  LEADER_REPLICATION_ACL_ROLES_STATUS("leader.replication.acl-roles.status", "0 or 1", "1 if this server copies roles from the primary datacenter without error."),
-  LEADER_REPLICATION_ACL_TOKENS_INDEX("leader.replication.acl-tokens.index", "index", "Index of the primary datacenter up to which tokens are copied."),
-  LEADER_REPLICATION_ACL_TOKENS_STATUS("leader.replication.acl-tokens.status", "0 or 1", "1 if this server copies tokens from the primary datacenter without error."),
-  LEADER_REPLICATION_CONFIG_ENTRIES_INDEX("leader.replication.config-entries.index", "index", "Index of the primary datacenter up to which configuration entries are copied."),
-  LEADER_REPLICATION_CONFIG_ENTRIES_STATUS("leader.replication.config-entries.status", "0 or 1", "1 if this server copies configuration entries from the primary datacenter without error."),
-  MEMBERLIST_HEALTH_SCORE("memberlist.health.score", "score", "0 is healthy. It rises while this agent's own gossip appears to be slow.", "network"),
+  LEADER_REPLICATION_ACL_POLICIES_INDEX(
+      "leader.replication.acl-policies.index",
+      "index",
+      "Index of the primary datacenter up to which policies are copied."),
+  LEADER_REPLICATION_ACL_POLICIES_STATUS(
+      "leader.replication.acl-policies.status",
+      "0 or 1",
+      "1 if this server copies policies from the primary datacenter without error."),
+  LEADER_REPLICATION_ACL_ROLES_INDEX(
+      "leader.replication.acl-roles.index",
+      "index",
+      "Index of the primary datacenter up to which roles are copied."),
+  LEADER_REPLICATION_ACL_ROLES_STATUS(
+      "leader.replication.acl-roles.status",
+      "0 or 1",
+      "1 if this server copies roles from the primary datacenter without error."),
+  LEADER_REPLICATION_ACL_TOKENS_INDEX(
+      "leader.replication.acl-tokens.index",
+      "index",
+      "Index of the primary datacenter up to which tokens are copied."),
+  LEADER_REPLICATION_ACL_TOKENS_STATUS(
+      "leader.replication.acl-tokens.status",
+      "0 or 1",
+      "1 if this server copies tokens from the primary datacenter without error."),
+  LEADER_REPLICATION_CONFIG_ENTRIES_INDEX(
+      "leader.replication.config-entries.index",
+      "index",
+      "Index of the primary datacenter up to which configuration entries are copied."),
+  LEADER_REPLICATION_CONFIG_ENTRIES_STATUS(
+      "leader.replication.config-entries.status",
+      "0 or 1",
+      "1 if this server copies configuration entries from the primary datacenter without error."),
+  MEMBERLIST_HEALTH_SCORE(
+      "memberlist.health.score",
+      "score",
+      "0 is healthy. It rises while this agent's own gossip appears to be slow.",
+      "network"),
   MEMBERS_CLIENTS("members.clients", "agents", "Client agents of the datacenter that are alive."),
   MEMBERS_SERVERS("members.servers", "servers", "Servers in the Raft group."),
-  MESH_ACTIVE_ROOT_CA_EXPIRY("mesh.active-root-ca.expiry", "seconds", "Time until the root certificate for services expires; absent without one."),
-  MESH_ACTIVE_SIGNING_CA_EXPIRY("mesh.active-signing-ca.expiry", "seconds", "Time until the certificate that signs for services expires; absent without one."),
-  RAFT_APPLIED_INDEX("raft.applied_index", "index", "Index up to which this server has applied the log."),
-  RAFT_COMMIT_INDEX("raft.commitIndex", "index", "Index up to which this server knows the log to be committed."),
-  RAFT_COMMIT_NUM_LOGS("raft.commitNumLogs", "commands", "Commands in the log entry that was applied last."),
-  RAFT_DISK_BYTES("raft.disk_bytes", "bytes", "Size of the log and its snapshots on disk, as of the previous reading. Not in Consul."),
-  RAFT_FSM_LAST_RESTORE_DURATION("raft.fsm.lastRestoreDuration", "ms", "Time that the last loading of a snapshot of the log took."),
+  MESH_ACTIVE_ROOT_CA_EXPIRY(
+      "mesh.active-root-ca.expiry",
+      "seconds",
+      "Time until the root certificate for services expires; absent without one."),
+  MESH_ACTIVE_SIGNING_CA_EXPIRY(
+      "mesh.active-signing-ca.expiry",
+      "seconds",
+      "Time until the certificate that signs for services expires; absent without one."),
+  RAFT_APPLIED_INDEX(
+      "raft.applied_index", "index", "Index up to which this server has applied the log."),
+  RAFT_COMMIT_INDEX(
+      "raft.commitIndex", "index", "Index up to which this server knows the log to be committed."),
+  RAFT_COMMIT_NUM_LOGS(
+      "raft.commitNumLogs", "commands", "Commands in the log entry that was applied last."),
+  RAFT_DISK_BYTES(
+      "raft.disk_bytes",
+      "bytes",
+      "Size of the log and its snapshots on disk, as of the previous reading. Not in Consul."),
+  RAFT_FSM_LAST_RESTORE_DURATION(
+      "raft.fsm.lastRestoreDuration",
+      "ms",
+      "Time that the last loading of a snapshot of the log took."),
   RAFT_LAST_INDEX("raft.last_index", "index", "Index of the last entry in this server's log."),
   RAFT_PEERS("raft.peers", "servers", "Servers in the Raft group, with or without a vote."),
-  RPC_QUERIES_BLOCKING("rpc.queries_blocking", "queries", "Blocking queries that wait on this server."),
+  RPC_QUERIES_BLOCKING(
+      "rpc.queries_blocking", "queries", "Blocking queries that wait on this server."),
   RUNTIME_ALLOC_BYTES("runtime.alloc_bytes", "bytes", "Java heap in use, including garbage."),
   RUNTIME_NUM_GOROUTINES("runtime.num_goroutines", "threads", "Platform threads of the agent."),
   RUNTIME_SYS_BYTES("runtime.sys_bytes", "bytes", "Current size of the Java heap."),
-  RUNTIME_TOTAL_GC_PAUSE_NS("runtime.total_gc_pause_ns", "ns", "Time of all garbage collections since the start, as the JVM reports it."),
-  RUNTIME_TOTAL_GC_RUNS("runtime.total_gc_runs", "collections", "Garbage collections since the start."),
+  RUNTIME_TOTAL_GC_PAUSE_NS(
+      "runtime.total_gc_pause_ns",
+      "ns",
+      "Time of all garbage collections since the start, as the JVM reports it."),
+  RUNTIME_TOTAL_GC_RUNS(
+      "runtime.total_gc_runs", "collections", "Garbage collections since the start."),
   SERVER_IS_LEADER("server.isLeader", "0 or 1", "1 if this server is the leader."),
-  SESSION_TTL_ACTIVE("session_ttl.active", "sessions", "Sessions whose TTL the leader monitors; 0 on followers."),
-  STATE_CONFIG_ENTRIES("state.config_entries", "entries", "Configuration entries of one kind.", "datacenter", "kind"),
-  STATE_CONNECT_INSTANCES("state.connect_instances", "instances", "Proxies, gateways or mesh-native instances of one kind.", "datacenter", "kind"),
+  SESSION_TTL_ACTIVE(
+      "session_ttl.active", "sessions", "Sessions whose TTL the leader monitors; 0 on followers."),
+  STATE_CONFIG_ENTRIES(
+      "state.config_entries",
+      "entries",
+      "Configuration entries of one kind.",
+      "datacenter",
+      "kind"),
+  STATE_CONNECT_INSTANCES(
+      "state.connect_instances",
+      "instances",
+      "Proxies, gateways or mesh-native instances of one kind.",
+      "datacenter",
+      "kind"),
   STATE_KV_ENTRIES("state.kv_entries", "keys", "Keys in the key-value store.", "datacenter"),
   STATE_NODES("state.nodes", "nodes", "Nodes in the catalog.", "datacenter"),
-  STATE_SERVICE_INSTANCES("state.service_instances", "instances", "Instances of all services in the catalog.", "datacenter"),
-  STATE_SERVICES("state.services", "services", "Different service names in the catalog.", "datacenter"),
-  STATE_STORE_BYTES("state.store_bytes", "bytes", "Size of all replicated data in this server's memory. Not in Consul."),
-  STATE_STORE_CAPACITY_BYTES("state.store_capacity_bytes", "bytes", "Size up to which state.store_bytes may grow, as last measured. Not in Consul."),
-  VERSION("version", "always 1", "Reports the version of Consul that the agent is compatible with, in its labels.", "version", "pre_release");
+  STATE_SERVICE_INSTANCES(
+      "state.service_instances",
+      "instances",
+      "Instances of all services in the catalog.",
+      "datacenter"),
+  STATE_SERVICES(
+      "state.services", "services", "Different service names in the catalog.", "datacenter"),
+  STATE_STORE_BYTES(
+      "state.store_bytes",
+      "bytes",
+      "Size of all replicated data in this server's memory. Not in Consul."),
+  STATE_STORE_CAPACITY_BYTES(
+      "state.store_capacity_bytes",
+      "bytes",
+      "Size up to which state.store_bytes may grow, as last measured. Not in Consul."),
+  VERSION(
+      "version",
+      "always 1",
+      "Reports the version of Consul that the agent is compatible with, in its labels.",
+      "version",
+      "pre_release");
 
   private final Definition definition;
 

@@ -12,7 +12,8 @@ record MeterName(Metric metric, Map<String, String> labels) {
   /// @param values one for each label of the metric, or none for a series without labels
   static MeterName of(Metric metric, String... values) {
     List<String> names = metric.definition().labels();
-    Invariant.check(values.length == 0 || values.length == names.size(), "%s has the labels %s", metric, names);
+    Invariant.check(
+        values.length == 0 || values.length == names.size(), "%s has the labels %s", metric, names);
     SortedMap<String, String> labels = new TreeMap<>();
     for (int i = 0; i < values.length; i++) {
       labels.put(names.get(i), values[i]);
@@ -29,7 +30,9 @@ record MeterName(Metric metric, Map<String, String> labels) {
 
   @Override
   public boolean equals(@Nullable Object other) {
-    return other instanceof MeterName that && metric.equals(that.metric) && labels.equals(that.labels);
+    return other instanceof MeterName that
+        && metric.equals(that.metric)
+        && labels.equals(that.labels);
   }
 
   @Override

@@ -13,11 +13,14 @@ public final class ProcessGauges {
   /// Registers the gauges. The management beans are loaded when metrics are first read.
   public static void register(Metrics metrics) {
     Runtime runtime = Runtime.getRuntime();
-    metrics.gauge(GaugeMetric.RUNTIME_ALLOC_BYTES, () -> runtime.totalMemory() - runtime.freeMemory());
+    metrics.gauge(
+        GaugeMetric.RUNTIME_ALLOC_BYTES, () -> runtime.totalMemory() - runtime.freeMemory());
     metrics.gauge(GaugeMetric.RUNTIME_SYS_BYTES, runtime::totalMemory);
     metrics.gauge(GaugeMetric.RUNTIME_NUM_GOROUTINES, Thread::activeCount);
-    metrics.gauge(GaugeMetric.RUNTIME_TOTAL_GC_RUNS, () -> sum(GarbageCollectorMXBean::getCollectionCount));
-    metrics.gauge(GaugeMetric.RUNTIME_TOTAL_GC_PAUSE_NS,
+    metrics.gauge(
+        GaugeMetric.RUNTIME_TOTAL_GC_RUNS, () -> sum(GarbageCollectorMXBean::getCollectionCount));
+    metrics.gauge(
+        GaugeMetric.RUNTIME_TOTAL_GC_PAUSE_NS,
         () -> sum(GarbageCollectorMXBean::getCollectionTime) * NANOS_PER_MILLI);
   }
 

@@ -55,7 +55,11 @@ final class PrometheusText {
     String name = nameOf(fullName);
     if (!name.equals(described)) {
       described = name;
-      out.append("# HELP ").append(name).append(' ').append(metric.definition().meaning()).append('\n');
+      out.append("# HELP ")
+          .append(name)
+          .append(' ')
+          .append(metric.definition().meaning())
+          .append('\n');
       out.append("# TYPE ").append(name).append(' ').append(type).append('\n');
     }
     return name;

@@ -101,8 +101,14 @@ class AgentMetricsTest {
     AgentMetrics meters =
         meters(
             new TelemetryConfig(
-                "consul", true, Duration.ZERO, List.of("-consul.client", "+consul.client.rpc.f"), true));
-    for (var name : List.of(CounterMetric.CLIENT_RPC_FAILED, CounterMetric.CLIENT_RPC, CounterMetric.RPC_QUERY)) {
+                "consul",
+                true,
+                Duration.ZERO,
+                List.of("-consul.client", "+consul.client.rpc.f"),
+                true));
+    for (var name :
+        List.of(
+            CounterMetric.CLIENT_RPC_FAILED, CounterMetric.CLIENT_RPC, CounterMetric.RPC_QUERY)) {
       meters.counter(name).add(1);
     }
     assertThat(meters.dump().counters().stream().map(MetricsDump.Summary::name))

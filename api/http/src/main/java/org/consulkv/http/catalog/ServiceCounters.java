@@ -38,18 +38,21 @@ final class ServiceCounters {
 
   void countNotFound(String service) {
     Counter known = missing.get(service);
-    (known == null ? add(missing, service, CounterMetric.CATALOG_SERVICE_NOT_FOUND, service) : known)
+    (known == null
+            ? add(missing, service, CounterMetric.CATALOG_SERVICE_NOT_FOUND, service)
+            : known)
         .add(1);
   }
 
   private Counter withTags(String service, List<String> tags) {
-    CounterMetric metric = tags.size() == 1 ? CounterMetric.CATALOG_SERVICE_QUERY_TAG : CounterMetric.CATALOG_SERVICE_QUERY_TAGS;
+    CounterMetric metric =
+        tags.size() == 1
+            ? CounterMetric.CATALOG_SERVICE_QUERY_TAG
+            : CounterMetric.CATALOG_SERVICE_QUERY_TAGS;
     String joined = String.join(",", tags);
     List<String> key = List.of(service, metric.name(), joined);
     Counter known = byTags.get(key);
-    return known == null
-        ? add(byTags, key, metric, service, joined)
-        : known;
+    return known == null ? add(byTags, key, metric, service, joined) : known;
   }
 
   private <K> Counter add(Map<K, Counter> known, K key, CounterMetric metric, String... labels) {

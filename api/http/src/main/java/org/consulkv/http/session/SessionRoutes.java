@@ -2,7 +2,6 @@ package org.consulkv.http.session;
 
 import java.util.List;
 import java.util.Optional;
-import org.consulkv.node.metrics.SampleMetric;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.RequestRouting;
 import org.consulkv.http.Route;
@@ -12,6 +11,7 @@ import org.consulkv.http.access.ResultFilter;
 import org.consulkv.http.json.JsonDecodeException;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
+import org.consulkv.node.metrics.SampleMetric;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;
 import org.consulkv.server.acl.Access;
