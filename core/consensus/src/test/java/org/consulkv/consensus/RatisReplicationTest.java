@@ -100,15 +100,31 @@ class RatisReplicationTest {
     }
   }
 
+  /// All reads that arrive while the request of the first one is being sent share one more request.
   @Test
   void coalescesConcurrentReads() {
-    servers.leader().commit("a");
+    RestartableLog leader = servers.leader();
+    leader.commit("a");
+    Await.until(
+        () -> servers.all().stream().allMatch(s -> s.stateMachine().commands().contains("a")));
     for (RestartableLog server : servers.all()) {
+      int confirmationsBefore = leader.traffic().received();
       var barriers = new ArrayList<CompletableFuture<Void>>();
-      for (int i = 0; i < 5000; i++) {
-        barriers.add(server.log().readBarrier());
-      }
+      server
+          .traffic()
+          .beforeNextRequest(() -> {
+            for (int i = 0; i < 5000; i++) {
+              barriers.add(server.log().readBarrier());
+            }
+          });
+
+      barriers.add(server.log().readBarrier());
+
       barriers.forEach(barrier -> barrier.orTimeout(20, SECONDS).join());
+      assertThat(barriers).hasSize(5001);
+      assertThat(leader.traffic().received() - confirmationsBefore)
+          .as("confirmations for two requests, from one or both followers")
+          .isBetween(2, 8); // more than 4 with late messages from before these reads
     }
   }
 

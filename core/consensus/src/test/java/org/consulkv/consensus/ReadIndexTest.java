@@ -14,6 +14,8 @@ import org.consulkv.ports.LogException.Reason;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.testkit.time.VirtualTime;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ReadIndexTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
@@ -165,6 +167,26 @@ class ReadIndexTest {
     leader.leads = false;
 
     assertThat(reasonOf(readIndex.barrier())).isEqualTo(Reason.NO_LEADER);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void readsThatArriveDuringARequestShareTheNextOne(boolean leads) {
+    leader.voters = List.of(Set.of("a", "b"));
+    if (!leads) {
+      leader.following("b");
+    }
+    var first = readIndex.barrier();
+    var later = List.of(readIndex.barrier(), readIndex.barrier(), readIndex.barrier());
+    assertThat(calls).hasSize(1);
+
+    calls.getFirst().answerNumber(7);
+    assertThat(first).isCompleted();
+    assertThat(later).noneMatch(CompletableFuture::isDone);
+
+    calls.getLast().answerNumber(7);
+    assertThat(later).allSatisfy(read -> assertThat(read).isCompleted());
+    assertThat(calls).hasSize(2);
   }
 
   private void answer(String from, long number) {

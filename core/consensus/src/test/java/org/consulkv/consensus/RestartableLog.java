@@ -32,7 +32,8 @@ final class RestartableLog implements AutoCloseable {
   private final CompletableFuture<Throwable> fatal = new CompletableFuture<>();
   private DiskSpaceGuard disk;
   private AddressBook addressBook = _ -> Optional.empty();
-  private RaftPeerFilter peerFilter = RaftPeerFilter.NONE;
+  private final ObservedTraffic traffic = new ObservedTraffic();
+  private RaftPeerFilter peerFilter = traffic;
   private RatisLog<Long> log;
 
   @SuppressWarnings("NullAway.Init") // open() comes first
@@ -81,6 +82,10 @@ final class RestartableLog implements AutoCloseable {
   RestartableLog reopen() throws IOException {
     log.close();
     return open();
+  }
+
+  ObservedTraffic traffic() {
+    return traffic;
   }
 
   RatisLog<Long> log() {
