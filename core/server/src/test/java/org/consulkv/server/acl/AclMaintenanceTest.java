@@ -53,22 +53,7 @@ class AclMaintenanceTest {
 
   @Test
   void deletesATokenWhenItExpiresAndEndsWaitsWithIt() {
-    Token token =
-        server
-            .writes
-            .createToken(
-                new NewToken(
-                    "",
-                    "",
-                    "",
-                    List.of(),
-                    NewGrants.NONE,
-                    false,
-                    "",
-                    "",
-                    Duration.ofSeconds(61),
-                    null))
-            .join();
+    Token token = expiring(Duration.ofSeconds(61));
     AtomicInteger woken = new AtomicInteger();
     server.resolver.resolve(server.state(), token.secret()).onChange(woken::incrementAndGet);
     server.node.time.advance(Duration.ofSeconds(61).minusNanos(1));
@@ -94,6 +79,24 @@ class AclMaintenanceTest {
     server.apply(new AclCommand.DeleteToken(Token.ANONYMOUS));
     server.node.time.advance(Duration.ofHours(1));
     assertThat(tokens()).hasSize(1);
+  }
+
+  @Test
+  void deletesAShortLivedTokenInTimeWhileALongLivedOneExists() {
+    Token lasting = expiring(Duration.ofHours(1));
+    server.node.time.advance(Duration.ofMinutes(1));
+    Token brief = expiring(Duration.ofMinutes(1));
+
+    server.node.time.advance(Duration.ofMinutes(1));
+
+    assertThat(tokens()).contains(lasting).doesNotContain(brief);
+  }
+
+  private Token expiring(Duration ttl) {
+    return server
+        .writes
+        .createToken(new NewToken("", "", "", List.of(), NewGrants.NONE, false, "", "", ttl, null))
+        .join();
   }
 
   private List<Token> tokens() {

@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.UUID;
 import org.consulkv.server.Server;
 import org.consulkv.state.Snapshot;
@@ -216,5 +218,46 @@ class AclReplicatorTest {
         "Invalid Auth Method: TokenLocality 'global' can only be used in the primary datacenter");
     servers.secondary.acl().deleteAuthMethod("m").join();
     assertThat(servers.access(token.secret())).isEqualTo("write");
+  }
+
+  /// Another leader may have replicated later changes meanwhile.
+  @Test
+  void appliesNoAnswerThatArrivesAfterItHasStopped() {
+    Queue<Runnable> delayed = new ArrayDeque<>();
+    AclReplicator replicator = servers.secondary.aclReplicator();
+    replicator.connect(servers, () -> ReplicatedServers.ROOT, delayed::add);
+    servers.advanceSeconds(0);
+    assertThat(status().running()).isTrue();
+
+    replicator.stop();
+    delayed.remove().run();
+    assertThat(globalEntries(servers.secondary)).isEmpty();
+
+    replicator.start();
+    servers.advanceSeconds(0);
+    delayed.remove().run();
+    assertThat(globalEntries(servers.secondary)).isEqualTo(globalEntries(servers.primary));
+  }
+
+  @Test
+  void aSecondaryWritesNoPoliciesRolesOrGlobalTokens() {
+    AclWrites writes = servers.secondary.acl();
+    String refusal = "Only the primary datacenter can write policies, roles and global tokens";
+
+    AclServer.assertRefused(writes.createPolicy("p", "", "", List.of()), refusal);
+    AclServer.assertRefused(writes.createRole("r", "", NewGrants.NONE), refusal);
+    AclServer.assertRefused(writes.createToken(NewToken.of("", NewGrants.NONE)), refusal);
+    AclServer.assertRefused(
+        writes.bootstrap(0, ""), "Only the primary datacenter can be bootstrapped");
+  }
+
+  @Test
+  void thePrimaryAdmitsOnlyTokensThatMayReadAccessControl() {
+    var source = new ReplicationSource(servers.primary, servers.time, servers.time, Runnable::run);
+
+    assertThat(source.admit(servers.token("acl = \"read\"").secret())).isCompleted();
+    AclServer.assertRefused(
+        source.admit(servers.token(READ).secret()),
+        "Permission denied: the replication token lacks acl:read");
   }
 }

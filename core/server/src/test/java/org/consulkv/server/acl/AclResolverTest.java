@@ -21,6 +21,7 @@ import org.consulkv.state.acl.Grants.TemplatedPolicy;
 import org.consulkv.state.acl.Policy;
 import org.consulkv.state.acl.Role;
 import org.consulkv.state.acl.Token;
+import org.consulkv.state.codec.CommandCodec;
 import org.consulkv.state.radix.Watch;
 import org.consulkv.testkit.seed.Gen;
 import org.consulkv.testkit.seed.SeededTest;
@@ -299,5 +300,42 @@ class AclResolverTest {
     var links = AclServer.policies(Collections.nCopies(2049, "p").toArray(String[]::new));
     assertThatThrownBy(() -> server.writes.createToken(NewToken.of("", links)).join())
         .hasMessageContaining("Invalid Policies: a token may have at most 2048");
+  }
+
+  @Test
+  void grantsTheRulesOfATemplatedPolicy() {
+    Token token = server.token("p", "");
+    var client = new TemplatedPolicy("builtin/nomad-client", "", List.of("dc1"));
+    server.apply(
+        new AclCommand.Update(
+            with(token, List.of(), new Grants(List.of(), List.of(), List.of(), List.of(client)))));
+
+    assertThat(server.allows(token, Access.READ, "a")).isTrue();
+    assertThat(server.allows(token, Access.WRITE, "a")).isFalse();
+  }
+
+  @Test
+  void reportsSinceWhenATokenHasHadItsPermissions() {
+    Token token = server.token("p", READ);
+    server.token("unrelated", READ);
+    ResolvedToken created = server.resolver.resolve(server.state(), token.secret());
+    assertThat(created.changeIndex()).isEqualTo(token.createIndex());
+    assertThat(created.isAsCreated()).isTrue();
+
+    server.writes.updatePolicy(policyOf(token), "p", "", WRITE, List.of()).join();
+
+    ResolvedToken changed = server.resolver.resolve(server.state(), token.secret());
+    assertThat(changed.changeIndex()).isEqualTo(server.state().index());
+    assertThat(changed.isAsCreated()).isFalse();
+  }
+
+  @Test
+  void refusesATokenWhosePoliciesAreTooLongTogether() {
+    Token token = server.token("p", "");
+    var tooLong = new Policy(policyOf(token), "p", "", " ".repeat((8 << 20) + 1), List.of(), 0, 0);
+    server.node.store.apply(List.of(CommandCodec.encode(new AclCommand.Update(tooLong))));
+
+    assertThatThrownBy(() -> server.allows(token, Access.READ, "a"))
+        .hasMessageContaining("characters of policies");
   }
 }

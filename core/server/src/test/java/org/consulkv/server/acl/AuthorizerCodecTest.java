@@ -39,4 +39,23 @@ class AuthorizerCodecTest {
     Bytes rule = Bytes.owning(new byte[] {18, 3, 10, 1, 'x'});
     assertThatThrownBy(() -> AuthorizerCodec.decode(rule)).hasMessageContaining("unknown rule: x");
   }
+
+  @Test
+  void keepsPrefixRulesApartFromExactOnes() throws IOException {
+    Authorizer both =
+        Authorizer.of(
+            List.of(
+                Rule.prefix(Resource.KEY, "a", Access.DENY),
+                Rule.exact(Resource.KEY, "a", Access.READ)),
+            true);
+
+    assertThat(carried(both).rules()).isEqualTo(both.rules());
+  }
+
+  @Test
+  void keepsTheAccessor() throws IOException {
+    Bytes encoded = AuthorizerCodec.encode(ResolvedToken.of(Authorizer.UNRESTRICTED, "accessor"));
+
+    assertThat(AuthorizerCodec.decodeToken(encoded).accessor()).isEqualTo("accessor");
+  }
 }

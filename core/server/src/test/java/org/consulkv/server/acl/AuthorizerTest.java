@@ -9,6 +9,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.consulkv.ports.Bytes;
+import org.consulkv.server.TestServer;
+import org.consulkv.state.kv.KvEntry;
+import org.consulkv.state.kv.KvTable;
+import org.consulkv.state.radix.TreeScan;
 import org.consulkv.testkit.seed.Gen;
 import org.consulkv.testkit.seed.SeededTest;
 import org.junit.jupiter.api.Test;
@@ -196,6 +200,80 @@ class AuthorizerTest {
     }
     assertThat(authorizer.allows(Resource.KEY, Access.READ))
         .isEqualTo(authorizer.allowsUnder(Resource.KEY, Access.READ, Bytes.EMPTY));
+  }
+
+  @Test
+  void allowsAnyOnlyIfARuleOrTheDefaultPolicyGrantsSomeName() {
+    Authorizer one = denying("service \"web\" { policy = \"read\" }");
+    Authorizer overridden =
+        Authorizer.of(List.of(Rule.prefix(Resource.SERVICE, "", Access.DENY)), true);
+
+    assertThat(one.allowsAny(Resource.SERVICE, Access.READ)).isTrue();
+    assertThat(one.allowsAny(Resource.SERVICE, Access.WRITE)).isFalse();
+    assertThat(one.allowsAny(Resource.NODE, Access.READ)).isFalse();
+    assertThat(overridden.allowsAny(Resource.SERVICE, Access.READ)).isFalse();
+    assertThat(overridden.allowsAny(Resource.NODE, Access.READ)).isTrue();
+  }
+
+  @Test
+  void refusesATreeWithAForbiddenSubtree() {
+    String write = "key_prefix \"a/\" { policy = \"write\" }";
+
+    assertThat(under(denying(write + "key_prefix \"a/b/\" { policy = \"read\" }"), "a/")).isFalse();
+    assertThat(under(denying(write + "key_prefix \"a/b/\" { policy = \"write\" }"), "a/")).isTrue();
+  }
+
+  @SeededTest(runs = 50)
+  void scansExactlyTheReadableKeys(Gen gen) {
+    TestServer node = new TestServer();
+    for (int i = 0; i < 60; i++) {
+      node.put(gen.oneOf("a", "b") + gen.text("ab", 3), "");
+    }
+    List<KvEntry> all = node.store.snapshot().rows(KvTable.TABLE).toList();
+    for (int round = 0; round < 20; round++) {
+      Authorizer authorizer =
+          Authorizer.of(
+              gen.list(
+                  6,
+                  () ->
+                      new Rule(
+                          Resource.KEY,
+                          gen.text("ab", 3),
+                          gen.onceIn(2),
+                          gen.oneOf(Access.DENY, Access.READ))),
+              gen.onceIn(2));
+      TreeScan<KvEntry> scan = node.store.snapshot().rows(KvTable.TABLE);
+
+      assertThat(
+              Stream.generate(() -> Optional.ofNullable(authorizer.nextReadable(scan)))
+                  .takeWhile(Optional::isPresent)
+                  .map(Optional::orElseThrow)
+                  .toList())
+          .as("%s", authorizer.rules())
+          .isEqualTo(
+              all.stream()
+                  .filter(
+                      entry -> authorizer.allows(Resource.KEY, Access.READ, entry.key().encoded()))
+                  .toList());
+    }
+  }
+
+  @Test
+  void hasADigestThatChangesExactlyWithThePermissionsForKeys() {
+    String read = "key \"a\" { policy = \"read\" }";
+
+    assertThat(denying(read + " operator = \"write\"").keyRulesDigest())
+        .isEqualTo(denying(read).keyRulesDigest());
+    assertThat(
+            List.of(
+                denying(""),
+                denying(read),
+                denying(read.replace("read", "deny")),
+                denying(read.replace("key", "key_prefix")),
+                denying(read.replace("\"a\"", "\"b\"")),
+                Authorizer.of(RuleParser.parse(read), true)))
+        .map(Authorizer::keyRulesDigest)
+        .doesNotHaveDuplicates();
   }
 
   private static Rule rule(Gen gen) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import org.consulkv.ports.Bytes;
 import org.consulkv.state.acl.Token;
 import org.consulkv.state.kv.Key;
@@ -126,5 +127,68 @@ class PrimaryTokenCacheTest {
     }
     assertThat(servers.calls).isEqualTo(1 + PrimaryTokenCache.MAX_UNCONFIRMED);
     assertThat(servers.access(ReplicatedServers.ROOT)).isEqualTo("write");
+  }
+
+  @Test
+  void notifiesBlockingQueriesWhenAPolicyChanges() {
+    Token token = servers.token(READ);
+    Watch watch = servers.resolved(token.secret()).onChange(() -> {});
+
+    servers
+        .primary
+        .acl()
+        .updatePolicy(token.grants().policies().getFirst(), "p", "", "", List.of())
+        .join();
+    servers.advanceSeconds(30);
+
+    assertThat(watch.isDone()).isTrue();
+    assertThat(servers.access(token.secret())).isEqualTo("deny");
+  }
+
+  @Test
+  void notifiesBlockingQueriesWhenTheDownPolicyDenies() {
+    var pair = new ReplicatedServers(false, "deny");
+    Watch watch = pair.resolved(pair.token(READ).secret()).onChange(() -> {});
+
+    pair.reachable = false;
+    pair.advanceSeconds(30);
+
+    assertThat(watch.isDone()).isTrue();
+  }
+
+  /// They would miss its revocation otherwise.
+  @Test
+  void notifiesBlockingQueriesWhenTheirTokenIsEvicted() {
+    var cache = new PrimaryTokenCache(servers, servers.time, servers.time, servers.settings, 1);
+    String first = servers.token(READ).secret();
+    cache.refresh(first).join();
+    Watch watch = Objects.requireNonNull(cache.get(first, 1)).onChange(() -> {});
+
+    cache.refresh(servers.token(READ).secret()).join();
+
+    assertThat(watch.isDone()).isTrue();
+  }
+
+  @Test
+  void keepsRefreshingATokenThatIsInUse() {
+    String secret = servers.token(READ).secret();
+    Watch watch = servers.resolved(secret).onChange(() -> {});
+
+    for (int i = 0; i < 3; i++) {
+      servers.advanceSeconds(1_800);
+      servers.access(secret);
+    }
+
+    assertThat(watch.isDone()).isFalse();
+  }
+
+  @Test
+  void stopsCallingThePrimaryWhenItIsDisconnected() {
+    servers.access(ReplicatedServers.ROOT);
+
+    servers.secondary.aclResolver().disconnect();
+    servers.advanceSeconds(100);
+
+    assertThat(servers.calls).isOne();
   }
 }

@@ -22,6 +22,7 @@ class BlockingQueriesOrderTest {
   private final List<ManualEventLoop> loops =
       List.of(new ManualEventLoop(), new ManualEventLoop(), new ManualEventLoop());
   private final List<Wait<?>> waits = new ArrayList<>();
+  private final List<RecordingWaiter<?>> expired = new ArrayList<>();
 
   /// @param before the answer when it was asked
   private record Wait<R>(
@@ -65,6 +66,11 @@ class BlockingQueriesOrderTest {
       assertThat(wait.asker().failures).isEmpty();
       assertThat(wait.asker().answers.size()).isLessThanOrEqualTo(1);
       assertThat(wait.over() || mayWait(wait)).as("%s", wait).isTrue();
+      if (!expired.contains(wait.asker())) {
+        assertThat(wait.asker().answers)
+            .as("%s", wait)
+            .allMatch(answer -> answer.index() > wait.askedIndex());
+      }
     }
     assertThat(queries.parked()).isEqualTo(waits.stream().filter(wait -> !wait.over()).count());
     waits.forEach(wait -> wait.parked().cancel());
@@ -103,6 +109,7 @@ class BlockingQueriesOrderTest {
     }
     Wait<?> wait = gen.oneOf(waits);
     if (gen.below(2) == 0) {
+      expired.add(wait.asker());
       wait.parked().expire();
     } else {
       wait.parked().cancel();

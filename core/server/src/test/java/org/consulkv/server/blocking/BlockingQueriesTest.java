@@ -3,15 +3,28 @@ package org.consulkv.server.blocking;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.consulkv.ports.Bytes;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.TestServer;
 import org.consulkv.server.blocking.TestQueries.Get;
 import org.consulkv.server.blocking.TestQueries.ListUnder;
+import org.consulkv.state.Indexed;
+import org.consulkv.state.Snapshot;
+import org.consulkv.state.WatchSet;
 import org.consulkv.state.kv.KvEntry;
+import org.consulkv.state.restore.RestoreCommand;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class BlockingQueriesTest {
   private final TestServer node = new TestServer();
@@ -224,6 +237,198 @@ class BlockingQueriesTest {
         .containsOnly(System.identityHashCode(askers.getFirst().answers.getFirst()));
     assertThat(loop.ran).isLessThan(10);
     assertNobodyWaits();
+  }
+
+  @Test
+  void answersAllWaitersWhenTheStateIsRestored() {
+    node.put("a", "1");
+    queries.ask(Get.of("a"), indexOf("a") + 1000, asker);
+
+    restore(image());
+    loop.run();
+
+    assertThat(values(asker)).containsExactly("1");
+    assertNobodyWaits();
+  }
+
+  @Test
+  void answersAnIndexFromBeforeARestoreWithThatOfTheRestore() {
+    node.put("a", "old");
+    byte[] image = image();
+    node.put("a", "undone");
+    long seen = indexOf("a");
+    restore(image);
+
+    queries.ask(Get.of("a"), seen, asker);
+
+    assertThat(values(asker)).containsExactly("old");
+    long answered = asker.answers.getFirst().index();
+    assertThat(answered).isGreaterThan(seen);
+    queries.ask(Get.of("a"), answered, asker);
+    assertThat(queries.parked()).as("the next request waits").isOne();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"change", "expire", "expireAll"})
+  void failsTheWaiterWhenAnotherEvaluationFails(String cause) {
+    node.put("a", "1");
+    AtomicBoolean fails = new AtomicBoolean();
+    BlockingQuery<Optional<KvEntry>> query =
+        (snapshot, watches) -> {
+          if (fails.get()) {
+            throw new IllegalStateException("revoked");
+          }
+          return Get.of("a").evaluate(snapshot, watches);
+        };
+    ParkedQuery parked = queries.ask(query, indexOf("a"), asker);
+
+    fails.set(true);
+    switch (cause) {
+      case "change" -> node.put("a", "2");
+      case "expire" -> parked.expire();
+      default -> queries.expireAll();
+    }
+    loop.run();
+
+    assertThat(asker.failures).map(Throwable::getMessage).containsExactly("revoked");
+    assertThat(asker.answers).isEmpty();
+    assertNobodyWaits();
+  }
+
+  @Test
+  void answersTheOthersWhenTheEventLoopOfOneWaiterHasEnded() {
+    node.put("a", "1");
+    var own = new BlockingQueries(node.store::snapshot, Runnable::run, 10);
+    var orphan =
+        new RecordingWaiter<Optional<KvEntry>>(_ -> {
+          throw new RejectedExecutionException();
+        });
+    own.ask(Get.of("a"), indexOf("a"), asker);
+    own.ask(Get.of("a"), indexOf("a"), orphan);
+
+    node.put("a", "2");
+    loop.run();
+
+    assertThat(values(asker)).containsExactly("2");
+    assertThat(orphan.answers).isEmpty();
+    assertThat(own.parked()).isZero();
+  }
+
+  @Test
+  void leavesNoWatchBehindWhenTheLastWaiterIsCancelled() {
+    AtomicInteger evaluations = new AtomicInteger();
+    BlockingQuery<Optional<KvEntry>> query =
+        (snapshot, watches) -> {
+          evaluations.incrementAndGet();
+          return Get.of("a").evaluate(snapshot, watches);
+        };
+    queries.ask(query, 1000, asker).cancel();
+
+    node.put("a", "1");
+    loop.run();
+
+    assertThat(evaluations).hasValue(1);
+  }
+
+  @Test
+  void releasesTheMemoryOfALongQueryThatWasRefused() {
+    var few = new BlockingQueries(node.store::snapshot, Runnable::run, 1, 100_000);
+    ParkedQuery first = few.ask(Get.of("a"), 1000, asker);
+    assertThatThrownBy(() -> few.ask(Get.of("b"), 60_000, 1000, asker))
+        .isInstanceOf(ApiException.class);
+    first.cancel();
+
+    few.ask(Get.of("b"), 60_000, 1000, asker);
+
+    assertThat(few.parked()).isOne();
+  }
+
+  @Test
+  void countsTheWatchesOfAQueryAsItsMemory() {
+    var few = new BlockingQueries(node.store::snapshot, Runnable::run, 10, 20_000);
+    BlockingQuery<Optional<KvEntry>> many =
+        (snapshot, watches) -> {
+          for (int i = 0; i < 1000; i++) {
+            Get.of("key" + i).evaluate(snapshot, watches);
+          }
+          return snapshot.indexed(1, Optional.empty());
+        };
+
+    assertThatThrownBy(() -> few.ask(many, 1000, asker)).hasMessageContaining("Too many long");
+  }
+
+  @Test
+  void keepsAWaiterWaitingWhenALaterOneHasALowerIndex() {
+    node.put("a", "1");
+    var later = new RecordingWaiter<Optional<KvEntry>>(loop);
+    queries.ask(Get.of("a"), indexOf("a") + 1000, asker);
+    queries.ask(Get.of("a"), indexOf("a"), later);
+
+    node.put("a", "2");
+    loop.run();
+
+    assertThat(values(later)).containsExactly("2");
+    assertThat(asker.answers).isEmpty();
+  }
+
+  @Test
+  void sharesTheResultOfExpiredWaitsOnlyUntilTheStateChanges() {
+    node.put("a", "1");
+    List<ParkedQuery> parked = new ArrayList<>();
+    for (int i = 0; i < 4; i++) {
+      parked.add(queries.ask(Get.of("a"), 1000, asker));
+    }
+
+    parked.get(0).expire();
+    parked.get(1).expire();
+    node.put("a", "2");
+    parked.get(2).expire();
+
+    assertThat(values(asker)).containsExactly("1", "1", "2");
+    assertThat(asker.answers.get(1)).isSameAs(asker.answers.get(0));
+  }
+
+  @Test
+  void joinsTheGroupThatAnotherWaiterOpenedDuringTheFirstEvaluation() {
+    node.put("a", "1");
+    var other = new RecordingWaiter<Optional<KvEntry>>(loop);
+    AtomicBoolean first = new AtomicBoolean(true);
+    long seen = indexOf("a");
+    var query =
+        new BlockingQuery<Optional<KvEntry>>() {
+          @Override
+          public Indexed<Optional<KvEntry>> evaluate(Snapshot snapshot, WatchSet watches) {
+            if (first.getAndSet(false)) {
+              queries.ask(this, seen, other);
+            }
+            return Get.of("a").evaluate(snapshot, watches);
+          }
+        };
+
+    queries.ask(query, seen, asker);
+    assertThat(queries.parked()).isEqualTo(2);
+    node.put("a", "2");
+    loop.run();
+
+    assertThat(values(asker)).containsExactly("2");
+    assertThat(values(other)).containsExactly("2");
+    assertNobodyWaits();
+  }
+
+  private byte[] image() {
+    var out = new ByteArrayOutputStream();
+    try {
+      node.store.capture().writeTo(out);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return out.toByteArray();
+  }
+
+  private void restore(byte[] image) {
+    node.server.writes().propose(new RestoreCommand.Begin(1)).join();
+    node.server.writes().propose(new RestoreCommand.Chunk(1, 0, Bytes.copyOf(image))).join();
+    node.server.writes().propose(new RestoreCommand.Commit(1, 1)).join();
   }
 
   private void assertNobodyWaits() {
