@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 import org.consulkv.state.Outcome;
+import org.consulkv.state.Snapshot;
 import org.consulkv.state.TestStore;
 import org.consulkv.state.WatchSet;
 import org.consulkv.state.acl.AclCommand.Bootstrap;
@@ -23,6 +24,7 @@ import org.consulkv.state.acl.AclOutcome.AlreadyBootstrapped;
 import org.consulkv.state.acl.AclOutcome.Stored;
 import org.consulkv.state.acl.AclQueries.TokenFilter;
 import org.consulkv.state.configentry.ConfigValue.Fields;
+import org.consulkv.state.radix.Watch;
 import org.junit.jupiter.api.Test;
 
 class AclApplyTest {
@@ -152,6 +154,113 @@ class AclApplyTest {
   void showsNoSecretAsText() {
     assertThat(new Create(token(1, "hunter2")).toString()).doesNotContain("hunter2");
     assertThat(new Bootstrap(token(1, "hunter2"), 0).toString()).doesNotContain("hunter2");
+  }
+
+  @Test
+  void keepsGlobalTokensWhenASecondaryDeletesItsAuthMethod() {
+    Token global =
+        new Token(id(2), "global", "", List.of(), Grants.NONE, false, "ci", "", NOW, null, 0, 0);
+    driver.apply(new Create(method("ci")), new Create(login(1, "ci")), new Create(global));
+
+    driver.apply(new AclCommand.DeleteLocalAuthMethod("ci"));
+
+    assertThat(token(1)).isEmpty();
+    assertThat(token(2)).isPresent();
+  }
+
+  @Test
+  void keepsTheNamesOfRolesUnique() {
+    driver.apply(new Create(role(1, "ops")), new Create(role(2, "dev")));
+    var taken = new Outcome.Failed("Invalid Role: A Role with Name \"OPS\" already exists");
+
+    assertThat(driver.apply(new Create(role(3, "OPS")))).isEqualTo(taken);
+    assertThat(driver.apply(new Update(role(2, "OPS")))).isEqualTo(taken);
+    assertThat(driver.apply(new Update(role(1, "OPS")))).isInstanceOf(Stored.class);
+  }
+
+  @Test
+  void replicatesRevocationsAndReplacesEntriesWithTheSameNameOrSecret() {
+    for (int i = 1; i <= 2; i++) {
+      driver.apply(
+          new Create(token(i, "s" + i)),
+          new Create(policy(i, "p" + i)),
+          new Create(role(i, "r" + i)));
+    }
+
+    driver.apply(
+        new AclCommand.Replicate(
+            List.of(token(3, "s2"), policy(3, "p2"), role(3, "r2")),
+            List.of(id(1)),
+            List.of(id(1)),
+            List.of(id(1))));
+
+    Snapshot state = driver.store.snapshot();
+    assertThat(state.rows(AclTables.TOKENS).toList()).map(Token::accessor).containsExactly(id(3));
+    assertThat(state.rows(AclTables.POLICIES).toList()).map(Policy::id).containsExactly(id(3));
+    assertThat(state.rows(AclTables.ROLES).toList()).map(Role::id).containsExactly(id(3));
+  }
+
+  @Test
+  void keepsTheCreateIndexOfAReplicatedEntry() {
+    driver.apply(new Create(policy(1, "a")));
+    long created = driver.index();
+
+    driver.apply(
+        new AclCommand.Replicate(List.of(policy(1, "b")), List.of(), List.of(), List.of()));
+
+    assertThat(AclQueries.policy(driver.store.snapshot(), WatchSet.NONE, id(1)).value())
+        .contains(policy(1, "b").withIndexes(created, driver.index()));
+  }
+
+  /// The token has the policy 8, and through its role 9 the policy 7.
+  @Test
+  void countsEveryChangeOfItsRolesAndPoliciesAsAChangeOfAToken() {
+    Role role = new Role(id(9), "r", "", Grants.of(id(7)), 0, 0);
+    driver.apply(new Create(policy(7, "a")), new Create(policy(8, "b")), new Create(role));
+    driver.apply(new Create(expiring(1, NOW)));
+    Token token = token(1).orElseThrow();
+    driver.apply(new Create(policy(2, "unrelated")), new Create(role(2, "unrelated")));
+    assertThat(AclQueries.lastChange(driver.store.snapshot(), token))
+        .isEqualTo(token.modifyIndex());
+
+    for (AclCommand change :
+        List.of(
+            new Update(policy(8, "b")),
+            new Update(policy(7, "a")),
+            new Update(role),
+            new DeletePolicy(id(7)),
+            new AclCommand.DeleteRole(id(9)),
+            new DeletePolicy(id(8)))) {
+      WatchSet watches = new WatchSet();
+      var _ = AclQueries.lastChange(driver.store.snapshot(), watches);
+      Watch watch = watches.onChange(() -> {});
+      driver.apply(change);
+
+      Snapshot state = driver.store.snapshot();
+      assertThat(AclQueries.lastChange(state, token)).as("%s", change).isEqualTo(state.index());
+      assertThat(AclQueries.lastChange(state, WatchSet.NONE)).isEqualTo(state.index());
+      assertThat(watch.isDone()).isTrue();
+    }
+  }
+
+  @Test
+  void filtersTokensByPolicyRoleAndAuthMethod() {
+    driver.apply(
+        new Create(method("ci")), new Create(login(1, "ci")), new Create(token(2, "plain")));
+
+    for (TokenFilter filter :
+        List.of(
+            new TokenFilter(Optional.of(id(8)), Optional.empty(), ""),
+            new TokenFilter(Optional.empty(), Optional.of(id(9)), ""),
+            new TokenFilter(Optional.empty(), Optional.empty(), "CI"))) {
+      assertThat(AclQueries.tokens(driver.store.snapshot(), WatchSet.NONE, filter).value())
+          .map(Token::accessor)
+          .containsExactly(id(1));
+    }
+  }
+
+  private static Role role(int id, String name) {
+    return new Role(id(id), name, "", Grants.NONE, 0, 0);
   }
 
   private Optional<Token> token(int accessor) {

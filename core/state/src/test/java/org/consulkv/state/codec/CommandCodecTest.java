@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.CodedInputStream;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -14,16 +15,20 @@ import org.consulkv.ports.Bytes;
 import org.consulkv.ports.Invariant;
 import org.consulkv.state.Command;
 import org.consulkv.state.Outcome;
+import org.consulkv.state.Stamp;
 import org.consulkv.state.TestStore;
 import org.consulkv.state.catalog.CatalogCommand.Register;
 import org.consulkv.state.catalog.MeshSettings;
+import org.consulkv.state.catalog.Ownership;
 import org.consulkv.state.catalog.Proxy;
 import org.consulkv.state.catalog.Service;
 import org.consulkv.state.kv.Key;
+import org.consulkv.state.kv.KvCommand;
 import org.consulkv.state.txn.CatalogVerb;
 import org.consulkv.state.txn.KvVerb;
 import org.consulkv.state.txn.TxnCommand;
 import org.consulkv.state.txn.TxnOp;
+import org.consulkv.testkit.records.RecordVariants;
 import org.consulkv.testkit.seed.Gen;
 import org.consulkv.testkit.seed.SeededTest;
 import org.junit.jupiter.api.Test;
@@ -149,6 +154,47 @@ class CommandCodecTest {
     Bytes damaged = Bytes.owning(new byte[] {8, 1, 26, 100, 1});
     for (Bytes received : List.of(Bytes.EMPTY, damaged, kind(9_999, false))) {
       assertThatThrownBy(() -> CommandCodec.read(received)).isInstanceOf(IOException.class);
+    }
+  }
+
+  @Test
+  void keepsEveryComponentOfAStamp() {
+    Command delete = new KvCommand.Delete(Key.of("a"));
+    List<Stamp> stamps = new ArrayList<>(RecordVariants.variants(Stamp.class).values());
+    stamps.addAll(
+        List.of(
+            new Stamp(1, "", null),
+            new Stamp(0, "author", null),
+            new Stamp(0, "", new Stamp.ClockReading(1, 2, 3))));
+
+    for (Stamp stamp : stamps) {
+      var stamped = new Command.Stamped(delete, stamp);
+      assertThat(CommandCodec.decode(CommandCodec.encode(stamped))).isEqualTo(stamped);
+    }
+  }
+
+  @Test
+  void readsARequestOnlyIfItsKindIsExpected() throws IOException {
+    Command delete = new KvCommand.Delete(Key.of("a"));
+    Bytes encoded = CommandCodec.encode(delete);
+
+    assertThat(CommandCodec.readRequest(encoded, Set.of(KvCommand.Delete.class))).isEqualTo(delete);
+    assertThatThrownBy(() -> CommandCodec.readRequest(encoded, Set.of(KvCommand.Set.class)))
+        .hasMessageContaining("unexpected command kind");
+  }
+
+  @Test
+  void refusesARequestWithFieldsThatOnlyServersSet() {
+    Command delete = new KvCommand.Delete(Key.of("a"));
+    Ownership owner = new Ownership(Ownership.Kind.NODE, "n1", "", "");
+
+    for (Bytes forged :
+        List.of(
+            CommandCodec.encode(delete, new Stamp(1, "somebody else", null)),
+            CommandCodec.encode(new Command.Authorized(delete, List.of(owner))),
+            CommandCodec.automatic(CommandCodec.encode(delete)))) {
+      assertThatThrownBy(() -> CommandCodec.readRequest(forged, Set.of(KvCommand.Delete.class)))
+          .hasMessageContaining("other fields");
     }
   }
 

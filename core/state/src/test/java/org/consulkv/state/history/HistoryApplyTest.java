@@ -1,5 +1,6 @@
 package org.consulkv.state.history;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -14,12 +15,14 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.consulkv.ports.Bytes;
 import org.consulkv.state.Command;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.Stamp;
 import org.consulkv.state.TestStore;
 import org.consulkv.state.WatchSet;
+import org.consulkv.state.kv.ExtendedKvCommand;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvCommand;
 import org.consulkv.state.kv.KvEntry;
@@ -259,5 +262,58 @@ class HistoryApplyTest {
     assertThat(store.apply(new HistoryCommand.Rollback(ALL, true, start)))
         .isInstanceOf(HistoryOutcome.Unavailable.class);
     assertThat(store.values()).isEqualTo(Map.of("a", "1", "b", "2"));
+  }
+
+  @Test
+  void rollsBackOneKeyWithTheTtlThatItHad() {
+    TestStore store = withHistory();
+    Duration ttl = Duration.ofSeconds(9);
+    store.apply(
+        new ExtendedKvCommand.Write(new KvCommand.Set(Key.of("a"), Bytes.utf8("old"), 0), ttl));
+    HistoryPoint point = HistoryPoint.ofIndex(store.index());
+    store.put("a", "new");
+    store.put("ab", "stays");
+
+    assertThat(store.apply(new HistoryCommand.Rollback(Key.of("a"), false, point)))
+        .isEqualTo(new HistoryOutcome.Restored(1, 0));
+
+    assertThat(store.values()).isEqualTo(Map.of("a", "old", "ab", "stays"));
+    assertThat(KvQueries.details(store.store.snapshot(), Key.of("a")).ttl()).isEqualTo(ttl);
+  }
+
+  @Test
+  void refusesToRollBackToAFutureIndexOrWithoutHistory() {
+    TestStore store = withHistory();
+    store.put("a", "1");
+
+    assertThat(store.apply(new HistoryCommand.Rollback(ALL, true, HistoryPoint.ofIndex(1_000))))
+        .isEqualTo(new HistoryOutcome.Unavailable(HistoryUnavailableException.Reason.FUTURE_INDEX));
+    store.apply(new HistoryCommand.Configure(HistoryRetention.OFF, 0));
+    assertThat(store.apply(new HistoryCommand.Rollback(ALL, true, HistoryPoint.ofIndex(2))))
+        .isEqualTo(new HistoryOutcome.Unavailable(HistoryUnavailableException.Reason.DISABLED));
+  }
+
+  @Test
+  void keepsNoFormerValueAfterAPurgeOrWhenItIsDisabled() {
+    for (Command forget :
+        List.of(
+            new HistoryCommand.Purge(Key.of("a")),
+            new HistoryCommand.Configure(HistoryRetention.OFF, 0))) {
+      TestStore store = withHistory();
+      store.put("a", "hunter2");
+      store.put("a", "public");
+      assertThat(new String(store.image(), UTF_8)).contains("hunter2");
+
+      store.apply(forget);
+
+      assertThat(new String(store.image(), UTF_8)).doesNotContain("hunter2");
+      assertThat(store.value("a")).contains("public");
+    }
+  }
+
+  private static TestStore withHistory() {
+    var store = new TestStore();
+    store.apply(new HistoryCommand.Configure(EVERYTHING, 1));
+    return store;
   }
 }

@@ -25,6 +25,9 @@ import org.consulkv.state.session.Session;
 import org.consulkv.testkit.seed.Gen;
 import org.consulkv.testkit.seed.SeededTest;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ExpiryApplyTest {
   private static final Key KEY = Key.of("key");
@@ -164,5 +167,83 @@ class ExpiryApplyTest {
     store.apply(new Command.RaiseVersion(3));
     store.lock("key", "", TestStore.ALICE);
     assertThat(KvQueries.fence(store.store.snapshot(), KEY)).isEqualTo(store.index());
+  }
+
+  @Test
+  void keepsTheFencingNumberWhileTheSameSessionLocksAgain() {
+    var store = withSession();
+    var lock =
+        new ExtendedKvCommand.Write(
+            new KvCommand.Lock(KEY, Bytes.EMPTY, 0, TestStore.ALICE), Duration.ZERO);
+
+    Outcome first = store.apply(lock);
+    assertThat(first).isEqualTo(new KvOutcome.Acquired(store.index()));
+    assertThat(store.apply(lock)).isEqualTo(first);
+
+    store.unlock("key", "", TestStore.ALICE);
+    assertThat(store.apply(lock)).isEqualTo(new KvOutcome.Acquired(store.index()));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"set", "lock", "unlock"})
+  void aWriteWithoutATtlMakesTheKeyPermanent(String write) {
+    var store = withSession();
+    store.lock("key", "", TestStore.ALICE);
+    store.apply(stamped(store, put(KEY, 10), 1, 0));
+
+    switch (write) {
+      case "set" -> store.put("key", "kept");
+      case "lock" -> store.lock("key", "kept", TestStore.ALICE);
+      default -> store.unlock("key", "kept", TestStore.ALICE);
+    }
+    store.apply(stamped(store, EXPIRE, 1, 100));
+
+    assertThat(store.value("key")).contains("kept");
+  }
+
+  @Test
+  void expiresTheEarliestKeysUpToTheLimitOfTheCommand() {
+    var store = new TestStore();
+    for (int ttl : List.of(3, 1, 2)) {
+      store.apply(stamped(store, put(Key.of("k" + ttl), ttl), 1, 0));
+    }
+    assertThat(KvQueries.nextExpiry(store.store.snapshot(), WatchSet.NONE))
+        .contains(Duration.ofNanos(1));
+
+    store.apply(stamped(store, new ExtendedKvCommand.Expire(2), 1, 100));
+
+    assertThat(store.values()).containsOnlyKeys("k3");
+  }
+
+  @Test
+  void refusesToRenewAKeyThatIsMissingOrPermanent() {
+    var store = new TestStore();
+    var renew = new ExtendedKvCommand.Renew(KEY, Duration.ZERO);
+
+    assertThat(store.apply(renew)).isEqualTo(new KvOutcome.Refused(KvOutcome.Reason.KEY_MISSING));
+    store.put("key", "");
+    assertThat(store.apply(renew)).isEqualTo(new KvOutcome.Refused(KvOutcome.Reason.NO_TTL));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1,3", "7,8"})
+  void countsTheUnloggedTimeOnlyOfTheLeaderThatWroteTheLastReading(
+      long predecessor, long remaining) {
+    var store = new TestStore();
+    store.apply(stamped(store, put(KEY, 10), 1, 100));
+    store.apply(stamped(store, EXPIRE, 1, 102));
+
+    var reading =
+        new Stamp.ClockReading(2, 5_000, store.index(), new Stamp.Predecessor(predecessor, 107));
+    store.apply(new Command.Stamped(EXPIRE, new Stamp(0, "", reading)));
+
+    assertThat(KvQueries.details(store.store.snapshot(), KEY).expiresIn()).hasNanos(remaining);
+  }
+
+  private static TestStore withSession() {
+    var store = new TestStore();
+    store.register("node1");
+    store.session(TestStore.ALICE, "node1", Session.Behavior.RELEASE);
+    return store;
   }
 }

@@ -6,9 +6,11 @@ import java.util.List;
 import java.util.Optional;
 import org.consulkv.ports.Bytes;
 import org.consulkv.state.Command;
+import org.consulkv.state.Indexed;
 import org.consulkv.state.Store;
 import org.consulkv.state.WatchSet;
 import org.consulkv.state.codec.CommandCodec;
+import org.consulkv.state.radix.Watch;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -75,6 +77,38 @@ class KvQueriesTest {
     assertThat(list.woken).isFalse();
     apply(set("config/demo/data"));
     assertThat(list.woken).isTrue();
+  }
+
+  @Test
+  void listsAFolderOnlyIfItContainsAVisibleKey() {
+    apply(set("config/shop/more"));
+    apply(set("config/top"));
+
+    Indexed<List<Key>> keys =
+        KvQueries.keys(
+            store.snapshot(),
+            WatchSet.NONE,
+            key("config/"),
+            Optional.of(Bytes.utf8("/")),
+            key -> !key.text().endsWith("/data"));
+
+    assertThat(keys.value()).containsExactly(key("config/shop/"), key("config/top"));
+  }
+
+  @Test
+  void watchesAPrefixWithAnIndexThatAdvancesWithDeletions() {
+    WatchSet watches = new WatchSet();
+    long before = KvQueries.watch(store.snapshot(), watches, key("config/"));
+    Watch watch = watches.onChange(() -> {});
+    apply(set("orders/2"));
+    assertThat(KvQueries.watch(store.snapshot(), WatchSet.NONE, key("config/"))).isEqualTo(before);
+    assertThat(watch.isDone()).isFalse();
+
+    apply(new KvCommand.Delete(key("config/demo/data")));
+
+    assertThat(watch.isDone()).isTrue();
+    assertThat(KvQueries.watch(store.snapshot(), WatchSet.NONE, key("config/")))
+        .isEqualTo(store.snapshot().index());
   }
 
   /// One who waits for the next index of `?recurse`, and of `?keys`, which wait alike.

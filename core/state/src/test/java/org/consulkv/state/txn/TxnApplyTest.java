@@ -1,9 +1,11 @@
 package org.consulkv.state.txn;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.consulkv.state.TestStore.ALICE;
 import static org.consulkv.state.TestStore.BOB;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -16,6 +18,7 @@ import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
 import org.consulkv.state.kv.Key;
+import org.consulkv.state.kv.KvDetails;
 import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.kv.KvGen;
 import org.consulkv.state.kv.KvQueries;
@@ -27,6 +30,10 @@ import org.consulkv.state.txn.TxnOutcome.RolledBack;
 import org.consulkv.testkit.seed.Gen;
 import org.consulkv.testkit.seed.SeededTest;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class TxnApplyTest {
   private final TestStore driver = new TestStore();
@@ -186,6 +193,130 @@ class TxnApplyTest {
                 kv(KvVerb.GET, "none", "")))
         .isInstanceOf(RolledBack.class);
     assertThat(failures(new TxnOp.NodeOp(CatalogVerb.GET, TestStore.node("n1")))).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"missing,true,then", "present,false,else"})
+  void executesOnlyTheBranchThatItsConditionsSelect(String checked, boolean holds, String written) {
+    driver.put("present", "");
+    List<TxnOp> operations =
+        List.of(
+            kv(KvVerb.CHECK_NOT_EXISTS, "other", ""),
+            kv(KvVerb.CHECK_NOT_EXISTS, checked, ""),
+            kv(KvVerb.SET, "then", ""),
+            kv(KvVerb.SET, "else", ""));
+
+    Outcome outcome =
+        driver.apply(new TxnCommand(operations, new TxnCommand.Branches(2, 3), false));
+
+    assertThat(((Committed) outcome).succeeded()).isEqualTo(holds);
+    assertThat(driver.values()).containsOnlyKeys("present", written);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"-1,1", "1,0", "1,3", "2,2"})
+  void refusesBranchesOutsideTheOperationsAndConditionsThatWrite(int thenStart, int elseStart) {
+    List<TxnOp> operations = List.of(kv(KvVerb.CHECK_NOT_EXISTS, "a", ""), kv(KvVerb.SET, "a", ""));
+
+    assertThatIllegalArgumentException()
+        .isThrownBy(
+            () -> new TxnCommand(operations, new TxnCommand.Branches(thenStart, elseStart), false));
+  }
+
+  @Test
+  void acceptsOnlyTheFencingNumberOfThePresentHolder() {
+    driver.register("node1");
+    driver.session(ALICE, "node1", Behavior.RELEASE);
+    driver.session(BOB, "node1", Behavior.RELEASE);
+    driver.lock("a", "", ALICE);
+    long former = driver.index();
+    driver.unlock("a", "", ALICE);
+    assertThat(failures(kv(KvVerb.CHECK_LOCK, "a", "", former), kv(KvVerb.CHECK_LOCK, "a", "", 0)))
+        .map(Failure::reason)
+        .containsExactly(
+            "failed lock check for key \"a\", lock isn't held",
+            "failed lock check for key \"a\", lock isn't held");
+    driver.lock("a", "", BOB);
+    long fence = driver.index();
+
+    assertThat(run(kv(KvVerb.CHECK_LOCK, "a", "", fence), kv(KvVerb.CHECK_LOCK, "a", BOB, fence)))
+        .isInstanceOf(Committed.class);
+    assertThat(
+            failures(
+                kv(KvVerb.CHECK_LOCK, "a", "", former),
+                kv(KvVerb.CHECK_LOCK, "a", ALICE, fence),
+                kv(KvVerb.CHECK_LOCK, "none", "", fence)))
+        .map(Failure::operation)
+        .containsExactly(0, 1, 2);
+  }
+
+  @Test
+  void reportsTtlsAndFencingNumbersOnlyIfAsked() {
+    driver.register("node1");
+    driver.session(ALICE, "node1", Behavior.RELEASE);
+    Duration ttl = Duration.ofSeconds(5);
+    List<TxnOp> lock =
+        List.of(new TxnOp.KvOp(KvVerb.LOCK, Key.of("a"), Bytes.EMPTY, 0, 0, ALICE, ttl));
+
+    var detailed = (Committed) driver.apply(new TxnCommand(lock, null, true));
+    long fence = driver.index();
+    var plain = (Committed) driver.apply(new TxnCommand(lock));
+
+    KvEntry entry = driver.entry("a").orElseThrow();
+    assertThat(detailed.results())
+        .containsExactly(new TxnOutcome.KvResult(entry, new KvDetails(ttl, ttl, fence)));
+    assertThat(plain.results()).containsExactly(new TxnOutcome.KvResult(entry));
+    assertThat(new TxnCommand(lock).startsTtl()).isTrue();
+  }
+
+  /// A transaction that counts as read-only needs no permission to write, and no log entry.
+  @ParameterizedTest
+  @EnumSource(KvVerb.class)
+  void classifiesEveryVerbOfKeysByItsName(KvVerb verb) {
+    var command = new TxnCommand(List.of(kv(KvVerb.GET, "a", ""), kv(verb, "a", "")));
+
+    assertThat(command.readOnly()).isEqualTo(verb.word().matches("(get|check).*"));
+    assertThat(verb.isCheck()).isEqualTo(verb.word().startsWith("check"));
+    assertThat(verb.takesTtl()).isEqualTo(!verb.word().matches("(get|check|delete).*"));
+    assertThat(command.startsTtl()).isEqualTo(verb == KvVerb.RENEW);
+    assertThat(KvVerb.parse(verb.word())).contains(verb);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"node", "service", "check"})
+  void changesTheCatalogOnlyAtTheExpectedIndex(String kind) {
+    driver.register(
+        "n1", Service.of("n1", "web", "web", 80), TestStore.check("n1", "c", "", Check.PASSING));
+    long registered = driver.index();
+
+    assertThat(
+            failures(
+                catalog(kind, CatalogVerb.CAS, registered - 1),
+                catalog(kind, CatalogVerb.DELETE_CAS, registered - 1)))
+        .hasSize(2);
+    assertThat(run(catalog(kind, CatalogVerb.CAS, registered))).isInstanceOf(Committed.class);
+    long changed = driver.index();
+    assertThat(failures(catalog(kind, CatalogVerb.DELETE_CAS, registered))).hasSize(1);
+    assertThat(
+            run(catalog(kind, CatalogVerb.GET, 0), catalog(kind, CatalogVerb.DELETE_CAS, changed)))
+        .isInstanceOf(Committed.class);
+    assertThat(failures(catalog(kind, CatalogVerb.GET, 0))).hasSize(1);
+    assertThat(run(catalog(kind, CatalogVerb.DELETE_CAS, changed)))
+        .as("deleted already")
+        .isInstanceOf(Committed.class);
+  }
+
+  private static TxnOp catalog(String kind, CatalogVerb verb, long index) {
+    return switch (kind) {
+      case "node" ->
+          new TxnOp.NodeOp(
+              verb, TestStore.node("n1").withAddress("10.0.0.2").withIndexes(0, index));
+      case "service" ->
+          new TxnOp.ServiceOp(verb, Service.of("n1", "web", "web", 81).withIndexes(0, index));
+      default ->
+          new TxnOp.CheckOp(
+              verb, TestStore.check("n1", "c", "", Check.WARNING).withIndexes(0, index));
+    };
   }
 
   private long entryIndex(String key) {
