@@ -61,7 +61,7 @@ class OpenApiTest {
     missing.removeIf(UNAVAILABLE.asMatchPredicate());
 
     assertThat(missing).as("routes that openapi/operations.txt lacks").isEmpty();
-    assertThat(paths.findValuesAsText("operationId")).doesNotHaveDuplicates();
+    assertThat(paths.findValuesAsText("operationId")).isNotEmpty().doesNotHaveDuplicates();
   }
 
   @Test

@@ -95,7 +95,7 @@ class RpcServerTest {
           assertThat(isClosed(third)).isTrue();
         }
         assertThat(echo(client)).isEqualTo("hello");
-        assertThat(first.isConnected()).isTrue();
+        assertAnswersAPing(first);
 
         maxConnections.set(3);
         assertThat(canCall()).isTrue();
@@ -103,6 +103,16 @@ class RpcServerTest {
       }
       Await.until(this::canCall);
     }
+  }
+
+  private static void assertAnswersAPing(Socket caller) throws IOException {
+    var out = new DataOutputStream(caller.getOutputStream());
+    out.writeInt(Frame.MAGIC);
+    out.writeByte(Frame.CALLS);
+    out.writeInt(9);
+    out.writeByte(Frame.PING);
+    out.writeLong(7);
+    assertThat(caller.getInputStream().readNBytes(13)).hasSize(13);
   }
 
   private boolean canCall() {

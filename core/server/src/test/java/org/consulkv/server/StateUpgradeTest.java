@@ -38,6 +38,7 @@ import org.consulkv.state.configentry.ConfigOutcome;
 import org.consulkv.state.configentry.ConfigValue;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvCommand;
+import org.consulkv.state.kv.KvOutcome;
 import org.consulkv.testkit.log.DirectLog;
 import org.consulkv.testkit.time.SeededRandomSource;
 import org.consulkv.testkit.time.VirtualTime;
@@ -57,6 +58,8 @@ class StateUpgradeTest {
   /// The version that each server reports; one that is not there does not answer.
   private final Map<String, Integer> versions = new HashMap<>();
 
+  private int reports;
+
   @Test
   void givesANewClusterTheLatestVersion() {
     startServer();
@@ -67,7 +70,7 @@ class StateUpgradeTest {
   @Test
   void leavesTheStateOfAnOlderReleaseAsItIs() {
     Server server = startOnOldState();
-    assertThat(propose(server, set("a"))).isNotNull();
+    assertThat(propose(server, set("a"))).isEqualTo(KvOutcome.DONE);
 
     assertThat(store.snapshot().version()).isOne();
   }
@@ -151,8 +154,10 @@ class StateUpgradeTest {
   void callsNoServerOnceTheStateHasTheVersion() {
     Server server = startServer();
     addServer("s2", true, 1);
+    int before = reports;
 
     assertThat(propose(server, NEW)).isInstanceOf(ConfigOutcome.Stored.class);
+    assertThat(reports).isEqualTo(before);
   }
 
   @Test
@@ -234,6 +239,7 @@ class StateUpgradeTest {
   private final class Reports implements ServerClient {
     @Override
     public CompletableFuture<ServerReport> report(ClusterMember server) {
+      reports++;
       Integer version = versions.get(server.name());
       return version == null
           ? CompletableFuture.failedFuture(new IllegalStateException("no answer"))

@@ -45,7 +45,6 @@ class ArchitectureTest {
             "com.google.protobuf",
             "com.google.errorprone.annotations..",
             "org.jspecify.annotations")
-        .allowEmptyShould(true)
         .check(CLASSES);
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.consulkv.dns.TestCatalog;
 import org.consulkv.testkit.seed.Gen;
@@ -174,14 +175,18 @@ class DnsResponseTest {
     for (int i = 0; i <= gen.below(4); i++) {
       question[gen.below(question.length)] = (byte) gen.below(256);
     }
-    byte[] damaged = java.util.Arrays.copyOf(question, gen.below(question.length + 1));
+    byte[] damaged =
+        gen.onceIn(2) ? question : java.util.Arrays.copyOf(question, gen.below(question.length));
 
-    DnsQuery.read(damaged, gen.onceIn(2))
-        .ifPresent(query -> {
-          ResponseBuilder reply = new ResponseBuilder(new TestCatalog().config().dns(), false);
-          byte[] answer = written.bytes(reply.refusal(query, Rcode.REFUSED));
-          assertThat(DecodedMessages.read(answer).getHeader().getID()).isEqualTo(4711);
-        });
+    Optional<DnsQuery> read = DnsQuery.read(damaged, gen.onceIn(2));
+
+    boolean hasTheHeaderOfAQuery = damaged.length >= 12 && (damaged[2] & 0x80) == 0;
+    assertThat(read.isPresent()).isEqualTo(hasTheHeaderOfAQuery);
+    read.ifPresent(query -> {
+      ResponseBuilder reply = new ResponseBuilder(new TestCatalog().config().dns(), false);
+      byte[] answer = written.bytes(reply.refusal(query, Rcode.REFUSED));
+      assertThat(DecodedMessages.read(answer).getRcode()).isEqualTo(Rcode.REFUSED);
+    });
   }
 
   @ParameterizedTest
