@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.consulkv.state.Command;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.Snapshot;
@@ -13,6 +16,9 @@ import org.consulkv.state.catalog.CatalogCommand.Deregister;
 import org.consulkv.state.catalog.CatalogCommand.Register;
 import org.consulkv.state.catalog.CatalogQueries.Health;
 import org.consulkv.state.catalog.CatalogQueries.NodeServices;
+import org.consulkv.state.radix.Watch;
+import org.consulkv.testkit.seed.Gen;
+import org.consulkv.testkit.seed.SeededTest;
 import org.junit.jupiter.api.Test;
 
 class CatalogApplyTest {
@@ -205,6 +211,121 @@ class CatalogApplyTest {
     driver.register("n1");
     assertThat(node("none").index()).isEqualTo(1);
     assertThat(node("n1").index()).isEqualTo(driver.index());
+  }
+
+  @Test
+  void updatesACheckOnlyIfItDiffers() {
+    driver.register("n1", TestStore.check("n1", "c", "", Check.PASSING));
+    long created = driver.index();
+    driver.register("n1", TestStore.check("n1", "c", "", Check.WARNING));
+    long changed = driver.index();
+    driver.register("n1", TestStore.check("n1", "c", "", Check.WARNING));
+
+    assertThat(
+            CatalogQueries.checksInState(snapshot(), WatchSet.NONE, Optional.of(Check.PASSING))
+                .value())
+        .isEmpty();
+    assertThat(CatalogQueries.checksInState(snapshot(), WatchSet.NONE, Optional.empty()).value())
+        .containsExactly(
+            TestStore.check("n1", "c", "", Check.WARNING).withIndexes(created, changed));
+  }
+
+  @Test
+  void removesANodeWithAllItsChecks() {
+    driver.register(
+        "n1",
+        Service.of("n1", "web", "web", 1),
+        TestStore.check("n1", "sc", "web", "passing"),
+        TestStore.check("n1", "nc", "", "passing"));
+    driver.register("n10", TestStore.check("n10", "other", "", "passing"));
+
+    driver.apply(new Deregister("n1", "", ""));
+
+    assertThat(snapshot().rows(CatalogTables.CHECKS).toList())
+        .map(Check::id)
+        .containsExactly("other");
+  }
+
+  /// Few names, so that instances are renamed and checks move between services.
+  @SeededTest(runs = 10)
+  void firesTheWatchAndAdvancesTheIndexWheneverTheHealthOfAServiceChanges(Gen gen) {
+    for (int step = 0; step < 300; step++) {
+      WatchSet watches = new WatchSet();
+      Indexed<List<Health>> before = CatalogQueries.health(snapshot(), watches, "web");
+      Watch watch = watches.onChange(() -> {});
+      Command command = change(gen);
+
+      driver.apply(command);
+
+      if (!service("web").value().equals(before.value())) {
+        assertThat(watch.isDone()).as("%s", command).isTrue();
+        assertThat(service("web").index()).as("%s", command).isEqualTo(driver.index());
+      }
+      assertThat(service("web").index()).as("%s", command).isGreaterThanOrEqualTo(before.index());
+      watch.cancel();
+    }
+  }
+
+  private static Command change(Gen gen) {
+    String node = gen.onceIn(4) ? "n2" : "n1";
+    String id = gen.oneOf("s1", "s2");
+    Check check =
+        TestStore.check(
+            node,
+            gen.oneOf("c1", "c2"),
+            gen.oneOf("", "s1", "s2"),
+            gen.oneOf(Check.PASSING, Check.WARNING));
+    return switch (gen.below(12)) {
+      case 0 -> new Deregister(node, gen.onceIn(4) ? "" : id, "");
+      case 1 -> new Deregister(node, "", check.id());
+      case 2 ->
+          new Register(at(node, "10.0.0." + gen.below(2)), false, Optional.empty(), List.of());
+      case 3, 4, 5, 6 ->
+          new Register(
+              TestStore.node(node),
+              true,
+              Optional.of(Service.of(node, id, gen.oneOf("web", "db"), 1)),
+              List.of());
+      default -> new Register(TestStore.node(node), true, Optional.empty(), List.of(check));
+    };
+  }
+
+  @Test
+  void listsManyChecksOfANodeBeforeThoseOfItsService() {
+    List<String> ids = IntStream.range(10, 30).mapToObj(i -> "node" + i).toList();
+    ids.forEach(id -> driver.register("n1", TestStore.check("n1", id, "", "passing")));
+    driver.register(
+        "n1", Service.of("n1", "web", "web", 1), TestStore.check("n1", "a", "web", "passing"));
+
+    assertThat(service("web").value().getFirst().checks())
+        .map(Check::id)
+        .containsExactlyElementsOf(Stream.concat(ids.stream(), Stream.of("a")).toList());
+  }
+
+  @Test
+  void findsANodeByAStartOfItsIdThatIsLongAndUnique() {
+    register(FIRST_ID, "n1");
+    assertThat(byNameOrId(FIRST_ID.substring(0, 7))).isEmpty();
+    assertThat(byNameOrId(FIRST_ID.substring(0, 8))).contains("n1");
+
+    register(OTHER_ID, "n2");
+    assertThat(byNameOrId(FIRST_ID.substring(0, 8))).isEmpty();
+    assertThat(byNameOrId(OTHER_ID)).contains("n2");
+  }
+
+  @Test
+  void updatesALivingNodeWithItsOwnIdOrWithoutOne() {
+    driver.register("n1", Check.of("n1", Check.SERF_HEALTH, "", Check.PASSING));
+
+    assertThat(register(FIRST_ID, "n1")).isEqualTo(CatalogOutcome.DONE);
+    assertThat(register(FIRST_ID, "n1")).isEqualTo(CatalogOutcome.DONE);
+    assertThat(register("", "n1")).isEqualTo(CatalogOutcome.DONE);
+  }
+
+  private Optional<String> byNameOrId(String text) {
+    return CatalogQueries.nodeByNameOrId(snapshot(), WatchSet.NONE, text)
+        .value()
+        .map(found -> found.node().name());
   }
 
   private Outcome register(String id, String name) {

@@ -32,6 +32,8 @@ import org.consulkv.testkit.records.RecordVariants;
 import org.consulkv.testkit.seed.Gen;
 import org.consulkv.testkit.seed.SeededTest;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 class CommandCodecTest {
   private static final Set<Integer> KINDS_OF_VERSION_1 =
@@ -195,6 +197,37 @@ class CommandCodecTest {
             CommandCodec.automatic(CommandCodec.encode(delete)))) {
       assertThatThrownBy(() -> CommandCodec.readRequest(forged, Set.of(KvCommand.Delete.class)))
           .hasMessageContaining("other fields");
+    }
+  }
+
+  /// Without transactions, whose components depend on each other.
+  static Stream<Class<? extends Command>> commandTypes() {
+    return CommandCodec.KINDS.stream()
+        .<Class<? extends Command>>map(CommandKind::type)
+        .filter(type -> type != TxnCommand.class);
+  }
+
+  @ParameterizedTest
+  @MethodSource("commandTypes")
+  void keepsEveryComponentOfEveryKind(Class<? extends Command> type) {
+    RecordVariants.variants(type)
+        .forEach((path, command) ->
+            assertThat(CommandCodec.decode(CommandCodec.encode(command)))
+                .as(path)
+                .isEqualTo(command));
+  }
+
+  @Test
+  void keepsEveryComponentOfTheOperationsOfATransaction() {
+    for (Class<? extends TxnOp> type :
+        List.of(TxnOp.KvOp.class, TxnOp.NodeOp.class, TxnOp.ServiceOp.class, TxnOp.CheckOp.class)) {
+      RecordVariants.variants(type)
+          .forEach((path, operation) -> {
+            var command = new TxnCommand(List.of(operation));
+            assertThat(CommandCodec.decode(CommandCodec.encode(command)))
+                .as(path)
+                .isEqualTo(command);
+          });
     }
   }
 

@@ -45,4 +45,16 @@ class PrefixWatchTest {
     assertThat(watch.quietIndex()).isEqualTo(before.index());
     assertThat(fired).isOne();
   }
+
+  @Test
+  void doesNotFireForChangesOfOtherKeysBeforeItWasArmed() {
+    put("a/1");
+    Snapshot before = store.snapshot();
+    put("b");
+
+    PrefixWatch watch = new PrefixWatch(store, before, Key.of("a/"), () -> fired++);
+
+    assertThat(watch.quietIndex()).isEqualTo(store.snapshot().index());
+    assertThat(fired).isZero();
+  }
 }
