@@ -401,6 +401,47 @@
         <module>tests/interop</module>
       </modules>
     </profile>
+    <!-- Mutation tests of -DtargetClasses; docs/internals/testing.md has the command. PIT ignores toolchains: run Maven on JDK 25. -->
+    <profile>
+      <id>mutation</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.pitest</groupId>
+            <artifactId>pitest-maven</artifactId>
+            <version>1.30.2</version>
+            <dependencies>
+              <dependency>
+                <groupId>org.pitest</groupId>
+                <artifactId>pitest-junit5-plugin</artifactId>
+                <version>1.2.3</version>
+              </dependency>
+            </dependencies>
+            <executions>
+              <execution>
+                <phase>process-test-classes</phase>
+                <goals>
+                  <goal>mutationCoverage</goal>
+                </goals>
+                <configuration>
+                  <failWhenNoMutations>false</failWhenNoMutations>
+                  <parseSurefireConfig>false</parseSurefireConfig>
+                  <parseSurefireArgLine>false</parseSurefireArgLine>
+                  <argLine>-Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 --sun-misc-unsafe-memory-access=allow -Druns=4</argLine>
+                  <!-- These take seconds each, and would run for every mutant that survives. -->
+                  <excludedTestClasses>
+                    <param>*ConcurrencyTest</param>
+                    <param>*BoundedApplyTest</param>
+                    <param>*HistoryUsageTest</param>
+                    <param>*RetainedMemoryTest</param>
+                  </excludedTestClasses>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- What Maven Central requires; docs/internals/releasing.md has the commands. -->
     <profile>
       <id>release</id>
