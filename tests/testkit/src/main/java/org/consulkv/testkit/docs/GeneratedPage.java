@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 
 /// Keeps a page of the reference equal to the text that a test generates from the code.
 public final class GeneratedPage {
@@ -19,8 +20,13 @@ public final class GeneratedPage {
     for (int i = 0; i < Math.max(found.size(), wanted.size()); i++) {
       if (!line(found, i).equals(line(wanted, i))) {
         throw new AssertionError(
-            "%s:%d is out of date. Run this test with -Dgenerate=true.%npage: %s%ncode: %s"
-                .formatted(page.normalize(), i + 1, line(found, i), line(wanted, i)));
+            String.format(
+                Locale.ROOT,
+                "%s:%d is out of date. Run this test with -Dgenerate=true.%npage: %s%ncode: %s",
+                page.normalize(),
+                i + 1,
+                line(found, i),
+                line(wanted, i)));
       }
     }
   }
