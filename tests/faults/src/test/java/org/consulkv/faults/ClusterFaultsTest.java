@@ -40,7 +40,7 @@ class ClusterFaultsTest {
   Path folder;
 
   static List<TestScale.FaultSequence> faultSequences() {
-    return TestScale.ofThisRun().faultSequences();
+    return Shard.ofThisRun().of(TestScale.ofThisRun().faultSequences());
   }
 
   @ParameterizedTest(name = "{0}")

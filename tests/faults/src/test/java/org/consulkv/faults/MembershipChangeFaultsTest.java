@@ -42,7 +42,7 @@ class MembershipChangeFaultsTest {
   Path folder;
 
   static List<TestScale.MembershipFault> membershipFaults() {
-    return TestScale.ofThisRun().membershipFaults();
+    return Shard.ofThisRun().of(TestScale.ofThisRun().membershipFaults());
   }
 
   @ParameterizedTest(name = "{0}")

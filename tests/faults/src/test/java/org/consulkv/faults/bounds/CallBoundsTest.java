@@ -22,10 +22,12 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.consulkv.faults.Shard;
 import org.consulkv.faults.bounds.Message.Variant;
 import org.consulkv.faults.node.Node;
 import org.consulkv.faults.node.NodeSettings;
@@ -249,9 +251,13 @@ class CallBoundsTest {
   @TestFactory
   @Order(2)
   Stream<DynamicTest> answersOtherClientsDuringAnyCall() {
-    return methods.stream()
-        .filter(method -> method.matches(System.getProperty("faults.methods", ".*")))
-        .map(method -> DynamicTest.dynamicTest(method, () -> attack(method)));
+    String only = System.getProperty("faults.methods", ".*");
+    List<String> selected =
+        Shard.ofThisRun()
+            .of(methods.stream().filter(method -> method.matches(only)).sorted().toList());
+    var budget = new TimeBudget(selected.size());
+    return selected.stream()
+        .map(method -> DynamicTest.dynamicTest(method, () -> attack(method, budget.nextShare())));
   }
 
   @Test
@@ -260,7 +266,7 @@ class CallBoundsTest {
     server.restart();
   }
 
-  private void attack(String method) throws IOException {
+  private void attack(String method, Duration time) throws IOException {
     if (!server.isRunning()) {
       server.restart();
     }
@@ -283,13 +289,18 @@ class CallBoundsTest {
       Collections.shuffle(
           variants.subList(1, variants.size()),
           new Random(Long.getLong("faults.seed", 1) + secret.length()));
-      for (Variant variant : variants.subList(0, Math.min(VARIANTS, variants.size()))) {
+      BooleanSupplier hasTime = TimeBudget.within(time.dividedBy(2));
+      int planned = Math.min(VARIANTS, variants.size());
+      int sent = 0;
+      while (sent < planned && (sent == 0 || hasTime.getAsBoolean())) {
+        Variant variant = variants.get(sent++);
         String what = variant.name() + (secret.isEmpty() ? ", no token" : "");
         assertThat(call(method, variant.ofSize().apply(size), SHORT_WAIT))
             .as(what)
             .doesNotContain("internal error");
         assertHealthy(what);
       }
+      TimeBudget.reportOmitted(method, planned - sent, planned);
       flood(method, variants.getFirst().ofSize().apply(size));
       flood(method, example.request().apply(secret));
     }

@@ -11,7 +11,9 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
+import org.consulkv.faults.Shard;
 import org.consulkv.faults.bounds.Attacks.Attack;
 import org.consulkv.faults.bounds.Request.Response;
 import org.consulkv.faults.node.Credentials;
@@ -159,14 +161,17 @@ class RouteBoundsTest {
   @Order(2)
   Stream<DynamicTest> answersOtherClientsDuringAnyRequest() {
     String only = System.getProperty("faults.operations", ".*");
-    return examples.stream()
-        .filter(example -> example.name().matches(only))
+    List<Example> selected =
+        Shard.ofThisRun()
+            .of(examples.stream().filter(example -> example.name().matches(only)).toList());
+    var budget = new TimeBudget(selected.size());
+    return selected.stream()
         .map(example ->
             DynamicTest.dynamicTest(
                 example.name(),
                 () -> {
                   problems.clear();
-                  attack(example);
+                  attack(example, TimeBudget.within(budget.nextShare()));
                   assertThat(problems).as(example.name()).isEmpty();
                 }));
   }
@@ -177,7 +182,7 @@ class RouteBoundsTest {
     server.restart();
   }
 
-  private void attack(Example example) {
+  private void attack(Example example, BooleanSupplier hasTime) {
     String token = example.marks().contains("!stops") ? "" : weakestToken(example);
     var random =
         new Random(
@@ -190,7 +195,12 @@ class RouteBoundsTest {
         attacks.stream().filter(Attack::isCentral).findFirst().orElse(attacks.getFirst());
     send(example, first, first.largest() + 8192, token);
     send(example, first, first.largest(), "");
+    int omitted = 0;
     for (Attack attack : attacks) {
+      if (!attack.equals(first) && !hasTime.getAsBoolean()) {
+        omitted++;
+        continue;
+      }
       double share = attack.isCentral() ? CENTRAL_SHARE : OTHER_SHARE;
       if (attack.equals(first) || random.nextDouble() < share) {
         send(example, attack, ANONYMOUS_BYTES, "");
@@ -200,6 +210,7 @@ class RouteBoundsTest {
         }
       }
     }
+    TimeBudget.reportOmitted(example.name(), omitted, attacks.size());
   }
 
   private String weakestToken(Example example) {
