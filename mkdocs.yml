@@ -56,6 +56,7 @@ nav:
       - Glossary: reference/glossary.md
   - Internals:
       - Architecture: internals/architecture.md
+      - Testing: internals/testing.md
       - Gossip: internals/gossip.md
       - Web interface: internals/web-interface.md
       - Fault tests: internals/faults.md

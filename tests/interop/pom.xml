@@ -92,12 +92,26 @@
 
   <build>
     <plugins>
+      <!-- tests/run passes -Dmaven.test.skip for the modules that this one depends on; `skip` overrides it here. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-resources-plugin</artifactId>
+        <configuration>
+          <skip>false</skip>
+        </configuration>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <configuration>
+          <skip>false</skip>
+        </configuration>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- tests/run passes -DskipTests for the modules that this one depends on. -->
-          <skipTests>false</skipTests>
+          <skip>false</skip>
           <systemPropertyVariables>
             <consul.dist>${project.basedir}/../../app/target/dist</consul.dist>
           </systemPropertyVariables>
