@@ -49,6 +49,7 @@ nav:
       - Service identity: guides/service-identity.md
       - Migration: guides/migration.md
   - Reference:
+      - Commands: reference/commands.md
       - Configuration: reference/configuration.md
       - Metrics: reference/metrics.md
       - Compatibility with Consul: reference/compatibility.md

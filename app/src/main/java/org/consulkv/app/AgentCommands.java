@@ -10,7 +10,6 @@ import org.consulkv.base.file.DurableFiles;
 import org.consulkv.cli.agent.AgentRuntime;
 import org.consulkv.cli.agent.AgentRuntime.Setting;
 import org.consulkv.cli.catalog.HclReader;
-import org.consulkv.cli.command.CommandGroup.Entry;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.operator.StoppedServer;
 import org.consulkv.cli.snapshot.ImportReport;

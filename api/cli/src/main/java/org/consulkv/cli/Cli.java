@@ -41,48 +41,52 @@ public final class Cli {
   }
 
   private int run(List<String> args, Terminal terminal) {
-    int words = leadingWords(args);
-    for (int used = Math.min(words, CommandTable.MAX_WORDS); used > 0; used--) {
-      String name = String.join(" ", args.subList(0, used));
-      Command command = commands.find(name);
-      if (command != null) {
-        return run(command, args.subList(used, args.size()), terminal);
-      }
-      String help = CommandGroups.help(name);
-      if (!help.isEmpty()) {
-        return printHelp(help, args, ExitCode.FAILED, terminal);
-      }
+    int length = CommandTable.nameLength(args);
+    if (length == 0) {
+      return runWithoutCommand(args, terminal);
     }
-    if (words == 0 && hasFlag(args, "v", "version")) {
-      return run(commands.version(), new ArrayList<>(), terminal);
+    String name = String.join(" ", args.subList(0, length));
+    Command command = commands.find(name);
+    if (command == null || hasFlag(args, "h", "help")) {
+      return printHelp(name, args, ExitCode.FAILED, terminal);
     }
-    return printHelp(CommandGroups.topHelp(), args, ExitCode.UNKNOWN_COMMAND, terminal);
+    return command.execute(args.subList(length, args.size()), terminal);
   }
 
-  private static int run(Command command, List<String> args, Terminal terminal) {
-    if (hasFlag(args, "h", "help")) {
-      terminal.print(command.help());
+  private int runWithoutCommand(List<String> args, Terminal terminal) {
+    String first = args.isEmpty() ? "" : args.getFirst();
+    // A shell passes no arguments, or the name of the program first.
+    if (!first.startsWith("-") && Completer.isRequested(terminal)) {
+      new Completer(commands).complete(terminal);
       return ExitCode.OK;
     }
-    return command.execute(args, terminal);
+    if (first.startsWith("-") && hasFlag(args, "v", "version")) {
+      return run(List.of("version"), terminal);
+    }
+    return switch (first) {
+      case "-autocomplete-install", "--autocomplete-install" -> runAs("install", args, terminal);
+      case "-autocomplete-uninstall", "--autocomplete-uninstall" ->
+          runAs("uninstall", args, terminal);
+      default -> printHelp("", args, ExitCode.UNKNOWN_COMMAND, terminal);
+    };
+  }
+
+  /// Runs a subcommand of `completion` in place of the first argument.
+  private int runAs(String subcommand, List<String> args, Terminal terminal) {
+    List<String> line = new ArrayList<>(List.of("completion", subcommand));
+    line.addAll(args.subList(1, args.size()));
+    return run(line, terminal);
   }
 
   /// Help goes to standard output if it was requested, and otherwise to standard error.
-  private static int printHelp(String help, List<String> args, int status, Terminal terminal) {
+  private int printHelp(String name, List<String> args, int status, Terminal terminal) {
+    String help = new HelpPages(commands).text(name);
     if (hasFlag(args, "h", "help")) {
       terminal.print(help);
       return ExitCode.OK;
     }
     terminal.error(help);
     return status;
-  }
-
-  private static int leadingWords(List<String> args) {
-    int words = 0;
-    while (words < args.size() && !args.get(words).startsWith("-")) {
-      words++;
-    }
-    return words;
   }
 
   private static boolean hasFlag(List<String> args, String letter, String word) {

@@ -1,5 +1,8 @@
 package org.consulkv.cli;
 
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import org.consulkv.cli.acl.AclCommands;
 import org.consulkv.cli.acl.TranslateRules;
 import org.consulkv.cli.agent.AgentCommand;
@@ -22,6 +25,7 @@ import org.consulkv.cli.catalog.ServicesDeregister;
 import org.consulkv.cli.catalog.ServicesRegister;
 import org.consulkv.cli.command.Command;
 import org.consulkv.cli.command.ProgramVersion;
+import org.consulkv.cli.completion.CompletionCommands;
 import org.consulkv.cli.configentry.ConfigDelete;
 import org.consulkv.cli.configentry.ConfigList;
 import org.consulkv.cli.configentry.ConfigRead;
@@ -62,8 +66,112 @@ import org.jspecify.annotations.Nullable;
 /// All commands by name. Only the class of the requested command is loaded, which keeps the start
 /// fast.
 final class CommandTable {
-  /// The number of words in the longest name.
-  static final int MAX_WORDS = 3;
+  /// The commands that exist. The help, completion and the reference are derived from this list,
+  /// and a command that is not in it cannot be run.
+  static final List<String> NAMES =
+      List.of(
+          "acl auth-method create",
+          "acl auth-method delete",
+          "acl auth-method list",
+          "acl auth-method read",
+          "acl auth-method update",
+          "acl binding-rule create",
+          "acl binding-rule delete",
+          "acl binding-rule list",
+          "acl binding-rule read",
+          "acl binding-rule update",
+          "acl bootstrap",
+          "acl policy create",
+          "acl policy delete",
+          "acl policy list",
+          "acl policy read",
+          "acl policy update",
+          "acl role create",
+          "acl role delete",
+          "acl role list",
+          "acl role read",
+          "acl role update",
+          "acl set-agent-token",
+          "acl templated-policy list",
+          "acl templated-policy preview",
+          "acl templated-policy read",
+          "acl token clone",
+          "acl token create",
+          "acl token delete",
+          "acl token list",
+          "acl token read",
+          "acl token update",
+          "acl translate-rules",
+          "agent",
+          "catalog datacenters",
+          "catalog nodes",
+          "catalog services",
+          "completion bash",
+          "completion install",
+          "completion uninstall",
+          "completion zsh",
+          "config delete",
+          "config list",
+          "config read",
+          "config write",
+          "connect ca get-config",
+          "connect ca set-config",
+          "connect envoy",
+          "connect envoy pipe-bootstrap",
+          "connect expose",
+          "connect proxy",
+          "connect redirect-traffic",
+          "debug",
+          "event",
+          "exec",
+          "force-leave",
+          "info",
+          "intention check",
+          "intention create",
+          "intention delete",
+          "intention get",
+          "intention list",
+          "intention match",
+          "join",
+          "keygen",
+          "keyring",
+          "kv delete",
+          "kv diff",
+          "kv export",
+          "kv get",
+          "kv history",
+          "kv import",
+          "kv purge",
+          "kv put",
+          "kv renew",
+          "kv rollback",
+          "leave",
+          "lock",
+          "login",
+          "logout",
+          "maint",
+          "members",
+          "migrate follow",
+          "monitor",
+          "operator autopilot get-config",
+          "operator autopilot set-config",
+          "operator autopilot state",
+          "operator raft list-peers",
+          "operator raft recover",
+          "operator raft remove-peer",
+          "operator raft transfer-leader",
+          "reload",
+          "rtt",
+          "services deregister",
+          "services register",
+          "snapshot inspect",
+          "snapshot restore",
+          "snapshot save",
+          "tls ca create",
+          "tls cert create",
+          "validate",
+          "version",
+          "watch");
 
   private final ProgramVersion version;
   private final AgentRuntime agent;
@@ -73,7 +181,47 @@ final class CommandTable {
     this.agent = agent;
   }
 
+  /// Returns a new command, or null if the name is that of a group or unknown.
   @Nullable Command find(String name) {
+    return NAMES.contains(name) ? create(name) : null;
+  }
+
+  /// Returns the last words of the commands and groups directly below a name, sorted.
+  ///
+  /// @param name empty for the program itself
+  static List<String> subcommands(String name) {
+    String prefix = name.isEmpty() ? "" : name + " ";
+    Set<String> words = new TreeSet<>();
+    for (String command : NAMES) {
+      if (command.startsWith(prefix)) {
+        int end = command.indexOf(' ', prefix.length());
+        words.add(command.substring(prefix.length(), end < 0 ? command.length() : end));
+      }
+    }
+    return List.copyOf(words);
+  }
+
+  /// Returns how many of the leading arguments are the name of a command or group; 0 for none.
+  static int nameLength(List<String> args) {
+    int length = 0;
+    while (length < args.size() && exists(args.subList(0, length + 1))) {
+      length++;
+    }
+    return length;
+  }
+
+  private static boolean exists(List<String> words) {
+    String name = String.join(" ", words);
+    String prefix = name + " ";
+    for (String command : NAMES) {
+      if (command.equals(name) || command.startsWith(prefix)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private @Nullable Command create(String name) {
     return switch (name) {
       case "agent" -> new AgentCommand(agent);
       case "force-leave" -> new ForceLeave();
@@ -102,7 +250,7 @@ final class CommandTable {
       case "snapshot restore" -> new SnapshotRestore(agent.stateReader());
       case "snapshot save" -> new SnapshotSave();
       case "validate" -> new Validate(agent);
-      case "version" -> version();
+      case "version" -> new Version(version);
       case "debug" -> new Debug();
       case "watch" -> new Watch();
       default -> other(name);
@@ -114,6 +262,8 @@ final class CommandTable {
       case "catalog datacenters" -> new CatalogDatacenters();
       case "catalog nodes" -> new CatalogNodes();
       case "catalog services" -> new CatalogServices();
+      case "completion bash", "completion install", "completion uninstall", "completion zsh" ->
+          CompletionCommands.find(name);
       case "config delete" -> new ConfigDelete();
       case "config list" -> new ConfigList();
       case "config read" -> new ConfigRead();
@@ -147,9 +297,5 @@ final class CommandTable {
               ? AclCommands.find(name, agent.hclReader())
               : PlannedCommands.find(name);
     };
-  }
-
-  Command version() {
-    return new Version(version);
   }
 }

@@ -26,6 +26,8 @@ import org.consulkv.cli.snapshot.StateReader;
 ///
 /// Threading: confined to one thread.
 public final class CliRunner {
+  static final ProgramVersion VERSION = new ProgramVersion("1.2.3", new Release("0.4.5", "abc"));
+
   private final Map<String, String> environment = new HashMap<>();
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
   private final ByteArrayOutputStream err = new ByteArrayOutputStream();
@@ -128,7 +130,7 @@ public final class CliRunner {
   public int run(String... args) {
     out.reset();
     err.reset();
-    return new Cli(new ProgramVersion("1.2.3", new Release("0.4.5", "abc")), node)
+    return new Cli(VERSION, node)
         .run(List.of(args), environment, new ByteArrayInputStream(in), out, err);
   }
 

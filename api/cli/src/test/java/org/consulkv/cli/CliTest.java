@@ -34,21 +34,21 @@ class CliTest {
   @ValueSource(strings = {"-h", "-help", "--help"})
   void printsRequestedHelpOnStandardOutput(String word) {
     assertThat(shell.run(word)).isZero();
-    assertThat(shell.out()).contains("Available commands are:\n    acl ");
+    assertThat(shell.out()).contains("Commands:\n  acl ");
     assertThat(shell.run("kv", word)).isZero();
-    assertThat(shell.out()).contains("    get       Prints");
+    assertThat(shell.out()).contains("  get       Reads");
     assertThat(shell.run("kv", "get", "some-key", word)).isZero();
-    assertThat(shell.out()).startsWith("Usage: consul kv get [options] [KEY_OR_PREFIX]\n");
+    assertThat(shell.out()).startsWith("Usage: consul kv get [options] [KEY]\n");
   }
 
   @Test
   void printsHelpOnStandardErrorForUnknownCommands() {
     assertThat(shell.run()).isEqualTo(127);
     assertThat(shell.run("nosuchcommand")).isEqualTo(127);
-    assertThat(shell.err()).contains("Available commands are:");
+    assertThat(shell.err()).contains("Commands:\n  acl ");
     assertThat(shell.run("kv")).isEqualTo(1);
     assertThat(shell.run("kv", "nosuch")).isEqualTo(1);
-    assertThat(shell.err()).contains("Subcommands:");
+    assertThat(shell.err()).contains("Commands:\n  delete ");
     assertThat(shell.out()).isEmpty();
   }
 
@@ -56,12 +56,14 @@ class CliTest {
   void printsTheFlagsAfterAnUnknownFlag() {
     assertThat(shell.run("kv", "get", "-nosuch", "x")).isEqualTo(1);
     assertThat(shell.err())
-        .startsWith(
-            "flag provided but not defined: -nosuch\nUsage:\n  -base64\n    \tBase64 encode");
+        .startsWith("flag provided but not defined: -nosuch\nUsage: consul kv get ")
+        .contains("\n  -base64 ");
   }
 
   @Test
   void reportsCommandsThatAreNotAvailable() {
+    assertThat(shell.run("exec", "uptime")).isEqualTo(1);
+    assertThat(shell.err()).contains("not available");
     assertThat(shell.run("connect", "proxy")).isEqualTo(1);
     assertThat(shell.err())
         .isEqualTo("Error: \"consul connect proxy\" is not available yet in this version\n");

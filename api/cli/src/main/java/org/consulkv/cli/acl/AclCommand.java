@@ -18,11 +18,7 @@ abstract class AclCommand extends ClientCommand {
 
   final AclKind kind;
   private final Flag format =
-      flags.declare(
-          "format",
-          org.consulkv.cli.flag.FlagKind.STRING,
-          "pretty",
-          "Output format: pretty or json.");
+      flags.string("format", "FORMAT", "Prints text (pretty) or JSON (json)").byDefault("pretty");
 
   AclCommand(AclKind kind, RequestScope scope) {
     super(scope);

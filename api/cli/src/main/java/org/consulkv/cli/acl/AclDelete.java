@@ -4,6 +4,7 @@ import java.util.List;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.command.ClientCommand;
+import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
@@ -20,13 +21,12 @@ public final class AclDelete extends ClientCommand {
   }
 
   @Override
-  protected String usage() {
-    return "Usage: "
-        + kind.command()
-        + " delete [options]\n\n  Deletes a "
-        + kind.label()
-        + ".\n"
-        + entry.help();
+  public CommandHelp describe() {
+    return new CommandHelp(
+        kind.command() + " delete [options]",
+        "Deletes one " + kind.label(),
+        "",
+        kind.command() + " delete " + kind.exampleSelector());
   }
 
   @Override

@@ -60,6 +60,15 @@ enum AclKind {
     return "consul acl " + label.replace(' ', '-');
   }
 
+  /// An option that selects one entry, for the examples in the help.
+  String exampleSelector() {
+    return switch (this) {
+      case TOKEN -> "-accessor-id=5f1c";
+      case BINDING_RULE -> "-id=5f1c";
+      case POLICY, ROLE, AUTH_METHOD -> "-name=web";
+    };
+  }
+
   boolean hasName() {
     return this == POLICY || this == ROLE;
   }

@@ -3,6 +3,7 @@ package org.consulkv.cli.acl;
 import java.util.List;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.Request;
+import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
@@ -13,20 +14,24 @@ import org.jspecify.annotations.Nullable;
 
 /// `consul acl KIND list`.
 public final class AclList extends AclCommand {
-  private final Flag meta = flags.toggle("meta", "Also prints the hashes and indexes.");
+  private final Flag meta = flags.toggle("meta", "Adds the hash and Raft indexes to the output");
   private final @Nullable Flag method;
 
   public AclList(AclKind kind) {
     super(kind, RequestScope.NAMESPACE);
     method =
         kind == AclKind.BINDING_RULE
-            ? flags.string("method", "Only the rules of this auth method.")
+            ? flags.string("method", "NAME", "Restricts the list to one auth method")
             : null;
   }
 
   @Override
-  protected String usage() {
-    return "Usage: " + kind.command() + " list [options]\n\n  Lists every " + kind.label() + ".\n";
+  public CommandHelp describe() {
+    return new CommandHelp(
+        kind.command() + " list [options]",
+        "Lists every " + kind.label(),
+        "",
+        kind.command() + " list -format=json");
   }
 
   @Override

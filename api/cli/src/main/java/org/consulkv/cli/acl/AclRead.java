@@ -5,6 +5,7 @@ import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.PercentEncoding;
 import org.consulkv.cli.client.Response;
 import org.consulkv.cli.command.CommandError;
+import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// `consul acl KIND read`.
 public final class AclRead extends AclCommand {
   private final EntryFlags entry;
-  private final Flag meta = flags.toggle("meta", "Also prints the hash and the indexes.");
+  private final Flag meta = flags.toggle("meta", "Adds the hash and Raft indexes to the output");
   private final @Nullable Flag self;
   private final @Nullable Flag expanded;
 
@@ -23,25 +24,21 @@ public final class AclRead extends AclCommand {
     entry = new EntryFlags(flags, kind);
     self =
         kind == AclKind.TOKEN
-            ? flags.toggle("self", "Prints the token that this command uses.")
+            ? flags.toggle("self", "Reads the token that the request itself uses")
             : null;
     expanded =
         kind == AclKind.TOKEN
-            ? flags.toggle("expanded", "Also prints roles and rules.").hide()
+            ? flags.toggle("expanded", "Also prints the token's roles and rules; not with -self")
             : null;
   }
 
   @Override
-  protected String usage() {
-    return "Usage: "
-        + kind.command()
-        + " read [options]\n\n  Prints a "
-        + kind.label()
-        + ".\n"
-        + entry.help()
-        + (expanded == null
-            ? ""
-            : "  With -expanded, it also prints the roles and the rules of all policies.\n");
+  public CommandHelp describe() {
+    return new CommandHelp(
+        kind.command() + " read [options]",
+        "Prints one " + kind.label(),
+        "",
+        kind.command() + " read " + kind.exampleSelector());
   }
 
   @Override

@@ -12,7 +12,7 @@ import org.consulkv.cli.json.JsonObject;
 /// A command that creates or updates an entry of the ACL system.
 abstract class AclWriteCommand extends AclCommand {
   final boolean creates;
-  private final Flag meta = flags.toggle("meta", "Also prints the hash and the indexes.");
+  private final Flag meta = flags.toggle("meta", "Adds the hash and Raft indexes to the output");
 
   AclWriteCommand(AclKind kind, boolean creates) {
     super(kind, RequestScope.NAMESPACE);
@@ -33,21 +33,6 @@ abstract class AclWriteCommand extends AclCommand {
 
   /// Returns the id of the entry to change.
   abstract String id(JsonObject entry);
-
-  @Override
-  protected String usage() {
-    return "Usage: "
-        + kind.command()
-        + (creates ? " create [options]\n\n  Creates a new " : " update [options]\n\n  Changes a ")
-        + kind.label()
-        + ".\n"
-        + details();
-  }
-
-  /// Further paragraphs for the help.
-  String details() {
-    return "";
-  }
 
   @Override
   protected String failure() {

@@ -3,6 +3,7 @@ package org.consulkv.cli.acl;
 import java.nio.charset.StandardCharsets;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.CommandError;
+import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.InputFiles;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
@@ -14,28 +15,64 @@ import org.jspecify.annotations.Nullable;
 
 /// `consul acl auth-method create` and `update`.
 public final class AuthMethodWrite extends AclWriteCommand {
-  private final Flag name = flags.string("name", "The name of the auth method.");
+  private final Flag name = flags.string("name", "NAME", "Name of the auth method; required");
   private final Flag type =
-      flags.string("type", "The type of the auth method: jwt, kubernetes or oidc.");
-  private final Flag description = flags.string("description", "What the auth method is for.");
-  private final Flag displayName = flags.string("display-name", "A name for the web UI.");
+      flags.string(
+          "type", "TYPE", "One of jwt, kubernetes and oidc; required for a new auth method");
+  private final Flag description =
+      flags.string("description", "TEXT", "Note for people who read the auth method");
+  private final Flag displayName = flags.string("display-name", "TEXT", "Name to show to people");
   private final Flag maxTokenTtl =
-      flags.declare("max-token-ttl", FlagKind.DURATION, "", "Lifetime of its tokens.");
+      flags.declare(
+          "max-token-ttl",
+          FlagKind.DURATION,
+          "",
+          "Makes the tokens of logins expire after this time");
   private final Flag locality =
-      flags.string("token-locality", "Where its tokens are valid: local (default) or global.");
+      flags.string(
+          "token-locality",
+          "SCOPE",
+          "Where those tokens are valid: local (this datacenter) or global");
   private final Flag config =
-      flags.string("config", "Configuration as JSON; @FILE reads a file, - reads standard input.");
-  private final Flag host = flags.string("kubernetes-host", "Address of the Kubernetes API.");
+      flags.string(
+          "config", "JSON", "Settings of the type: a JSON object, @FILE, or - for standard input");
+  private final Flag host =
+      flags.string("kubernetes-host", "URL", "API server that verifies the tokens of pods");
   private final Flag certificate =
       flags.string(
-          "kubernetes-ca-cert", "CA certificate of the Kubernetes API; @FILE reads a file.");
+          "kubernetes-ca-cert", "PEM", "Authority of that API server: the text, @FILE or -");
   private final Flag account =
-      flags.string("kubernetes-service-account-jwt", "Token for requests to the Kubernetes API.");
+      flags.string(
+          "kubernetes-service-account-jwt", "JWT", "Credential for requests to that API server");
   private final @Nullable Flag noMerge;
 
   public AuthMethodWrite(boolean creates) {
     super(AclKind.AUTH_METHOD, creates);
-    noMerge = creates ? null : flags.toggle("no-merge", "Resets all fields that are not given.");
+    noMerge =
+        creates
+            ? null
+            : flags.toggle("no-merge", "Clears the fields that you do not give, except the type");
+  }
+
+  @Override
+  public CommandHelp describe() {
+    if (creates) {
+      return new CommandHelp(
+          "consul acl auth-method create -name=NAME -type=TYPE [options]",
+          "Creates an auth method",
+          """
+          An auth method verifies identities from another system for "consul login". A
+          login succeeds only if one of its binding rules applies.
+          """,
+          "consul acl auth-method create -name=ci -type=jwt -config=@ci.json -max-token-ttl=1h");
+    }
+    return new CommandHelp(
+        "consul acl auth-method update -name=NAME [options]",
+        "Changes an auth method",
+        """
+        Each option replaces one field; -config replaces all settings of the type.
+        """,
+        "consul acl auth-method update -name=ci -max-token-ttl=15m");
   }
 
   @Override

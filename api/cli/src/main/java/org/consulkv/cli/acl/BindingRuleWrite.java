@@ -1,42 +1,59 @@
 package org.consulkv.cli.acl;
 
 import org.consulkv.cli.client.Client;
+import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
-import org.consulkv.cli.flag.FlagKind;
 import org.consulkv.cli.json.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /// `consul acl binding-rule create` and `update`.
 public final class BindingRuleWrite extends AclWriteCommand {
-  private final Flag description = flags.string("description", "What the rule is for.");
+  private final Flag description =
+      flags.string("description", "TEXT", "Note for people who read the rule");
   private final Flag bindType =
-      flags.declare(
-          "bind-type",
-          FlagKind.STRING,
-          "service",
-          "What a login is linked to: service, node, role or policy.");
+      flags
+          .string("bind-type", "TYPE", "One of service, node, role, policy and templated-policy")
+          .byDefault("service");
   private final Flag bindName =
-      flags.string(
-          "bind-name",
-          "The name of the service, node, role or policy. ${…} inserts a claim of the identity.");
+      flags.string("bind-name", "NAME", "Name of what is granted; ${...} is replaced by a claim");
   private final Flag variables =
-      flags.list("bind-vars", "The variable of a templated policy as name=VALUE.").hide();
+      flags.list("bind-vars", "name=VALUE", "Variable of a templated policy; may contain ${...}");
   private final Flag selector =
-      flags.string(
-          "selector", "Expression that the identity must match. By default, all identities match.");
+      flags.string("selector", "EXPRESSION", "Applies the rule only to identities that match");
   private final @Nullable Flag method;
   private final @Nullable UpdateFlags update;
 
   public BindingRuleWrite(boolean creates) {
     super(AclKind.BINDING_RULE, creates);
-    method = creates ? flags.string("method", "The name of the auth method.") : null;
+    method =
+        creates
+            ? flags.string(
+                "method", "NAME", "Auth method whose logins the rule applies to; required")
+            : null;
     update = creates ? null : new UpdateFlags(flags, kind);
   }
 
   @Override
-  String details() {
-    return "\n  With -bind-type=templated-policy, set its variable with -bind-vars=name=VALUE.\n";
+  public CommandHelp describe() {
+    if (creates) {
+      return new CommandHelp(
+          "consul acl binding-rule create -method=NAME -bind-name=NAME [options]",
+          "Creates a binding rule",
+          """
+          The rule grants an identity, a role or a policy to the tokens of logins that
+          match its selector.
+          """,
+          "consul acl binding-rule create -method=k8s -bind-name='${serviceaccount.name}'");
+    }
+    return new CommandHelp(
+        "consul acl binding-rule update -id=ID [options]",
+        "Changes a binding rule",
+        """
+        Each option replaces one field. The default of -bind-type applies only with
+        -no-merge. Tokens of earlier logins do not change.
+        """,
+        "consul acl binding-rule update -id=5f1c -bind-type=role -bind-name=ops");
   }
 
   @Override

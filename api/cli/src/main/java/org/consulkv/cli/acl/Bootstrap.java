@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.consulkv.cli.client.Client;
+import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.InputFiles;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
@@ -16,13 +17,15 @@ public final class Bootstrap extends AclCommand {
   }
 
   @Override
-  protected String usage() {
-    return """
-    Usage: consul acl bootstrap [options] [FILE]
-
-      Creates the first management token and prints it. This is possible only once.
-      The secret is generated, or read from a file; "-" reads standard input.
-    """;
+  public CommandHelp describe() {
+    return new CommandHelp(
+        "consul acl bootstrap [options] [FILE]",
+        "Issues the initial management token",
+        """
+        This works once in a cluster that has access control enabled. The secret is
+        random, unless FILE has a UUID to use; - is standard input.
+        """,
+        "consul acl bootstrap");
   }
 
   @Override

@@ -18,12 +18,16 @@ final class EntryFlags {
     id =
         kind == AclKind.AUTH_METHOD
             ? null
-            : flags.string("id", "The ID of the " + kind.label() + ", or a unique prefix of it.");
+            : flags.string(
+                "id", "ID", "Selects the " + kind.label() + " by its ID, or by the start of it");
     accessorId =
-        kind == AclKind.TOKEN ? flags.string("accessor-id", "The same as -id.").hide() : null;
+        kind == AclKind.TOKEN
+            ? flags.string(
+                "accessor-id", "ID", "Selects the token like -id; give only one of the two")
+            : null;
     name =
         kind == AclKind.AUTH_METHOD || kind.hasName()
-            ? flags.string("name", "The name of the " + kind.label() + ".")
+            ? flags.string("name", "NAME", "Selects the " + kind.label() + " by its name")
             : null;
   }
 
@@ -40,11 +44,6 @@ final class EntryFlags {
       throw new CommandError("Cannot combine -id with -accessor-id");
     }
     return accessorId.text();
-  }
-
-  /// Describes the flag that the reference release does not list.
-  String help() {
-    return accessorId == null ? "" : "\n  You can write -accessor-id instead of -id.\n";
   }
 
   String name() {

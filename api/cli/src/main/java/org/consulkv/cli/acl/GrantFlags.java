@@ -15,31 +15,15 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threading: confined to one thread.
 final class GrantFlags {
-  /// Describes the flags that the reference release does not list.
-  static final String TEMPLATE_HELP =
-      """
-
-        To link a built-in policy, use -templated-policy=NAME and, if it has a variable,
-        add -var=name:VALUE. See "consul acl templated-policy". To link several,
-        use -templated-policy-file=PATH with JSON or HCL such as:
-
-            TemplatedPolicy "builtin/service" { Name = "web" }
-      """;
-
-  static final String TEMPLATE_UPDATE_HELP =
-      TEMPLATE_HELP
-          + "\n  The flag -append-templated-policy does the same, and -replace-templated-policy\n"
-          + "  also removes the other templated policies. For files,\n"
-          + "  use -append-templated-policy-file and -replace-templated-policy-file.\n";
 
   private static final String REPLACE_TEMPLATES = "replace-templated-policy";
 
   /// A flag that names templated policies, and the one that reads them from files.
   private record TemplateFlags(Flag names, Flag files) {
-    TemplateFlags(FlagSet flags, String name) {
+    TemplateFlags(FlagSet flags, String name, String description) {
       this(
-          flags.list(name, "Name of a templated policy.").hide(),
-          flags.list(name + "-file", "File with templated policies.").hide());
+          flags.list(name, "NAME", description),
+          flags.list(name + "-file", "FILE", "Like -" + name + ", from HCL or JSON"));
     }
 
     boolean isSet() {
@@ -64,23 +48,34 @@ final class GrantFlags {
   /// @param withRoles whether to declare the flags for roles, which only tokens have
   GrantFlags(FlagSet flags, boolean withRoles, HclReader hcl) {
     this.hcl = hcl;
-    policyIds = flags.list("policy-id", "ID of a policy to link; may be repeated.");
-    policyNames = flags.list("policy-name", "Name of a policy to link; may be repeated.");
+    policyIds = flags.list("policy-id", "ID", "Grants a policy, by its ID or the start of it");
+    policyNames = flags.list("policy-name", "NAME", "Grants a policy, by its name");
     services =
         flags.list(
-            "service-identity", "Service identity as SERVICE or SERVICE:DC1,DC2; may be repeated.");
-    nodes = flags.list("node-identity", "Node identity as NODE:DATACENTER; may be repeated.");
-    templates.add(new TemplateFlags(flags, "templated-policy"));
-    variables = flags.list("var", "Its variable as name:VALUE.").hide();
-    roleIds = withRoles ? flags.list("role-id", "ID of a role to link; may be repeated.") : null;
-    roleNames =
-        withRoles ? flags.list("role-name", "Name of a role to link; may be repeated.") : null;
+            "service-identity",
+            "NAME[:DC,...]",
+            "Grants what this service needs, in all or these datacenters");
+    nodes = flags.list("node-identity", "NAME:DC", "Grants what the agent of this node needs");
+    templates.add(
+        new TemplateFlags(
+            flags, "templated-policy", "Adds a templated policy, such as builtin/service"));
+    variables =
+        flags.list(
+            "var", "name:VALUE", "Sets the variable of the one templated policy that you name");
+    roleIds =
+        withRoles
+            ? flags.list("role-id", "ID", "Grants a role, by its ID or the start of it")
+            : null;
+    roleNames = withRoles ? flags.list("role-name", "NAME", "Grants a role, by its name") : null;
   }
 
   /// Declares the flags for templated policies that only updates have.
   void declareUpdateFlags(FlagSet flags) {
-    templates.add(new TemplateFlags(flags, "append-templated-policy"));
-    templates.add(new TemplateFlags(flags, REPLACE_TEMPLATES));
+    templates.add(
+        new TemplateFlags(flags, "append-templated-policy", "Another name for -templated-policy"));
+    templates.add(
+        new TemplateFlags(
+            flags, REPLACE_TEMPLATES, "Replaces all templated policies by the given ones"));
   }
 
   boolean isEmpty() {

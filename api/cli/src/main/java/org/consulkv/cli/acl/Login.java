@@ -8,54 +8,48 @@ import java.util.List;
 import org.consulkv.base.file.DurableFiles;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.ClientCommand;
+import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.InputFiles;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
-import org.consulkv.cli.flag.FlagKind;
 import org.consulkv.cli.json.JsonObject;
 
 /// `consul login`.
 public final class Login extends ClientCommand {
-  private final Flag method = flags.string("method", "The name of the auth method.");
+  private final Flag method = flags.string("method", "NAME", "Auth method to use; required");
   private final Flag bearer =
-      flags.string("bearer-token-file", "File with the credentials for the auth method.");
+      flags.string(
+          "bearer-token-file", "FILE", "File with the JWT; required unless the type is oidc");
   private final Flag sink =
-      flags.string("token-sink-file", "File to write the secret of the new token to.");
+      flags.string("token-sink-file", "FILE", "Where to save the token's secret; required");
   private final Flag meta =
-      flags.list("meta", "Metadata for the token's description, as key=value; may be repeated.");
+      flags.list("meta", "KEY=VALUE", "Records metadata in the description of the token");
   private final Flag type =
-      flags.string("type", "The type of the auth method: jwt, kubernetes or oidc.");
+      flags.string("type", "TYPE", "Kind of login: oidc uses a browser, jwt and kubernetes a file");
   private final Flag callbackAddress =
       flags
-          .declare(
-              "oidc-callback-listen-addr",
-              FlagKind.STRING,
-              "localhost:8550",
-              "The address to which the browser returns after a login with -type=oidc.")
-          .hide();
+          .string(
+              "oidc-callback-listen-addr", "HOST:PORT", "Where the browser returns after the login")
+          .byDefault("localhost:8550");
 
   public Login() {
     super(RequestScope.NAMESPACE);
   }
 
   @Override
-  protected String usage() {
-    return """
-    Usage: consul login [options]
-
-      Exchanges the credentials of another system for a token. The token's secret is
-      written to a file that only its owner can read. "consul logout" deletes the
-      token. With -type=oidc you log in with a browser, which then returns to the
-      address in -oidc-callback-listen-addr (default localhost:8550).
-
-          $ consul login -method kube -bearer-token-file jwt -token-sink-file consul.token
-
-      With -type=oidc you log in with your browser. The variable BROWSER selects it.
-
-          $ consul login -type oidc -method sso -token-sink-file consul.token
-    """;
+  public CommandHelp describe() {
+    return new CommandHelp(
+        "consul login -method=NAME -token-sink-file=FILE [options]",
+        "Obtains a token from an auth method",
+        """
+        Proves your identity with the JWT in -bearer-token-file or, with -type=oidc, in
+        a browser. The binding rules of the auth method decide what the token may do.
+        Pass the resulting file to other commands with -token-file.
+        """,
+        "consul login -method=k8s -bearer-token-file=pod.jwt -token-sink-file=consul.token",
+        "consul login -method=sso -type=oidc -token-sink-file=consul.token");
   }
 
   @Override

@@ -3,6 +3,7 @@ package org.consulkv.cli.acl;
 import java.util.List;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.ClientCommand;
+import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
@@ -14,13 +15,14 @@ public final class Logout extends ClientCommand {
   }
 
   @Override
-  protected String usage() {
-    return """
-    Usage: consul logout [options]
-
-      Deletes the token that this command uses. The token must have been created by
-      "consul login".
-    """;
+  public CommandHelp describe() {
+    return new CommandHelp(
+        "consul logout [options]",
+        "Deletes a token that \"consul login\" obtained",
+        """
+        The token is the one that the request itself uses.
+        """,
+        "consul logout -token-file=consul.token");
   }
 
   @Override

@@ -8,6 +8,7 @@ import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.PercentEncoding;
 import org.consulkv.cli.command.CommandError;
+import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.InputFiles;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
@@ -19,12 +20,18 @@ public final class PolicyWrite extends AclWriteCommand {
   private static final Pattern RULE_ERROR =
       Pattern.compile("Failed to parse ACL rules|Invalid .* policy: ");
 
-  private final Flag name = flags.string("name", "The name of the policy.");
-  private final Flag description = flags.string("description", "What the policy is for.");
+  private final Flag name =
+      flags.string(
+          "name",
+          "NAME",
+          creates ? "Name of the policy; required" : "Selects the policy or, with -id, renames it");
+  private final Flag description =
+      flags.string("description", "TEXT", "Note for people who read the policy");
   private final Flag rules =
-      flags.string("rules", "The rules; @FILE reads a file, - reads standard input.");
+      flags.string(
+          "rules", "RULES", "Rules in HCL or JSON: the text, @FILE, or - for standard input");
   private final Flag datacenters =
-      flags.list("valid-datacenter", "Datacenter where the policy is valid; may be repeated.");
+      flags.list("valid-datacenter", "NAME", "Restricts the policy to this datacenter");
   private final @Nullable UpdateFlags update;
   private final @Nullable OldTokenFlags oldToken;
 
@@ -40,8 +47,11 @@ public final class PolicyWrite extends AclWriteCommand {
   private record OldTokenFlags(Flag token, Flag bySecret) {
     static OldTokenFlags declare(org.consulkv.cli.flag.FlagSet flags) {
       return new OldTokenFlags(
-          flags.string("from-token", "Accessor ID of a legacy token to copy the rules from."),
-          flags.toggle("token-secret", "The value of -from-token is a secret ID."));
+          flags.string(
+              "from-token",
+              "ID",
+              "Takes the rules from a legacy token: its accessor ID, @FILE or -"),
+          flags.toggle("token-secret", "Treats the value of -from-token as the token's secret"));
     }
 
     String rules(Client client, Terminal terminal) {
@@ -63,13 +73,26 @@ public final class PolicyWrite extends AclWriteCommand {
   }
 
   @Override
-  String details() {
-    return """
-
-      Rules are in HCL or JSON:
-
-          $ consul acl policy create -name app -rules 'key_prefix "app/" { policy = "write" }'
-    """;
+  public CommandHelp describe() {
+    if (creates) {
+      return new CommandHelp(
+          "consul acl policy create -name=NAME [options]",
+          "Creates a policy",
+          """
+          A policy is a named list of rules. It takes effect when you grant it to a token
+          or a role.
+          """,
+          "consul acl policy create -name=web -rules=@web.hcl",
+          "consul acl policy create -name=app -rules='key_prefix \"app/\" { policy = \"read\" }'");
+    }
+    return new CommandHelp(
+        "consul acl policy update [options]",
+        "Changes a policy",
+        """
+        Select the policy with -id or -name. Each option replaces one field; -rules
+        replaces all rules.
+        """,
+        "consul acl policy update -name=web -rules=@web.hcl");
   }
 
   @Override

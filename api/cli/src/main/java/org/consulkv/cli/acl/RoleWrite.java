@@ -2,6 +2,7 @@ package org.consulkv.cli.acl;
 
 import org.consulkv.cli.catalog.HclReader;
 import org.consulkv.cli.client.Client;
+import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.json.JsonObject;
@@ -10,8 +11,10 @@ import org.jspecify.annotations.Nullable;
 /// `consul acl role create` and `update`.
 public final class RoleWrite extends AclWriteCommand {
   private final GrantFlags grants;
-  private final Flag name = flags.string("name", "The name of the role.");
-  private final Flag description = flags.string("description", "What the role is for.");
+  private final Flag name =
+      flags.string("name", "NAME", creates ? "Name of the role; required" : "Renames the role");
+  private final Flag description =
+      flags.string("description", "TEXT", "Note for people who read the role");
   private final @Nullable UpdateFlags update;
 
   public RoleWrite(boolean creates, HclReader hcl) {
@@ -24,8 +27,25 @@ public final class RoleWrite extends AclWriteCommand {
   }
 
   @Override
-  String details() {
-    return creates ? GrantFlags.TEMPLATE_HELP : GrantFlags.TEMPLATE_UPDATE_HELP;
+  public CommandHelp describe() {
+    if (creates) {
+      return new CommandHelp(
+          "consul acl role create -name=NAME [options]",
+          "Creates a role",
+          """
+          Give at least one policy, identity or templated policy. Tokens that have the
+          role get all of them.
+          """,
+          "consul acl role create -name=ops -policy-name=web -policy-name=metrics");
+    }
+    return new CommandHelp(
+        "consul acl role update -id=ID [options]",
+        "Changes a role",
+        """
+        The policies and identities that you give are added to those of the role. With
+        -no-merge they replace them.
+        """,
+        "consul acl role update -id=5f1c -policy-name=billing");
   }
 
   @Override

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.util.List;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.ClientCommand;
+import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
@@ -18,20 +19,23 @@ public final class SetAgentToken extends ClientCommand {
   }
 
   @Override
-  protected String usage() {
-    return """
-    Usage: consul acl set-agent-token [options] TYPE TOKEN
+  public CommandHelp describe() {
+    return new CommandHelp(
+        "consul acl set-agent-token [options] TYPE SECRET",
+        "Gives the agent one of its own tokens",
+        """
+        The token survives a restart only with acl.enable_token_persistence. The request
+        is for the agent itself, so -datacenter and -stale have no effect. TYPE is:
 
-      Sets a token of a running agent. TYPE is one of
-
-        default        for requests without a token
-        agent          for the agent's own updates of the catalog
-        master         gives access to this agent's endpoints while there is no leader
-        replication    for copying ACLs from the primary datacenter
-
-      "recovery" is the newer name of "master". "config_file_service_registration" is
-      for registering the services in configuration files.
-    """;
+          agent        for the agent's own requests, such as registering its node
+          default      for HTTP and DNS requests that have no token
+          recovery     gives access to this agent even while servers are unreachable
+          master       another name for recovery
+          replication  for servers that copy data from the primary datacenter
+          config_file_service_registration
+                       for the services and checks in configuration files
+        """,
+        "consul acl set-agent-token agent \"$AGENT_TOKEN\"");
   }
 
   @Override

@@ -5,6 +5,7 @@ import org.consulkv.cli.catalog.HclReader;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.PercentEncoding;
 import org.consulkv.cli.client.Request;
+import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
@@ -24,20 +25,48 @@ final class TemplatedPolicyCommand extends AclCommand {
   TemplatedPolicyCommand(String verb, HclReader hcl) {
     super(AclKind.POLICY, RequestScope.NAMESPACE);
     this.verb = verb;
-    name = verb.equals("list") ? null : flags.string("name", "The name of the templated policy.");
-    variables = verb.equals("preview") ? flags.list("var", "A variable as name:VALUE.") : null;
+    name =
+        verb.equals("list")
+            ? null
+            : flags.string("name", "NAME", "Name of the templated policy, such as builtin/service");
+    variables =
+        verb.equals("preview")
+            ? flags.list("var", "name:VALUE", "Sets the variable of the templated policy")
+            : null;
     file =
         verb.equals("preview")
-            ? flags.string("file", "A file with one templated policy and its variables.")
+            ? flags.string(
+                "file",
+                "FILE",
+                "Takes name and variable from a TemplatedPolicy block in HCL or JSON")
             : null;
     this.hcl = hcl;
   }
 
   @Override
-  protected String usage() {
-    return "Usage: consul acl templated-policy "
-        + verb
-        + " [options]\n\n  Prints built-in templated policies.\n";
+  public CommandHelp describe() {
+    return switch (verb) {
+      case "list" ->
+          new CommandHelp(
+              "consul acl templated-policy list [options]",
+              "Lists the names of the templated policies",
+              "",
+              "consul acl templated-policy list");
+      case "read" ->
+          new CommandHelp(
+              "consul acl templated-policy read -name=NAME [options]",
+              "Prints the variables and the template of a templated policy",
+              "",
+              "consul acl templated-policy read -name=builtin/service");
+      default ->
+          new CommandHelp(
+              "consul acl templated-policy preview [options]",
+              "Prints the rules that a templated policy results in",
+              """
+              Give either -name or -file. Nothing is stored.
+              """,
+              "consul acl templated-policy preview -name=builtin/service -var=name:web");
+    };
   }
 
   @Override

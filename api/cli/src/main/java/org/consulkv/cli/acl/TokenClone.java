@@ -2,6 +2,7 @@ package org.consulkv.cli.acl;
 
 import java.util.List;
 import org.consulkv.cli.client.Client;
+import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
@@ -11,23 +12,21 @@ import org.consulkv.cli.json.JsonObject;
 public final class TokenClone extends AclCommand {
   private final EntryFlags accessor = new EntryFlags(flags, AclKind.TOKEN);
   private final Flag description =
-      flags.string(
-          "description", "What the new token is for. By default, copied from the other token.");
+      flags.string("description", "TEXT", "Describes the copy; taken from the original if omitted");
 
   public TokenClone() {
     super(AclKind.TOKEN, RequestScope.NAMESPACE);
   }
 
   @Override
-  protected String usage() {
-    return """
-    Usage: consul acl token clone [options]
-
-      Creates a token with the same policies, roles and identities as another one.
-
-          $ consul acl token clone -id 4c3b -description "for the second agent"
-    """
-        + accessor.help();
+  public CommandHelp describe() {
+    return new CommandHelp(
+        "consul acl token clone -accessor-id=ID [options]",
+        "Copies a token's permissions into a new token",
+        """
+        The copy has its own accessor ID and secret.
+        """,
+        "consul acl token clone -accessor-id=5f1c -description='web, second site'");
   }
 
   @Override

@@ -4,6 +4,7 @@ import java.util.List;
 import org.consulkv.cli.catalog.HclReader;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.CommandError;
+import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.json.JsonObject;
@@ -14,26 +15,35 @@ import org.consulkv.cli.json.JsonObject;
 public final class TokenUpdate extends AclWriteCommand {
   private final GrantFlags grants;
   private final EntryFlags accessor = new EntryFlags(flags, AclKind.TOKEN);
-  private final Flag description = flags.string("description", "What the token is for.");
+  private final Flag description =
+      flags.string("description", "TEXT", "Note for people who read the token");
   private final Flag mergePolicies =
-      flags.toggle("merge-policies", "Keeps its policies and adds the given ones.");
+      flags.toggle("merge-policies", "Adds to the token's policies instead of replacing them");
   private final Flag mergeRoles =
-      flags.toggle("merge-roles", "Keeps its roles and adds the given ones.");
+      flags.toggle("merge-roles", "Adds to the token's roles instead of replacing them");
   private final Flag mergeServices =
       flags.toggle(
-          "merge-service-identities", "Keeps its service identities and adds the given ones.");
+          "merge-service-identities", "Adds to its service identities instead of replacing them");
   private final Flag mergeNodes =
-      flags.toggle("merge-node-identities", "Keeps its node identities and adds the given ones.");
+      flags.toggle(
+          "merge-node-identities", "Adds to its node identities instead of replacing them");
   private final Flag upgrade =
-      flags.toggle("upgrade-legacy", "Removes the rules of a token from before Consul 1.4.");
-  private final Flag appendPolicyIds = flags.list("append-policy-id", "A policy to add.").hide();
+      flags.toggle("upgrade-legacy", "Clears the rules that a legacy token has in itself");
+  private final Flag appendPolicyIds =
+      flags.list("append-policy-id", "ID", "Like -policy-id, but keeps the other policies");
   private final Flag appendPolicyNames =
-      flags.list("append-policy-name", "A policy to add.").hide();
-  private final Flag appendRoleIds = flags.list("append-role-id", "A role to add.").hide();
-  private final Flag appendRoleNames = flags.list("append-role-name", "A role to add.").hide();
+      flags.list("append-policy-name", "NAME", "Like -policy-name, but keeps the other policies");
+  private final Flag appendRoleIds =
+      flags.list("append-role-id", "ID", "Like -role-id, but keeps the other roles");
+  private final Flag appendRoleNames =
+      flags.list("append-role-name", "NAME", "Like -role-name, but keeps the other roles");
   private final Flag appendServices =
-      flags.list("append-service-identity", "An identity to add.").hide();
-  private final Flag appendNodes = flags.list("append-node-identity", "An identity to add.").hide();
+      flags.list(
+          "append-service-identity",
+          "NAME[:DC,...]",
+          "Like -service-identity, but keeps the others");
+  private final Flag appendNodes =
+      flags.list("append-node-identity", "NAME:DC", "Like -node-identity, but keeps the others");
 
   public TokenUpdate(HclReader hcl) {
     super(AclKind.TOKEN, false);
@@ -42,18 +52,19 @@ public final class TokenUpdate extends AclWriteCommand {
   }
 
   @Override
-  String details() {
-    return """
+  public CommandHelp describe() {
+    return new CommandHelp(
+        "consul acl token update -accessor-id=ID [options]",
+        "Changes a token",
+        """
+        The policies, roles, service identities and node identities that you give
+        replace those of the same kind. To add to them, use the -append or -merge
+        options.
 
-      The given policies, roles and identities replace those of the token. To add them
-      instead, use -merge-policies, -merge-roles, …
-
-      The flags -append-policy-id, -append-policy-name, -append-role-id, -append-role-name,
-      and -append-service-identity and -append-node-identity add one link each. With these,
-      or with -accessor-id, the kinds of links that you do not name stay as they are.
-    """
-        + accessor.help()
-        + GrantFlags.TEMPLATE_UPDATE_HELP;
+        With -id, the kinds that you do not give are removed from the token. They stay
+        if you use -accessor-id, an -append option or an option for templated policies.
+        """,
+        "consul acl token update -accessor-id=5f1c -append-policy-name=metrics");
   }
 
   @Override

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.util.List;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.ClientCommand;
+import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.InputFiles;
 import org.consulkv.cli.command.RequestScope;
@@ -27,16 +28,15 @@ public final class TranslateRules extends ClientCommand {
   }
 
   @Override
-  protected String usage() {
-    return """
-    Usage: consul acl translate-rules [options] TRANSLATE
-
-      Converts rules from the syntax before Consul 1.4. TRANSLATE is the text of the
-      rules, "@" and the name of a file, or "-" for standard input. It needs no
-      agent and no token.
-
-          $ consul acl translate-rules 'key "a/" { policy = "read" }'
-    """;
+  public CommandHelp describe() {
+    return new CommandHelp(
+        "consul acl translate-rules [options] RULES",
+        "Rewrites legacy rules (before Consul 1.4) in the current syntax",
+        """
+        RULES is the text itself, @FILE, or - for standard input. The command prints the
+        result and contacts no agent, so the common options have no effect.
+        """,
+        "consul acl translate-rules @legacy.hcl");
   }
 
   @Override

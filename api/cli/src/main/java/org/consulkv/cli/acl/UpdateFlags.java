@@ -14,8 +14,10 @@ final class UpdateFlags {
 
   UpdateFlags(FlagSet flags, AclKind kind) {
     this.kind = kind;
-    id = flags.string("id", "The ID of the " + kind.label() + ", or a unique prefix of it.");
-    noMerge = flags.toggle("no-merge", "Resets all fields that are not given.");
+    id =
+        flags.string(
+            "id", "ID", "Selects the " + kind.label() + " by its ID, or by the start of it");
+    noMerge = flags.toggle("no-merge", "Clears the fields that you do not give");
   }
 
   boolean hasId() {

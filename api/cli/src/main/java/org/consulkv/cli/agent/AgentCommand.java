@@ -2,6 +2,7 @@ package org.consulkv.cli.agent;
 
 import java.util.List;
 import org.consulkv.cli.command.Command;
+import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.FlagError;
 
@@ -15,23 +16,21 @@ public final class AgentCommand extends Command {
   }
 
   @Override
-  protected String usage() {
-    return """
-    Usage: consul agent [options]
+  public CommandHelp describe() {
+    return new CommandHelp(
+        "consul agent [options]",
+        "Runs a server or a client agent",
+        """
+        The agent runs in the foreground and logs to standard output. It needs either
+        -dev or a data directory.
 
-      Runs an agent until it is interrupted or leaves the cluster. With -server it is a
-      server, otherwise a client agent. With -dev it is a single server that stores
-      nothing on disk.
-
-          $ consul agent -dev
-          $ consul agent -server -bootstrap-expect=1 -data-dir=/var/lib/consul
-
-      With -secure, the first server of a new cluster enables access control, TLS and
-      gossip encryption, and creates all secrets in its data directory. Start further
-      agents with -secure-join=FILE, using one of the files that this server names.
-
-      Flags take precedence over configuration files, and later files over earlier ones.
-    """;
+        Files are read in the order given. -hcl overrides the files, and the other
+        options override both; lists are joined. An IP may be a template such as
+        '{{ GetInterfaceIP "eth0" }}'.
+        """,
+        "consul agent -dev",
+        "consul agent -server -secure -data-dir=/var/lib/consul",
+        "consul agent -config-dir=/etc/consul.d -retry-join=10.0.0.1");
   }
 
   @Override

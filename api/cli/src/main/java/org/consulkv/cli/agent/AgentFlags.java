@@ -4,222 +4,199 @@ import org.consulkv.cli.flag.FlagKind;
 import org.consulkv.cli.flag.FlagSet;
 
 /// The flags of `consul agent`. `ConfigFlags` in the module `config` knows which configuration key
-/// each one sets.
+/// each one sets. Only given flags reach the agent, so the defaults here are for the help;
+/// `AgentHelpTest` compares them with those of the configuration.
 @SuppressWarnings("CheckReturnValue")
 final class AgentFlags {
   private AgentFlags() {}
 
   static void declare(FlagSet flags) {
     identity(flags);
-    clients(flags);
-    operation(flags);
-    pool(flags);
-    additions(flags);
+    files(flags);
+    security(flags);
+    addresses(flags);
+    joining(flags);
+    interfaces(flags);
+    logging(flags);
+    compatibility(flags);
   }
 
-  /// Identity and role of the node.
   private static void identity(FlagSet flags) {
-    flags.toggle("bootstrap", "Sets server to bootstrap mode.");
-    flags.declare(
-        "bootstrap-expect", FlagKind.OPTIONAL_INT, "", "Sets server to expect bootstrap mode.");
-    flags.value("datacenter", "Datacenter of the agent.");
+    flags.section("Role and identity");
+    flags.toggle("dev", "Runs a single server in memory on 127.0.0.1, with the web interface");
+    flags.toggle("server", "Runs a server, which stores the state, instead of a client agent");
     flags.toggle(
-        "disable-host-node-id",
-        "Setting this to true will prevent Consul from using information from the host to generate"
-            + " a node ID, and will cause Consul to generate a random node ID instead.");
-    flags.value("node", "Name of this node. Must be unique in the cluster.");
-    flags.value(
-        "node-id",
-        "A unique ID for this node across space and time. Defaults to a randomly-generated ID that"
-            + " persists in the data-dir.");
-    flags.list(
-        "node-meta",
-        "An arbitrary metadata key/value pair for this node, of the format `key:value`. Can be"
-            + " specified multiple times.");
-    flags.toggle(
-        "non-voting-server", "(Enterprise-only) DEPRECATED: -read-replica should be used instead");
+        "bootstrap", "Lets this server start a new cluster alone; use it on one server only");
     flags.declare(
-        "protocol", FlagKind.OPTIONAL_INT, "", "Sets the protocol version. Defaults to latest.");
-    flags.declare(
-        "raft-protocol",
-        FlagKind.OPTIONAL_INT,
+        "bootstrap-expect",
+        FlagKind.INT,
         "",
-        "Sets the Raft protocol version. Defaults to latest.");
-    flags.toggle(
-        "read-replica",
-        "(Enterprise-only) This flag is used to make the server not participate in the Raft quorum,"
-            + " and have it only receive the data replication stream. This can be used to add read"
-            + " scalability to a cluster in cases where a high volume of reads to servers are"
-            + " needed.");
-    flags.toggle("server", "Switches agent to server mode.");
-  }
-
-  /// Interfaces for clients.
-  private static void clients(FlagSet flags) {
-    flags.list(
-        "allow-write-http-from",
-        "Only allow write endpoint calls from given network. CIDR format, can be specified multiple"
-            + " times.");
-    flags.value("alt-domain", "Alternate domain to use for DNS interface.");
-    flags.value(
-        "client",
-        "Sets the address to bind for client access. This includes RPC, DNS, HTTP, HTTPS and gRPC"
-            + " (if configured).");
-    flags.declare("dns-port", FlagKind.OPTIONAL_INT, "", "DNS port to use.");
-    flags.value("domain", "Domain to use for DNS interface.");
-    flags
-        .declare(
-            "grpc-port",
-            FlagKind.OPTIONAL_INT,
-            "",
-            "Sets the gRPC API port to listen on (currently needed for Envoy xDS only).")
-        .setHelp("Accepted without effect: the agent serves neither gRPC nor xDS.");
-    flags.declare("http-port", FlagKind.OPTIONAL_INT, "", "Sets the HTTP API port to listen on.");
-    flags.declare("https-port", FlagKind.OPTIONAL_INT, "", "Sets the HTTPS API port to listen on.");
-    flags.list("recursor", "Address of an upstream DNS server. Can be specified multiple times.");
-    flags.declare("server-port", FlagKind.OPTIONAL_INT, "", "Sets the server port to listen on.");
-    flags.toggle("ui", "Enables the built-in static web UI server.");
-    flags.value("ui-content-path", "Sets the external UI path to a string. Defaults to: /ui/");
-    flags.value("ui-dir", "Path to directory containing the web UI resources.");
-  }
-
-  /// Files, logging, checks and queries.
-  private static void operation(FlagSet flags) {
-    flags.declare(
-        "check_output_max_size",
-        FlagKind.OPTIONAL_INT,
-        "",
-        "Sets the maximum output size for checks on this agent");
-    flags.list(
-        "config-dir",
-        "Path to a directory to read configuration files from. This will read every file ending in"
-            + " '.json' as configuration in this directory in alphabetical order. Can be specified"
-            + " multiple times.");
-    flags.list(
-        "config-file",
-        "Path to a file in JSON or HCL format with a matching file extension. Can be specified"
-            + " multiple times.");
+        "Starts a new cluster once N servers have found each other");
+    flags.toggle("read-replica", "Makes this server copy the state without voting");
+    flags.toggle("non-voting-server", "Deprecated name of -read-replica");
+    flags.string("datacenter", "NAME", "Datacenter that the agent belongs to").byDefault("dc1");
     flags.string(
-        "config-format",
-        "Config files are in this format irrespective of their extension. Must be 'hcl' or 'json'");
-    flags.value("data-dir", "Path to a data directory to store agent state.");
+        "node", "NAME", "Name of the node, unique in its datacenter; the host name if omitted");
+    flags.string("node-id", "UUID", "ID of the node; generated and stored if omitted");
     flags.declare(
-        "default-query-time",
-        FlagKind.OPTIONAL_DURATION,
-        "",
-        "the amount of time a blocking query will wait before Consul will force a response. This"
-            + " value can be overridden by the 'wait' query parameter.");
-    flags.toggle("dev", "Starts the agent in development mode.");
-    flags.toggle(
-        "enable-local-script-checks", "Enables health check scripts from configuration file.");
-    flags.toggle("enable-script-checks", "Enables health check scripts.");
-    flags.list("hcl", "hcl config fragment. Can be specified multiple times.");
-    flags.value("log-file", "Path to the file the logs get written to");
-    flags.toggle("log-json", "Output logs in JSON format.");
-    flags.value("log-level", "Log level of the agent.");
-    flags.declare(
-        "log-rotate-bytes",
-        FlagKind.OPTIONAL_INT,
-        "",
-        "Maximum number of bytes that should be written to a log file");
-    flags.declare(
-        "log-rotate-duration",
-        FlagKind.OPTIONAL_DURATION,
-        "",
-        "Time after which log rotation needs to be performed");
-    flags.declare(
-        "log-rotate-max-files",
-        FlagKind.OPTIONAL_INT,
-        "",
-        "Maximum number of log file archives to keep");
-    flags.declare(
-        "max-query-time",
-        FlagKind.OPTIONAL_DURATION,
-        "",
-        "the maximum amount of time a blocking query can wait before Consul will force a response."
-            + " Consul applies jitter to the wait time. The jittered time will be capped to"
-            + " MaxQueryTime.");
-    flags.value("pid-file", "Path to file to store agent PID.");
-    flags.toggle("syslog", "Enables logging to syslog.");
+        "disable-host-node-id",
+        FlagKind.SWITCH,
+        "true",
+        "Generates a random node ID; false derives it from the machine");
+    flags.list("node-meta", "KEY:VALUE", "Attaches metadata to the node");
   }
 
-  /// Gossip and joining.
-  private static void pool(FlagSet flags) {
-    flags.value("advertise", "Sets the advertise address to use.");
-    flags.value("advertise-wan", "Sets address to advertise on WAN instead of -advertise address.");
-    flags.value("bind", "Sets the bind address for cluster communication.");
-    flags.toggle("disable-keyring-file", "Disables the backing up of the keyring to a file.");
-    flags.value("encrypt", "Provides the gossip encryption key.");
+  private static void files(FlagSet flags) {
+    flags.section("Files and configuration");
+    flags.list("config-file", "FILE", "Reads settings from a file in HCL or JSON");
+    flags.list("config-dir", "DIR", "Reads the .hcl and .json files of a directory, by name");
+    flags.string(
+        "config-format", "FORMAT", "Reads all files as hcl or as json, whatever their extension");
+    flags.list("hcl", "TEXT", "Reads settings from this text");
+    flags.string(
+        "data-dir", "DIR", "Directory for all that must survive a restart; unused with -dev");
+    flags.string("pid-file", "FILE", "Writes the process ID to this file");
+  }
+
+  private static void security(FlagSet flags) {
+    flags.section("Security");
+    flags.toggle("secure", "Starts a new cluster with tokens, TLS and encrypted gossip");
+    flags.string(
+        "secure-join", "FILE", "Joins such a cluster with a join file from its first server");
+    flags.string("encrypt", "KEY", "First key for gossip encryption, from \"consul keygen\"");
+    flags.toggle(
+        "disable-keyring-file", "Does not store gossip keys, so a restart loses changes to them");
+    flags.list("allow-write-http-from", "CIDR", "Accepts HTTP writes only from this network");
     flags.list(
-        "join", "Address of an agent to join at start time. Can be specified multiple times.");
+        "serf-lan-allowed-cidrs", "CIDR", "Accepts members of the LAN pool only from this network");
     flags.list(
-        "join-wan",
-        "Address of an agent to join -wan at start time. Can be specified multiple times.");
-    flags.list(
-        "primary-gateway",
-        "Address of a mesh gateway in the primary datacenter to use to bootstrap WAN federation at"
-            + " start time with retries enabled. Can be specified multiple times.");
-    var _ =
-        flags
-            .toggle(
-                "secure",
-                "Enables access control, TLS and gossip encryption. On the first server of a new"
-                    + " cluster, creates all secrets in the data directory.")
-            .hide();
-    var _ =
-        flags
-            .string(
-                "secure-join",
-                "Like -secure, with the secrets of a `file` that a server of the cluster has"
-                    + " written.")
-            .hide();
-    flags.toggle("rejoin", "Ignores a previous leave and attempts to rejoin the cluster.");
+        "serf-wan-allowed-cidrs", "CIDR", "Accepts members of the WAN pool only from this network");
+    flags.toggle(
+        "enable-local-script-checks",
+        "Allows checks that run programs, if configuration files define them");
+    flags.toggle(
+        "enable-script-checks",
+        "Also allows them over HTTP, so callers can run programs on this machine");
+  }
+
+  private static void addresses(FlagSet flags) {
+    flags.section("Addresses and ports");
+    flags.string("bind", "IP", "Listens here for other agents").byDefault("0.0.0.0");
+    flags.string(
+        "advertise", "IP", "Address that other agents connect to; derived from -bind if omitted");
+    flags.string(
+        "advertise-wan", "IP", "Address that other datacenters connect to; -advertise if omitted");
+    flags
+        .string("client", "IP", "Listens here for HTTP and DNS; separate several with spaces")
+        .byDefault("127.0.0.1");
+    flags.string("serf-lan-bind", "IP", "Listens here for LAN gossip instead of on -bind");
+    flags.string("serf-wan-bind", "IP", "Listens here for WAN gossip instead of on -bind");
+    flags.declare("http-port", FlagKind.INT, "8500", "Port of the HTTP API; -1 disables it");
+    flags.declare("https-port", FlagKind.INT, "-1", "Port of the HTTPS API; -1 disables it");
     flags.declare(
-        "retry-interval", FlagKind.OPTIONAL_DURATION, "", "Time to wait between join attempts.");
+        "dns-port", FlagKind.INT, "8600", "Port for DNS over UDP and TCP; -1 disables it");
+    flags.declare(
+        "server-port", FlagKind.INT, "8300", "Port on which a server accepts RPC and Raft");
+    flags.declare("serf-lan-port", FlagKind.INT, "8301", "Port for gossip within the datacenter");
+    flags.declare(
+        "serf-wan-port",
+        FlagKind.INT,
+        "8302",
+        "Port for gossip between datacenters; -1 disables it");
+  }
+
+  private static void joining(FlagSet flags) {
+    flags.section("Joining");
+    flags.list(
+        "retry-join",
+        "ADDRESS",
+        "Joins the cluster through this member, and retries until it works");
+    flags.declare(
+        "retry-interval",
+        FlagKind.OPTIONAL_DURATION,
+        "30s",
+        "Pause between two attempts of -retry-join");
+    flags.declare(
+        "retry-max", FlagKind.INT, "0", "Stops the agent after N failed attempts; 0 for no limit");
+    flags.list("retry-join-wan", "ADDRESS", "Like -retry-join, for a server of another datacenter");
     flags.declare(
         "retry-interval-wan",
         FlagKind.OPTIONAL_DURATION,
-        "",
-        "Time to wait between join -wan attempts.");
-    flags.list(
-        "retry-join",
-        "Address of an agent to join at start time with retries enabled. Can be specified multiple"
-            + " times.");
-    flags.list(
-        "retry-join-wan",
-        "Address of an agent to join -wan at start time with retries enabled. Can be specified"
-            + " multiple times.");
-    flags.declare(
-        "retry-max",
-        FlagKind.OPTIONAL_INT,
-        "",
-        "Maximum number of join attempts. Defaults to 0, which will retry indefinitely.");
-    flags.declare(
-        "retry-max-wan",
-        FlagKind.OPTIONAL_INT,
-        "",
-        "Maximum number of join -wan attempts. Defaults to 0, which will retry indefinitely.");
-    flags.value("segment", "(Enterprise-only) Sets the network segment to join.");
-    flags.list(
-        "serf-lan-allowed-cidrs",
-        "Networks (eg: 192.168.1.0/24) allowed for Serf LAN. Can be specified multiple times.");
-    flags.value("serf-lan-bind", "Address to bind Serf LAN listeners to.");
-    flags.declare(
-        "serf-lan-port", FlagKind.OPTIONAL_INT, "", "Sets the Serf LAN port to listen on.");
-    flags.list(
-        "serf-wan-allowed-cidrs",
-        "Networks (eg: 192.168.1.0/24) allowed for Serf WAN (other datacenters). Can be specified"
-            + " multiple times.");
-    flags.value("serf-wan-bind", "Address to bind Serf WAN listeners to.");
-    flags.declare(
-        "serf-wan-port", FlagKind.OPTIONAL_INT, "", "Sets the Serf WAN port to listen on.");
+        "30s",
+        "Pause between two attempts of -retry-join-wan");
+    flags.declare("retry-max-wan", FlagKind.INT, "0", "Like -retry-max, for -retry-join-wan");
+    flags.list("join", "ADDRESS", "Deprecated name of -retry-join");
+    flags.list("join-wan", "ADDRESS", "Deprecated name of -retry-join-wan");
+    flags.toggle("rejoin", "Contacts the members of the last run even after \"consul leave\"");
   }
 
-  /// Flags of later releases. They are accepted but not part of the help, which matches the
-  /// reference release.
-  private static void additions(FlagSet flags) {
-    flags.toggle("auto-reload-config", "Watches the configuration files and reloads them.").hide();
-    flags.declare("grpc-tls-port", FlagKind.OPTIONAL_INT, "", "Sets the gRPC-TLS port.").hide();
-    flags.value("partition", "Names the admin partition; only the default one exists.").hide();
+  private static void interfaces(FlagSet flags) {
+    flags.section("DNS, queries and web interface");
+    flags
+        .string("domain", "DOMAIN", "DNS domain under which nodes and services are found")
+        .byDefault("consul.");
+    flags.string("alt-domain", "DOMAIN", "Second DNS domain with the same records");
+    flags.list(
+        "recursor", "IP[:PORT]", "Forwards questions about other domains to this DNS server");
+    flags.declare(
+        "default-query-time",
+        FlagKind.OPTIONAL_DURATION,
+        "5m",
+        "How long a blocking query waits if it sets no limit");
+    flags.declare(
+        "max-query-time",
+        FlagKind.OPTIONAL_DURATION,
+        "10m",
+        "Upper limit for the wait of a blocking query");
+    flags.declare(
+        "check_output_max_size",
+        FlagKind.INT,
+        "4096",
+        "Stores at most N bytes of the output of a check");
+    flags.toggle("ui", "Serves the web interface on the ports of the API");
+    flags.string("ui-content-path", "PATH", "URL path of the web interface").byDefault("/ui/");
+    flags.string("ui-dir", "DIR", "Serves the files of this directory as the web interface");
+  }
+
+  private static void logging(FlagSet flags) {
+    flags.section("Logging");
+    flags
+        .string(
+            "log-level",
+            "LEVEL",
+            "Lowest level to log: trace, debug (with -dev), info, warn or error")
+        .byDefault("info");
+    flags.toggle("log-json", "Formats the log as JSON lines");
+    flags.string(
+        "log-file", "PATH", "Also logs to files, named after PATH and the time of their start");
+    flags.declare(
+        "log-rotate-bytes",
+        FlagKind.INT,
+        "0",
+        "Starts a new log file at this size; 0 for no limit");
+    flags.declare(
+        "log-rotate-duration",
+        FlagKind.OPTIONAL_DURATION,
+        "24h",
+        "Starts a new log file after this time");
+    flags.declare(
+        "log-rotate-max-files", FlagKind.INT, "0", "Keeps N old log files; 0 keeps all, -1 none");
+  }
+
+  private static void compatibility(FlagSet flags) {
+    flags.section("Accepted for compatibility");
+    flags.toggle("auto-reload-config", "No effect: run \"consul reload\" after you change a file");
+    flags.declare("grpc-port", FlagKind.INT, "", "No effect: the agent has no gRPC listener");
+    flags.declare("grpc-tls-port", FlagKind.INT, "", "No effect: the agent has no gRPC listener");
+    flags.list(
+        "primary-gateway",
+        "ADDRESS",
+        "No effect: datacenters connect directly, not through gateways");
+    flags.declare("protocol", FlagKind.INT, "", "No effect: the gossip protocol is not selectable");
+    flags.declare(
+        "raft-protocol", FlagKind.INT, "", "No effect: the value, 2 or 3, is only reported");
+    flags.toggle("syslog", "No effect: use standard output or -log-file");
+    flags.string("partition", "NAME", "Not available: any name but \"default\" prevents the start");
+    flags.string("segment", "NAME", "Not available: naming a segment prevents the start");
   }
 }

@@ -4,6 +4,7 @@ import java.util.Collections;
 import java.util.List;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.ClientCommand;
+import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
@@ -16,13 +17,15 @@ public final class AgentInfo extends ClientCommand {
   }
 
   @Override
-  protected String usage() {
-    return """
-    Usage: consul info [options]
-
-      Prints runtime information about an agent for troubleshooting: its build, the
-      state of Raft and gossip, and the JVM.
-    """;
+  public CommandHelp describe() {
+    return new CommandHelp(
+        "consul info [options]",
+        "Prints the agent's statistics",
+        """
+        The output has a section for each component, such as Raft and gossip, with one
+        "name = value" on each line.
+        """,
+        "consul info");
   }
 
   @Override

@@ -5,6 +5,7 @@ import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.PercentEncoding;
 import org.consulkv.cli.client.Request;
 import org.consulkv.cli.command.ClientCommand;
+import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
@@ -12,28 +13,25 @@ import org.consulkv.cli.flag.Flag;
 
 /// `consul force-leave`.
 public final class ForceLeave extends ClientCommand {
-  private final Flag prune = flags.toggle("prune", "Remove agent completely from list of members");
+  private final Flag prune =
+      flags.toggle("prune", "Also deletes the member from the member list at once");
   private final Flag wan =
-      flags.toggle("wan", "Removes a server from the pools of all datacenters.").hide();
+      flags.toggle("wan", "Acts on the WAN pool, where NODE is NAME.DATACENTER");
 
   public ForceLeave() {
     super(RequestScope.AGENT);
   }
 
   @Override
-  protected String usage() {
-    return """
-    Usage: consul force-leave [options] name
-
-      Forces a member of a Consul cluster to enter the "left" state. Note
-      that if the member is still actually alive, it will eventually rejoin
-      the cluster. This command is most useful for cleaning out "failed" nodes
-      that are never coming back. If you do not force leave a failed node,
-      Consul will attempt to reconnect to those failed nodes for some period of
-      time before eventually reaping them.
-
-      -prune    Remove agent completely from list of members
-    """;
+  public CommandHelp describe() {
+    return new CommandHelp(
+        "consul force-leave [options] NODE",
+        "Marks a failed member as left",
+        """
+        Use it for a machine that will not return. An agent that is still running
+        becomes a member again.
+        """,
+        "consul force-leave -prune web-3");
   }
 
   @Override

@@ -6,6 +6,7 @@ import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.PercentEncoding;
 import org.consulkv.cli.client.Request;
 import org.consulkv.cli.command.ClientCommand;
+import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
@@ -13,20 +14,23 @@ import org.consulkv.cli.flag.Flag;
 
 /// `consul join`.
 public final class Join extends ClientCommand {
-  private final Flag wan = flags.toggle("wan", "Joins a server to another server in the WAN pool.");
+  private final Flag wan =
+      flags.toggle("wan", "Joins the WAN pool, which links the servers of several datacenters");
 
   public Join() {
     super(RequestScope.AGENT);
   }
 
   @Override
-  protected String usage() {
-    return """
-    Usage: consul join [options] address ...
-
-      Tells a running Consul agent (with "consul agent") to join the cluster
-      by specifying at least one existing member.
-    """;
+  public CommandHelp describe() {
+    return new CommandHelp(
+        "consul join [options] ADDRESS...",
+        "Connects the agent to a cluster",
+        """
+        An ADDRESS is HOST or HOST:PORT of the gossip listener of any member. The
+        command succeeds if the agent could join through at least one of them.
+        """,
+        "consul join 10.0.0.1 10.0.0.2");
   }
 
   @Override

@@ -4,6 +4,7 @@ import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.List;
 import org.consulkv.cli.command.Command;
+import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.Terminal;
 
@@ -12,13 +13,15 @@ public final class Keygen extends Command {
   private static final int KEY_BYTES = 32;
 
   @Override
-  protected String usage() {
-    return """
-    Usage: consul keygen
-
-      Generates a gossip encryption key for the agents' "encrypt" setting: 32 random
-      bytes in base64.
-    """;
+  public CommandHelp describe() {
+    return new CommandHelp(
+        "consul keygen",
+        "Prints a random key for gossip encryption",
+        """
+        The key has 32 bytes and is printed in Base64. Use it for "consul agent
+        -encrypt" or "consul keyring -install".
+        """,
+        "consul keygen");
   }
 
   @Override

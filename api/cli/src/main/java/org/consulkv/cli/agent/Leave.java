@@ -3,6 +3,7 @@ package org.consulkv.cli.agent;
 import java.util.List;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.ClientCommand;
+import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
@@ -14,13 +15,15 @@ public final class Leave extends ClientCommand {
   }
 
   @Override
-  protected String usage() {
-    return """
-    Usage: consul leave [options]
-
-      Makes the agent leave the cluster and stop. Other members then list it as left
-      instead of failed, and a server is removed from the Raft group.
-    """;
+  public CommandHelp describe() {
+    return new CommandHelp(
+        "consul leave [options]",
+        "Takes the agent out of the cluster and stops it",
+        """
+        Its status in the cluster becomes left, not failed. A server also leaves the
+        Raft group.
+        """,
+        "consul leave -http-addr=10.0.0.5:8500");
   }
 
   @Override

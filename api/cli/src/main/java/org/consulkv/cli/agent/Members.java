@@ -7,53 +7,50 @@ import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.Request;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.Columns;
+import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.GoRegexp;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
-import org.consulkv.cli.flag.FlagKind;
 import org.consulkv.cli.json.JsonObject;
 
 /// `consul members`.
 public final class Members extends ClientCommand {
-  private final Flag detailed =
-      flags.toggle("detailed", "Shows all tags of each member instead of the usual columns.");
+  private final Flag detailed = flags.toggle("detailed", "Prints all gossip tags of each member");
   private final Flag filter =
-      flags.string("filter", "Shows only members that match this filter expression.").hide();
+      flags.string(
+          "filter", "EXPRESSION", "Keeps only members that match, such as 'Tags.role == consul'");
   private final Flag segment =
-      flags.declare(
-          "segment",
-          FlagKind.STRING,
-          "_all",
-          "Shows only members of this network segment; _all means every segment.");
+      flags
+          .string(
+              "segment", "NAME", "No effect: there are no segments, and agents refuse other names")
+          .byDefault("_all");
   private final Flag status =
-      flags.declare(
-          "status",
-          FlagKind.STRING,
-          ".*",
-          "Shows only members whose status (alive, leaving, left, failed) matches this regular"
-              + " expression.");
+      flags
+          .string(
+              "status",
+              "REGEXP",
+              "Keeps only members whose status matches, such as alive or failed")
+          .byDefault(".*");
   private final Flag wan =
-      flags.toggle(
-          "wan", "Lists the servers of all datacenters instead of this cluster's members.");
+      flags.toggle("wan", "Lists the WAN pool, which has the servers of all datacenters");
 
   public Members() {
     super(RequestScope.AGENT);
   }
 
   @Override
-  protected String usage() {
-    return """
-    Usage: consul members [options]
-
-      Lists the members of the cluster that the agent knows, with their addresses and
-      their status.
-
-          $ consul members -status=failed
-
-      The exit status is 2 if there is no matching member.
-    """;
+  public CommandHelp describe() {
+    return new CommandHelp(
+        "consul members [options]",
+        "Lists the agents in the gossip pool",
+        """
+        The list is what the agent has learned through gossip, so agents can disagree
+        for a moment. If no member matches, the command exits with status 2.
+        """,
+        "consul members",
+        "consul members -status='failed|left'");
   }
 
   @Override

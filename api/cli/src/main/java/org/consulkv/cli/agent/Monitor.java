@@ -7,40 +7,38 @@ import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.Request;
 import org.consulkv.cli.client.Response;
 import org.consulkv.cli.command.ClientCommand;
+import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.InterruptExitCode;
 import org.consulkv.cli.command.OutputClosed;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
-import org.consulkv.cli.flag.FlagKind;
 
 /// `consul monitor`.
 public final class Monitor extends ClientCommand {
   private static final int BUFFER_BYTES = 16 * 1024;
 
-  private final Flag logJson = flags.toggle("log-json", "Shows each message as a JSON object.");
+  private final Flag logJson = flags.toggle("log-json", "Formats the log as JSON lines");
   private final Flag logLevel =
-      flags.declare(
-          "log-level",
-          FlagKind.STRING,
-          "INFO",
-          "Shows messages of this level and above: trace, debug, info, warn or err. It may be"
-              + " lower than the agent's own.");
+      flags
+          .string("log-level", "LEVEL", "Lowest level to print: trace, debug, info, warn or error")
+          .byDefault("INFO");
 
   public Monitor() {
     super(RequestScope.AGENT);
   }
 
   @Override
-  protected String usage() {
-    return """
-    Usage: consul monitor [options]
-
-      Prints the agent's log messages continuously, until it is interrupted.
-
-          $ consul monitor -log-level=debug
-    """;
+  public CommandHelp describe() {
+    return new CommandHelp(
+        "consul monitor [options]",
+        "Prints the agent's log as it is written",
+        """
+        The level is independent of the agent's own log_level. The command runs until
+        you interrupt it or the agent closes the connection.
+        """,
+        "consul monitor -log-level=debug");
   }
 
   @Override

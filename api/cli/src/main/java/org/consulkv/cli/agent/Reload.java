@@ -3,6 +3,7 @@ package org.consulkv.cli.agent;
 import java.util.List;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.ClientCommand;
+import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
@@ -14,14 +15,15 @@ public final class Reload extends ClientCommand {
   }
 
   @Override
-  protected String usage() {
-    return """
-    Usage: consul reload [options]
-
-      Makes the agent reload its configuration files, like SIGHUP. If they are invalid,
-      prints the error and keeps the current configuration. Some settings take effect
-      only after a restart.
-    """;
+  public CommandHelp describe() {
+    return new CommandHelp(
+        "consul reload [options]",
+        "Makes the agent read its configuration again",
+        """
+        The effect is that of SIGHUP. Settings that a reload does not apply keep their
+        values until the agent restarts.
+        """,
+        "consul reload");
   }
 
   @Override

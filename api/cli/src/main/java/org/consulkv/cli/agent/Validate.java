@@ -2,6 +2,7 @@ package org.consulkv.cli.agent;
 
 import java.util.List;
 import org.consulkv.cli.command.Command;
+import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
@@ -11,23 +12,23 @@ public final class Validate extends Command {
   private final AgentRuntime agent;
   private final Flag format =
       flags.string(
-          "config-format", "Parses all files as `hcl` or `json`, whatever their extension.");
-  private final Flag quiet = flags.toggle("quiet", "Prints nothing if the files are valid.");
+          "config-format", "FORMAT", "Reads all files as hcl or as json, whatever their extension");
+  private final Flag quiet = flags.toggle("quiet", "Prints only errors, and no warnings");
 
   public Validate(AgentRuntime agent) {
     this.agent = agent;
   }
 
   @Override
-  protected String usage() {
-    return """
-    Usage: consul validate [options] FILE_OR_DIRECTORY...
-
-      Validates configuration files like an agent that starts with all of them. The exit
-      status is 0 if they are valid, and otherwise 1.
-
-          $ consul validate /etc/consul.d
-    """;
+  public CommandHelp describe() {
+    return new CommandHelp(
+        "consul validate [options] PATH...",
+        "Checks configuration files without starting an agent",
+        """
+        A PATH is a file, or a directory with .hcl and .json files. All of them are
+        merged as at start-up, so together they must be a complete configuration.
+        """,
+        "consul validate /etc/consul.d");
   }
 
   @Override

@@ -4,29 +4,31 @@ import java.util.List;
 import org.consulkv.base.release.Release;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.command.Command;
+import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.ProgramVersion;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
-import org.consulkv.cli.flag.FlagKind;
 
 /// `consul version`, also `consul -v` and `consul --version`.
 public final class Version extends Command {
   private final ProgramVersion version;
   private final Flag format =
-      flags.declare("format", FlagKind.STRING, "pretty", "Output format: pretty or json.");
+      flags.string("format", "FORMAT", "Prints text (pretty) or JSON (json)").byDefault("pretty");
 
   public Version(ProgramVersion version) {
     this.version = version;
   }
 
   @Override
-  protected String usage() {
-    return """
-    Usage: consul version [options]
-
-      Prints the version of this program and of the protocols that it supports.
-    """;
+  public CommandHelp describe() {
+    return new CommandHelp(
+        "consul version [options]",
+        "Shows which release this program is",
+        """
+        The command does not contact an agent. "consul -v" is short for it.
+        """,
+        "consul version -format=json");
   }
 
   @Override

@@ -3,6 +3,7 @@ package org.consulkv.cli.catalog;
 import java.util.List;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.ClientCommand;
+import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
@@ -15,12 +16,15 @@ public final class CatalogDatacenters extends ClientCommand {
   }
 
   @Override
-  protected String usage() {
-    return """
-    Usage: consul catalog datacenters [options]
-
-      Lists all known datacenters, the nearest first.
-    """;
+  public CommandHelp describe() {
+    return new CommandHelp(
+        "consul catalog datacenters [options]",
+        "Shows which datacenters are known",
+        """
+        Prints one name on each line: the agent's own datacenter, and those that its
+        servers know from the WAN pool.
+        """,
+        "consul catalog datacenters");
   }
 
   @Override

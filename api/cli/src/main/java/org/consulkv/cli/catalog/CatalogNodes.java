@@ -9,6 +9,7 @@ import org.consulkv.cli.client.PercentEncoding;
 import org.consulkv.cli.client.Request;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.Columns;
+import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
@@ -20,29 +21,31 @@ public final class CatalogNodes extends ClientCommand {
   private static final int SHORT_ID = 8;
 
   private final Flag detailed =
-      flags.toggle("detailed", "Also prints complete IDs, tagged addresses and metadata.");
+      flags.toggle("detailed", "Prints whole IDs, tagged addresses and metadata");
   private final Flag filter =
-      flags.string("filter", "Only nodes that match this filter expression.");
+      flags.string(
+          "filter", "EXPRESSION", "Keeps only nodes that match, such as 'Meta.rack == r1'");
   private final Flag near =
-      flags.string("near", "Sorts by round-trip time from this `node`; _agent is the agent's own.");
+      flags.string("near", "NODE", "Puts the nodes closest to NODE first; _agent means the agent");
   private final Flag nodeMeta =
-      flags.list("node-meta", "Only nodes with this `key=value`; may be repeated.");
+      flags.list("node-meta", "KEY=VALUE", "Keeps only nodes with this metadata");
   private final Flag service =
-      flags.string("service", "Only nodes with an instance of this service.");
+      flags.string("service", "NAME", "Lists the node of each instance of this service");
 
   public CatalogNodes() {
     super(RequestScope.DATACENTER);
   }
 
   @Override
-  protected String usage() {
-    return """
-    Usage: consul catalog nodes [options]
-
-      Lists the nodes in the catalog.
-
-          $ consul catalog nodes -service=web -node-meta=rack=7
-    """;
+  public CommandHelp describe() {
+    return new CommandHelp(
+        "consul catalog nodes [options]",
+        "Shows the registered nodes",
+        """
+        Prints a table with the name, ID, address and datacenter of each node, sorted by
+        name. An empty result is not an error.
+        """,
+        "consul catalog nodes -service=web -near=_agent");
   }
 
   @Override

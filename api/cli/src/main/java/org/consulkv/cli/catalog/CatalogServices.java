@@ -10,6 +10,7 @@ import org.consulkv.cli.client.PercentEncoding;
 import org.consulkv.cli.client.Request;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.Columns;
+import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
@@ -18,24 +19,27 @@ import org.consulkv.cli.json.JsonObject;
 
 /// `consul catalog services`.
 public final class CatalogServices extends ClientCommand {
-  private final Flag node = flags.string("node", "Only services on this `node`, by name or ID.");
+  private final Flag node = flags.string("node", "NODE", "Lists only the services of this node");
   private final Flag nodeMeta =
-      flags.list("node-meta", "Only services on nodes with this `key=value`; may be repeated.");
-  private final Flag tags = flags.toggle("tags", "Also prints the tags of the services.");
+      flags.list(
+          "node-meta",
+          "KEY=VALUE",
+          "Considers only nodes with this metadata; no effect with -node");
+  private final Flag tags = flags.toggle("tags", "Adds the tags of all instances to each name");
 
   public CatalogServices() {
     super(RequestScope.NAMESPACE);
   }
 
   @Override
-  protected String usage() {
-    return """
-    Usage: consul catalog services [options]
-
-      Lists the names of the services in the catalog.
-
-          $ consul catalog services -tags -node=web-1
-    """;
+  public CommandHelp describe() {
+    return new CommandHelp(
+        "consul catalog services [options]",
+        "Shows which services are registered",
+        """
+        The names are sorted. An empty result is not an error.
+        """,
+        "consul catalog services -tags");
   }
 
   @Override

@@ -7,6 +7,7 @@ import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.PercentEncoding;
 import org.consulkv.cli.client.Request;
 import org.consulkv.cli.command.ClientCommand;
+import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
@@ -18,29 +19,29 @@ public final class Maint extends ClientCommand {
   private static final String NODE_CHECK = "_node_maintenance";
   private static final String SERVICE_CHECK = "_service_maintenance:";
 
-  private final Flag disable = flags.toggle("disable", "Disables maintenance mode.");
-  private final Flag enable = flags.toggle("enable", "Enables maintenance mode.");
+  private final Flag disable = flags.toggle("disable", "Ends maintenance");
+  private final Flag enable = flags.toggle("enable", "Starts maintenance");
   private final Flag reason =
-      flags.string("reason", "The reason, which is shown with the health status.");
+      flags.string("reason", "TEXT", "With -enable, a note that the check shows");
   private final Flag service =
-      flags.string("service", "The `id` of a service on this agent, instead of the whole node.");
+      flags.string("service", "ID", "Applies to this instance instead of the whole node");
 
   public Maint() {
     super(RequestScope.AGENT);
   }
 
   @Override
-  protected String usage() {
-    return """
-    Usage: consul maint [options]
-
-      Enables or disables maintenance mode for the agent's node or one of its services.
-      In maintenance mode it is unhealthy, so that it receives no traffic. Without
-      options, lists everything that is in maintenance mode.
-
-          $ consul maint -enable -service=web -reason="new disks"
-          $ consul maint -disable -service=web
-    """;
+  public CommandHelp describe() {
+    return new CommandHelp(
+        "consul maint [options]",
+        "Shows, starts or ends maintenance of the node or a service",
+        """
+        Maintenance adds a critical check, so DNS and queries for healthy instances
+        leave out the node or service. Without -enable and -disable, the command lists
+        what is in maintenance on this agent.
+        """,
+        "consul maint -enable -service=web-1 -reason='disk replacement'",
+        "consul maint -disable -service=web-1");
   }
 
   @Override

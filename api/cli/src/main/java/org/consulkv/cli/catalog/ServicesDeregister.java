@@ -7,6 +7,7 @@ import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.PercentEncoding;
 import org.consulkv.cli.command.ClientCommand;
+import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
@@ -15,7 +16,9 @@ import org.consulkv.cli.json.JsonObject;
 
 /// `consul services deregister`.
 public final class ServicesDeregister extends ClientCommand {
-  private final Flag id = flags.string("id", "The `id` of the service to deregister.");
+  private final Flag id =
+      flags.string(
+          "id", "ID", "Instance to remove; its ID is the name unless it was given another");
 
   private final HclReader hcl;
 
@@ -25,15 +28,16 @@ public final class ServicesDeregister extends ClientCommand {
   }
 
   @Override
-  protected String usage() {
-    return """
-    Usage: consul services deregister [options] [FILE_OR_DIRECTORY...]
-
-      Deregisters services from the agent, by ID or by the files or directories
-      that they were registered from.
-
-          $ consul services deregister -id=web
-    """;
+  public CommandHelp describe() {
+    return new CommandHelp(
+        "consul services deregister [options] [PATH...]",
+        "Removes services from the agent",
+        """
+        Give either -id, or the files or directories that define the services. The
+        request is for the agent itself, so -datacenter and -stale have no effect.
+        """,
+        "consul services deregister -id=web-1",
+        "consul services deregister web.hcl");
   }
 
   @Override

@@ -9,6 +9,7 @@ import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandError;
+import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
@@ -21,38 +22,23 @@ import org.consulkv.cli.json.JsonWriter;
 /// `consul services register`.
 public final class ServicesRegister extends ClientCommand {
   private final Flag address =
-      flags.string("address", "Address of the service to register for arg-based registration.");
+      flags.string("address", "HOST", "Host of the instance, if it differs from that of the node");
   private final Flag id =
+      flags.string("id", "ID", "Identifies the instance on this agent; the name if omitted");
+  private final Flag kind =
       flags.string(
-          "id",
-          "ID of the service to register for arg-based registration. If this isn't set, it will"
-              + " default to the -name value.");
-  private final Flag kind = flags.string("kind", "The services 'kind'");
-  private final Flag meta =
-      flags.list(
-          "meta",
-          "Metadata to set on the service, formatted as key=value. This flag may be specified"
-              + " multiple times to set multiple meta fields.");
+          "kind", "KIND", "Role in a service mesh, such as mesh-gateway; omit it otherwise");
+  private final Flag meta = flags.list("meta", "KEY=VALUE", "Attaches metadata to the instance");
   private final Flag name =
-      flags.string("name", "Name of the service to register for arg-based registration.");
+      flags.string("name", "NAME", "Name under which clients discover the service");
   private final Flag port =
-      flags.declare(
-          "port", FlagKind.INT, "0", "Port of the service to register for arg-based registration.");
+      flags.declare("port", FlagKind.INT, "0", "Port on which the instance listens");
   private final Flag socket =
-      flags.string(
-          "socket",
-          "Path to the Unix domain socket to register for arg-based registration (conflicts with"
-              + " address and port).");
-  private final Flag tag =
-      flags.list(
-          "tag",
-          "Tag to add to the service. This flag can be specified multiple times to set multiple"
-              + " tags.");
+      flags.string("socket", "PATH", "Unix socket on which the instance listens");
+  private final Flag tag = flags.list("tag", "TAG", "Attaches a tag to the instance");
   private final Flag taggedAddress =
       flags.list(
-          "tagged-address",
-          "Tagged address to set on the service, formatted as key=value. This flag may be"
-              + " specified multiple times to set multiple addresses.");
+          "tagged-address", "NAME=ADDRESS", "Adds a named address, such as wan=203.0.113.7:443");
 
   private final HclReader hcl;
 
@@ -62,17 +48,19 @@ public final class ServicesRegister extends ClientCommand {
   }
 
   @Override
-  protected String usage() {
-    return """
-    Usage: consul services register [options] [FILE_OR_DIRECTORY...]
+  public CommandHelp describe() {
+    return new CommandHelp(
+        "consul services register [options] [PATH...]",
+        "Adds services to the agent, or replaces them",
+        """
+        Describe one service with -name and the other options, or give files or
+        directories with service blocks in HCL or JSON. Only files can define health
+        checks. With files, the options that describe a service have no effect.
 
-      Registers services with the agent, from configuration files or from flags.
-      Of a directory, it reads all .hcl and .json files. The services remain
-      registered after a restart of the agent.
-
-          $ consul services register web.json
-          $ consul services register -name=web -port=8080 -tag=v1
-    """;
+        The request is for the agent itself, so -datacenter and -stale have no effect.
+        """,
+        "consul services register -name=web -port=8080 -tag=v2",
+        "consul services register web.hcl");
   }
 
   @Override

@@ -9,10 +9,9 @@ import org.consulkv.base.text.HostPort;
 /// @param port 0 for a unix socket
 /// @param authority host and port as they appear in URLs
 record AgentAddress(String scheme, String host, int port, String authority, boolean unix) {
-  private static final String DEFAULT = "127.0.0.1:8500";
 
   static AgentAddress parse(String address, boolean tls) {
-    String rest = address.isEmpty() ? DEFAULT : address;
+    String rest = address.isEmpty() ? ClientConfig.DEFAULT_ADDRESS : address;
     String scheme = tls ? "https" : "http";
     int mark = rest.indexOf("://");
     if (mark >= 0) {

@@ -24,6 +24,7 @@ public record ClientConfig(
     String namespace,
     String partition,
     boolean stale) {
+  public static final String DEFAULT_ADDRESS = "127.0.0.1:8500";
 
   /// Returns a configuration with an address and defaults for everything else.
   public static ClientConfig of(String address) {

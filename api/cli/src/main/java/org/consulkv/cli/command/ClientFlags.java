@@ -4,11 +4,12 @@ import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.TreeMap;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.client.ClientConfig;
 import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.flag.Flag;
-import org.consulkv.cli.flag.FlagKind;
 import org.consulkv.cli.flag.FlagSet;
 import org.consulkv.cli.flag.GoValues;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +17,12 @@ import org.jspecify.annotations.Nullable;
 /// The flags with the agent's address, token and certificates, which all commands share, and the
 /// corresponding environment variables.
 public final class ClientFlags {
+  private static final String AUTH = "CONSUL_HTTP_AUTH";
+  private static final String SSL = "CONSUL_HTTP_SSL";
+  private static final String SSL_VERIFY = "CONSUL_HTTP_SSL_VERIFY";
+  private static final String NAMESPACE = "CONSUL_NAMESPACE";
+  private static final String PARTITION = "CONSUL_PARTITION";
+
   private final Flag address;
   private final Flag token;
   private final Flag tokenFile;
@@ -35,48 +42,94 @@ public final class ClientFlags {
   }
 
   private ClientFlags(FlagSet flags, RequestScope scope) {
-    caFile = flags.common("ca-file", FlagKind.VALUE, CommonFlagHelp.CA_FILE);
-    caPath = flags.common("ca-path", FlagKind.VALUE, CommonFlagHelp.CA_PATH);
-    clientCert = flags.common("client-cert", FlagKind.VALUE, CommonFlagHelp.CLIENT_CERT);
-    clientKey = flags.common("client-key", FlagKind.VALUE, CommonFlagHelp.CLIENT_KEY);
-    address = flags.common("http-addr", FlagKind.VALUE, CommonFlagHelp.HTTP_ADDR);
-    tlsServerName = flags.common("tls-server-name", FlagKind.VALUE, CommonFlagHelp.TLS_SERVER_NAME);
-    token = flags.common("token", FlagKind.VALUE, CommonFlagHelp.TOKEN);
-    tokenFile = flags.common("token-file", FlagKind.VALUE, CommonFlagHelp.TOKEN_FILE);
-    if (scope == RequestScope.AGENT) {
-      datacenter = null;
-      namespace = null;
-      partition = null;
-      stale = null;
-      return;
-    }
-    datacenter = flags.common("datacenter", FlagKind.VALUE, CommonFlagHelp.DATACENTER);
-    stale = flags.common("stale", FlagKind.SWITCH, CommonFlagHelp.STALE);
+    flags.section(FlagSet.COMMON);
+    address =
+        flags
+            .string("http-addr", "ADDRESS", "Agent: [https://]HOST:PORT or unix://PATH")
+            .byDefault(ClientConfig.DEFAULT_ADDRESS)
+            .orVariable("CONSUL_HTTP_ADDR");
+    token =
+        flags
+            .string("token", "SECRET", "Token that authorizes the requests")
+            .orVariable("CONSUL_HTTP_TOKEN");
+    tokenFile =
+        flags
+            .string("token-file", "FILE", "File with a token; overrides -token")
+            .orVariable("CONSUL_HTTP_TOKEN_FILE");
+    caFile =
+        flags
+            .string("ca-file", "FILE", "Trusts the authorities in this PEM file for HTTPS")
+            .orVariable("CONSUL_CACERT");
+    caPath =
+        flags
+            .string("ca-path", "DIR", "Trusts the authorities in this directory for HTTPS")
+            .orVariable("CONSUL_CAPATH");
+    clientCert =
+        flags
+            .string("client-cert", "FILE", "Certificate to present to the agent")
+            .orVariable("CONSUL_CLIENT_CERT");
+    clientKey =
+        flags
+            .string("client-key", "FILE", "Private key of -client-cert")
+            .orVariable("CONSUL_CLIENT_KEY");
+    tlsServerName =
+        flags
+            .string("tls-server-name", "NAME", "Name to expect in the agent's certificate")
+            .orVariable("CONSUL_TLS_SERVER_NAME");
+    boolean servers = scope != RequestScope.AGENT;
+    datacenter =
+        servers
+            ? flags.string(
+                "datacenter", "NAME", "Sends the requests to this datacenter, not the agent's own")
+            : null;
+    stale =
+        servers
+            ? flags.toggle(
+                "stale",
+                "Lets any server answer reads, possibly with old data; no effect on writes")
+            : null;
     boolean multiTenant = scope == RequestScope.NAMESPACE;
     namespace =
-        multiTenant ? flags.common("namespace", FlagKind.VALUE, CommonFlagHelp.NAMESPACE) : null;
+        multiTenant
+            ? flags
+                .string("namespace", "NAME", "Not available: agents refuse any namespace")
+                .orVariable(NAMESPACE)
+            : null;
     partition =
         multiTenant
-            ? flags.common("partition", FlagKind.VALUE, CommonFlagHelp.PARTITION).hide()
+            ? flags
+                .string("partition", "NAME", "Not available: agents refuse any partition")
+                .orVariable(PARTITION)
             : null;
+    flags.section(FlagSet.OWN);
+  }
+
+  /// Describes the environment variables that have no flag, by name.
+  public static Map<String, String> otherVariables() {
+    return new TreeMap<>(
+        Map.of(
+            AUTH, "USER:PASSWORD for a proxy that requires HTTP basic authentication",
+            SSL, "If true, commands connect with HTTPS (default: false)",
+            SSL_VERIFY, "If false, commands accept any certificate (default: true)"));
   }
 
   /// Returns the configuration. Flags take precedence over environment variables.
   ClientConfig config(Terminal terminal) {
+    Map<String, String> environment = terminal.environment();
     return new ClientConfig(
-        pick(address, terminal, "CONSUL_HTTP_ADDR"),
+        address.textOrVariable(environment),
         token(terminal),
-        terminal.environment("CONSUL_HTTP_AUTH"),
-        isOn(terminal, "CONSUL_HTTP_SSL", false),
-        isOn(terminal, "CONSUL_HTTP_SSL_VERIFY", true),
-        pick(caFile, terminal, "CONSUL_CACERT"),
-        pick(caPath, terminal, "CONSUL_CAPATH"),
-        pick(clientCert, terminal, "CONSUL_CLIENT_CERT"),
-        pick(clientKey, terminal, "CONSUL_CLIENT_KEY"),
-        pick(tlsServerName, terminal, "CONSUL_TLS_SERVER_NAME"),
+        terminal.environment(AUTH),
+        isOn(terminal, SSL, false),
+        isOn(terminal, SSL_VERIFY, true),
+        caFile.textOrVariable(environment),
+        caPath.textOrVariable(environment),
+        clientCert.textOrVariable(environment),
+        clientKey.textOrVariable(environment),
+        tlsServerName.textOrVariable(environment),
         datacenter == null ? "" : datacenter.text(),
-        pick(namespace, terminal, "CONSUL_NAMESPACE"),
-        pick(partition, terminal, "CONSUL_PARTITION"),
+        namespace == null ? terminal.environment(NAMESPACE) : namespace.textOrVariable(environment),
+        partition == null ? terminal.environment(PARTITION) : partition.textOrVariable(environment),
         stale != null && stale.isOn());
   }
 
@@ -85,9 +138,7 @@ public final class ClientFlags {
   private String token(Terminal terminal) {
     String fromFlags = token(tokenFile.text(), token.text());
     return fromFlags.isEmpty()
-        ? token(
-            terminal.environment("CONSUL_HTTP_TOKEN_FILE"),
-            terminal.environment("CONSUL_HTTP_TOKEN"))
+        ? token(terminal.environment(tokenFile.variable()), terminal.environment(token.variable()))
         : fromFlags;
   }
 
@@ -103,10 +154,6 @@ public final class ClientFlags {
     } catch (IOException e) {
       throw new ClientError("Error loading token file: " + InputFiles.openError(path, e));
     }
-  }
-
-  private static String pick(@Nullable Flag flag, Terminal terminal, String variable) {
-    return flag != null && !flag.text().isEmpty() ? flag.text() : terminal.environment(variable);
   }
 
   private static boolean isOn(Terminal terminal, String variable, boolean defaultValue) {

@@ -1,18 +1,16 @@
 package org.consulkv.cli.command;
 
 import java.util.List;
+import java.util.Map;
 import org.consulkv.cli.flag.FlagError;
 import org.consulkv.cli.flag.FlagSet;
-import org.consulkv.cli.flag.HelpText;
-import org.consulkv.cli.flag.UsageText;
 
 /// A command with its flags and help. The constructor declares the flags. An object runs only once.
 public abstract class Command {
   protected final FlagSet flags = new FlagSet();
 
-  /// The first part of the help: usage, description and examples. The flags are appended
-  /// automatically.
-  protected abstract String usage();
+  /// The part of the help that is not derived from the flags.
+  public abstract CommandHelp describe();
 
   /// Runs the command.
   ///
@@ -27,7 +25,7 @@ public abstract class Command {
       rest = flags.parse(arguments);
     } catch (FlagError e) {
       terminal.error(e.text());
-      terminal.error(UsageText.of(flags));
+      terminal.error(help());
       return onInvalidFlags(e, terminal);
     }
     try {
@@ -44,7 +42,11 @@ public abstract class Command {
 
   /// The complete help text.
   public final String help() {
-    return HelpText.of(usage(), flags);
+    return HelpText.of(describe(), Map.of(), flags);
+  }
+
+  public final FlagSet flags() {
+    return flags;
   }
 
   /// @throws CommandError if there are arguments after the flags

@@ -1,4 +1,4 @@
-/// Base classes of commands, the flags that all of them share, and the exit statuses.
+/// Base classes of commands, the flags that all of them share, their help, and the exit statuses.
 @NullMarked
 package org.consulkv.cli.command;
 

@@ -4,6 +4,7 @@ import java.util.List;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.command.ClientCommand;
+import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
@@ -17,14 +18,12 @@ public final class ConfigDelete extends ClientCommand {
   }
 
   @Override
-  protected String usage() {
-    return """
-    Usage: consul config delete [options] -kind KIND -name NAME
-
-      Deletes a configuration entry. Succeeds if the entry does not exist.
-
-          $ consul config delete -kind service-defaults -name web
-    """;
+  public CommandHelp describe() {
+    return new CommandHelp(
+        "consul config delete -kind=KIND -name=NAME [options]",
+        "Deletes a configuration entry",
+        "",
+        "consul config delete -kind=service-defaults -name=web");
   }
 
   @Override

@@ -4,6 +4,7 @@ import java.util.List;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.PercentEncoding;
 import org.consulkv.cli.command.ClientCommand;
+import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
@@ -12,21 +13,20 @@ import org.consulkv.cli.json.JsonObject;
 
 /// `consul config list`.
 public final class ConfigList extends ClientCommand {
-  private final Flag kind = flags.string("kind", "The kind of the entries.");
+  private final Flag kind =
+      flags.string("kind", "KIND", "Kind to list, such as service-defaults; required");
 
   public ConfigList() {
     super(RequestScope.NAMESPACE);
   }
 
   @Override
-  protected String usage() {
-    return """
-    Usage: consul config list [options] -kind KIND
-
-      Lists the names of all configuration entries of a kind.
-
-          $ consul config list -kind service-defaults
-    """;
+  public CommandHelp describe() {
+    return new CommandHelp(
+        "consul config list -kind=KIND [options]",
+        "Lists the names of the entries of one kind",
+        "",
+        "consul config list -kind=service-defaults");
   }
 
   @Override

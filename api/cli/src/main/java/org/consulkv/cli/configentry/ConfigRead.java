@@ -4,6 +4,7 @@ import java.util.List;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.command.ClientCommand;
+import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
@@ -18,14 +19,12 @@ public final class ConfigRead extends ClientCommand {
   }
 
   @Override
-  protected String usage() {
-    return """
-    Usage: consul config read [options] -kind KIND -name NAME
-
-      Prints a configuration entry as JSON, in the format of "consul config write".
-
-          $ consul config read -kind service-defaults -name web
-    """;
+  public CommandHelp describe() {
+    return new CommandHelp(
+        "consul config read -kind=KIND -name=NAME [options]",
+        "Shows one configuration entry, in JSON",
+        "",
+        "consul config read -kind=service-defaults -name=web");
   }
 
   @Override

@@ -9,6 +9,7 @@ import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.Request;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandError;
+import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.InputFiles;
 import org.consulkv.cli.command.RequestScope;
@@ -23,15 +24,13 @@ import org.consulkv.cli.json.JsonWriter;
 /// `consul config write`.
 public final class ConfigWrite extends ClientCommand {
   private final Flag cas =
-      flags.toggle(
-          "cas",
-          "Writes only if the entry's ModifyIndex is still the one given with -modify-index.");
+      flags.toggle("cas", "Writes only if the entry still has the index in -modify-index");
   private final Flag modifyIndex =
       flags.declare(
           "modify-index",
           FlagKind.UINT,
           "0",
-          "The ModifyIndex that -cas expects; 0 if the entry must not exist.");
+          "Index for -cas; with 0, only a new entry is written");
 
   private final HclReader hcl;
 
@@ -41,15 +40,15 @@ public final class ConfigWrite extends ClientCommand {
   }
 
   @Override
-  protected String usage() {
-    return """
-    Usage: consul config write [options] FILE
-
-      Creates or replaces a configuration entry. The file is JSON or HCL; "-" reads
-      standard input.
-
-          $ consul config write web.service.hcl
-    """;
+  public CommandHelp describe() {
+    return new CommandHelp(
+        "consul config write [options] FILE",
+        "Stores a configuration entry",
+        """
+        FILE has one entry in HCL or JSON; - is standard input. It replaces the entry
+        that has the same Kind and Name.
+        """,
+        "consul config write web-defaults.hcl");
   }
 
   @Override

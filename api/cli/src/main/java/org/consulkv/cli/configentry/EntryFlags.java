@@ -10,8 +10,8 @@ record EntryFlags(Flag kind, Flag name) {
 
   static EntryFlags declare(FlagSet flags) {
     return new EntryFlags(
-        flags.string("kind", "The kind of the entry."),
-        flags.string("name", "The name of the entry."));
+        flags.string("kind", "KIND", "Kind of the entry, such as service-defaults; required"),
+        flags.string("name", "NAME", "Name of the entry; required"));
   }
 
   /// The error about a missing flag; empty if there is none.

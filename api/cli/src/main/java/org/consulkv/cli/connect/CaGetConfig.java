@@ -3,6 +3,7 @@ package org.consulkv.cli.connect;
 import java.util.List;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.ClientCommand;
+import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
@@ -16,12 +17,14 @@ final class CaGetConfig extends ClientCommand {
   }
 
   @Override
-  protected String usage() {
-    return """
-    Usage: consul connect ca get-config [options]
-
-      Prints the configuration of the certificate authority for services as JSON.
-    """;
+  public CommandHelp describe() {
+    return new CommandHelp(
+        "consul connect ca get-config [options]",
+        "Prints the settings of the certificate authority as JSON",
+        """
+        The private key is never included.
+        """,
+        "consul connect ca get-config > ca.json");
   }
 
   @Override

@@ -3,6 +3,7 @@ package org.consulkv.cli.connect;
 import java.util.List;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.ClientCommand;
+import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
@@ -11,37 +12,27 @@ import org.consulkv.cli.json.JsonObject;
 
 /// `consul connect ca set-config`.
 final class CaSetConfig extends ClientCommand {
-  private final Flag file = flags.string("config-file", "File with the configuration as JSON.");
+  private final Flag file =
+      flags.string("config-file", "FILE", "Settings in JSON, as get-config prints them; required");
   private final Flag force =
       flags.toggle(
-          "force-without-cross-signing",
-          "Rotates the root even if the old one cannot cross-sign it. Connections may fail until"
-              + " all services trust the new root.");
+          "force-without-cross-signing", "Permits a rotation in which the old root signs nothing");
 
   CaSetConfig() {
     super(RequestScope.DATACENTER);
   }
 
   @Override
-  protected String usage() {
-    return """
-    Usage: consul connect ca set-config [options]
-
-      Replaces the configuration of the certificate authority for services. Omitted
-      fields return to their defaults, except PrivateKey and its type and size, so
-      start from the current configuration:
-
-          $ consul connect ca get-config | jq '.Config.LeafCertTTL = "12h"' > ca.json
-          $ consul connect ca set-config -config-file=ca.json
-
-      Another PrivateKey, RootCert, PrivateKeyType or PrivateKeyBits rotates the
-      root. Agents then renew all certificates. Other changes apply only to new
-      certificates.
-
-      To use your own root, set RootCert and PrivateKey to PEM text, not to paths.
-      Omitting RootCert later replaces it with a generated root. Replace it before it
-      expires; servers report the seconds left as mesh.active-root-ca.expiry.
-    """;
+  public CommandHelp describe() {
+    return new CommandHelp(
+        "consul connect ca set-config -config-file=FILE [options]",
+        "Changes the settings of the certificate authority",
+        """
+        A new key or root certificate starts a rotation. The old root then cross-signs
+        the new one, so that services which know only the old root accept new
+        certificates.
+        """,
+        "consul connect ca set-config -config-file=ca.json");
   }
 
   @Override

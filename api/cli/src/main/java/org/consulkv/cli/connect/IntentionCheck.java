@@ -5,6 +5,7 @@ import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.Request;
 import org.consulkv.cli.command.ClientCommand;
+import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
@@ -17,13 +18,15 @@ final class IntentionCheck extends ClientCommand {
   }
 
   @Override
-  protected String usage() {
-    return """
-    Usage: consul intention check [options] SRC DST
-
-      Checks whether a connection is allowed. The exit status is 0 if it is, 1 if it
-      is denied, and 2 after an error.
-    """;
+  public CommandHelp describe() {
+    return new CommandHelp(
+        "consul intention check [options] SOURCE DESTINATION",
+        "Reports whether one service may connect to another",
+        """
+        Prints "Allowed" and exits with status 0, or "Denied" with status 1. The status
+        is 2 if the request fails or an argument is missing.
+        """,
+        "consul intention check web db");
   }
 
   @Override

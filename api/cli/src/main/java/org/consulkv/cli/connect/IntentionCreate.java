@@ -5,6 +5,7 @@ import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.Response;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandError;
+import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
@@ -13,26 +14,30 @@ import org.consulkv.cli.json.JsonObject;
 
 /// `consul intention create`.
 final class IntentionCreate extends ClientCommand {
-  private final Flag allow = flags.toggle("allow", "Allows the connection. This is the default.");
-  private final Flag deny = flags.toggle("deny", "Denies the connection.");
-  private final Flag file =
-      flags.toggle("file", "The arguments are files with intentions as JSON.");
-  private final Flag meta = flags.list("meta", "Metadata, as key=value; may be repeated.");
-  private final Flag replace = flags.toggle("replace", "Replaces an intention that exists.");
+  private final Flag allow =
+      flags.toggle("allow", "Allows the connections, which is also the effect without -deny");
+  private final Flag deny = flags.toggle("deny", "Denies the connections");
+  private final Flag file = flags.toggle("file", "Treats the arguments as files");
+  private final Flag meta = flags.list("meta", "KEY=VALUE", "Attaches metadata to the intention");
+  private final Flag replace =
+      flags.toggle("replace", "Overwrites an intention that exists for the same two services");
 
   IntentionCreate() {
     super(RequestScope.NAMESPACE);
   }
 
   @Override
-  protected String usage() {
-    return """
-    Usage: consul intention create [options] SRC DST | FILE...
-
-      Allows or denies connections from one service to another. "*" stands for all.
-
-          $ consul intention create -deny web db
-    """;
+  public CommandHelp describe() {
+    return new CommandHelp(
+        "consul intention create [options] SOURCE DESTINATION",
+        "Sets whether SOURCE may connect to DESTINATION",
+        """
+        SOURCE and DESTINATION are names of services, or * for all. With -file, the
+        arguments are JSON files with one intention each, and you cannot use -allow,
+        -deny or -meta.
+        """,
+        "consul intention create web db",
+        "consul intention create -deny '*' db");
   }
 
   @Override

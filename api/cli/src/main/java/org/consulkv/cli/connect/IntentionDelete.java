@@ -3,6 +3,7 @@ package org.consulkv.cli.connect;
 import java.util.List;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.ClientCommand;
+import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
@@ -15,12 +16,12 @@ final class IntentionDelete extends ClientCommand {
   }
 
   @Override
-  protected String usage() {
-    return """
-    Usage: consul intention delete [options] SRC DST | ID
-
-      Deletes an intention.
-    """;
+  public CommandHelp describe() {
+    return new CommandHelp(
+        "consul intention delete [options] (SOURCE DESTINATION | ID)",
+        "Removes one intention",
+        "",
+        "consul intention delete web db");
   }
 
   @Override

@@ -9,6 +9,7 @@ import java.util.TreeSet;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.Columns;
+import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
@@ -22,12 +23,15 @@ final class IntentionGet extends ClientCommand {
   }
 
   @Override
-  protected String usage() {
-    return """
-    Usage: consul intention get [options] SRC DST | ID
-
-      Prints an intention.
-    """;
+  public CommandHelp describe() {
+    return new CommandHelp(
+        "consul intention get [options] (SOURCE DESTINATION | ID)",
+        "Shows the fields of one intention",
+        """
+        The names must be exactly those of the intention. To take wildcards into
+        account, use "consul intention check".
+        """,
+        "consul intention get web db");
   }
 
   @Override

@@ -4,6 +4,7 @@ import java.util.List;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.Columns;
+import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
@@ -17,12 +18,14 @@ final class IntentionList extends ClientCommand {
   }
 
   @Override
-  protected String usage() {
-    return """
-    Usage: consul intention list [options]
-
-      Lists all intentions. The exit status is 2 if there are none.
-    """;
+  public CommandHelp describe() {
+    return new CommandHelp(
+        "consul intention list [options]",
+        "Shows a table of all intentions",
+        """
+        An empty table results in exit status 2.
+        """,
+        "consul intention list");
   }
 
   @Override

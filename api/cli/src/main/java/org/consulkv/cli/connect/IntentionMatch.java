@@ -4,6 +4,7 @@ import java.util.List;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.Request;
 import org.consulkv.cli.command.ClientCommand;
+import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
@@ -13,20 +14,24 @@ import org.consulkv.cli.json.JsonObject;
 /// `consul intention match`.
 final class IntentionMatch extends ClientCommand {
   private final Flag destination =
-      flags.toggle("destination", "The service is the destination. This is the default.");
-  private final Flag source = flags.toggle("source", "The service is the source.");
+      flags.toggle(
+          "destination", "For connections to SERVICE, which is also the effect without -source");
+  private final Flag source = flags.toggle("source", "For connections from SERVICE");
 
   IntentionMatch() {
     super(RequestScope.NAMESPACE);
   }
 
   @Override
-  protected String usage() {
-    return """
-    Usage: consul intention match [options] SRC_OR_DST
-
-      Lists the intentions that apply to a service, in the order of their precedence.
-    """;
+  public CommandHelp describe() {
+    return new CommandHelp(
+        "consul intention match [options] SERVICE",
+        "Finds the intentions that affect a service",
+        """
+        The list includes those with wildcards, and starts with the highest precedence.
+        """,
+        "consul intention match db",
+        "consul intention match -source web");
   }
 
   @Override

@@ -11,6 +11,7 @@ import java.util.Set;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandError;
+import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
@@ -32,18 +33,20 @@ public final class Debug extends ClientCommand {
           "archive",
           FlagKind.SWITCH,
           "true",
-          "Packs everything into one file, OUTPUT.tar.gz. With false, keeps the directory.");
+          "Packs the files into an archive; false leaves a directory");
   private final Flag capture =
-      flags.list(
-          "capture",
-          "What to collect: agent, cluster, host, logs, metrics or pprof; may be repeated. All of"
-              + " them unless given.");
+      flags.list("capture", "TARGET", "Collects only this target instead of all");
   private final Flag duration =
-      flags.declare("duration", FlagKind.DURATION, "5m0s", "How long to collect, at least 10s.");
+      flags.declare("duration", FlagKind.DURATION, "5m0s", "Length of the recording; 10s or more");
   private final Flag interval =
-      flags.declare("interval", FlagKind.DURATION, "30s", "How often to collect, at least 5s.");
+      flags.declare(
+          "interval",
+          FlagKind.DURATION,
+          "30s",
+          "Time between two samples of the metrics; at least 5s");
   private final Flag output =
-      flags.string("output", "The directory or, without its extension, the file to write.");
+      flags.string(
+          "output", "PATH", "Where to write, without .tar.gz; consul-debug-TIME if omitted");
 
   public Debug() {
     this(RetryDelay.REAL);
@@ -56,19 +59,22 @@ public final class Debug extends ClientCommand {
   }
 
   @Override
-  protected String usage() {
-    return """
-    Usage: consul debug [options]
+  public CommandHelp describe() {
+    return new CommandHelp(
+        "consul debug [options]",
+        "Collects diagnostic data from the agent",
+        """
+        Writes PATH.tar.gz, which must not exist. Read the files before you share them:
+        they contain names, addresses and log messages. The targets are:
 
-      Collects diagnostic data about an agent, its host and its cluster, and for some
-      time its log messages and metrics. The result is one archive.
-
-          $ consul debug -duration=2m -interval=20s
-          $ consul debug -capture=agent -capture=logs -output=/tmp/report
-
-      Log messages and the configuration may contain confidential data. Check the
-      archive before you share it.
-    """;
+          agent    the agent's configuration and statistics
+          cluster  the members of the gossip pool; also called members
+          host     facts about the machine
+          logs     the log at level DEBUG, for the whole duration
+          metrics  the metrics, once in each interval
+          pprof    not available in this product's agents; use the JDK's jcmd
+        """,
+        "consul debug -duration=1m -capture=logs -capture=metrics");
   }
 
   @Override

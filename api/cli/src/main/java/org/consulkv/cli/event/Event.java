@@ -7,6 +7,7 @@ import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.PercentEncoding;
 import org.consulkv.cli.client.Request;
 import org.consulkv.cli.command.ClientCommand;
+import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.GoRegexp;
 import org.consulkv.cli.command.RequestScope;
@@ -16,27 +17,30 @@ import org.consulkv.cli.json.JsonObject;
 
 /// `consul event`.
 public final class Event extends ClientCommand {
-  private final Flag name = flags.string("name", "Name of the event.");
-  private final Flag node = flags.string("node", "Regular expression to filter on node names.");
+  private final Flag name =
+      flags.string("name", "NAME", "Name by which watches select the event; required");
+  private final Flag node =
+      flags.string("node", "REGEXP", "Only for agents whose node name matches");
   private final Flag service =
-      flags.string("service", "Regular expression to filter on service instances.");
+      flags.string("service", "REGEXP", "Only for agents that have a service whose name matches");
   private final Flag tag =
-      flags.string(
-          "tag", "Regular expression to filter on service tags. Must be used with -service.");
+      flags.string("tag", "REGEXP", "With -service, only if that service has a matching tag");
 
   public Event() {
     super(RequestScope.AGENT);
   }
 
   @Override
-  protected String usage() {
-    return """
-    Usage: consul event [options] [payload]
-
-      Dispatches a custom user event across a datacenter. An event must provide
-      a name, but a payload is optional. Events support filtering using
-      regular expressions on node name, service, and tag definitions.
-    """;
+  public CommandHelp describe() {
+    return new CommandHelp(
+        "consul event -name=NAME [options] [PAYLOAD]",
+        "Broadcasts an event to the agents",
+        """
+        Prints the ID of the event. Events travel by gossip: the payload must be small,
+        and neither delivery nor order is guaranteed. To react to them, use
+        "consul watch -type=event".
+        """,
+        "consul event -name=deploy -service=web v42");
   }
 
   @Override

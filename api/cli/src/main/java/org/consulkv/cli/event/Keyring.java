@@ -6,6 +6,7 @@ import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.Request;
 import org.consulkv.cli.command.ClientCommand;
+import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
@@ -20,59 +21,43 @@ public final class Keyring extends ClientCommand {
 
   private final Flag install =
       flags.string(
-          "install",
-          "Install a new encryption key. This will broadcast the new key to all members in the"
-              + " cluster.");
+          "install", "KEY", "Gives all members a further key, as \"consul keygen\" prints it");
   private final Flag list =
-      flags.toggle("list", "List all keys currently in use within the cluster.");
+      flags.toggle("list", "Prints the keys of each pool, and how many members have them");
   private final Flag listPrimary =
-      flags.toggle("list-primary", "List all primary keys currently in use within the cluster.");
+      flags.toggle("list-primary", "Like -list, but only the keys that members encrypt with");
   private final Flag localOnly =
-      flags.toggle(
-          "local-only",
-          "Setting this to true will force the keyring query to only hit local servers (no WAN"
-              + " traffic). This flag can only be set for list queries.");
+      flags.toggle("local-only", "Restricts a list to the agent's own datacenter");
   private final Flag relayFactor =
       flags.declare(
           "relay-factor",
           FlagKind.INT,
           "0",
-          "Setting this to a non-zero value will cause nodes to relay their response to the"
-              + " operation through this many randomly-chosen other nodes in the cluster. The"
-              + " maximum allowed value is 5.");
+          "Members also send their reply through N others, from 0 to 5");
   private final Flag remove =
       flags.string(
-          "remove",
-          "Remove the given key from the cluster. This operation may only be performed on keys"
-              + " which are not currently the primary key.");
+          "remove", "KEY", "Deletes a key from all members; it must not be the primary key");
   private final Flag use =
-      flags.string(
-          "use",
-          "Change the primary encryption key, which is used to encrypt messages. The key must"
-              + " already be installed before this operation can succeed.");
+      flags.string("use", "KEY", "Makes an installed key the primary key of all members");
 
   public Keyring() {
     super(RequestScope.AGENT);
   }
 
   @Override
-  protected String usage() {
-    return """
-    Usage: consul keyring [options]
+  public CommandHelp describe() {
+    return new CommandHelp(
+        "consul keyring [options]",
+        "Lists or changes the gossip keys of all agents",
+        """
+        Give exactly one of -list, -list-primary, -install, -use and -remove. Agents
+        encrypt with their primary key and decrypt with any key that they have.
 
-      Manages encryption keys used for gossip messages. Gossip encryption is
-      optional. When enabled, this command may be used to examine active encryption
-      keys in the cluster, add new keys, and remove old ones. When combined, this
-      functionality provides the ability to perform key rotation cluster-wide,
-      without disrupting the cluster.
-
-      All operations performed by this command can only be run against server nodes,
-      and affect both the LAN and WAN keyrings in lock-step.
-
-      All variations of the keyring command return 0 if all nodes reply and there
-      are no errors. If any node fails to reply or reports failure, the exit code
-      will be 1.
-    """;
+        To replace a key, run -install and -use with the new one, then -remove with the
+        old one.
+        """,
+        "consul keyring -list",
+        "consul keyring -install=\"$NEW_KEY\"");
   }
 
   @Override

@@ -6,6 +6,7 @@ import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandError;
+import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
@@ -14,33 +15,24 @@ import org.consulkv.cli.json.JsonObject;
 
 /// `consul rtt`.
 public final class Rtt extends ClientCommand {
-  private final Flag wan = flags.toggle("wan", "Use WAN coordinates instead of LAN coordinates.");
+  private final Flag wan =
+      flags.toggle("wan", "Compares servers in the WAN pool, named NODE.DATACENTER");
 
   public Rtt() {
     super(RequestScope.AGENT);
   }
 
   @Override
-  protected String usage() {
-    return """
-    Usage: consul rtt [options] node1 [node2]
-
-      Estimates the round trip time between two nodes using Consul's network
-      coordinate model of the cluster.
-
-      At least one node name is required. If the second node name isn't given, it
-      is set to the agent's node name. Note that these are node names as known to
-      Consul as "consul members" would show, not IP addresses.
-
-      By default, the two nodes are assumed to be nodes in the local datacenter
-      and the LAN coordinates are used. If the -wan option is given, then the WAN
-      coordinates are used, and the node names must be suffixed by a period and
-      the datacenter (eg. "myserver.dc1").
-
-      It is not possible to measure between LAN coordinates and WAN coordinates
-      because they are maintained by independent Serf gossip areas, so they are
-      not compatible.
-    """;
+  public CommandHelp describe() {
+    return new CommandHelp(
+        "consul rtt [options] NODE [NODE]",
+        "Estimates the latency between two nodes",
+        """
+        The round-trip time is computed from network coordinates; no packet is sent
+        between the nodes. If you name one node, the other is the agent.
+        """,
+        "consul rtt web-1 db-1",
+        "consul rtt -wan server-1.dc1 server-1.dc2");
   }
 
   @Override

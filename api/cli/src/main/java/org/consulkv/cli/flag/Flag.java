@@ -4,28 +4,44 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.base.text.Quoting;
 
-/// A flag with the values from the command line.
+/// The declaration of a flag, from which its line in the help is derived, and its values from the
+/// command line.
 ///
 /// Threading: confined to one thread.
 public final class Flag {
   private final String name;
   private final FlagKind kind;
-  private final String defaultValue;
+  private final String valueName;
   private final String description;
+  private final String section;
   private final List<String> values = new ArrayList<>(1);
-  private String help;
-  private boolean hidden;
-  private boolean common;
+  private String defaultValue = "";
+  private String variable = "";
 
-  Flag(String name, FlagKind kind, String defaultValue, String description) {
+  Flag(String name, FlagKind kind, String valueName, String description, String section) {
     this.name = name;
     this.kind = kind;
-    this.defaultValue = defaultValue;
+    this.valueName = valueName;
     this.description = description;
-    help = description;
+    this.section = section;
+  }
+
+  /// Sets the value that the flag has unless it is given.
+  @CheckReturnValue
+  public Flag byDefault(String value) {
+    defaultValue = value;
+    return this;
+  }
+
+  /// Names the environment variable that [#textOrVariable] reads.
+  @CheckReturnValue
+  public Flag orVariable(String name) {
+    variable = name;
+    return this;
   }
 
   public String name() {
@@ -36,44 +52,36 @@ public final class Flag {
     return kind;
   }
 
-  String defaultValue() {
-    return defaultValue;
+  /// The flag as users write it, such as `-keys` or `-session=ID`.
+  public String label() {
+    if (kind == FlagKind.SWITCH && !GoValues.isTrue(defaultValue)) {
+      return "-" + name;
+    }
+    return "-" + name + "=" + valueName;
   }
 
-  /// One paragraph about the flag. A word in backquotes is the name of its value in the help.
-  String description() {
+  /// One line without a final period.
+  public String description() {
     return description;
   }
 
-  /// Replaces the description in `-help`. The error about an invalid flag keeps the original one,
-  /// which matches the reference release.
-  public void setHelp(String text) {
-    help = text;
+  /// The heading under which the help lists the flag.
+  public String section() {
+    return section;
   }
 
-  String help() {
-    return help;
+  /// Empty if there is none.
+  public String defaultValue() {
+    return defaultValue;
   }
 
-  /// Removes the flag from the help, which matches the reference release. It is still accepted.
-  @CheckReturnValue
-  public Flag hide() {
-    hidden = true;
-    return this;
+  /// The name of the environment variable; empty if there is none.
+  public String variable() {
+    return variable;
   }
 
-  boolean isHidden() {
-    return hidden;
-  }
-
-  /// Marks a flag that all commands share. The help lists those separately.
-  Flag markCommon() {
-    common = true;
-    return this;
-  }
-
-  boolean isCommon() {
-    return common;
+  public boolean isRepeatable() {
+    return kind == FlagKind.LIST;
   }
 
   public boolean isSet() {
@@ -89,6 +97,13 @@ public final class Flag {
     return isSet() ? values.get(values.size() - 1) : defaultValue;
   }
 
+  /// Returns the first that is not empty of: the last value from the command line, the environment
+  /// variable, and the default.
+  public String textOrVariable(Map<String, String> environment) {
+    String text = isSet() && !text().isEmpty() ? text() : environment.getOrDefault(variable, "");
+    return text.isEmpty() ? defaultValue : text;
+  }
+
   /// Returns all values from the command line, in order.
   public List<String> all() {
     return Collections.unmodifiableList(values);
@@ -96,9 +111,7 @@ public final class Flag {
 
   public long number() {
     String text = text();
-    return text.isEmpty()
-        ? 0
-        : GoValues.parseNumber(text, kind == FlagKind.UINT || kind == FlagKind.OPTIONAL_UINT);
+    return text.isEmpty() ? 0 : GoValues.parseNumber(text, kind == FlagKind.UINT);
   }
 
   public Duration duration() {
@@ -120,11 +133,11 @@ public final class Flag {
   private String error(String value) {
     return switch (kind) {
       case SWITCH, OPTIONAL_SWITCH -> GoValues.isBoolean(value) ? "" : "parse error";
-      case INT, OPTIONAL_INT -> GoValues.numberError(value, false);
-      case UINT, OPTIONAL_UINT -> GoValues.numberError(value, true);
+      case INT -> GoValues.numberError(value, false);
+      case UINT -> GoValues.numberError(value, true);
       case DURATION -> durationError(value).isEmpty() ? "" : "parse error";
       case OPTIONAL_DURATION -> durationError(value);
-      case STRING, VALUE, LIST -> "";
+      case STRING, LIST -> "";
     };
   }
 

@@ -1,21 +1,18 @@
 package org.consulkv.cli.flag;
 
-/// The type of a flag's value. Consul's help distinguishes flags with a default from optional ones,
-/// which have none.
+/// The type of a flag's value.
 public enum FlagKind {
-  SWITCH(""),
-  STRING("string"),
-  INT("int"),
-  UINT("uint"),
-  DURATION("duration"),
-  /// An optional string.
-  VALUE("value"),
+  SWITCH("BOOL"),
+  STRING("TEXT"),
+  INT("N"),
+  UINT("N"),
+  DURATION("DURATION"),
   /// A string that may be given several times.
-  LIST("value"),
-  OPTIONAL_SWITCH(""),
-  OPTIONAL_INT("value"),
-  OPTIONAL_UINT("value"),
-  OPTIONAL_DURATION("value");
+  LIST("TEXT"),
+  /// A switch for which `false` differs from omitting it.
+  OPTIONAL_SWITCH("BOOL"),
+  /// A duration whose parse errors include the reason.
+  OPTIONAL_DURATION("DURATION");
 
   private final String valueName;
 

@@ -3,7 +3,9 @@ package org.consulkv.cli.flag;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The flags of one command: first they are declared, then [#parse] sets their values. The compiler
@@ -14,44 +16,51 @@ public final class FlagSet {
   /// A flag from the command line with one value.
   public record Given(Flag flag, String value) {}
 
+  /// The heading of a command's own flags.
+  public static final String OWN = "Options";
+
+  /// The heading of the flags that all clients of an agent share. The help lists them last.
+  public static final String COMMON = "Common options";
+
   private final List<Flag> flags = new ArrayList<>(24);
   private final List<Given> given = new ArrayList<>();
+  private String section = OWN;
 
+  /// Sets the heading under which the help lists the flags that are declared next.
+  public void section(String heading) {
+    section = heading;
+  }
+
+  /// @param defaultValue empty for none
   @CheckReturnValue
   public Flag declare(String name, FlagKind kind, String defaultValue, String description) {
-    Flag flag = new Flag(name, kind, defaultValue, description);
-    flags.add(flag);
-    return flag;
+    return add(name, kind, kind.valueName(), description).byDefault(defaultValue);
   }
 
   /// Declares a boolean flag that is false by default.
   @CheckReturnValue
   public Flag toggle(String name, String description) {
-    return declare(name, FlagKind.SWITCH, "false", description);
+    return declare(name, FlagKind.SWITCH, "", description);
   }
 
   /// Declares a string with an empty default.
+  ///
+  /// @param valueName the placeholder for the value in the help, such as `FILE`
   @CheckReturnValue
-  public Flag string(String name, String description) {
-    return declare(name, FlagKind.STRING, "", description);
-  }
-
-  /// Declares an optional string.
-  @CheckReturnValue
-  public Flag value(String name, String description) {
-    return declare(name, FlagKind.VALUE, "", description);
+  public Flag string(String name, String valueName, String description) {
+    return add(name, FlagKind.STRING, valueName, description);
   }
 
   /// Declares a string that may be given several times.
   @CheckReturnValue
-  public Flag list(String name, String description) {
-    return declare(name, FlagKind.LIST, "", description);
+  public Flag list(String name, String valueName, String description) {
+    return add(name, FlagKind.LIST, valueName, description);
   }
 
-  /// Declares a flag that all commands share.
-  @CheckReturnValue
-  public Flag common(String name, FlagKind kind, String description) {
-    return declare(name, kind, kind == FlagKind.SWITCH ? "false" : "", description).markCommon();
+  private Flag add(String name, FlagKind kind, String valueName, String description) {
+    Flag flag = new Flag(name, kind, valueName, description, section);
+    flags.add(flag);
+    return flag;
   }
 
   /// Parses flags until the first argument that is not a flag, or until `--`.
@@ -122,20 +131,17 @@ public final class FlagSet {
     return Collections.unmodifiableList(given);
   }
 
-  /// Returns all flags, sorted by name.
-  public List<Flag> sorted() {
-    List<Flag> sorted = new ArrayList<>(flags);
-    sorted.sort(FlagOrder.BY_NAME);
-    return sorted;
-  }
-
-  /// The order of flags in help texts.
-  enum FlagOrder implements Comparator<Flag> {
-    BY_NAME;
-
-    @Override
-    public int compare(Flag left, Flag right) {
-      return left.name().compareTo(right.name());
+  /// Returns all flags by heading, with [#COMMON] last. The flags of a section are sorted by name.
+  public Map<String, List<Flag>> sections() {
+    Map<String, List<Flag>> sections = new LinkedHashMap<>();
+    for (Flag flag : flags) {
+      sections.computeIfAbsent(flag.section(), _ -> new ArrayList<>()).add(flag);
     }
+    sections.values().forEach(list -> list.sort(Comparator.comparing(Flag::name)));
+    List<Flag> common = sections.remove(COMMON);
+    if (common != null) {
+      sections.put(COMMON, common);
+    }
+    return sections;
   }
 }

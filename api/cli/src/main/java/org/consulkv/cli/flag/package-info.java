@@ -1,4 +1,4 @@
-/// Flags with the syntax of Go's `flag` package, and the help texts that are generated from them.
+/// Flags with the syntax of Go's `flag` package.
 @NullMarked
 package org.consulkv.cli.flag;
 

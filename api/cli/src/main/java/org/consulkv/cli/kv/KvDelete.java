@@ -6,6 +6,7 @@ import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.PercentEncoding;
 import org.consulkv.cli.client.Request;
 import org.consulkv.cli.command.ClientCommand;
+import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
@@ -15,36 +16,27 @@ import org.consulkv.cli.flag.FlagKind;
 /// `consul kv delete`.
 public final class KvDelete extends ClientCommand {
   private final Flag cas =
-      flags.toggle(
-          "cas",
-          "Check and delete: deletes only if the key's ModifyIndex is still the one given with"
-              + " -modify-index.");
+      flags.toggle("cas", "Deletes only if the key still has the index in -modify-index");
   private final Flag modifyIndex =
-      flags.declare("modify-index", FlagKind.UINT, "0", "The ModifyIndex that -cas expects.");
+      flags.declare("modify-index", FlagKind.UINT, "0", "Index for -cas; must be greater than 0");
   private final Flag recurse =
-      flags.toggle("recurse", "Deletes all keys under the prefix; no prefix means all keys.");
+      flags.toggle("recurse", "Deletes all keys that start with KEY; not with -cas");
 
   public KvDelete() {
     super(RequestScope.NAMESPACE);
   }
 
   @Override
-  protected String usage() {
-    return """
-    Usage: consul kv delete [options] KEY_OR_PREFIX
-
-      Deletes a key. Succeeds if the key does not exist.
-
-          $ consul kv delete redis/config/connections
-
-      To delete it only if it has not changed since index 844:
-
-          $ consul kv delete -cas -modify-index=844 redis/config/connections
-
-      To delete all keys under a prefix:
-
-          $ consul kv delete -recurse redis/
-    """;
+  public CommandHelp describe() {
+    return new CommandHelp(
+        "consul kv delete [options] [KEY]",
+        "Removes one key or a whole prefix",
+        """
+        Deleting a key that does not exist succeeds. With -recurse and without KEY, the
+        command deletes every key in the store.
+        """,
+        "consul kv delete app/color",
+        "consul kv delete -recurse app/");
   }
 
   @Override

@@ -12,36 +12,38 @@ import org.consulkv.cli.client.PercentEncoding;
 import org.consulkv.cli.client.Request;
 import org.consulkv.cli.client.Response;
 import org.consulkv.cli.command.ClientCommand;
+import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
-import org.consulkv.cli.flag.FlagKind;
 import org.jspecify.annotations.Nullable;
 
 /// `consul kv diff`.
 public final class KvDiff extends ClientCommand {
-  private final Flag from =
-      flags.string("from", "The index or the time (RFC 3339) of the old state. Required.");
-  private final Flag to =
-      flags.declare("to", FlagKind.STRING, "now", "The index or the time of the new state.");
+  private final Flag from = flags.string("from", "POINT", "Point of the old values; required");
+  private final Flag to = flags.string("to", "POINT", "Point of the new values").byDefault("now");
   private final Flag recurse =
-      flags.toggle("recurse", "Compares all keys under the prefix; no prefix means all keys.");
+      flags.toggle("recurse", "Compares all keys that start with KEY, which may then be omitted");
 
   public KvDiff() {
     super(RequestScope.NAMESPACE);
   }
 
   @Override
-  protected String usage() {
-    return """
-    Usage: consul kv diff -from=POINT [options] KEY_OR_PREFIX
+  public CommandHelp describe() {
+    return new CommandHelp(
+        "consul kv diff -from=POINT [options] [KEY]",
+        "Compares values at two points in the history",
+        """
+        Prints removed lines after "-" and added lines after "+". Binary values appear
+        in Base64. The exit status is 0 whether or not there are differences.
 
-      Prints the lines of values that were removed (-) and added (+) between two
-      points of the history, and changed flags.
-
-          $ consul kv diff -recurse -from=2026-01-31T12:00:00Z redis/
-    """;
+        A POINT is an index, a time in RFC 3339 format, or "now". The servers need
+        kv_history.
+        """,
+        "consul kv diff -from=42 app/color",
+        "consul kv diff -recurse -from=2026-01-31T08:00:00Z app/");
   }
 
   @Override

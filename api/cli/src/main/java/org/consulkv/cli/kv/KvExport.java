@@ -6,6 +6,7 @@ import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.PercentEncoding;
 import org.consulkv.cli.client.Response;
 import org.consulkv.cli.command.ClientCommand;
+import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
@@ -19,15 +20,15 @@ public final class KvExport extends ClientCommand {
   }
 
   @Override
-  protected String usage() {
-    return """
-    Usage: consul kv export [options] [PREFIX]
-
-      Prints all keys under a prefix with their flags, values (in base64) and TTLs as
-      JSON, in the format of "consul kv import".
-
-          $ consul kv export vault/ >vault.json
-    """;
+  public CommandHelp describe() {
+    return new CommandHelp(
+        "consul kv export [options] [PREFIX]",
+        "Prints keys as JSON for \"consul kv import\"",
+        """
+        Each entry has the key, its flags, its value in Base64, and its TTL if it has
+        one. Without PREFIX, the command exports all keys that the token may read.
+        """,
+        "consul kv export app/ > app.json");
   }
 
   @Override

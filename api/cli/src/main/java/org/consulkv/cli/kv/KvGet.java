@@ -6,85 +6,64 @@ import org.consulkv.cli.client.PercentEncoding;
 import org.consulkv.cli.client.Request;
 import org.consulkv.cli.client.Response;
 import org.consulkv.cli.command.ClientCommand;
+import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
-import org.consulkv.cli.flag.FlagKind;
 import org.consulkv.cli.json.JsonObject;
 
 /// `consul kv get`.
 public final class KvGet extends ClientCommand {
-  private final Flag base64 =
-      flags.toggle("base64", "Base64 encode the value. The default value is false.");
+  private final Flag base64 = flags.toggle("base64", "Prints values in Base64");
   private final Flag detailed =
-      flags.toggle(
-          "detailed",
-          "Provide additional metadata about the key in addition to the value such as the"
-              + " ModifyIndex and any flags that may have been set on the key. The default value is"
-              + " false.");
+      flags.toggle("detailed", "Also prints the indexes, flags and session of each key");
   private final Flag keys =
-      flags.toggle(
-          "keys",
-          "List keys which start with the given prefix, but not their values. This is especially"
-              + " useful if you only need the key names themselves. This option is commonly"
-              + " combined with the -separator option. The default value is false.");
+      flags.toggle("keys", "Lists only names, up to the next separator after the prefix");
   private final Flag recurse =
-      flags.toggle(
-          "recurse",
-          "Recursively look at all keys prefixed with the given path. The default value is false.");
+      flags.toggle("recurse", "Prints all keys under the prefix as KEY:VALUE");
   private final Flag separator =
-      flags.declare(
-          "separator",
-          FlagKind.STRING,
-          "/",
-          "String to use as a separator between keys. The default value is \"/\", but this option"
-              + " is only taken into account when paired with the -keys flag.");
+      flags
+          .string(
+              "separator", "TEXT", "Divides keys into levels for -keys and -depth; empty for none")
+          .byDefault("/");
 
-  private final Flag at = flags.string("at", "Reads as of an index or a time.").hide();
-  private final Flag ttl = flags.toggle("ttl", "Prints the time until the key expires.").hide();
-  private final Flag count = flags.toggle("count", "Prints the number of results.").hide();
+  private final Flag at =
+      flags.string("at", "POINT", "Reads the state at this point in the history");
+  private final Flag ttl =
+      flags.toggle("ttl", "Prints the remaining lifetime instead of the value");
+  private final Flag count = flags.toggle("count", "Prints only the number of results");
 
   /// They are sent as parameters of the same name.
   private final List<Flag> listFlags =
       List.of(
-          flags.string("filter", "Lists only keys that match the expression.").hide(),
-          flags.string("depth", "Number of levels below the prefix.").hide(),
-          flags.string("limit", "Maximum number of results.").hide(),
-          flags.string("cursor", "Continues a list that -limit has cut.").hide());
+          flags.string(
+              "filter", "EXPRESSION", "Keeps only keys that match, such as 'JSON.port > 1024'"),
+          flags.string("depth", "N", "Descends at most N levels below the prefix"),
+          flags.string(
+              "limit", "N", "Stops after N results, and prints a cursor on standard error"),
+          flags.string("cursor", "CURSOR", "Continues a list that -limit has cut off"));
 
   public KvGet() {
     super(RequestScope.NAMESPACE);
   }
 
   @Override
-  protected String usage() {
-    return """
-    Usage: consul kv get [options] [KEY_OR_PREFIX]
+  public CommandHelp describe() {
+    return new CommandHelp(
+        "consul kv get [options] [KEY]",
+        "Reads one key, or lists a prefix",
+        """
+        With -keys or -recurse, KEY is a prefix and may be omitted. Only then can you
+        use -count, -cursor, -depth, -filter and -limit. A missing key is an error; a
+        prefix without keys is not.
 
-      Prints the value of a key. If the key does not exist, the exit status is 1.
-
-          $ consul kv get redis/config/connections
-
-      With -detailed, also prints its indexes, its flags and the session that holds it:
-
-          $ consul kv get -detailed redis/config/connections
-
-      With -recurse, prints all keys under a prefix with their values as "key:value".
-      Succeeds if there are none. Without a prefix, prints all keys.
-
-          $ consul kv get -recurse redis/
-
-      With -keys, lists the keys under a prefix, up to the next separator:
-
-          $ consul kv get -keys redis/
-
-      With -keys or -recurse, you can add -filter=EXPRESSION, -depth=LEVELS, -count,
-      and -limit=N, which reports the -cursor of the next page on standard error.
-
-      With -at=INDEX or -at=2026-01-31T12:00:00Z, reads from the history. With -ttl,
-      prints the time until the key expires.
-    """;
+        A POINT is an index, a time in RFC 3339 format, or "now". Reading the past
+        needs kv_history on the servers.
+        """,
+        "consul kv get app/color",
+        "consul kv get -keys app/",
+        "consul kv get -recurse -filter='Size > 1024' -limit=20 app/");
   }
 
   @Override

@@ -11,6 +11,7 @@ import org.consulkv.cli.client.Request;
 import org.consulkv.cli.client.Response;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.Columns;
+import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
@@ -21,22 +22,23 @@ import org.consulkv.cli.json.JsonObject;
 public final class KvHistory extends ClientCommand {
   private static final int SHOWN_BYTES = 60;
 
-  private final Flag limit = flags.string("limit", "Maximum `number` of versions.");
+  private final Flag limit = flags.string("limit", "N", "Lists only the latest N versions");
 
   public KvHistory() {
     super(RequestScope.NAMESPACE);
   }
 
   @Override
-  protected String usage() {
-    return """
-    Usage: consul kv history [options] KEY
-
-      Lists the versions of a key, the newest first, with the start of each value.
-      "consul kv get -at=INDEX" prints a whole value. Requires kv_history on the servers.
-
-          $ consul kv history redis/config/connections
-    """;
+  public CommandHelp describe() {
+    return new CommandHelp(
+        "consul kv history [options] KEY",
+        "Shows how a key has changed, newest version first",
+        """
+        Each line has the index and time of a change, the writer's accessor ID,
+        and the start of the value. To get a whole value, pass its index to
+        "consul kv get -at". The servers need kv_history.
+        """,
+        "consul kv history -limit=10 app/color");
   }
 
   @Override

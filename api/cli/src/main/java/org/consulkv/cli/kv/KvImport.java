@@ -6,6 +6,7 @@ import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.Request;
 import org.consulkv.cli.command.ClientCommand;
+import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.InputFiles;
 import org.consulkv.cli.command.RequestScope;
@@ -23,25 +24,24 @@ public final class KvImport extends ClientCommand {
       "expected a list as \"consul kv export\" prints it:"
           + " [{\"key\": \"a/b\", \"flags\": 0, \"value\": \"BASE64\"}, ...]";
 
-  private final Flag prefix = flags.string("prefix", "A prefix to add to all imported keys.");
+  private final Flag prefix = flags.string("prefix", "PREFIX", "Writes the keys into this folder");
 
   public KvImport() {
     super(RequestScope.NAMESPACE);
   }
 
   @Override
-  protected String usage() {
-    return """
-    Usage: consul kv import [options] [DATA]
-
-      Writes keys from JSON in the format of "consul kv export". DATA is the JSON itself,
-      "@" and the name of a file, or "-" for standard input.
-
-          $ consul kv import @vault.json
-          $ consul kv export vault/ | consul kv import -prefix=copy/ -
-
-      Keys are written one after the other. After an error, the keys before it remain.
-    """;
+  public CommandHelp describe() {
+    return new CommandHelp(
+        "consul kv import [options] DATA",
+        "Writes the keys of an export",
+        """
+        DATA is the output of "consul kv export": the JSON itself, @FILE, or - for
+        standard input. Keys are written one at a time, so after an error the earlier
+        ones remain. TTLs start again.
+        """,
+        "consul kv import @app.json",
+        "consul kv export app/ | consul kv import -prefix=copy -");
   }
 
   @Override

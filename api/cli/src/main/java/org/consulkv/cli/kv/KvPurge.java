@@ -4,6 +4,7 @@ import java.util.List;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.PercentEncoding;
 import org.consulkv.cli.command.ClientCommand;
+import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
@@ -15,23 +16,18 @@ public final class KvPurge extends ClientCommand {
   }
 
   @Override
-  protected String usage() {
-    return """
-    Usage: consul kv purge [options] KEY
+  public CommandHelp describe() {
+    return new CommandHelp(
+        "consul kv purge [options] KEY",
+        "Removes the former values of a key from the servers",
+        """
+        The current value stays, so overwrite or delete a leaked secret first. KEY is an
+        exact name, not a prefix. The token needs key:write and operator:write.
 
-      Removes the former values of one key from the history, from streams and from future
-      snapshots. The current value stays, so overwrite or delete the key first. Needs
-      write permission for the key, and operator:write.
-
-      KEY is an exact name, not a prefix. The command also succeeds if no such key has
-      existed, so check the spelling.
-
-          $ consul kv delete redis/password
-          $ consul kv purge redis/password
-
-      Existing snapshots keep the values. So does the log on each server's disk, until
-      it is truncated.
-    """;
+        Existing snapshots keep the values, and so does the Raft log until it is
+        truncated.
+        """,
+        "consul kv purge secrets/password");
   }
 
   @Override

@@ -5,6 +5,7 @@ import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.Request;
 import org.consulkv.cli.client.Response;
 import org.consulkv.cli.command.ClientCommand;
+import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.InputFiles;
 import org.consulkv.cli.command.RequestScope;
@@ -15,64 +16,41 @@ import org.consulkv.cli.flag.FlagKind;
 /// `consul kv put`.
 public final class KvPut extends ClientCommand {
   private final Flag acquire =
-      flags.toggle(
-          "acquire",
-          "Acquires the lock on the key for the session given with -session, and writes the value"
-              + " if this succeeds. Creates the key if it does not exist.");
-  private final Flag base64 =
-      flags.toggle("base64", "Decodes the value from base64 before it is written.");
+      flags.toggle("acquire", "Locks the key for -session, and writes only if that succeeds");
+  private final Flag base64 = flags.toggle("base64", "Decodes DATA from Base64 before writing it");
   private final Flag cas =
-      flags.toggle(
-          "cas",
-          "Check and set: writes only if the key's ModifyIndex is still the one given with"
-              + " -modify-index. An index of 0 writes only if the key does not exist.");
+      flags.toggle("cas", "Writes only if the key still has the index in -modify-index");
   private final Flag keyFlags =
-      flags.declare(
-          "flags", FlagKind.UINT, "0", "An unsigned number of your own to store with the value.");
+      flags.declare("flags", FlagKind.UINT, "0", "Stores a number with the key, for your own use");
   private final Flag modifyIndex =
-      flags.declare("modify-index", FlagKind.UINT, "0", "The ModifyIndex that -cas expects.");
+      flags.declare(
+          "modify-index", FlagKind.UINT, "0", "Index for -cas; with 0, only a new key is written");
   private final Flag release =
-      flags.toggle(
-          "release",
-          "Releases the lock on the key that the session given with -session holds, and writes the"
-              + " value.");
-  private final Flag session =
-      flags.string("session", "The `id` of an existing session, for -acquire and -release.");
+      flags.toggle("release", "Unlocks the key, and writes only if -session holds the lock");
+  private final Flag session = flags.string("session", "ID", "Session for -acquire and -release");
 
-  private final Flag ttl = flags.string("ttl", "Deletes the key after this time.").hide();
+  private final Flag ttl =
+      flags.string("ttl", "DURATION", "Deletes the key after this time unless it is renewed");
   private final Flag fence =
-      flags.toggle("fence", "With -acquire, prints only the fencing number.").hide();
+      flags.toggle("fence", "With -acquire, prints the lock's fencing number");
 
   public KvPut() {
     super(RequestScope.NAMESPACE);
   }
 
   @Override
-  protected String usage() {
-    return """
-    Usage: consul kv put [options] KEY [DATA]
-
-      Writes a value. DATA is the value itself, "@" and the name of a file, or "-" for
-      standard input. Without DATA, the value is empty.
-
-          $ consul kv put redis/config/connections 5
-          $ consul kv put config/program/license @license.lic
-          $ echo 5 | consul kv put redis/config/connections -
-
-      To write only if the key has not changed since index 844:
-
-          $ consul kv put -cas -modify-index=844 redis/config/connections 5
-
-      To write only if the session acquires the lock:
-
-          $ consul kv put -acquire -session=abc123 redis/lock/update host1
-
-      Add -fence to print only the fencing number of the lock.
-
-      To delete the key after 30 seconds, unless it is written or renewed before:
-
-          $ consul kv put -ttl=30s workers/host1 idle
-    """;
+  public CommandHelp describe() {
+    return new CommandHelp(
+        "consul kv put [options] KEY [DATA]",
+        "Writes a value",
+        """
+        Give the value as DATA, or read it from a file with @FILE, or from standard
+        input with -. Omit it for an empty value. Each write replaces the flags and the
+        TTL of the key, so a write without -ttl makes the key permanent.
+        """,
+        "consul kv put app/color blue",
+        "consul kv put -ttl=30s workers/a idle",
+        "consul kv put -cas -modify-index=42 app/settings @settings.json");
   }
 
   @Override

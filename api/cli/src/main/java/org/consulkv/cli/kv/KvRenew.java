@@ -5,6 +5,7 @@ import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.PercentEncoding;
 import org.consulkv.cli.client.Request;
 import org.consulkv.cli.command.ClientCommand;
+import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
@@ -12,21 +13,24 @@ import org.consulkv.cli.flag.Flag;
 
 /// `consul kv renew`.
 public final class KvRenew extends ClientCommand {
-  private final Flag ttl = flags.string("ttl", "A new time to live, such as 30s.");
+  private final Flag ttl =
+      flags.string("ttl", "DURATION", "Gives the key this TTL instead of its present one");
 
   public KvRenew() {
     super(RequestScope.NAMESPACE);
   }
 
   @Override
-  protected String usage() {
-    return """
-    Usage: consul kv renew [options] KEY
-
-      Restarts the time to live of a key, without changing its value or its indexes.
-
-          $ consul kv renew workers/host1
-    """;
+  public CommandHelp describe() {
+    return new CommandHelp(
+        "consul kv renew [options] KEY",
+        "Postpones the expiry of a key by restarting its TTL",
+        """
+        The value and its ModifyIndex stay the same, and no watcher is notified. The
+        command fails if the key is missing, or if it has no TTL and you give none.
+        """,
+        "consul kv renew workers/a",
+        "consul kv renew -ttl=1h workers/a");
   }
 
   @Override

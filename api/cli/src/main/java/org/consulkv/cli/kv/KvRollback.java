@@ -6,6 +6,7 @@ import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.PercentEncoding;
 import org.consulkv.cli.client.Request;
 import org.consulkv.cli.command.ClientCommand;
+import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
@@ -15,24 +16,28 @@ import org.consulkv.cli.json.JsonObject;
 /// `consul kv rollback`.
 public final class KvRollback extends ClientCommand {
   private final Flag at =
-      flags.string("at", "The index or the time (RFC 3339) to return to. Required.");
+      flags.string("at", "POINT", "Point whose values become current; required");
   private final Flag recurse =
-      flags.toggle("recurse", "Restores all keys under the prefix; no prefix means all keys.");
+      flags.toggle("recurse", "Restores all keys that start with KEY, which may then be omitted");
 
   public KvRollback() {
     super(RequestScope.NAMESPACE);
   }
 
   @Override
-  protected String usage() {
-    return """
-    Usage: consul kv rollback -at=POINT [options] KEY_OR_PREFIX
+  public CommandHelp describe() {
+    return new CommandHelp(
+        "consul kv rollback -at=POINT [options] [KEY]",
+        "Restores former values from the history",
+        """
+        A single transaction brings back the values and flags of that point, and removes
+        keys that were created later. Locks are not restored.
 
-      Restores former values, flags and TTLs in one transaction, and deletes keys that
-      did not exist then. "consul kv diff" shows what it would undo.
-
-          $ consul kv rollback -recurse -at=844 redis/
-    """;
+        A POINT is an index, a time in RFC 3339 format, or "now". The servers need
+        kv_history.
+        """,
+        "consul kv rollback -at=42 app/color",
+        "consul kv rollback -recurse -at=2026-01-31T08:00:00Z app/");
   }
 
   @Override

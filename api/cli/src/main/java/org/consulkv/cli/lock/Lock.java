@@ -3,6 +3,7 @@ package org.consulkv.cli.lock;
 import java.util.List;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.ClientCommand;
+import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
@@ -15,58 +16,52 @@ public final class Lock extends ClientCommand {
   static final int RETRIES = 3;
 
   private final Flag childExitCode =
-      flags.toggle("child-exit-code", "Exits with 2 if the program fails.");
+      flags.toggle("child-exit-code", "Exits with status 2 if PROGRAM fails");
   private final Flag monitorRetry =
       flags.declare(
           "monitor-retry",
           FlagKind.INT,
           Integer.toString(RETRIES),
-          "How often to retry, once per second, if a request that checks the lock fails. Each"
-              + " retry above 3 adds a second to the lock delay, up to 60 seconds.");
+          "Tolerates N failed requests in a row while holding the lock");
   private final Flag holders =
       flags.declare(
-          "n",
-          FlagKind.INT,
-          "1",
-          "How many clients may hold the lock at the same time; more than 1 is a semaphore.");
+          "n", FlagKind.INT, "1", "Lets N clients hold the lock at once; all must give the same N");
   private final Flag name =
-      flags.string("name", "The name of the session. The default contains the program's name.");
-  private final Flag passStdin =
-      flags.toggle("pass-stdin", "Passes standard input to the program.");
+      flags.string("name", "NAME", "Name of the session; made from PROGRAM and PREFIX if omitted");
+  private final Flag passStdin = flags.toggle("pass-stdin", "Connects standard input to PROGRAM");
   private final Flag shell =
       flags.declare(
-          "shell",
-          FlagKind.SWITCH,
-          "true",
-          "Runs the program with the shell in SHELL, or /bin/sh. Its arguments are quoted if they"
-              + " contain spaces or quotes. With -shell=false, runs it directly.");
+          "shell", FlagKind.SWITCH, "true", "Runs PROGRAM through $SHELL, or else /bin/sh");
   private final Flag timeout =
-      flags.declare("timeout", FlagKind.DURATION, "0s", "Deprecated name of -try.");
+      flags.declare(
+          "timeout",
+          FlagKind.DURATION,
+          "0s",
+          "Gives up if the lock is not free in this time; 0s waits forever");
   private final Flag limit =
       flags.declare(
-          "try", FlagKind.DURATION, "0s", "Fails if the lock is not acquired within this time.");
-  private final Flag verbose = flags.toggle("verbose", "Prints each step.");
+          "try", FlagKind.DURATION, "0s", "Another name for -timeout, which it overrides");
+  private final Flag verbose = flags.toggle("verbose", "Reports each step on standard output");
 
   public Lock() {
     super(RequestScope.DATACENTER);
   }
 
   @Override
-  protected String usage() {
-    return """
-    Usage: consul lock [options] PREFIX PROGRAM...
+  public CommandHelp describe() {
+    return new CommandHelp(
+        "consul lock [options] PREFIX PROGRAM [ARGUMENT...]",
+        "Runs a program while holding a lock",
+        """
+        Waits for the lock under the key prefix PREFIX, runs PROGRAM with
+        CONSUL_LOCK_HELD=true, and releases the lock when PROGRAM ends. PROGRAM and its
+        children are terminated as soon as the lock is lost or in doubt.
 
-      Acquires a lock, or with -n a semaphore, under a prefix of the key-value store, and
-      runs a program while it holds the lock. The program's environment contains
-      CONSUL_LOCK_HELD=true. If the lock is lost or cannot be confirmed for nine seconds,
-      or this command is stopped, the program and the processes that it has started receive
-      SIGTERM, and after five seconds SIGKILL.
-
-          $ consul lock -try=10s backups ./backup.sh
-          $ consul lock -n=3 workers ./worker
-
-      All users of a prefix must use the same value of -n.
-    """;
+        The exit status is 1 if the lock was not acquired or was lost. A failure of
+        PROGRAM counts only with -child-exit-code.
+        """,
+        "consul lock -timeout=1m -child-exit-code locks/backup ./backup.sh",
+        "consul lock -n=3 locks/workers ./worker.sh");
   }
 
   @Override

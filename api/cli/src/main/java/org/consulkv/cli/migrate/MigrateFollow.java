@@ -16,6 +16,7 @@ import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.ClientFlags;
 import org.consulkv.cli.command.Command;
+import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
@@ -29,38 +30,27 @@ public final class MigrateFollow extends ClientCommand {
   private static final int SWITCH_ATTEMPTS = 3;
 
   private final Flag from =
-      flags.string("from", "Address of an agent of the old cluster. Required.");
+      flags.string("from", "ADDRESS", "Agent to copy from, written like -http-addr; required");
   private final Flag tokenFile =
       flags.string(
-          "from-token-file",
-          "File with a management token of the old cluster. The default is the token in"
-              + " CONSUL_FROM_TOKEN.");
-  private final Flag caFile = flags.string("from-ca-file", "Like -ca-file, for the old cluster.");
+          "from-token-file", "FILE", "Reads the old cluster's management token from this file");
+  private final Flag caFile =
+      flags.string("from-ca-file", "FILE", "Like -ca-file, for the connection to -from");
   private final Flag clientCert =
-      flags.string("from-client-cert", "Like -client-cert, for the old cluster.");
+      flags.string("from-client-cert", "FILE", "Certificate to present to that agent");
   private final Flag clientKey =
-      flags.string("from-client-key", "Like -client-key, for the old cluster.");
+      flags.string("from-client-key", "FILE", "Private key of -from-client-cert");
   private final Flag serverName =
-      flags.string("from-tls-server-name", "Like -tls-server-name, for the old cluster.");
+      flags.string("from-tls-server-name", "NAME", "Name to expect in that agent's certificate");
   private final Flag interval =
-      flags.declare(
-          "interval",
-          FlagKind.DURATION,
-          "10s",
-          "Pause before the old cluster is checked for changes again.");
+      flags.declare("interval", FlagKind.DURATION, "10s", "Time between two checks for changes");
   private final Flag timeout =
-      flags.declare(
-          "timeout",
-          FlagKind.DURATION,
-          "5m",
-          "Time limit of each request, such as the transfer of a snapshot.");
+      flags.declare("timeout", FlagKind.DURATION, "5m", "Time limit for each request");
   private final Flag overwrite =
       flags.toggle(
-          "overwrite",
-          "Starts even if the new cluster has keys or services, or was changed since the last copy."
-              + " That is discarded.");
+          "overwrite", "Lets the first copy discard data that the new cluster already has");
   private final Flag switchNow =
-      flags.toggle("switch", "Makes the switch at once, without reading standard input.");
+      flags.toggle("switch", "Switches at once instead of reading standard input");
 
   private MigrateFollow() {
     super(RequestScope.AGENT);
@@ -72,20 +62,23 @@ public final class MigrateFollow extends ClientCommand {
   }
 
   @Override
-  protected String usage() {
-    return """
-    Usage: consul migrate follow [options] -from=ADDRESS
+  public CommandHelp describe() {
+    return new CommandHelp(
+        "consul migrate follow -from=ADDRESS [options]",
+        "Keeps copying a Consul cluster into this one until you switch",
+        """
+        Replaces the state of the new cluster (-http-addr) by that of the old one
+        (-from), and again whenever the old one has changed. The token for the old
+        cluster comes from -from-token-file, or else from CONSUL_FROM_TOKEN.
 
-      Replaces the state of this cluster by that of a running cluster of HashiCorp
-      Consul, and does so again whenever that changes. The old cluster is only read.
-      Sessions and locks are not copied.
+        While the command runs, you can type:
 
-          $ consul migrate follow -from=http://old:8500
+          verify  compares the two clusters
+          switch  copies once more, and exits if the clusters are then equal
 
-      Enter "verify" to compare both clusters. To finish, stop the applications that
-      write to the old cluster, and enter "switch": the command copies the last
-      changes, compares both clusters, and ends if they are equal.
-    """;
+        Stop all writes to the old cluster before you switch.
+        """,
+        "consul migrate follow -from=http://old:8500 -http-addr=new:8500");
   }
 
   @Override

@@ -4,6 +4,7 @@ import java.util.List;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.ClientCommand;
+import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
@@ -24,13 +25,12 @@ public final class AutopilotGetConfig extends ClientCommand {
   }
 
   @Override
-  protected String usage() {
-    return """
-    Usage: consul operator autopilot get-config [options]
-
-      Prints the configuration of autopilot, which promotes new servers and removes
-      failed ones.
-    """;
+  public CommandHelp describe() {
+    return new CommandHelp(
+        "consul operator autopilot get-config [options]",
+        "Prints the settings of autopilot",
+        "",
+        "consul operator autopilot get-config");
   }
 
   @Override

@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.ClientCommand;
+import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
@@ -21,69 +22,56 @@ public final class AutopilotSetConfig extends ClientCommand {
           "cleanup-dead-servers",
           FlagKind.OPTIONAL_SWITCH,
           "",
-          "Controls whether Consul will automatically remove dead servers when new ones are"
-              + " successfully added. Must be one of `true|false`.");
+          "Whether failed servers are taken out of the Raft group");
   private final Flag disableUpgradeMigration =
       flags.declare(
           "disable-upgrade-migration",
           FlagKind.OPTIONAL_SWITCH,
           "",
-          "(Enterprise-only) Controls whether Consul will avoid promoting new servers until it can"
-              + " perform a migration. Must be one of `true|false`.");
+          "No effect: the value is only stored");
   private final Flag lastContactThreshold =
       flags.declare(
           "last-contact-threshold",
           FlagKind.OPTIONAL_DURATION,
           "",
-          "Controls the maximum amount of time a server can go without contact from the leader"
-              + " before being considered unhealthy. Must be a duration value such as `200ms`.");
+          "A server is unhealthy after this long without the leader");
   private final Flag maxTrailingLogs =
       flags.declare(
           "max-trailing-logs",
-          FlagKind.OPTIONAL_UINT,
+          FlagKind.UINT,
           "",
-          "Controls the maximum number of log entries that a server can trail the leader by before"
-              + " being considered unhealthy.");
+          "A server is unhealthy if it lags by more than N log entries");
   private final Flag minQuorum =
       flags.declare(
           "min-quorum",
-          FlagKind.OPTIONAL_UINT,
+          FlagKind.UINT,
           "",
-          "Sets the minimum number of servers required in a cluster before autopilot is allowed to"
-              + " prune dead servers.");
+          "The cleanup of failed servers leaves at least N servers");
   private final Flag redundancyZoneTag =
-      flags.value(
-          "redundancy-zone-tag",
-          "(Enterprise-only) Controls the node_meta tag name used for separating servers into"
-              + " different redundancy zones.");
+      flags.string("redundancy-zone-tag", "KEY", "No effect: the value is only stored");
   private final Flag serverStabilizationTime =
       flags.declare(
           "server-stabilization-time",
           FlagKind.OPTIONAL_DURATION,
           "",
-          "Controls the minimum amount of time a server must be stable in the 'healthy' state"
-              + " before being added to the cluster. Only takes effect if all servers are running"
-              + " Raft protocol version 3 or higher. Must be a duration value such as `10s`.");
+          "How long a new server must be healthy before it may vote");
   private final Flag upgradeVersionTag =
-      flags.value(
-          "upgrade-version-tag",
-          "(Enterprise-only) The node_meta tag to use for version info when performing upgrade"
-              + " migrations. If left blank, the Consul version will be used.");
+      flags.string("upgrade-version-tag", "KEY", "No effect: the value is only stored");
 
   public AutopilotSetConfig() {
     super(RequestScope.DATACENTER);
   }
 
   @Override
-  protected String usage() {
-    return """
-    Usage: consul operator autopilot set-config [options]
-
-      Changes the configuration of autopilot. Settings that are not given keep their
-      values.
-
-          $ consul operator autopilot set-config -cleanup-dead-servers=false
-    """;
+  public CommandHelp describe() {
+    return new CommandHelp(
+        "consul operator autopilot set-config [options]",
+        "Changes settings of autopilot",
+        """
+        Settings that you do not name keep their values. The command fails if another
+        client changes the settings at the same time.
+        """,
+        "consul operator autopilot set-config -min-quorum=3 -cleanup-dead-servers=true");
   }
 
   @Override

@@ -5,31 +5,33 @@ import java.util.List;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.ClientCommand;
+import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
-import org.consulkv.cli.flag.FlagKind;
 import org.consulkv.cli.json.JsonObject;
 import org.consulkv.cli.json.JsonWriter;
 
 /// `consul operator autopilot state`.
 public final class AutopilotState extends ClientCommand {
   private final Flag format =
-      flags.declare("format", FlagKind.STRING, "pretty", "Output format: pretty or json.");
+      flags.string("format", "FORMAT", "Prints text (pretty) or JSON (json)").byDefault("pretty");
 
   public AutopilotState() {
     super(RequestScope.DATACENTER);
   }
 
   @Override
-  protected String usage() {
-    return """
-    Usage: consul operator autopilot state [options]
-
-      Prints the health of the servers, and how many of them may fail before the cluster
-      loses its majority.
-    """;
+  public CommandHelp describe() {
+    return new CommandHelp(
+        "consul operator autopilot state [options]",
+        "Reports whether each server is healthy",
+        """
+        Shows the leader, the voters, how many servers may fail, and the progress of
+        each server. The exit status is 0 even if the cluster is unhealthy.
+        """,
+        "consul operator autopilot state -format=json");
   }
 
   @Override

@@ -4,6 +4,7 @@ import java.util.List;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.Columns;
+import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
@@ -16,13 +17,15 @@ public final class RaftListPeers extends ClientCommand {
   }
 
   @Override
-  protected String usage() {
-    return """
-    Usage: consul operator raft list-peers [options]
-
-      Lists the servers of the Raft group, which of them is the leader, and which have a
-      vote. Use -stale if there is no leader.
-    """;
+  public CommandHelp describe() {
+    return new CommandHelp(
+        "consul operator raft list-peers [options]",
+        "Lists the servers in the Raft group",
+        """
+        Shows the ID and address of each server, which one leads, and which ones vote.
+        If there is no leader, add -stale.
+        """,
+        "consul operator raft list-peers -stale");
   }
 
   @Override

@@ -12,10 +12,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.consulkv.cli.command.Command;
+import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
-import org.consulkv.cli.flag.FlagKind;
 import org.consulkv.cli.json.JsonObject;
 import org.consulkv.cli.json.JsonWriter;
 
@@ -28,23 +28,14 @@ public final class RaftRecover extends Command {
               + "@(?<address>.+:[0-9]{1,5})");
 
   private final Flag dataDir =
-      flags.string("data-dir", "The data directory of the server, which must be stopped.");
+      flags.string("data-dir", "DIR", "Data directory of the stopped server; required");
   private final Flag peers =
-      flags.declare(
-          "peer",
-          FlagKind.LIST,
-          "",
-          "A server of the recovered cluster, as ID@IP:PORT. May be repeated. By default, only the"
-              + " server of this data directory.");
+      flags.list("peer", "ID@HOST:PORT", "Node ID and server address of a survivor");
   private final Flag address =
-      flags.declare(
-          "address",
-          FlagKind.STRING,
-          "127.0.0.1:8300",
-          "The `ip:port` of this server's server port, if no -peer is given. Servers correct it"
-              + " when they connect to each other.");
-  private final Flag write =
-      flags.toggle("write", "Writes the file. Without this flag, nothing is changed.");
+      flags
+          .string("address", "HOST:PORT", "Server address of this server; no effect with -peer")
+          .byDefault("127.0.0.1:8300");
+  private final Flag write = flags.toggle("write", "Writes the file instead of only showing it");
 
   private final StoppedServer server;
 
@@ -53,24 +44,20 @@ public final class RaftRecover extends Command {
   }
 
   @Override
-  protected String usage() {
-    return """
-    Usage: consul operator raft recover -data-dir=DIR [options]
+  public CommandHelp describe() {
+    return new CommandHelp(
+        "consul operator raft recover -data-dir=DIR [options]",
+        "Prepares a stopped server to continue without a lost majority",
+        """
+        Use it only if most servers are lost for good: writes that the survivors had not
+        received are lost too. Stop all survivors first.
 
-      Recovers a cluster after most of its servers were permanently lost. If one of the
-      lost servers can be repaired, do that instead: afterwards it cannot join with its
-      old data any more.
-
-      Back up the data directories first. Stop all remaining servers, run this command
-      on each of them with the same list of servers, and start them again. The log of the
-      new leader counts as committed. Writes that only lost servers had are lost.
-
-      The command prints the last entry of this server's log. To continue with only one
-      server, choose the one with the highest term and, among those, the highest index.
-      If all remaining servers continue, this is not necessary.
-
-          $ consul operator raft recover -data-dir=/var/lib/consul -write
-    """;
+        The command prints the server's ID, its last log entry and the new list of
+        servers. With -write it saves that list as raft/peers.json, which the server
+        applies at its next start. Without -peer, the list has only this server.
+        Otherwise give every survivor the same list, which must include itself.
+        """,
+        "consul operator raft recover -data-dir=/var/lib/consul -address=10.0.0.1:8300 -write");
   }
 
   @Override

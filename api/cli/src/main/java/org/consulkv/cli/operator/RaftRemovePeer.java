@@ -4,6 +4,7 @@ import java.util.List;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.ClientCommand;
+import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
@@ -11,21 +12,25 @@ import org.consulkv.cli.flag.Flag;
 
 /// `consul operator raft remove-peer`.
 public final class RaftRemovePeer extends ClientCommand {
-  private final Flag address = flags.string("address", "The `ip:port` of the server to remove.");
-  private final Flag id = flags.string("id", "The ID of the server to remove.");
+  private final Flag address =
+      flags.string("address", "HOST:PORT", "Selects the server by its address");
+  private final Flag id = flags.string("id", "ID", "Selects the server by its node ID");
 
   public RaftRemovePeer() {
     super(RequestScope.DATACENTER);
   }
 
   @Override
-  protected String usage() {
-    return """
-    Usage: consul operator raft remove-peer [options]
-
-      Removes a server from the Raft group. Use this for a server that no longer exists
-      and that neither "consul force-leave" nor autopilot removed.
-    """;
+  public CommandHelp describe() {
+    return new CommandHelp(
+        "consul operator raft remove-peer [options]",
+        "Takes a server out of the Raft group",
+        """
+        Give either -id or -address, as "consul operator raft list-peers" prints them.
+        The cluster must have a leader. For a failed server that "consul members" still
+        lists, use "consul force-leave".
+        """,
+        "consul operator raft remove-peer -address=10.0.0.3:8300");
   }
 
   @Override

@@ -3,6 +3,7 @@ package org.consulkv.cli.operator;
 import java.util.List;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.ClientCommand;
+import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
@@ -11,20 +12,22 @@ import org.consulkv.cli.flag.Flag;
 /// `consul operator raft transfer-leader`.
 public final class RaftTransferLeader extends ClientCommand {
   private final Flag id =
-      flags.string("id", "The ID of the new leader. By default, any other voter.");
+      flags.string("id", "ID", "Node ID of the new leader; if omitted, the leader selects a voter");
 
   public RaftTransferLeader() {
     super(RequestScope.DATACENTER);
   }
 
   @Override
-  protected String usage() {
-    return """
-    Usage: consul operator raft transfer-leader [options]
-
-      Transfers the leadership to another server, for example before maintenance of the
-      current leader.
-    """;
+  public CommandHelp describe() {
+    return new CommandHelp(
+        "consul operator raft transfer-leader [options]",
+        "Makes another server the leader",
+        """
+        Run it before you stop the leader, so that the cluster need not wait for an
+        election timeout.
+        """,
+        "consul operator raft transfer-leader");
   }
 
   @Override

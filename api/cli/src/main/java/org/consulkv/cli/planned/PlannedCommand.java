@@ -3,6 +3,7 @@ package org.consulkv.cli.planned;
 import java.util.List;
 import org.consulkv.cli.command.ClientFlags;
 import org.consulkv.cli.command.Command;
+import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
@@ -13,7 +14,9 @@ import org.jspecify.annotations.Nullable;
 /// missing arguments like the real command.
 public final class PlannedCommand extends Command {
   private final String name;
-  private final String usage;
+  private final String arguments;
+  private final String summary;
+  private final String example;
   private Requirement requirement = PlannedCommand::nothing;
 
   /// Checks the required arguments.
@@ -23,22 +26,14 @@ public final class PlannedCommand extends Command {
   }
 
   /// @param name the words that select the command
-  /// @param arguments the arguments for the usage line
-  /// @param what the description for the help
-  PlannedCommand(String name, String arguments, String what, @Nullable RequestScope scope) {
-    this(
-        name,
-        "Usage: consul "
-            + (name + " [options] " + arguments).strip()
-            + "\n\n  "
-            + what
-            + "\n\n  Not available yet in this version.",
-        scope);
-  }
-
-  PlannedCommand(String name, String usage, @Nullable RequestScope scope) {
+  /// @param arguments the rest of the usage line
+  /// @param example the rest of a command line
+  PlannedCommand(
+      String name, String arguments, String summary, String example, @Nullable RequestScope scope) {
     this.name = name;
-    this.usage = usage;
+    this.arguments = arguments;
+    this.summary = summary;
+    this.example = example;
     if (scope != null) {
       ClientFlags.declare(flags, scope);
     }
@@ -50,26 +45,23 @@ public final class PlannedCommand extends Command {
 
   /// Declares a flag.
   ///
-  /// @param spec the flag's name, followed by `=` and its type unless it is a switch
+  /// @param spec the flag as the help shows it, without the dash: `verbose`, `port=N`,
+  ///   `wait=DURATION`, or any other placeholder for a string; `...` after it for a list
   PlannedCommand flag(String spec, String description) {
-    int equals = spec.indexOf('=');
-    if (equals < 0) {
-      Flag _ = flags.toggle(spec, description);
-    } else {
-      String kind = spec.substring(equals + 1);
-      Flag _ = flags.declare(spec.substring(0, equals), kind(kind), "", description);
-    }
+    String[] parts = spec.split("=", 2);
+    String flag = parts[0];
+    String value = parts.length == 1 ? "" : parts[1];
+    Flag _ =
+        switch (value) {
+          case "" -> flags.toggle(flag, description);
+          case "N" -> flags.declare(flag, FlagKind.INT, "", description);
+          case "DURATION" -> flags.declare(flag, FlagKind.DURATION, "", description);
+          default ->
+              value.endsWith("...")
+                  ? flags.list(flag, value.replace("...", ""), description)
+                  : flags.string(flag, value, description);
+        };
     return this;
-  }
-
-  private static FlagKind kind(String word) {
-    return switch (word) {
-      case "int" -> FlagKind.INT;
-      case "duration" -> FlagKind.DURATION;
-      case "list" -> FlagKind.LIST;
-      case "value" -> FlagKind.VALUE;
-      default -> FlagKind.STRING;
-    };
   }
 
   PlannedCommand requires(Requirement wanted) {
@@ -78,8 +70,16 @@ public final class PlannedCommand extends Command {
   }
 
   @Override
-  protected String usage() {
-    return usage;
+  public CommandHelp describe() {
+    return new CommandHelp(
+        ("consul " + name + " " + arguments).strip(),
+        summary + " (not available)",
+        """
+        This product does not implement the command. It accepts the options that the
+        command has in Consul, but they have no effect: it prints an error and exits
+        with status 1.
+        """,
+        ("consul " + name + " " + example).strip());
   }
 
   @Override

@@ -11,76 +11,82 @@ final class PlannedMesh {
 
   static @Nullable PlannedCommand find(String name) {
     return switch (name) {
-      case "connect expose" ->
-          new PlannedCommand(name, "", "Exposes a service through an ingress gateway.", DATACENTER)
-              .flag("host=list", "Host name of the service; may be repeated.")
-              .flag("ingress-gateway=string", "Name of the gateway.")
-              .flag("port=int", "Port of the gateway's listener.")
-              .flag("protocol=string", "Protocol of the service.")
-              .flag("service=string", "Name of the service.");
+      case "connect expose" -> expose(name);
       case "connect proxy" -> proxy(name);
       case "connect redirect-traffic" ->
-          new PlannedCommand(name, "", "Redirects a host's traffic to a proxy.", AGENT);
-      case "connect envoy" -> envoy();
+          new PlannedCommand(
+              name, "[options]", "Routes a machine's traffic through its proxy", "", AGENT);
+      case "connect envoy" -> withNetworkFlags(envoy(name));
       case "connect envoy pipe-bootstrap" ->
-          new PlannedCommand(name, "", "Passes the bootstrap configuration to Envoy.", null);
+          new PlannedCommand(name, "", "Passes a generated configuration to Envoy", "", null);
       default -> null;
     };
   }
 
-  private static PlannedCommand proxy(String name) {
-    return new PlannedCommand(name, "", "Runs the built-in proxy.", DATACENTER)
-        .flag("listen=string", "Address to listen on.")
-        .flag("log-json", "Logs in JSON.")
-        .flag("log-level=string", "Level of the log.")
-        .flag("pprof-addr=string", "Address for profiling.")
-        .flag("proxy-id=string", "ID of the proxy's service.")
-        .flag("register", "Registers the proxy itself.")
-        .flag("register-id=string", "ID to register with.")
-        .flag("service=string", "Name of the service.")
-        .flag("service-addr=string", "Address of the service.")
-        .flag("sidecar-for=string", "ID of the service that the proxy belongs to.")
-        .flag("upstream=list", "NAME:ADDRESS of an upstream; may be repeated.");
+  private static PlannedCommand expose(String name) {
+    return new PlannedCommand(
+            name,
+            "[options]",
+            "Makes an ingress gateway forward to a service",
+            "-service=web -ingress-gateway=edge -port=8080",
+            DATACENTER)
+        .flag("host=NAME...", "Host name that leads to the service")
+        .flag("ingress-gateway=NAME", "Gateway to change")
+        .flag("port=N", "Port on the gateway")
+        .flag("protocol=NAME", "Protocol on that port")
+        .flag("service=NAME", "Service to publish");
   }
 
-  private static PlannedCommand envoy() {
-    return withNetworkFlags(
-        new PlannedCommand(
-                "connect envoy",
-                "[-- ENVOY_ARGUMENT...]",
-                """
-                Runs Envoy as a sidecar or gateway.
+  private static PlannedCommand proxy(String name) {
+    return new PlannedCommand(
+            name, "[options]", "Runs a simple proxy for mutual TLS", "-sidecar-for=web", DATACENTER)
+        .flag("listen=ADDRESS", "Address for incoming connections")
+        .flag("log-json", "Formats the log as JSON lines")
+        .flag("log-level=LEVEL", "Lowest level to log")
+        .flag("pprof-addr=ADDRESS", "Address for profiling requests")
+        .flag("proxy-id=ID", "Registered proxy whose settings apply")
+        .flag("register", "Adds the proxy to the agent's services")
+        .flag("register-id=ID", "Distinguishes that registration from others")
+        .flag("service=NAME", "Service whose identity the proxy has")
+        .flag("service-addr=ADDRESS", "Local address that receives incoming connections")
+        .flag("sidecar-for=ID", "Instance whose sidecar this is")
+        .flag("upstream=NAME:PORT...", "Offers another service on a local port");
+  }
 
-                Subcommands:
-
-                    pipe-bootstrap    Passes the bootstrap configuration to Envoy\
-                """,
-                AGENT)
-            .flag("bootstrap", "Prints the bootstrap configuration instead of running Envoy.")
-            .flag("deregister-after-critical=string", "Time until a failed gateway is removed.")
-            .flag("envoy-binary=string", "Path of Envoy.")
-            .flag("envoy-version=string", "Version of Envoy to generate the configuration for.")
-            .flag("expose-servers", "Exposes the servers through a mesh gateway.")
-            .flag("gateway=string", "Kind of gateway to run: mesh, terminating or ingress.")
-            .flag("mesh-gateway", "Runs a mesh gateway; old form of -gateway=mesh.")
-            .flag("namespace=value", "Namespace of the service.")
-            .flag("no-central-config", "Leaves out the central configuration.")
-            .flag("omit-deprecated-tags", "Leaves out old names of metrics.")
-            .flag("proxy-id=string", "ID of the proxy's service.")
-            .flag("register", "Registers the gateway itself.")
-            .flag("service=string", "Name to register with.")
-            .flag("sidecar-for=string", "ID of the service that the proxy belongs to."));
+  private static PlannedCommand envoy(String name) {
+    return new PlannedCommand(
+            name,
+            "[options] [-- ARGUMENT...]",
+            "Starts an Envoy proxy for the service mesh",
+            "-sidecar-for=web",
+            AGENT)
+        .flag("bootstrap", "Prints Envoy's configuration instead of running it")
+        .flag(
+            "deregister-after-critical=TIME",
+            "Removes a gateway that has been unhealthy for this long")
+        .flag("envoy-binary=FILE", "Program to run")
+        .flag("envoy-version=VERSION", "Release of that program")
+        .flag("expose-servers", "Makes the servers reachable through a mesh gateway")
+        .flag("gateway=KIND", "Runs a gateway of this kind instead of a sidecar")
+        .flag("mesh-gateway", "Short for -gateway=mesh")
+        .flag("namespace=NAME", "Namespace of the proxy")
+        .flag("no-central-config", "Ignores settings from configuration entries")
+        .flag("omit-deprecated-tags", "Leaves outdated labels out of the metrics")
+        .flag("proxy-id=ID", "Registered proxy whose settings apply")
+        .flag("register", "Adds the gateway to the agent's services")
+        .flag("service=NAME", "Name for that registration")
+        .flag("sidecar-for=ID", "Instance whose sidecar this is");
   }
 
   private static PlannedCommand withNetworkFlags(PlannedCommand command) {
     return command
-        .flag("address=value", "Address to advertise in the LAN.")
-        .flag("admin-access-log-path=string", "File for the access log of Envoy's admin interface.")
-        .flag("admin-bind=string", "Address of Envoy's admin interface.")
-        .flag("bind-address=list", "NAME=ADDRESS to listen on; may be repeated.")
-        .flag("grpc-addr=string", "Address of the agent's gRPC port.")
-        .flag("prometheus-backend-port=string", "Port to fetch the service's metrics from.")
-        .flag("prometheus-scrape-path=string", "Path of the metrics.")
-        .flag("wan-address=value", "Address to advertise in the WAN.");
+        .flag("address=ADDRESS", "Address of a gateway within its datacenter")
+        .flag("admin-access-log-path=FILE", "Log of requests to Envoy's administration port")
+        .flag("admin-bind=ADDRESS", "Address of that port")
+        .flag("bind-address=NAME=ADDRESS...", "Address on which a gateway listens")
+        .flag("grpc-addr=ADDRESS", "Address from which Envoy gets its configuration")
+        .flag("prometheus-backend-port=PORT", "Port from which metrics are taken")
+        .flag("prometheus-scrape-path=PATH", "URL path under which metrics are offered")
+        .flag("wan-address=ADDRESS", "Address of a gateway for other datacenters");
   }
 }

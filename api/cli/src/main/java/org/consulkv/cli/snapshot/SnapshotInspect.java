@@ -4,6 +4,7 @@ import java.io.FileInputStream;
 import java.io.IOException;
 import java.util.List;
 import org.consulkv.cli.command.Command;
+import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.InputFiles;
 import org.consulkv.cli.command.Terminal;
@@ -15,32 +16,29 @@ import org.consulkv.cli.json.JsonObject;
 public final class SnapshotInspect extends Command {
   private final StateReader reader;
   private final Flag format =
-      flags.declare("format", FlagKind.STRING, "pretty", "Output format: pretty or json.");
+      flags.string("format", "FORMAT", "Prints text (pretty) or JSON (json)").byDefault("pretty");
   private final Flag kvDepth =
       flags.declare(
-          "kvdepth",
-          FlagKind.INT,
-          "2",
-          "With -kvdetails, the number of path segments to group keys by.");
+          "kvdepth", FlagKind.INT, "2", "With -kvdetails, groups keys by their first N levels");
   private final Flag kvDetails =
-      flags.toggle("kvdetails", "Also prints the size of the keys by prefix.");
+      flags.toggle("kvdetails", "Adds the number and size of keys by prefix");
   private final Flag kvFilter =
-      flags.string("kvfilter", "With -kvdetails, only keys that start with this prefix.");
+      flags.string("kvfilter", "PREFIX", "With -kvdetails, counts only keys under this prefix");
 
   public SnapshotInspect(StateReader reader) {
     this.reader = reader;
   }
 
   @Override
-  protected String usage() {
-    return """
-    Usage: consul snapshot inspect [options] FILE
-
-      Prints the index of a snapshot, and the number and size of its records by type.
-
-          $ consul snapshot inspect backup.snap
-          $ consul snapshot inspect -kvdetails -kvdepth=3 -kvfilter=vault/ backup.snap
-    """;
+  public CommandHelp describe() {
+    return new CommandHelp(
+        "consul snapshot inspect [options] FILE",
+        "Verifies a snapshot and summarizes its contents",
+        """
+        Prints the snapshot's index and term, and a table with the count and bytes of
+        each record type. The command needs no agent.
+        """,
+        "consul snapshot inspect -kvdetails -kvdepth=1 backup.snap");
   }
 
   @Override

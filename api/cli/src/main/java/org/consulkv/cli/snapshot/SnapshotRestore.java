@@ -8,6 +8,7 @@ import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.Request;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandError;
+import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.InputFiles;
 import org.consulkv.cli.command.RequestScope;
@@ -17,9 +18,10 @@ import org.consulkv.cli.flag.Flag;
 /// `consul snapshot restore`.
 public final class SnapshotRestore extends ClientCommand {
   private final StateReader reader;
-  private final Flag dryRun = flags.toggle("dry-run", "Only verifies the file.").hide();
+  private final Flag dryRun =
+      flags.toggle("dry-run", "Only checks the file, without contacting an agent");
   private final Flag force =
-      flags.toggle("force", "Omits settings that may restrict access.").hide();
+      flags.toggle("force", "Imports a snapshot of Consul even if that could widen access");
 
   public SnapshotRestore(StateReader reader) {
     super(RequestScope.DATACENTER);
@@ -27,20 +29,19 @@ public final class SnapshotRestore extends ClientCommand {
   }
 
   @Override
-  protected String usage() {
-    return """
-    Usage: consul snapshot restore [options] FILE
+  public CommandHelp describe() {
+    return new CommandHelp(
+        "consul snapshot restore [options] FILE",
+        "Replaces the state of the cluster by a snapshot",
+        """
+        All changes since the snapshot are lost. With access control, you need a
+        management token.
 
-      Replaces the complete state of the servers by a snapshot. A damaged snapshot is
-      refused and changes nothing.
-
-          $ consul snapshot restore backup.snap
-
-      For a snapshot of HashiCorp Consul, it first prints what is taken over and
-      what is not. With -dry-run it only verifies the file and prints this report.
-      If an unsupported setting may restrict access, the restore needs -force.
-      To copy a running cluster of Consul, see "consul migrate follow".
-    """;
+        FILE may also be a snapshot of Consul. The command then reports what it imports
+        and omits, and stops if an omission could widen access.
+        """,
+        "consul snapshot restore -dry-run backup.snap",
+        "consul snapshot restore backup.snap");
   }
 
   @Override

@@ -14,36 +14,36 @@ import org.consulkv.cli.client.Request;
 import org.consulkv.cli.client.Response;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandError;
+import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
-import org.consulkv.cli.flag.FlagKind;
 import org.consulkv.cli.json.JsonObject;
 
 /// `consul snapshot save`. The file gets its final name only after it was verified.
 public final class SnapshotSave extends ClientCommand {
   private final Flag format =
-      flags.declare("format", FlagKind.STRING, "native", "File format: native or consul.").hide();
+      flags
+          .string("format", "FORMAT", "Either native, or consul for a file that Consul can restore")
+          .byDefault("native");
 
   public SnapshotSave() {
     super(RequestScope.DATACENTER);
   }
 
   @Override
-  protected String usage() {
-    return """
-    Usage: consul snapshot save [options] FILE
-
-      Saves the complete state of the servers to a file, and verifies the file.
-
-          $ consul snapshot save backup.snap
-
-      Use -stale if there is no leader.
-
-      With -format=consul it writes a file that HashiCorp Consul 1.10 restores, and
-      prints a warning for everything that such a file cannot hold.
-    """;
+  public CommandHelp describe() {
+    return new CommandHelp(
+        "consul snapshot save [options] FILE",
+        "Saves the state of the cluster to a file",
+        """
+        FILE is replaced only after the download was verified. It contains the secrets
+        of all tokens, so only its owner may read it. With access control, you need a
+        management token. If there is no leader, add -stale.
+        """,
+        "consul snapshot save backup.snap",
+        "consul snapshot save -format=consul for-consul.snap");
   }
 
   @Override

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import org.consulkv.cli.command.Command;
+import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
@@ -20,29 +21,31 @@ public final class TlsCaCreate extends Command {
   private final Flag additionalNames =
       flags.list(
           "additional-name-constraint",
-          "With -name-constraint, a further domain that it may issue certificates for; may be"
-              + " repeated.");
+          "DOMAIN",
+          "With -name-constraint, also permits this domain");
   private final Flag clusterId =
-      flags.string("cluster-id", "The `id` of the service mesh whose root it is.");
-  private final Flag commonName = flags.string("common-name", "The common name.");
+      flags.string("cluster-id", "ID", "Adds the URI spiffe://ID.DOMAIN to the certificate");
+  private final Flag commonName =
+      flags.string("common-name", "NAME", "Subject of the certificate; generated if omitted");
   private final Flag days =
-      flags.declare("days", FlagKind.INT, "1825", "Number of days that the certificate is valid.");
+      flags.declare("days", FlagKind.INT, "1825", "Lifetime of the certificate in days");
   private final Flag domain =
-      flags.declare("domain", FlagKind.STRING, "consul", "The domain of the cluster's names.");
+      flags.string("domain", "DOMAIN", "DNS domain of the cluster").byDefault("consul");
   private final Flag nameConstraint =
-      flags.toggle("name-constraint", "Restricts it to names in the domain and localhost.");
+      flags.toggle(
+          "name-constraint", "Restricts the authority to names under DOMAIN and localhost");
 
   @Override
-  protected String usage() {
-    return """
-    Usage: consul tls ca create [options]
-
-      Creates a certificate authority for TLS between agents. Writes its certificate to
-      DOMAIN-agent-ca.pem and its private key to DOMAIN-agent-ca-key.pem. Keep the key
-      secret.
-
-          $ consul tls ca create
-    """;
+  public CommandHelp describe() {
+    return new CommandHelp(
+        "consul tls ca create [options]",
+        "Creates a certificate authority for the agents",
+        """
+        Writes DOMAIN-agent-ca.pem and DOMAIN-agent-ca-key.pem to the current directory,
+        and fails if either exists. Keep the key secret: it can sign a certificate for
+        any server.
+        """,
+        "consul tls ca create -name-constraint");
   }
 
   @Override

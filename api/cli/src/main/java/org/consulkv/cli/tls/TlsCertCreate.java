@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.consulkv.cli.command.Command;
 import org.consulkv.cli.command.CommandError;
+import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
@@ -30,36 +31,40 @@ public final class TlsCertCreate extends Command {
 
   private final Flag dnsNames =
       flags.list(
-          "additional-dnsname", "A further host name that it is valid for; may be repeated.");
+          "additional-dnsname", "NAME", "Makes the certificate valid for this host name too");
   private final Flag addresses =
-      flags.list("additional-ipaddress", "An IP address that it is valid for; may be repeated.");
+      flags.list("additional-ipaddress", "IP", "Makes the certificate valid for this address too");
   private final Flag ca =
-      flags.string("ca", "The authority's certificate. The default is DOMAIN-agent-ca.pem.");
-  private final Flag cli = flags.toggle("cli", "Creates a certificate for the command line.");
-  private final Flag client = flags.toggle("client", "Creates a certificate for a client agent.");
+      flags.string("ca", "FILE", "Certificate of the authority; DOMAIN-agent-ca.pem if omitted");
+  private final Flag cli =
+      flags.toggle("cli", "For a caller of the HTTPS API; cannot be used to serve");
+  private final Flag client = flags.toggle("client", "For a client agent");
   private final Flag days =
-      flags.declare("days", FlagKind.INT, "365", "Number of days that the certificate is valid.");
+      flags.declare("days", FlagKind.INT, "365", "Lifetime of the certificate in days");
   private final Flag datacenter =
-      flags.declare("dc", FlagKind.STRING, "dc1", "The datacenter that it is valid for.");
+      flags.string("dc", "NAME", "Datacenter in the certificate's name").byDefault("dc1");
   private final Flag domain =
-      flags.declare("domain", FlagKind.STRING, "consul", "The domain of the cluster's names.");
+      flags.string("domain", "DOMAIN", "DNS domain of the cluster").byDefault("consul");
   private final Flag key =
-      flags.string("key", "The authority's private key. The default is DOMAIN-agent-ca-key.pem.");
+      flags.string("key", "FILE", "Key of the authority; DOMAIN-agent-ca-key.pem if omitted");
   private final Flag node =
-      flags.string("node", "With -server, the node's name, for NODE.server.DC.DOMAIN.");
-  private final Flag server = flags.toggle("server", "Creates a certificate for a server.");
+      flags.string("node", "NODE", "With -server, adds the name NODE.server.DC.DOMAIN");
+  private final Flag server =
+      flags.toggle("server", "For a server; other agents trust its holder as a server");
 
   @Override
-  protected String usage() {
-    return """
-    Usage: consul tls cert create [options]
+  public CommandHelp describe() {
+    return new CommandHelp(
+        "consul tls cert create [options]",
+        "Creates a certificate for an agent or the command line",
+        """
+        Give exactly one of -server, -client and -cli. The command writes a certificate
+        and its key to the current directory, as in dc1-server-consul-0.pem and
+        dc1-server-consul-0-key.pem, with the first number that is free.
 
-      Creates a certificate and its private key, signed by the certificate authority of
-      "consul tls ca create".
-
-          $ consul tls cert create -server
-          $ consul tls cert create -client -dc=dc2
-    """;
+        Every certificate is valid for localhost, and those of agents for 127.0.0.1.
+        """,
+        "consul tls cert create -server -dc=dc1 -additional-ipaddress=10.0.0.1");
   }
 
   @Override

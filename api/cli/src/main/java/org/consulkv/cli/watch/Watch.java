@@ -8,6 +8,7 @@ import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandError;
+import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.InterruptExitCode;
 import org.consulkv.cli.command.RequestScope;
@@ -24,64 +25,61 @@ public final class Watch extends ClientCommand {
   private static final Duration URL_TIMEOUT = Duration.ofSeconds(10);
 
   private final Flag changes =
-      flags
-          .declare(
-              "changes", FlagKind.SWITCH, "false", "Passes on single changes, for -type=keyprefix.")
-          .hide();
+      flags.toggle("changes", "Delivers each change instead of all keys; not with -filter");
   private final Flag url =
-      flags.string("url", "The URL to post the data to, instead of a program.").hide();
+      flags.string("url", "URL", "Posts the JSON to this URL instead of running a program");
   private final Flag filter =
-      flags.string("filter", "Only what matches this filter expression.").hide();
-  private final Flag key = flags.string("key", "The key to watch, for -type=key.");
-  private final Flag name = flags.string("name", "The event to watch, for -type=event.");
+      flags.string(
+          "filter",
+          "EXPRESSION",
+          "Keeps only results that match, if the type's endpoint can filter");
+  private final Flag key = flags.string("key", "KEY", "Key for the type key");
+  private final Flag name = flags.string("name", "NAME", "Delivers only events with this name");
   private final Flag passingOnly =
-      flags.string("passingonly", "`true` for healthy instances only, for -type=service.");
-  private final Flag prefix = flags.string("prefix", "The prefix to watch, for -type=keyprefix.");
+      flags.string("passingonly", "BOOL", "If true, delivers only instances whose checks all pass");
+  private final Flag prefix = flags.string("prefix", "PREFIX", "Prefix for the type keyprefix");
   private final Flag service =
-      flags.string("service", "The service to watch, for -type=service, checks and connect_leaf.");
+      flags.string("service", "NAME", "Service for the types service, checks and connect_leaf");
   private final Flag serviceId =
-      flags
-          .string("service_id", "The service of the agent to watch, for -type=agent_service.")
-          .hide();
+      flags.string("service_id", "ID", "Instance for the type agent_service");
   private final Flag shell =
       flags.declare(
-          "shell",
-          FlagKind.SWITCH,
-          "true",
-          "Runs the program with the shell in SHELL, or /bin/sh. Its arguments are quoted if they"
-              + " contain spaces or quotes. With -shell=false, runs it directly.");
+          "shell", FlagKind.SWITCH, "true", "Runs PROGRAM through $SHELL, or else /bin/sh");
   private final Flag state =
-      flags.string("state", "The state of the checks to watch, for -type=checks.");
-  private final Flag tag =
-      flags.list("tag", "Only instances with this tag, for -type=service; may be repeated.");
+      flags.string("state", "STATE", "Delivers only checks that are passing, warning or critical");
+  private final Flag tag = flags.list("tag", "TAG", "Delivers only instances with this tag");
   private final Flag type =
-      flags.string(
-          "type",
-          "What to watch: key, keyprefix, services, nodes, service, checks, event or"
-              + " agent_service. For certificates: connect_roots, connect_leaf.");
+      flags.string("type", "TYPE", "Kind of data, from the list above; required");
 
   public Watch() {
     super(RequestScope.DATACENTER);
   }
 
   @Override
-  protected String usage() {
-    return """
-    Usage: consul watch [options] [PROGRAM...]
+  public CommandHelp describe() {
+    return new CommandHelp(
+        "consul watch -type=TYPE [options] [PROGRAM [ARGUMENT...]]",
+        "Runs a program whenever some data changes",
+        """
+        PROGRAM runs for the current data and after each change, until you interrupt the
+        command. It reads JSON from standard input; CONSUL_INDEX has the index. Without
+        PROGRAM, -url and -changes, the command prints the data once and exits.
 
-      Runs a program whenever data changes, and once at the start. The program receives
-      the data as JSON on standard input and the index in CONSUL_INDEX. Without a
-      program, prints the current data and exits.
+        Each TYPE has its own options:
 
-          $ consul watch -type=key -key=config/app ./reload-app
-          $ consul watch -type=service -service=web -passingonly=true
-
-      With -type=keyprefix and -changes, the data is a list of events: first all keys,
-      then the keys that each write has changed. Without a program, prints the events
-      until it is interrupted. With -url=URL, any watch posts its data to that URL.
-
-          $ consul watch -type=keyprefix -prefix=config/ -changes ./apply-changes
-    """;
+          key            one key; needs -key
+          keyprefix      all keys under a prefix; needs -prefix; accepts -changes
+          nodes          the nodes in the catalog
+          services       the names and tags of all services
+          service        instances; needs -service; accepts -tag and -passingonly
+          checks         health checks; accepts either -service or -state
+          event          events from "consul event"; accepts -name
+          agent_service  one instance on this agent; needs -service_id
+          connect_roots  the root certificates for services
+          connect_leaf   the certificate of a service; needs -service
+        """,
+        "consul watch -type=key -key=app/color ./apply-color.sh",
+        "consul watch -type=keyprefix -prefix=app/ -changes");
   }
 
   @Override

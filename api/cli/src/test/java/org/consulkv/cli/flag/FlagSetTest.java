@@ -10,8 +10,8 @@ import org.junit.jupiter.api.Test;
 class FlagSetTest {
   private final FlagSet flags = new FlagSet();
   private final Flag dev = flags.toggle("dev", "On or off.");
-  private final Flag node = flags.value("node", "A name.");
-  private final Flag tags = flags.list("tag", "Many names.");
+  private final Flag node = flags.string("node", "NAME", "A name.");
+  private final Flag tags = flags.list("tag", "TAG", "Many names.");
   private final Flag port = flags.declare("port", FlagKind.INT, "0", "A number.");
   private final Flag wait = flags.declare("wait", FlagKind.OPTIONAL_DURATION, "", "A time.");
 

@@ -1,0 +1,93 @@
+package org.consulkv.cli;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.consulkv.cli.command.Command;
+import org.consulkv.cli.command.Terminal;
+import org.consulkv.cli.flag.FlagError;
+
+/// Completes commands and options for a shell, with the protocol of bash's `complete -C`: the line
+/// is in `COMP_LINE`, the cursor in `COMP_POINT`, and the output has one candidate on each line.
+/// Values and arguments have no candidates, so the shell offers files.
+final class Completer {
+  private static final String LINE = "COMP_LINE";
+  private static final String WORD = "(?:[^\\s\"']++|\"[^\"]*+\"?|'[^']*+'?)++";
+
+  private final CommandTable commands;
+
+  Completer(CommandTable commands) {
+    this.commands = commands;
+  }
+
+  static boolean isRequested(Terminal terminal) {
+    return !terminal.environment(LINE).isEmpty();
+  }
+
+  void complete(Terminal terminal) {
+    String line = terminal.environment(LINE);
+    String point = terminal.environment("COMP_POINT");
+    if (point.matches("[0-9]{1,9}")) {
+      line = line.substring(0, Math.min(line.length(), Integer.parseInt(point)));
+    }
+    List<String> words = words(line);
+    if (line.endsWith(" ")) {
+      words.add("");
+    }
+    if (words.size() < 2) {
+      return;
+    }
+    String start = words.getLast();
+    for (String candidate : candidates(words.subList(1, words.size() - 1), start.startsWith("-"))) {
+      String typed = start.startsWith("--") ? "-" + candidate : candidate;
+      if (typed.startsWith(start)) {
+        terminal.print(typed);
+      }
+    }
+  }
+
+  /// Splits a line at spaces outside quotes, and removes all quotes.
+  static List<String> words(String line) {
+    List<String> words = new ArrayList<>();
+    Matcher word = Pattern.compile(WORD).matcher(line);
+    while (word.find()) {
+      words.add(word.group().replace("\"", "").replace("'", ""));
+    }
+    return words;
+  }
+
+  private List<String> candidates(List<String> before, boolean option) {
+    int length = CommandTable.nameLength(before);
+    String name = String.join(" ", before.subList(0, length));
+    List<String> rest = before.subList(length, before.size());
+    if (!option) {
+      return rest.isEmpty() ? CommandTable.subcommands(name) : List.of();
+    }
+    if (before.isEmpty()) {
+      return List.copyOf(HelpPages.programOptions().keySet());
+    }
+    Command command = commands.find(name);
+    if (command == null) {
+      return rest.isEmpty() ? List.of("-help") : List.of();
+    }
+    return acceptsOption(command, rest) ? options(command) : List.of();
+  }
+
+  private static boolean acceptsOption(Command command, List<String> before) {
+    try {
+      return command.flags().parse(before).isEmpty() && !before.contains("--");
+    } catch (FlagError e) {
+      // The last option needs a value, or the line is invalid.
+      return false;
+    }
+  }
+
+  private static List<String> options(Command command) {
+    List<String> options = new ArrayList<>(List.of("-help"));
+    for (var section : command.flags().sections().values()) {
+      section.forEach(flag -> options.add("-" + flag.name()));
+    }
+    return options;
+  }
+}

@@ -1,0 +1,138 @@
+package org.consulkv.cli;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.consulkv.cli.command.ClientFlags;
+import org.consulkv.cli.command.Command;
+import org.consulkv.cli.command.CommandHelp;
+import org.consulkv.cli.command.ExitCode;
+import org.consulkv.cli.command.HelpText;
+import org.consulkv.cli.flag.FlagSet;
+
+/// The help of the program, of each group of commands, and of each command. A page is selected by
+/// the words after `consul`; the empty name is the program.
+final class HelpPages {
+  private final CommandTable commands;
+
+  HelpPages(CommandTable commands) {
+    this.commands = commands;
+  }
+
+  String text(String name) {
+    String text = HelpText.of(description(name), subcommands(name), flags(name));
+    if (!name.isEmpty()) {
+      return text;
+    }
+    return String.join(
+        "\n\n",
+        text,
+        "Options:\n" + HelpText.table(programOptions()),
+        "Environment, besides the variables of options:\n"
+            + HelpText.table(ClientFlags.otherVariables()),
+        "Exit status:\n" + HelpText.table(exitStatuses()));
+  }
+
+  CommandHelp description(String name) {
+    if (name.isEmpty()) {
+      return program();
+    }
+    Command command = commands.find(name);
+    if (command != null) {
+      return command.describe();
+    }
+    List<String> examples = new ArrayList<>();
+    for (String word : CommandTable.subcommands(name)) {
+      examples.add(description(name + " " + word).examples().getFirst());
+    }
+    return new CommandHelp(
+        "consul " + name + " COMMAND [options] [ARGUMENT...]",
+        groupSummary(name),
+        "Add -help to a command to see its options.",
+        examples);
+  }
+
+  /// Returns the summaries of the subcommands by their last word.
+  Map<String, String> subcommands(String name) {
+    Map<String, String> summaries = new LinkedHashMap<>();
+    for (String word : CommandTable.subcommands(name)) {
+      String full = (name + " " + word).strip();
+      Command command = commands.find(full);
+      summaries.put(word, command == null ? groupSummary(full) : command.describe().summary());
+    }
+    return summaries;
+  }
+
+  FlagSet flags(String name) {
+    Command command = commands.find(name);
+    return command == null ? new FlagSet() : command.flags();
+  }
+
+  /// Describes the options that [Cli] accepts without a command.
+  static Map<String, String> programOptions() {
+    Map<String, String> options = new LinkedHashMap<>();
+    options.put("-help", "Prints the help, also after a command; short: -h");
+    options.put("-version", "Runs \"consul version\"; short: -v");
+    options.put("-autocomplete-install", "Runs \"consul completion install\"");
+    options.put("-autocomplete-uninstall", "Runs \"consul completion uninstall\"");
+    return options;
+  }
+
+  static Map<String, String> exitStatuses() {
+    Map<String, String> statuses = new LinkedHashMap<>();
+    statuses.put(Integer.toString(ExitCode.OK), "Success");
+    statuses.put(
+        Integer.toString(ExitCode.FAILED),
+        "Invalid arguments, no connection, or an error from the agent");
+    statuses.put(
+        Integer.toString(ExitCode.NO_MATCH),
+        "A result that the command's help explains, such as an empty list");
+    statuses.put(Integer.toString(ExitCode.UNKNOWN_COMMAND), "The first argument is not a command");
+    return statuses;
+  }
+
+  private static CommandHelp program() {
+    return new CommandHelp(
+        "consul COMMAND [options] [ARGUMENT...]",
+        "Runs and operates a cluster for key-value data and service discovery",
+        """
+        Options come before arguments. Write them as -name=value or -name value, with
+        one dash or two. A BOOL is true or false, and needs the equals sign. A DURATION
+        has units, as in 500ms, 30s or 1h30m. An option overrides its environment
+        variable.
+        """,
+        "consul agent -dev",
+        "consul kv put app/color blue",
+        "consul kv get -help");
+  }
+
+  private static String groupSummary(String name) {
+    return switch (name) {
+      case "acl" -> "Manages access control: tokens, policies, roles and logins";
+      case "acl auth-method" -> "Manages auth methods, which verify the identity in a login";
+      case "acl binding-rule" -> "Manages binding rules, which give permissions to logins";
+      case "acl policy" -> "Manages policies, which are named lists of rules";
+      case "acl role" -> "Manages roles, which bundle policies and identities";
+      case "acl templated-policy" -> "Shows the built-in templates for common policies";
+      case "acl token" -> "Manages tokens, which authorize requests";
+      case "catalog" -> "Lists datacenters, nodes and services";
+      case "completion" -> "Sets up tab completion for bash and zsh";
+      case "config" -> "Manages configuration entries, which the servers store";
+      case "connect" -> "Manages certificates for services; proxies are not available";
+      case "connect ca" -> "Configures the authority that signs certificates for services";
+      case "intention" -> "Manages which services may connect to each other";
+      case "kv" -> "Reads and writes keys, with their TTLs and history";
+      case "migrate" -> "Moves the data of a running Consul cluster to this product";
+      case "operator" -> "Inspects and repairs the group of servers";
+      case "operator autopilot" -> "Controls the automatic promotion and removal of servers";
+      case "operator raft" -> "Shows and changes the members and the leader of the Raft group";
+      case "services" -> "Adds services to the agent, and removes them";
+      case "snapshot" -> "Backs up and restores the state of the cluster";
+      case "tls" -> "Creates certificate files for agents";
+      case "tls ca" -> "Creates the authority that signs the certificates of agents";
+      case "tls cert" -> "Creates certificates that this authority signs";
+      default -> throw new IllegalArgumentException("group without a summary: " + name);
+    };
+  }
+}

@@ -1,0 +1,36 @@
+package org.consulkv.cli.completion;
+
+import java.util.List;
+import org.consulkv.cli.command.Command;
+import org.consulkv.cli.command.CommandHelp;
+import org.consulkv.cli.command.ExitCode;
+import org.consulkv.cli.command.Terminal;
+
+/// `consul completion bash` and `zsh`.
+final class CompletionScript extends Command {
+  private final Shell shell;
+
+  CompletionScript(Shell shell) {
+    this.shell = shell;
+  }
+
+  @Override
+  public CommandHelp describe() {
+    return new CommandHelp(
+        "consul completion " + shell.program(),
+        "Prints the completion script for " + shell.program(),
+        """
+        Once the shell has evaluated the script, the Tab key completes commands and
+        options, and file names elsewhere. Completion never contacts an agent. To have
+        it in every new shell, run "consul completion install".
+        """,
+        shell.activation());
+  }
+
+  @Override
+  protected int run(List<String> arguments, Terminal terminal) {
+    refuseArguments(arguments);
+    terminal.print(shell.script());
+    return ExitCode.OK;
+  }
+}

@@ -1,0 +1,55 @@
+package org.consulkv.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class CompleterTest {
+  private final CliRunner shell = new CliRunner();
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          'consul k'                           | keygen keyring kv
+          'consul  operator raft  re'          | recover remove-peer
+          'consul tls '                        | ca cert
+          'consul connect envoy '              | pipe-bootstrap
+          'consul -auto'                       | -autocomplete-install -autocomplete-uninstall
+          'consul kv -'                        | -help
+          'consul kv put -t'                   | -ttl -tls-server-name -token -token-file
+          'consul kv put --tt'                 | --ttl
+          'consul agent -node a -dev -secu'    | -secure -secure-join
+          'consul maint -reason="a b" -en'     | -enable
+          'consul maint -reason -en'           | ''
+          'consul kv put -ttl=1'               | ''
+          'consul kv put key -'                | ''
+          'consul lock -- -'                   | ''
+          'consul kv put '                     | ''
+          'consul nosuch '                     | ''
+          'consul'                             | ''
+          """)
+  void completesTheLastWord(String line, String candidates) {
+    assertThat(shell.with("COMP_LINE", line).run()).isZero();
+    assertThat(shell.out().strip().replace('\n', ' ')).isEqualTo(candidates);
+    assertThat(shell.err()).isEmpty();
+  }
+
+  @Test
+  void completesAtTheCursorWithTheArgumentsOfBash() {
+    shell.with("COMP_LINE", "consul kv hi app/color").with("COMP_POINT", "12");
+    assertThat(shell.run("consul", "hi", "kv")).isZero();
+    assertThat(shell.out()).isEqualTo("history\n");
+  }
+
+  @Test
+  void runsCommandsThatTheCompletionOfAnotherProgramCalls() {
+    assertThat(shell.with("COMP_LINE", "deploy k").run("version")).isZero();
+    assertThat(shell.out()).startsWith("Consul v");
+    assertThat(shell.run("-v")).isZero();
+    assertThat(shell.out()).startsWith("Consul v");
+  }
+}
