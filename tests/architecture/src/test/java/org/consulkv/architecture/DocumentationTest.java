@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -19,6 +20,16 @@ class DocumentationTest {
       Pattern.compile("\\]\\((?!https?:)([^)#\\s]*)(?:#([^)\\s]+))?\\)");
   private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)$");
   private static final Pattern CLASS = Pattern.compile("`((?:[a-z]+\\.)+[A-Z][A-Za-z]+)`");
+
+  /// A path in the repository. `agent/` and `app/` also begin names of scenarios and keys.
+  private static final Pattern PATH =
+      Pattern.compile(
+          "(?<![\\w/.-])(?:core|api|sdk|tests|docs|examples|app/src|\\.ci)/[\\w./-]*[\\w/](?![\\w./-]*[*<])");
+
+  /// The modules that a Maven command selects.
+  private static final Pattern MODULES = Pattern.compile(" -pl ([a-z][a-z/,]*)");
+
+  private static final Pattern NOTE_FOR_MAINTAINERS = Pattern.compile("`[A-Z]\\w*Test`|internals/adr/");
 
   @Test
   void everyLinkLeadsToAFileAndItsHeading() throws IOException {
@@ -51,6 +62,31 @@ class DocumentationTest {
                 .filter(name -> !sources.contains("/" + name.replace('.', '/') + ".java")))
         .as("classes that docs/internals/architecture.md names and that do not exist")
         .isEmpty();
+  }
+
+  @Test
+  void everyPathAndModuleThatAPageNamesExists() throws IOException {
+    List<String> missing = new ArrayList<>();
+    for (Path page : pages()) {
+      String text = Files.readString(page, UTF_8);
+      Stream.concat(
+              PATH.matcher(text).results().map(MatchResult::group),
+              MODULES.matcher(text).results().flatMap(list -> Stream.of(list.group(1).split(","))))
+          .filter(path -> !path.contains("/target") && !Files.exists(Repository.ROOT.resolve(path)))
+          .forEach(path -> missing.add(Repository.ROOT.relativize(page) + ": " + path));
+    }
+
+    assertThat(missing).isEmpty();
+  }
+
+  @Test
+  void guidesForUsersNameNoTestsAndNoDecisionRecords() throws IOException {
+    for (Path guide : Repository.filesUnder(Repository.ROOT.resolve("docs/guides"), ".md").toList()) {
+      String text = Files.readString(guide, UTF_8);
+      assertThat(NOTE_FOR_MAINTAINERS.matcher(text).results().map(MatchResult::group))
+          .as("notes in %s that belong in docs/internals", guide.getFileName())
+          .isEmpty();
+    }
   }
 
   private static List<Path> pages() throws IOException {
