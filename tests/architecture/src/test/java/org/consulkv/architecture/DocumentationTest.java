@@ -29,7 +29,8 @@ class DocumentationTest {
   /// The modules that a Maven command selects.
   private static final Pattern MODULES = Pattern.compile(" -pl ([a-z][a-z/,]*)");
 
-  private static final Pattern NOTE_FOR_MAINTAINERS = Pattern.compile("`[A-Z]\\w*Test`|internals/adr/");
+  private static final Pattern NOTE_FOR_MAINTAINERS =
+      Pattern.compile("`[A-Z]\\w*Test`|internals/adr/");
 
   @Test
   void everyLinkLeadsToAFileAndItsHeading() throws IOException {
@@ -81,7 +82,8 @@ class DocumentationTest {
 
   @Test
   void guidesForUsersNameNoTestsAndNoDecisionRecords() throws IOException {
-    for (Path guide : Repository.filesUnder(Repository.ROOT.resolve("docs/guides"), ".md").toList()) {
+    for (Path guide :
+        Repository.filesUnder(Repository.ROOT.resolve("docs/guides"), ".md").toList()) {
       String text = Files.readString(guide, UTF_8);
       assertThat(NOTE_FOR_MAINTAINERS.matcher(text).results().map(MatchResult::group))
           .as("notes in %s that belong in docs/internals", guide.getFileName())
