@@ -38,11 +38,10 @@ final class DevAgent implements AutoCloseable {
   static DevAgent start(Path folder) throws IOException {
     int http = FreePort.next();
     Path log = folder.resolve("agent.log");
-    Path dist = Path.of(System.getProperty("consul.dist", "../../app/target/dist"));
     List<String> command =
         new ArrayList<>(
             List.of(
-                dist.resolve("bin/consul").toAbsolutePath().normalize().toString(),
+                program().toString(),
                 "agent",
                 "-dev",
                 "-node=node1",
@@ -110,5 +109,11 @@ final class DevAgent implements AutoCloseable {
       process.destroyForcibly();
       Thread.currentThread().interrupt();
     }
+  }
+
+  /// The launcher of the distribution.
+  static Path program() {
+    Path dist = Path.of(System.getProperty("consul.dist", "../../app/target/dist"));
+    return dist.resolve("bin/consul").toAbsolutePath().normalize();
   }
 }
