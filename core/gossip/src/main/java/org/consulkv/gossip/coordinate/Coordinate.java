@@ -33,7 +33,7 @@ public record Coordinate(List<Double> vector, double error, double adjustment, d
     return Collections.nCopies(DIMENSIONS, 0.0);
   }
 
-  /// The estimated round-trip time between two nodes.
+  /// Estimates the latency of a round trip from this coordinate to the other.
   public Duration distanceTo(Coordinate other) {
     double distance = rawDistanceTo(other);
     double adjusted = distance + adjustment + other.adjustment;
