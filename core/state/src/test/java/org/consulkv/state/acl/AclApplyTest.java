@@ -259,6 +259,25 @@ class AclApplyTest {
     }
   }
 
+  @Test
+  void skipsLinksToPoliciesAndRolesThatDoNotExist() {
+    driver.apply(
+        new Create(policy(1, "a")),
+        new Create(role(1, "a")),
+        new Create(new Role(id(3), "b", "", Grants.of(id(1)), 0, 0)));
+    Snapshot state = driver.store.snapshot();
+
+    assertThat(AclQueries.linkedPolicies(state, WatchSet.NONE, List.of(id(1), id(2))))
+        .map(Policy::id)
+        .containsExactly(id(1));
+    assertThat(AclQueries.linkedRoles(state, WatchSet.NONE, List.of(id(1), id(2))))
+        .map(Role::id)
+        .containsExactly(id(1));
+    assertThat(AclQueries.roles(state, WatchSet.NONE, Optional.of(id(1))).value())
+        .map(Role::id)
+        .containsExactly(id(3));
+  }
+
   private static Role role(int id, String name) {
     return new Role(id(id), name, "", Grants.NONE, 0, 0);
   }
