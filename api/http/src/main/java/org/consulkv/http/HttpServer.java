@@ -279,8 +279,9 @@ public final class HttpServer implements AutoCloseable {
         .addTo(routes);
     new KeyringRoutes(agent.keyrings()).addTo(routes);
     new SnapshotRoutes(reading, server.snapshots(), routing, spool(agent), mayBlock).addTo(routes);
-    new AgentRoutes(agent, mayBlock).addTo(routes);
-    addLocal(agent, config, mayBlock, routes);
+    var filters = new LocalFilters(mayBlock);
+    new AgentRoutes(agent, filters, mayBlock).addTo(routes);
+    addLocal(agent, config, filters, mayBlock, routes);
     new OpenApiRoute(mayBlock).addTo(routes);
     new MonitorRoute(agent.logs()).addTo(routes);
     new MetricsHistoryRoute(agent.metrics()).addTo(routes);
@@ -333,11 +334,11 @@ public final class HttpServer implements AutoCloseable {
   }
 
   /// Adds the routes for this agent's own services, checks, members and tokens.
-  private static void addLocal(Agent agent, ApiConfig config, Executor mayBlock, Routes routes) {
+  private static void addLocal(
+      Agent agent, ApiConfig config, LocalFilters filters, Executor mayBlock, Routes routes) {
     WaitTimes waits =
         new WaitTimes(new SystemRandomSource(), config.defaultWait(), config.maxWait());
     var changes = new LocalChanges(agent, mayBlock);
-    var filters = new LocalFilters(mayBlock);
     new ServiceRoutes(
             agent.local(), agent.registrations(), config.datacenter(), waits, changes, filters)
         .addTo(routes);

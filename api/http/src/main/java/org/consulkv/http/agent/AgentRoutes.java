@@ -15,6 +15,8 @@ import org.consulkv.http.access.AccessControl;
 import org.consulkv.http.access.Permission;
 import org.consulkv.http.access.ResultFilter;
 import org.consulkv.http.acl.DisabledAclRoutes;
+import org.consulkv.http.filter.Filter;
+import org.consulkv.http.filter.Selectors;
 import org.consulkv.http.json.JsonDecodeException;
 import org.consulkv.http.json.JsonObject;
 import org.consulkv.http.json.JsonReader;
@@ -34,12 +36,29 @@ import org.consulkv.server.acl.Resource;
 public final class AgentRoutes {
   private static final String PROMETHEUS = "text/plain; version=0.0.4; charset=utf-8";
 
+  private static final Selectors<Member> MEMBER =
+      Selectors.<Member>builder()
+          .text("Name", Member::name)
+          .text("Addr", Member::address)
+          .number("Port", Member::port)
+          .textMap("Tags", Member::tags)
+          .number("Status", Member::status)
+          .number("ProtocolMin", Member::protocolMin)
+          .number("ProtocolMax", Member::protocolMax)
+          .number("ProtocolCur", Member::protocolCurrent)
+          .number("DelegateMin", Member::delegateMin)
+          .number("DelegateMax", Member::delegateMax)
+          .number("DelegateCur", Member::delegateCurrent)
+          .build();
+
   private final Agent agent;
+  private final LocalFilters filters;
   private final Executor mayBlock;
 
   /// @param mayBlock runs blocking work
-  public AgentRoutes(Agent agent, Executor mayBlock) {
+  public AgentRoutes(Agent agent, LocalFilters filters, Executor mayBlock) {
     this.agent = agent;
+    this.filters = filters;
     this.mayBlock = mayBlock;
   }
 
@@ -71,7 +90,9 @@ public final class AgentRoutes {
             call.caller(),
             agent.members(MembershipRoutes.namesWan(call)),
             (caller, member) -> caller.allows(Resource.NODE, Access.READ, member.name()));
-    call.json(json -> AgentJson.members(json, members));
+    call.follow(
+        filters.select(call.query().first("filter"), text -> Filter.parse(text, MEMBER), members),
+        selected -> call.json(json -> AgentJson.members(json, selected)));
   }
 
   private void metrics(ApiCall call) {
@@ -141,9 +162,7 @@ public final class AgentRoutes {
     String secret;
     try {
       secret =
-          JsonObject.of(JsonReader.read(call.body()), "", "api.AgentToken")
-              .onlyKnows(List.of("Token"))
-              .text("Token");
+          JsonObject.of(JsonReader.read(call.body())).onlyKnows(List.of("Token")).text("Token");
     } catch (JsonDecodeException e) {
       throw ApiCall.badRequest("Request decode failed: " + e.getMessage());
     }

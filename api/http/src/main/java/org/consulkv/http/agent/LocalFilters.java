@@ -8,8 +8,8 @@ import org.consulkv.http.filter.Filter;
 import org.consulkv.ports.HeapShare;
 import org.consulkv.server.blocking.QueryEvaluator;
 
-/// Applies filters to the agent's own services and checks. A filter can take half a second, so it
-/// waits for its turn on another thread, like a long query of a server.
+/// Applies filters to the agent's own services, checks and members. A filter can take half a
+/// second, so it waits for its turn on another thread, like a long query of a server.
 ///
 /// Threading: thread-safe.
 public final class LocalFilters {
