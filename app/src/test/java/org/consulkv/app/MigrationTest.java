@@ -329,11 +329,11 @@ class MigrationTest {
 
   @ParameterizedTest
   @CsvSource({
-    "PUT, kv/early, kvs",
-    "DELETE, acl/token/" + ACCESSOR + ", acl-tokens",
+    "PUT, kv/early, keys",
+    "DELETE, acl/token/" + ACCESSOR + ", ACL tokens",
     "PUT, session/create, sessions"
   })
-  void stopsFollowingInsteadOfUndoingWritesToTheNewCluster(String method, String path, String table)
+  void stopsFollowingInsteadOfUndoingWritesToTheNewCluster(String method, String path, String what)
       throws Exception {
     try (TestAgent old = secured("old-1", TOKEN);
         TestAgent next = secured("new-1", TOKEN)) {
@@ -370,7 +370,8 @@ class MigrationTest {
               writing);
 
       assertThat(status).isEqualTo(1);
-      assertThat(out.toString(UTF_8)).contains("Stopped: the new cluster was changed", table);
+      assertThat(out.toString(UTF_8))
+          .contains("Stopped: the new cluster was changed", "the changes of " + what + ".");
       assertThat(state.get()).isEqualTo(written.get());
       assertThat(
               next.consul(
@@ -381,7 +382,7 @@ class MigrationTest {
                   "-token=" + TOKEN,
                   "-from=127.0.0.1:" + old.port,
                   "-from-token-file=" + Files.writeString(folder.resolve("token"), TOKEN)))
-          .contains("changes of " + table, "Switched");
+          .contains("changes of " + what, "Switched");
     }
   }
 

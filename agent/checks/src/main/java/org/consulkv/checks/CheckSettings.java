@@ -31,7 +31,7 @@ public record CheckSettings(
         origin == Origin.REMOTE
             ? "Scripts are disabled on this agent from remote calls; to enable, configure"
                 + " 'enable_script_checks' to true"
-            : "Scripts are disabled on this agent; to enable, configure 'enable_script_checks' or"
-                + " 'enable_local_script_checks' to true");
+            : "Scripts are disabled on this agent; 'enable_local_script_checks' allows those in"
+                + " configuration files, 'enable_script_checks' also those from the API");
   }
 }

@@ -162,7 +162,12 @@ final class AddressConfigBuilder {
     boolean bracketed = text.startsWith("[") && text.endsWith("]") && text.contains(":");
     return IpAddresses.parse(bracketed ? text.substring(1, text.length() - 1) : text)
         .map(AddressFormat::ip)
-        .orElseThrow(() -> new ConfigException(path + ": invalid ip address: " + text));
+        .orElseThrow(() ->
+            new ConfigException(
+                path
+                    + ": invalid ip address: "
+                    + text
+                    + "; expected an IPv4 or IPv6 address, not a host name"));
   }
 
   /// Returns the text with its templates evaluated.

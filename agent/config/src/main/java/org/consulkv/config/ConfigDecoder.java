@@ -9,7 +9,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.consulkv.base.text.Ascii;
+import org.consulkv.base.text.Choices;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.config.KeySpec.Kind;
 import org.consulkv.config.Settings.Setting;
@@ -47,16 +49,22 @@ final class ConfigDecoder {
 
   private void block(
       String prefix, Map<String, KeySpec> keys, SyntaxNode.Fields fields, Settings into) {
-    Map<String, Integer> unknown = new TreeMap<>();
+    Map<String, SyntaxNode.Field> unknown = new TreeMap<>();
     for (SyntaxNode.Field field : fields.entries()) {
       KeySpec spec = find(prefix, keys, field.name());
       if (spec == null) {
-        unknown.putIfAbsent(prefix + field.name(), field.line());
+        unknown.putIfAbsent(prefix + field.name(), field);
       } else if (!(field.value() instanceof SyntaxNode.Null)) {
         value(prefix + spec.name(), spec, field.value(), into);
       }
     }
-    unknown.forEach((path, line) -> error(line, "invalid config key " + path));
+    unknown.forEach((path, field) ->
+        error(
+            field.line(),
+            "invalid config key " + path,
+            Choices.nearest(field.name(), new TreeSet<>(keys.keySet()))
+                .map(key -> "; did you mean \"" + key + "\"?")
+                .orElse("")));
   }
 
   /// Finds a key. Services and checks may also use the API's spelling, such as `EnableTagOverride`.
@@ -107,7 +115,7 @@ final class ConfigDecoder {
     switch (node) {
       case SyntaxNode.Fields fields -> block(path + ".", schema.block(spec.block()), fields, into);
       case SyntaxNode.Items(var items, _) -> items.forEach(item -> nested(path, spec, item, into));
-      default -> error(node.line(), "'" + path + "' expected a map, got '" + node.kind() + "'");
+      default -> wrongType(path, "a block", node);
     }
   }
 
@@ -121,7 +129,7 @@ final class ConfigDecoder {
       if (elements.get(i) instanceof SyntaxNode.Fields fields) {
         block(element + ".", schema.block(spec.block()), fields, settings);
       } else {
-        error(node.line(), "'" + element + "' expected a map, got '" + node.kind() + "'");
+        wrongType(element, "a block", elements.get(i));
       }
       all.add(settings);
     }
@@ -134,7 +142,7 @@ final class ConfigDecoder {
     List<SyntaxNode> parts = node instanceof SyntaxNode.Items(var items, _) ? items : List.of(node);
     for (SyntaxNode part : parts) {
       if (!(part instanceof SyntaxNode.Fields(var fields, _))) {
-        return typeError(path, "map", part);
+        return typeError(path, "a block", part);
       }
       for (SyntaxNode.Field field : fields) {
         Settings settings = new Settings();
@@ -161,45 +169,44 @@ final class ConfigDecoder {
   private Optional<Boolean> flag(String path, SyntaxNode node) {
     return single(node) instanceof SyntaxNode.Flag(boolean value, _)
         ? Optional.of(value)
-        : typeError(path, "bool", node);
+        : typeError(path, "true or false", node);
   }
 
   private Optional<Long> whole(String path, SyntaxNode node) {
     return single(node) instanceof SyntaxNode.Numeric number && number.isWhole()
         ? Optional.of(number.whole())
-        : typeError(path, "int", node);
+        : typeError(path, "a whole number", node);
   }
 
   private Optional<Double> number(String path, SyntaxNode node) {
     return single(node) instanceof SyntaxNode.Numeric number
         ? Optional.of(number.value())
-        : typeError(path, "float64", node);
+        : typeError(path, "a number", node);
   }
 
   private Optional<String> text(String path, SyntaxNode node) {
     return single(node) instanceof SyntaxNode.Text(var value, _)
         ? Optional.of(value)
-        : typeError(path, "string", node);
+        : typeError(path, "a string", node);
   }
 
   private Optional<Duration> duration(String path, SyntaxNode node) {
-    Optional<String> text = text(path, node);
-    if (text.isEmpty()) {
-      return Optional.empty();
+    if (!(single(node) instanceof SyntaxNode.Text text)) {
+      return typeError(path, "a duration in quotes, such as \"30s\"", node);
     }
     try {
-      return Optional.of(GoDuration.parse(text.get()));
+      return Optional.of(GoDuration.parse(text.value()));
     } catch (IllegalArgumentException e) {
-      error(node.line(), path + ": invalid duration: \"" + text.get() + "\": " + e.getMessage());
+      error(
+          node.line(),
+          path + ": invalid duration: \"" + text.value() + "\": expected " + GoDuration.SYNTAX);
       return Optional.empty();
     }
   }
 
   private Optional<List<String>> texts(String path, SyntaxNode node) {
     if (!(node instanceof SyntaxNode.Items(var items, _))) {
-      error(
-          node.line(), "'" + path + "': source data must be an array or slice, got " + node.kind());
-      return Optional.empty();
+      return typeError(path, "a list of strings", node);
     }
     List<String> all = new ArrayList<>();
     for (int i = 0; i < items.size(); i++) {
@@ -213,8 +220,7 @@ final class ConfigDecoder {
     List<SyntaxNode> parts = node instanceof SyntaxNode.Items(var items, _) ? items : List.of(node);
     for (SyntaxNode part : parts) {
       if (!(part instanceof SyntaxNode.Fields(var fields, _))) {
-        error(part.line(), "'" + path + "' expected a map, got '" + part.kind() + "'");
-        return Optional.empty();
+        return typeError(path, "a block of strings", part);
       }
       for (SyntaxNode.Field field : fields) {
         text(path + "[" + field.name() + "]", field.value())
@@ -225,17 +231,21 @@ final class ConfigDecoder {
   }
 
   private <T> Optional<T> typeError(String path, String wanted, SyntaxNode node) {
+    wrongType(path, wanted, node);
+    return Optional.empty();
+  }
+
+  private void wrongType(String path, String wanted, SyntaxNode node) {
     String value = valueText(node);
     error(
         node.line(),
         String.format(
             Locale.ROOT,
-            "'%s' expected type '%s', got unconvertible type '%s'%s",
+            "'%s' must be %s, not %s%s",
             path,
             wanted,
             node.kind(),
-            value == null ? "" : ", value: '" + value + "'"));
-    return Optional.empty();
+            value == null ? "" : ": '" + value + "'"));
   }
 
   private static @Nullable String valueText(SyntaxNode node) {
@@ -245,6 +255,10 @@ final class ConfigDecoder {
   }
 
   private void error(int line, String message) {
-    errors.add(showLines ? message + " (line " + line + ")" : message);
+    error(line, message, "");
+  }
+
+  private void error(int line, String message, String hint) {
+    errors.add(message + (showLines ? " (line " + line + ")" : "") + hint);
   }
 }

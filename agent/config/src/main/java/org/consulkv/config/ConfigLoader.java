@@ -137,8 +137,8 @@ public final class ConfigLoader {
       warnings.add(
           String.format(
               Locale.ROOT,
-              "Node name \"%s\" will not be discoverable via DNS due to invalid characters. Valid"
-                  + " characters include all alpha-numerics and dashes.",
+              "Node name \"%s\" will not be discoverable via DNS: a name in DNS has only letters,"
+                  + " digits and hyphens",
               name));
     }
     warnings.addAll(GossipConfigBuilder.joinWarnings(values));
@@ -165,7 +165,9 @@ public final class ConfigLoader {
     if (values.whole("bootstrap_expect", 0) == 1) {
       warnings.add("BootstrapExpect is set to 1; this is the same as Bootstrap mode.");
     } else if (config.role().bootstrap()) {
-      warnings.add("Bootstrap mode enabled! Do not enable unless necessary");
+      warnings.add(
+          "Bootstrap mode enabled: this server elects itself; a second server in this mode would"
+              + " start a separate cluster");
     }
     int expect = config.role().bootstrapExpect();
     if (expect > 1) {
@@ -173,10 +175,14 @@ public final class ConfigLoader {
     }
     if (expect == 2) {
       warnings.add(
-          "A cluster with 2 servers will provide no failure tolerance. See"
-              + " https://www.consul.io/docs/internals/consensus.html#deployment-table");
+          "bootstrap_expect = 2: the cluster stops if either server fails; 3 servers survive the"
+              + " loss of one");
     } else if (expect > 2 && expect % 2 == 0) {
-      warnings.add("bootstrap_expect is even number: " + expect);
+      warnings.add(
+          "bootstrap_expect is even number: "
+              + expect
+              + " servers survive no more failures than "
+              + (expect - 1));
     }
   }
 

@@ -37,7 +37,8 @@ final class ConfigValidation {
   static void requireNetwork(String key, String network) {
     try {
       if (network.indexOf('/') < 0) {
-        throw new ConfigException(key + ": invalid CIDR address: " + network);
+        throw new ConfigException(
+            key + ": invalid CIDR address: " + network + "; expected a network such as 10.0.0.0/8");
       }
       boolean _ = IpAddresses.contains(network, InetAddress.getLoopbackAddress());
     } catch (AddressException e) {

@@ -102,7 +102,10 @@ final class DnsConfigBuilder {
     if (IpAddresses.parse(host).isEmpty()
         || !port.matches("\\d{1,5}")
         || Integer.parseInt(port) >= PORTS) {
-      throw new ConfigException("recursors: invalid address: \"" + recursor + '"');
+      throw new ConfigException(
+          "recursors: invalid address: \""
+              + recursor
+              + "\"; expected an IP address, with or without a port");
     }
     return new ListenAddress.Tcp(host, Integer.parseInt(port)).toString();
   }
@@ -121,7 +124,7 @@ final class DnsConfigBuilder {
                     "dns_config.service_ttl[\"%s\"]: invalid duration: \"%s\": %s",
                     service,
                     ttl,
-                    e.getMessage()));
+                    GoDuration.SYNTAX));
           }
         });
     return ttls;

@@ -46,7 +46,9 @@ public record RaftConfig(
     }
     if (protocol < 2 || protocol > 3) {
       throw new ConfigException(
-          "raft_protocol version " + protocol + " is not supported by this version");
+          "raft_protocol version "
+              + protocol
+              + " is not supported by this version; expected 2 or 3");
     }
     ConfigValidation.requirePositive("raft_snapshot_threshold", snapshotThreshold);
     ConfigValidation.requirePositive("raft_trailing_logs", trailingLogs);

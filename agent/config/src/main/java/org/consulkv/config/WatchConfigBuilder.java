@@ -6,7 +6,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import org.consulkv.base.text.Ascii;
+import org.consulkv.base.text.Choices;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.config.WatchConfig.Handler;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +45,12 @@ final class WatchConfigBuilder {
       throw new ConfigException(block.path() + ": Watch type must be specified");
     }
     if (!TYPES.contains(type)) {
-      throw new ConfigException(block.path() + ": Unsupported watch type: " + type);
+      throw new ConfigException(
+          block.path()
+              + ": Unsupported watch type: "
+              + type
+              + "; "
+              + Choices.hint(type, new TreeSet<>(TYPES)));
     }
     requireSubject(block, type);
     if (block.flag("changes") && (!type.equals("keyprefix") || !block.text("filter").isEmpty())) {

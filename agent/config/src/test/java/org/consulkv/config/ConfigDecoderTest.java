@@ -32,10 +32,8 @@ class ConfigDecoderTest {
         assertThat(decoded(path, "[" + value + "]")).as(path).isEqualTo(decoded(path, value));
         assertThatThrownBy(() -> decoded(path, "[" + value + ", " + value + "]"))
             .as(path)
-            .hasMessageContaining("got unconvertible type 'slice'");
-        assertThatThrownBy(() -> decoded(path, "[]"))
-            .as(path)
-            .hasMessageContaining("got unconvertible type 'slice'");
+            .hasMessageContaining("not a list");
+        assertThatThrownBy(() -> decoded(path, "[]")).as(path).hasMessageContaining("not a list");
         keys++;
       }
     }

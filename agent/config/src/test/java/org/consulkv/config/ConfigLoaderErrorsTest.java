@@ -28,7 +28,7 @@ class ConfigLoaderErrorsTest {
     assertRefused(
         "bad.hcl",
         "server = true\nports {\n  htpp = 1\n}\n",
-        "1 error occurred:\n\t* invalid config key ports.htpp (line 3)");
+        "1 error occurred:\n\t* invalid config key ports.htpp (line 3); did you mean \"http\"?");
     assertRefused(
         "list.hcl",
         "services = [\n{ name = \"a\" },\n{ nmae = \"b\" }\n]",
@@ -40,13 +40,13 @@ class ConfigLoaderErrorsTest {
     assertRefused(
         "x.hcl",
         "ports { http = \"x\" }",
-        "'ports.http' expected type 'int', got unconvertible type 'string', value: 'x'");
-    assertRefused("x.hcl", "server = 1", "'server' expected type 'bool'");
-    assertRefused("x.hcl", "ports { http = 1.5 }", "'ports.http' expected type 'int'");
-    assertRefused("x.hcl", "ports = 1", "'ports' expected a map, got 'int'");
-    assertRefused("x.hcl", "recursors = \"a\"", "'recursors': source data must be an array");
-    assertRefused("x.hcl", "recursors = [1]", "'recursors[0]' expected type 'string'");
-    assertRefused("x.hcl", "node_meta { a = 1 }", "'node_meta[a]' expected type 'string'");
+        "'ports.http' must be a whole number, not a string: 'x'");
+    assertRefused("x.hcl", "server = 1", "'server' must be true or false");
+    assertRefused("x.hcl", "ports { http = 1.5 }", "'ports.http' must be a whole number");
+    assertRefused("x.hcl", "ports = 1", "'ports' must be a block, not a whole number");
+    assertRefused("x.hcl", "recursors = \"a\"", "'recursors' must be a list of strings");
+    assertRefused("x.hcl", "recursors = [1]", "'recursors[0]' must be a string");
+    assertRefused("x.hcl", "node_meta { a = 1 }", "'node_meta[a]' must be a string");
     assertRefused("x.hcl", "max_query_time = \"5x\"", "max_query_time: invalid duration: \"5x\"");
   }
 

@@ -4,37 +4,40 @@ import org.consulkv.base.text.Quoting;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;
 
-/// Parses numbers in request parameters. Errors have the text of Go's `strconv` package, as Consul
-/// returns them.
+/// Parses numbers in request parameters. It accepts what Consul accepts, and errors name the
+/// parameter and its valid values.
 public final class GoNumberParser {
+  private static final String UNSIGNED = "a whole number from 0 to 18446744073709551615";
+  private static final String INTEGER = "a whole number from -2147483648 to 2147483647";
+
   private GoNumberParser() {}
 
   /// Parses an unsigned 64-bit number.
   ///
   /// @throws ApiException if the text is not one
-  public static long unsigned(String text) {
+  public static long unsigned(String name, String text) {
     if (!isDecimal(text)) {
-      throw refused("ParseUint", text, "invalid syntax");
+      throw refused(name, text, UNSIGNED);
     }
     try {
       return Long.parseUnsignedLong(text);
     } catch (NumberFormatException e) {
-      throw refused("ParseUint", text, "value out of range");
+      throw refused(name, text, UNSIGNED);
     }
   }
 
   /// Parses a 32-bit number with an optional sign.
   ///
   /// @throws ApiException if the text is not one
-  public static int integer(String text) {
+  public static int integer(String name, String text) {
     boolean signed = text.startsWith("-") || text.startsWith("+");
     if (!isDecimal(signed ? text.substring(1) : text)) {
-      throw refused("Atoi", text, "invalid syntax");
+      throw refused(name, text, INTEGER);
     }
     try {
       return Integer.parseInt(text);
     } catch (NumberFormatException e) {
-      throw refused("Atoi", text, "value out of range");
+      throw refused(name, text, INTEGER);
     }
   }
 
@@ -52,11 +55,11 @@ public final class GoNumberParser {
   }
 
   /// @throws ApiException if Go's `ParseBool` does not accept the text
-  public static boolean bool(String text) {
+  public static boolean bool(String name, String text) {
     return switch (text) {
       case "1", "t", "T", "TRUE", "true", "True" -> true;
       case "0", "f", "F", "FALSE", "false", "False" -> false;
-      default -> throw refused("ParseBool", text, "invalid syntax");
+      default -> throw refused(name, text, "true or false");
     };
   }
 
@@ -69,9 +72,8 @@ public final class GoNumberParser {
     return !text.isEmpty();
   }
 
-  private static ApiException refused(String function, String text, String problem) {
+  private static ApiException refused(String name, String text, String valid) {
     return new ApiException(
-        ErrorKind.REFUSED,
-        "strconv." + function + ": parsing " + Quoting.go(text) + ": " + problem);
+        ErrorKind.REFUSED, "Invalid " + name + " " + Quoting.go(text) + ": must be " + valid);
   }
 }

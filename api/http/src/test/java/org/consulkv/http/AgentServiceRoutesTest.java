@@ -134,7 +134,10 @@ class AgentServiceRoutesTest {
     assertThat(put(REGISTER, "{\"ID\":\"w1\",\"Name\":\"web\",\"Weights\":{}}").text())
         .isEqualTo("Invalid Weights: Passing must be greater than 0");
     assertThat(put(REGISTER, "{\"Name\":\"web\",\"Colour\":1}").text())
-        .isEqualTo("Request decode failed: json: unknown field \"Colour\"");
+        .isEqualTo(
+            "Request decode failed: json: unknown field \"Colour\"; expected Address, Check,"
+                + " Checks, Connect, EnableTagOverride, ID, Kind, Locality, Meta, Name, Port,"
+                + " Proxy, SocketPath, TaggedAddresses, Tags, Token or Weights");
     assertThat(
             put(REGISTER, "{\"Name\":\"p\",\"Connect\":{\"SidecarService\":{\"ID\":\"x\"}}}")
                 .text())

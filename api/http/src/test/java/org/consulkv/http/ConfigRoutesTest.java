@@ -57,7 +57,7 @@ class ConfigRoutesTest {
           """
           {"Kind":"service-defaults","Name":"x","MeshGateway":{"Frob":1}} | 400 | invalid config key "MeshGateway.Frob"
           {"Kind":"service-defaults","Name":"x","A":1,"B":2} | 400 | 2 errors occurred
-          {"Kind":"service-defaults","Name":"x","Expose":{"Paths":[{"ListenerPort":"a"}]}} | 400 | 'Expose.Paths[0].ListenerPort' expected int
+          {"Kind":"service-defaults","Name":"x","Expose":{"Paths":[{"ListenerPort":"a"}]}} | 400 | 'Expose.Paths[0].ListenerPort' expected a whole number
           {"Kind":"service-defaults","Name":"x","Namespace":"other"} | 400 | invalid config key "Namespace"
           {"Kind":"proxy-defaults","Name":"x"} | 500 | only "global" is supported
           {"Kind":"service-resolver","Name":"x","ConnectTimeout":"soon"} | 400 | ConnectTimeout
@@ -66,7 +66,7 @@ class ConfigRoutesTest {
           {"Kind":"terminating-gateway","Name":"x","Services":[{"Name":"a"},{"Name":"a"}]} | 500 | more than once
           {"Kind":["mesh"]} | 400 | Kind value in payload is not a string
           {"kind":null} | 400 | Kind value in payload is not a string
-          "mesh" | 400 | expected a map, got 'string'
+          "mesh" | 400 | expected a JSON object, got a string
           """)
   void refusesInvalidEntries(String entry, int status, String problem) throws IOException {
     long before = api.index();

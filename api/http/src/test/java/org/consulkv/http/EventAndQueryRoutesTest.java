@@ -87,7 +87,10 @@ class EventAndQueryRoutesTest {
                   post("/v1/query", "{\"Service\":{\"Service\":\"a\",\"Frob\":1},\"Name\":\"x\"}"))
               .answer();
       assertThat(refused.status()).isEqualTo(400);
-      assertThat(refused.text()).isEqualTo("Request decode failed: json: unknown field \"Frob\"");
+      assertThat(refused.text())
+          .isEqualTo(
+              "Request decode failed: json: unknown field \"Frob\"; expected Connect, Failover,"
+                  + " IgnoreCheckIDs, Near, NodeMeta, OnlyPassing, Service, ServiceMeta or Tags");
     }
     assertThat(api.index()).isEqualTo(before);
   }

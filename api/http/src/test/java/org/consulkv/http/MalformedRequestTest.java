@@ -18,10 +18,11 @@ class MalformedRequestTest {
   /// Requests that Consul also answers with status 500.
   private static final Pattern AS_CONSUL =
       Pattern.compile(
-          "|strconv\\.Parse.*|No path to datacenter|Must provide .*|Bad node ID.*|(raft )?(apply"
-              + " failed: )?(missing session|invalid session.*|failed session lookup.*)|failed to"
-              + " (decompress|read|restore) snapshot.*|Failed to create boolean expression"
-              + " evaluator: .*|incompatible coordinate|(Invalid )?Session TTL.*|apply failed: .*",
+          "|Invalid (cas|flags|index) \".*: must be a whole number.*|No path to datacenter|Must"
+              + " provide .*|Bad node ID.*|(raft )?(apply failed: )?(missing session|invalid"
+              + " session.*|failed session lookup.*)|failed to (decompress|read|restore)"
+              + " snapshot.*|Failed to create boolean expression evaluator: .*|incompatible"
+              + " coordinate|(Invalid )?Session TTL.*|apply failed: .*",
           Pattern.DOTALL);
 
   private final RunningApi api = new RunningApi();

@@ -53,7 +53,7 @@ class MeshServicesTest {
           """
           {"Name":"x","Kind":"connect-proxy","Port":1,"Proxy":{"Frob":1}} | unknown field "Frob"
           {"Name":"x","Kind":"connect-proxy","Port":1,"Proxy":{"Upstreams":[{"Frob":1}]}} | unknown field "Frob"
-          {"Name":"x","Kind":"connect-proxy","Port":1,"Proxy":{"Upstreams":{}}} | cannot unmarshal object into Go struct field ConnectProxyConfig.Proxy.Upstreams of type structs.Upstreams
+          {"Name":"x","Kind":"connect-proxy","Port":1,"Proxy":{"Upstreams":{}}} | cannot unmarshal object: Proxy.Upstreams must be a list of objects
           {"Name":"x","Kind":"connect-proxy","Port":1,"Proxy":{"Config":[]}} | cannot unmarshal array
           {"Name":"x","Kind":"connect-proxy","Port":1,"Proxy":{"DestinationServiceName":"*"}} | must not be a wildcard
           {"Name":"x","Kind":"terminating-gateway"} | Port must be non-zero
@@ -61,7 +61,7 @@ class MeshServicesTest {
           {"Name":"x","Connect":{"Proxy":{}}} | unknown field "Proxy"
           {"Name":"x","Connect":{"SidecarService":[]}} | cannot unmarshal array
           {"Name":"x","Connect":{"SidecarService":{"Port":"1"}}} | Port must be a whole number
-          {"Name":"x","Port":"80"} | failed: Port must be a whole number
+          {"Name":"x","Port":"80"} | failed: json: cannot unmarshal string: Port must be a whole number
           {"Name":"x","Tags":[1]} | Tags must be a list of strings
           {"Name":"x","Connect":{"SidecarService":{"Check":{"TCP":"a:1"}}}} | Invalid SidecarService: Invalid check: Interval
           """)

@@ -49,8 +49,8 @@ class QueryParametersTest {
           GET /v1/agent/members?segment=_ALL | 500 | Network segments are not supported in this version of Consul
           GET /v1/agent/checks?filter=status==passing | 500 | Selector "status" is not valid
           GET /v1/agent/services?filter=status==passing | 500 | Failed to create boolean expression evaluator: Selector "status" is not valid
-          GET /v1/query/q/execute?connect=yes | 500 | Error parsing 'connect' value: strconv.ParseBool: parsing "yes": invalid syntax
-          GET /v1/query/q/execute?limit=1.5 | 500 | Bad limit: strconv.Atoi: parsing "1.5": invalid syntax
+          GET /v1/query/q/execute?connect=yes | 500 | Error parsing 'connect' value: Invalid connect "yes": must be true or false
+          GET /v1/query/q/execute?limit=1.5 | 500 | Bad limit: Invalid limit "1.5": must be a whole number from -2147483648 to 2147483647
           PUT /v1/event/fire/e?tag=a | 500 | Cannot provide tag filter without service filter
           PUT /v1/event/fire/e?node=[ | 500 | Invalid node filter: error parsing regexp: missing closing ]: `[`
           """)
@@ -76,6 +76,14 @@ class QueryParametersTest {
   }
 
   @Test
+  void filtersMembers() throws IOException {
+    String path = "/v1/agent/members?filter=";
+    assertThat(get(path + "Name==node1").text()).contains("node1");
+    assertThat(get(path + "Name==other").text().strip()).isEqualTo("[]");
+    assertThat(get(path + "Nmae==other").text()).contains("Selector \"Nmae\" is not valid");
+  }
+
+  @Test
   void reportsCacheHitsOfDatacenters() throws IOException {
     String path = "/v1/catalog/datacenters";
     assertThat(get(path + "?cached").header("X-Cache")).isEqualTo("MISS");
@@ -93,8 +101,8 @@ class QueryParametersTest {
           """
           {"Node":"n","Coord":{"Vec":[0,0,0,0,0,0,0]}} | 500 | incompatible coordinate
           {"Node":"n","Coord":{"Vec":[0,0,0,0,0,0,0,0,0]}} | 500 | incompatible coordinate
-          {"Node":"n","Coord":{"Height":1e999}} | 400 | into Go struct field Coordinate.Coord.Height of type float64
-          {"Node":"n","Coord":{"Vec":[-1e999]}} | 400 | into Go struct field Coordinate.Coord.Vec of type float64
+          {"Node":"n","Coord":{"Height":1e999}} | 400 | Coord.Height must be a number
+          {"Node":"n","Coord":{"Vec":[-1e999]}} | 400 | Coord.Vec must be a number
           """)
   void refusesCoordinatesWithoutDistances(String body, int status, String message)
       throws IOException {

@@ -54,8 +54,7 @@ public final class JsonSyntaxParser {
       }
       SyntaxNode node = new JsonSyntaxParser(parser, values).value(first);
       if (!(node instanceof SyntaxNode.Fields fields)) {
-        throw new SyntaxException(
-            "json: cannot unmarshal " + node.kind() + " into a configuration");
+        throw new SyntaxException("expected a JSON object, got " + node.kind());
       }
       if (parser.nextToken() != null) {
         throw SyntaxException.at(

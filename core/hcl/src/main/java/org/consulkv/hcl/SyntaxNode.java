@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 public sealed interface SyntaxNode {
   int line();
 
-  /// What Consul's messages call a value of this kind.
+  /// The kind of value as a phrase for messages, such as `a list`.
   String kind();
 
   /// The value alone: a text, a number, a boolean, null, a list or a map. A name that occurs more
@@ -36,7 +36,7 @@ public sealed interface SyntaxNode {
   record Text(String value, int line) implements SyntaxNode {
     @Override
     public String kind() {
-      return "string";
+      return "a string";
     }
   }
 
@@ -56,7 +56,7 @@ public sealed interface SyntaxNode {
 
     @Override
     public String kind() {
-      return isWhole() ? "int" : "float64";
+      return isWhole() ? "a whole number" : "a number with a fraction";
     }
   }
 
@@ -64,7 +64,7 @@ public sealed interface SyntaxNode {
   record Flag(boolean value, int line) implements SyntaxNode {
     @Override
     public String kind() {
-      return "bool";
+      return "a boolean";
     }
   }
 
@@ -84,7 +84,7 @@ public sealed interface SyntaxNode {
 
     @Override
     public String kind() {
-      return "slice";
+      return "a list";
     }
   }
 
@@ -107,7 +107,7 @@ public sealed interface SyntaxNode {
 
     @Override
     public String kind() {
-      return "map";
+      return "a block";
     }
   }
 

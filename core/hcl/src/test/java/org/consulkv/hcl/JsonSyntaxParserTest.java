@@ -32,7 +32,7 @@ class JsonSyntaxParserTest {
   void jsonIsRefusedWithThePlaceWhereItGoesWrong() {
     assertRefused("{\n \"a\": x}", "At 2:");
     assertRefused("{} {}", "more text after the end of the object");
-    assertRefused("[]", "cannot unmarshal slice");
+    assertRefused("[]", "expected a JSON object, got a list");
     assertRefused("{'a': 1}", "At 1:");
     assertRefused("{\"a\": 1,}", "At 1:");
     assertRefused("{\"a\": 01}", "At 1:");

@@ -61,7 +61,12 @@ final class AddressAttributes {
     if (lower.equals(address.isIpv4() ? "uint32" : "uint128")) {
       return value.toString();
     }
-    throw new AddressException("unknown attribute \"" + name + '"');
+    throw new AddressException(
+        "unknown attribute \""
+            + name
+            + "\"; expected address, binary, broadcast (IPv4), first_usable, flags, hex, host,"
+            + " last_usable, mask_bits, name, netmask, network, octets, port, size, string, type,"
+            + " uint32 (IPv4) or uint128 (IPv6)");
   }
 
   /// Applies an arithmetic operation. `address` adds to the address itself. `network` adds to the
@@ -82,7 +87,9 @@ final class AddressAttributes {
             BigInteger start = operand.startsWith("-") ? last : first;
             yield first.add(start.add(number).subtract(first).mod(size));
           }
-          default -> throw new AddressException("unknown math operation \"" + operation + '"');
+          default ->
+              throw new AddressException(
+                  "unknown math operation \"" + operation + "\"; expected address or network");
         };
     return new InterfaceAddress(
         address.name(),

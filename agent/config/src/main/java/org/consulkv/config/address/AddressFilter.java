@@ -3,11 +3,13 @@ package org.consulkv.config.address;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 import org.consulkv.base.text.Ascii;
+import org.consulkv.base.text.Choices;
 
 /// The filters of an address template: `include` and `exclude`.
 final class AddressFilter {
@@ -42,7 +44,11 @@ final class AddressFilter {
         yield candidate -> bits.equals(Integer.toString(candidate.prefixLength()));
       }
       case "type" -> matching("(?i)" + value, candidate -> candidate.isIpv4() ? "IPv4" : "IPv6");
-      default -> throw new AddressException("unknown filter \"" + selector + '"');
+      default ->
+          throw new AddressException(
+              "unknown filter \""
+                  + selector
+                  + "\"; expected address, flags, name, network, port, rfc, size or type");
     };
   }
 
@@ -60,7 +66,8 @@ final class AddressFilter {
   private static Predicate<InterfaceAddress> flagged(List<String> flags) {
     for (String flag : flags) {
       if (!FLAGS.contains(flag)) {
-        throw new AddressException("unknown flag \"" + flag + '"');
+        throw new AddressException(
+            "unknown flag \"" + flag + "\"; " + Choices.hint(flag, new TreeSet<>(FLAGS)));
       }
     }
     return candidate -> flags(candidate).containsAll(flags);

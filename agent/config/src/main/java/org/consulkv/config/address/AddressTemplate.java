@@ -87,7 +87,13 @@ public final class AddressTemplate {
       case "GetPrivateInterfaces" -> privateAddresses();
       case "GetPublicInterfaces" -> publicAddresses();
       case "GetDefaultInterfaces" -> defaults();
-      default -> throw new AddressException("unknown function \"" + call.getFirst() + '"');
+      default ->
+          throw new AddressException(
+              "unknown function \""
+                  + call.getFirst()
+                  + "\"; expected GetPrivateIP, GetPrivateIPs, GetPublicIP, GetPublicIPs,"
+                  + " GetInterfaceIP, GetInterfaceIPs, GetAllInterfaces, GetPrivateInterfaces,"
+                  + " GetPublicInterfaces or GetDefaultInterfaces");
     };
   }
 
@@ -154,7 +160,12 @@ public final class AddressTemplate {
           all.stream()
               .map(candidate -> new AddressAttributes(candidate).attribute(first))
               .collect(Collectors.joining(argument(call, 2)));
-      default -> throw new AddressException("unknown function \"" + call.getFirst() + '"');
+      default ->
+          throw new AddressException(
+              "unknown function \""
+                  + call.getFirst()
+                  + "\"; expected include, exclude, limit, offset, sort, unique, math, attr or"
+                  + " join");
     };
   }
 
@@ -226,7 +237,11 @@ public final class AddressTemplate {
         case "size" ->
             Comparator.comparingInt(InterfaceAddress::prefixLength); // largest network first
         case "type" -> Comparator.comparing(candidate -> !candidate.isIpv4());
-        default -> throw new AddressException("unknown sort key \"" + key + '"');
+        default ->
+            throw new AddressException(
+                "unknown sort key \""
+                    + key
+                    + "\"; expected address, default, name, port, private, size or type");
       };
     }
   }

@@ -37,7 +37,8 @@ public final class IpAddresses {
     int slash = network.indexOf('/');
     Optional<InetAddress> base = parse(slash < 0 ? network : network.substring(0, slash));
     if (base.isEmpty()) {
-      throw new AddressException("invalid CIDR address: " + network);
+      throw new AddressException(
+          "invalid CIDR address: " + network + "; expected a network such as 10.0.0.0/8");
     }
     byte[] networkBytes = base.get().getAddress();
     int bits = slash < 0 ? networkBytes.length * 8 : bits(network, slash, networkBytes.length * 8);
@@ -59,6 +60,7 @@ public final class IpAddresses {
     if (text.matches("\\d{1,3}") && Integer.parseInt(text) <= most) {
       return Integer.parseInt(text);
     }
-    throw new AddressException("invalid CIDR address: " + network);
+    throw new AddressException(
+        "invalid CIDR address: " + network + "; expected a network such as 10.0.0.0/8");
   }
 }

@@ -5,6 +5,8 @@ import static java.util.Map.entry;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeSet;
+import org.consulkv.base.text.Choices;
 
 /// Special-purpose networks, by the number of the RFC that defines them.
 ///
@@ -44,7 +46,11 @@ final class SpecialNetworks {
     }
     List<String> networks = BY_RFC.get(rfc);
     if (networks == null) {
-      throw new AddressException("unknown RFC \"" + rfc + '"');
+      throw new AddressException(
+          "unknown RFC \""
+              + rfc
+              + "\"; expected 6890, "
+              + Choices.list(new TreeSet<>(BY_RFC.keySet())));
     }
     return networks.stream().anyMatch(network -> IpAddresses.contains(network, address));
   }

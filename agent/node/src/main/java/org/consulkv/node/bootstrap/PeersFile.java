@@ -95,7 +95,9 @@ public final class PeersFile {
         case "id" -> id = json.getText();
         case "address" -> address = json.getText();
         case "non_voter" -> voter = !json.getBooleanValue();
-        default -> throw new IOException("unknown field '" + name + "'");
+        default ->
+            throw new IOException(
+                "unknown field '" + name + "'; expected id, address or non_voter");
       }
     }
     if (id.isEmpty() || address.isEmpty()) {

@@ -19,10 +19,12 @@ record JoinAddress(String host, int port) {
     try {
       address = HostPort.parse(text.strip(), defaultPort);
     } catch (IllegalArgumentException e) {
-      throw new IllegalArgumentException("address " + text + ": invalid port", e);
+      throw new IllegalArgumentException(
+          "address " + text + ": invalid port; expected a number from 1 to 65535", e);
     }
     if (address.port() == 0) {
-      throw new IllegalArgumentException("address " + text + ": invalid port");
+      throw new IllegalArgumentException(
+          "address " + text + ": invalid port; expected a number from 1 to 65535");
     }
     return new JoinAddress(address.host(), address.port());
   }

@@ -13,6 +13,7 @@ import javax.net.ssl.TrustManagerFactory;
 import org.consulkv.base.file.FileErrors;
 import org.consulkv.base.pem.PemKey;
 import org.consulkv.base.pem.PemStores;
+import org.consulkv.base.text.Choices;
 import org.consulkv.node.AgentException;
 
 /// Reads the agent's certificates and private keys. Errors have Consul's wording.
@@ -71,7 +72,11 @@ public final class TlsFiles {
     List<String> known = List.of(engine.getSupportedCipherSuites());
     for (String suite : suites) {
       if (!known.contains(suite)) {
-        throw new AgentException("tls_cipher_suites: unsupported cipher \"" + suite + "\"");
+        throw new AgentException(
+            "tls_cipher_suites: unsupported cipher \""
+                + suite
+                + "\"; "
+                + Choices.hint(suite, known));
       }
     }
   }

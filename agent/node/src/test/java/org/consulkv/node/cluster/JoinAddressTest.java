@@ -23,7 +23,7 @@ class JoinAddressTest {
     for (String text : new String[] {"a:0", "a:70000", "a:x", "[fd00::1]:-1"}) {
       assertThatThrownBy(() -> JoinAddress.parse(text, 8301))
           .isInstanceOf(IllegalArgumentException.class)
-          .hasMessage("address " + text + ": invalid port");
+          .hasMessage("address " + text + ": invalid port; expected a number from 1 to 65535");
     }
   }
 

@@ -44,7 +44,7 @@ abstract class AclWriteCommand extends AclCommand {
     boolean _ = isJson();
     String missing = missingFlag();
     if (!missing.isEmpty()) {
-      return showsHelpOnError() ? failWithHelp(missing, terminal) : terminal.fail(missing);
+      return terminal.fail(showsHelpOnError() ? missing + "\n" + help() : missing);
     }
     JsonObject entry = entry(client, terminal);
     String path = creates ? kind.path() : kind.path(id(entry));

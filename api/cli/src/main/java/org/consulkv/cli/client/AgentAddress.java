@@ -23,7 +23,9 @@ record AgentAddress(String scheme, String host, int port, String authority, bool
         }
         case "https" -> scheme = "https";
         case "http" -> {}
-        default -> throw new ClientError("Unknown protocol scheme: " + givenScheme);
+        default ->
+            throw new ClientError(
+                "Unknown protocol scheme: " + givenScheme + "; expected http, https or unix");
       }
     }
     while (rest.endsWith("/")) {

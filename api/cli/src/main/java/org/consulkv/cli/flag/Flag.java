@@ -132,10 +132,12 @@ public final class Flag {
 
   private String error(String value) {
     return switch (kind) {
-      case SWITCH, OPTIONAL_SWITCH -> GoValues.isBoolean(value) ? "" : "parse error";
+      case SWITCH, OPTIONAL_SWITCH ->
+          GoValues.isBoolean(value) ? "" : "parse error: must be true or false";
       case INT -> GoValues.numberError(value, false);
       case UINT -> GoValues.numberError(value, true);
-      case DURATION -> durationError(value).isEmpty() ? "" : "parse error";
+      case DURATION ->
+          durationError(value).isEmpty() ? "" : "parse error: must be " + GoDuration.SYNTAX;
       case OPTIONAL_DURATION -> durationError(value);
       case STRING, LIST -> "";
     };
@@ -146,7 +148,10 @@ public final class Flag {
       Duration _ = GoDuration.parse(value);
       return "";
     } catch (IllegalArgumentException e) {
-      return String.valueOf(e.getMessage());
+      // The recorded command line compares this text as a whole; the help follows it.
+      String recorded = "time: invalid duration " + Quoting.go(value);
+      String message = String.valueOf(e.getMessage());
+      return message.startsWith(recorded) ? recorded : message;
     }
   }
 }

@@ -50,7 +50,7 @@ public final class SnapshotInspect extends Command {
       return terminal.fail("Too many arguments (expected 1, got " + arguments.size() + ")");
     }
     if (!format.text().equals("pretty") && !format.text().equals("json")) {
-      return terminal.fail("Unknown format: " + format.text());
+      return terminal.fail("Unknown format: " + format.text() + " (expected pretty or json)");
     }
     String file = arguments.get(0);
     SnapshotContents contents =

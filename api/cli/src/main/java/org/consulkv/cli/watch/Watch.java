@@ -128,9 +128,7 @@ public final class Watch extends ClientCommand {
     String text = passingOnly.text();
     if (!text.isEmpty() && !GoValues.isBoolean(text)) {
       throw new CommandError(
-          "Failed to parse passingonly flag: strconv.ParseBool: parsing "
-              + Quoting.go(text)
-              + ": invalid syntax");
+          "Failed to parse passingonly flag: " + Quoting.go(text) + " must be true or false");
     }
     return GoValues.isTrue(text);
   }

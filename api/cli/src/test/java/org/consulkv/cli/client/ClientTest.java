@@ -140,7 +140,9 @@ class ClientTest {
     CliRunner shell = new CliRunner();
     assertThat(shell.run("reload", "-http-addr=ftp://x")).isEqualTo(1);
     assertThat(shell.err())
-        .isEqualTo("Error connecting to Consul agent: Unknown protocol scheme: ftp\n");
+        .isEqualTo(
+            "Error connecting to Consul agent: Unknown protocol scheme: ftp; expected http, https"
+                + " or unix\n");
     assertThat(shell.run("reload", "-http-addr=x:port")).isEqualTo(1);
     assertThat(shell.err())
         .isEqualTo("Error connecting to Consul agent: invalid port in address \"x:port\"\n");

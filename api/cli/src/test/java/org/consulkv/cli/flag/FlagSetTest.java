@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
 import java.util.List;
+import org.consulkv.base.text.GoDuration;
 import org.junit.jupiter.api.Test;
 
 class FlagSetTest {
@@ -57,14 +58,17 @@ class FlagSetTest {
     assertRefused("-node", "flag needs an argument: -node");
     assertRefused("---node", "bad flag syntax: ---node");
     assertRefused("-=x", "bad flag syntax: -=x");
-    assertRefused("-dev=x", "invalid boolean value \"x\" for -dev: parse error");
+    assertRefused(
+        "-dev=x", "invalid boolean value \"x\" for -dev: parse error: must be true or false");
     assertRefused("-port=x", "invalid value \"x\" for flag -port: parse error");
     assertRefused(
         "-port=99999999999999999999",
         "invalid value \"99999999999999999999\" for flag -port: value out of range");
     assertRefused("-wait=x", "invalid value \"x\" for flag -wait: time: invalid duration \"x\"");
     assertRefused(
-        "-wait=5", "invalid value \"5\" for flag -wait: time: missing unit in duration \"5\"");
+        "-wait=5",
+        "invalid value \"5\" for flag -wait: time: missing unit in duration \"5\": expected "
+            + GoDuration.SYNTAX);
   }
 
   private void assertRefused(String argument, String message) {

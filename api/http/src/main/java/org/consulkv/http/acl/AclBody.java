@@ -52,11 +52,10 @@ final class AclBody {
   /// A role as a client asks for it. Texts that it left out are empty.
   record NewRole(String id, String name, String description, NewGrants grants) {}
 
-  private static JsonObject read(byte[] body, String type, List<String> known)
-      throws JsonDecodeException {
+  private static JsonObject read(byte[] body, List<String> known) throws JsonDecodeException {
     List<String> all = new ArrayList<>(known);
     all.addAll(SETTLED);
-    return JsonObject.of(JsonReader.read(body), "", type).onlyKnows(all);
+    return JsonObject.of(JsonReader.read(body)).onlyKnows(all);
   }
 
   static NewToken token(byte[] body) throws JsonDecodeException {
@@ -73,7 +72,7 @@ final class AclBody {
                 "ExpirationTTL",
                 "ExpirationTime"));
     known.addAll(GRANTS);
-    JsonObject fields = read(body, "structs.ACLToken", known);
+    JsonObject fields = read(body, known);
     Duration ttl = fields.duration("ExpirationTTL");
     return new NewToken(
         fields.text("AccessorID"),
@@ -89,11 +88,7 @@ final class AclBody {
   }
 
   static NewPolicy policy(byte[] body) throws JsonDecodeException {
-    JsonObject fields =
-        read(
-            body,
-            "structs.ACLPolicy",
-            List.of("ID", "Name", "Description", "Rules", "Datacenters"));
+    JsonObject fields = read(body, List.of("ID", "Name", "Description", "Rules", "Datacenters"));
     return new NewPolicy(
         fields.text("ID"),
         fields.text("Name"),
@@ -105,7 +100,7 @@ final class AclBody {
   static NewRole role(byte[] body) throws JsonDecodeException {
     List<String> known = new ArrayList<>(List.of("ID", "Name", "Description"));
     known.addAll(GRANTS);
-    JsonObject fields = read(body, "structs.ACLRole", known);
+    JsonObject fields = read(body, known);
     return new NewRole(
         fields.text("ID"), fields.text("Name"), fields.text("Description"), grants(fields));
   }
@@ -114,7 +109,6 @@ final class AclBody {
     JsonObject fields =
         read(
             body,
-            "structs.ACLAuthMethod",
             List.of(
                 "Name",
                 "Type",
@@ -152,10 +146,9 @@ final class AclBody {
     JsonObject fields =
         read(
             body,
-            "structs.ACLBindingRule",
             List.of(
                 "ID", "Description", "AuthMethod", "Selector", "BindType", "BindName", "BindVars"));
-    JsonObject variables = fields.object("BindVars", "structs.ACLTemplatedPolicyVariables");
+    JsonObject variables = fields.object("BindVars");
     String id = fields.text("ID");
     return new BindingRule(
         id.isEmpty()
@@ -173,17 +166,16 @@ final class AclBody {
 
   private static NewGrants grants(JsonObject fields) throws JsonDecodeException {
     List<ServiceIdentity> services = new ArrayList<>();
-    for (JsonObject service : fields.objects("ServiceIdentities", "structs.ACLServiceIdentity")) {
+    for (JsonObject service : fields.objects("ServiceIdentities")) {
       services.add(new ServiceIdentity(service.text("ServiceName"), texts(service, "Datacenters")));
     }
     List<NodeIdentity> nodes = new ArrayList<>();
-    for (JsonObject node : fields.objects("NodeIdentities", "structs.ACLNodeIdentity")) {
+    for (JsonObject node : fields.objects("NodeIdentities")) {
       nodes.add(new NodeIdentity(node.text("NodeName"), node.text("Datacenter")));
     }
     List<TemplatedPolicy> templates = new ArrayList<>();
-    for (JsonObject policy : fields.objects("TemplatedPolicies", "structs.ACLTemplatedPolicy")) {
-      JsonObject variables =
-          policy.object("TemplateVariables", "structs.ACLTemplatedPolicyVariables");
+    for (JsonObject policy : fields.objects("TemplatedPolicies")) {
+      JsonObject variables = policy.object("TemplateVariables");
       templates.add(
           new TemplatedPolicy(
               policy.text("TemplateName"),
@@ -195,14 +187,14 @@ final class AclBody {
 
   private static List<Link> links(JsonObject fields, String name) throws JsonDecodeException {
     List<Link> links = new ArrayList<>();
-    for (JsonObject link : fields.objects(name, "structs.ACLTokenPolicyLink")) {
+    for (JsonObject link : fields.objects(name)) {
       links.add(new Link(link.text("ID"), link.text("Name")));
     }
     return links;
   }
 
   private static List<String> texts(JsonObject fields, String name) throws JsonDecodeException {
-    List<String> texts = fields.texts(name, "[]string");
+    List<String> texts = fields.texts(name);
     return texts == null ? List.of() : texts;
   }
 

@@ -117,7 +117,7 @@ public final class AclRoutes {
             body ->
                 body.length == 0
                     ? ""
-                    : JsonObject.of(JsonReader.read(body), "", "structs.ACLInitialTokenBootstrap")
+                    : JsonObject.of(JsonReader.read(body))
                         .onlyKnows(List.of("BootstrapSecret"))
                         .text("BootstrapSecret"),
             DECODING);
@@ -176,14 +176,11 @@ public final class AclRoutes {
   private static List<Question> questions(byte[] body) throws JsonDecodeException {
     JsonNode list = JsonReader.read(body);
     if (!list.isArray() && !list.isNull()) {
-      throw new JsonDecodeException(
-          "json: cannot unmarshal "
-              + (list.isObject() ? "object" : "value")
-              + " into Go value of type []structs.ACLAuthorizationRequest");
+      throw JsonObject.mismatch(list, "a list of objects");
     }
     List<Question> questions = new ArrayList<>();
     for (JsonNode element : list) {
-      questions.add(question(JsonObject.of(element, "", "structs.ACLAuthorizationRequest")));
+      questions.add(question(JsonObject.of(element)));
     }
     return questions;
   }

@@ -62,7 +62,7 @@ final class LoginRoutes {
   private record Credentials(String authMethod, String bearerToken, Map<String, String> meta) {
     static Credentials read(byte[] body) throws JsonDecodeException {
       JsonObject fields =
-          JsonObject.of(JsonReader.read(body), "", "structs.ACLLoginParams")
+          JsonObject.of(JsonReader.read(body))
               .onlyKnows(List.of("AuthMethod", "BearerToken", "Meta"));
       Map<String, String> meta = fields.textMap("Meta");
       return new Credentials(

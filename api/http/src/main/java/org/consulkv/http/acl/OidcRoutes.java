@@ -51,7 +51,7 @@ final class OidcRoutes {
   private record Begin(String authMethod, OidcRequest request) {
     static Begin read(byte[] body, String source) throws JsonDecodeException {
       JsonObject fields =
-          JsonObject.of(JsonReader.read(body), "", "structs.ACLOIDCAuthURLParams")
+          JsonObject.of(JsonReader.read(body))
               .onlyKnows(List.of("AuthMethod", "RedirectURI", "ClientNonce", "Meta"));
       String description =
           LoginRoutes.description("token created via OIDC login", fields.textMap("Meta"));
@@ -65,7 +65,7 @@ final class OidcRoutes {
   private record Callback(String authMethod, String state, String code, String clientNonce) {
     static Callback read(byte[] body) throws JsonDecodeException {
       JsonObject fields =
-          JsonObject.of(JsonReader.read(body), "", "structs.ACLOIDCCallbackParams")
+          JsonObject.of(JsonReader.read(body))
               .onlyKnows(List.of("AuthMethod", "State", "Code", "ClientNonce"));
       return new Callback(
           required(fields, "AuthMethod"),

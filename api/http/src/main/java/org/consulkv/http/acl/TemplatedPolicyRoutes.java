@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
 import java.util.List;
 import java.util.UUID;
+import org.consulkv.base.text.Choices;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.Route;
 import org.consulkv.http.Routes;
@@ -63,7 +64,13 @@ final class TemplatedPolicyRoutes {
         AclRequests.body(call, TemplatedPolicyRoutes::variable, "Failed to decode request body");
     if (!template.accepts(variable)) {
       throw AclRequests.badRequest(
-          "invalid Name \"" + variable + "\" for templated policy " + template.name());
+          "invalid Name \""
+              + variable
+              + "\" for templated policy "
+              + template.name()
+              + (template.needsName()
+                  ? ": must be lower case letters, digits, and inner '-' or '_'"
+                  : ": it has no variable"));
     }
     String rules = template.rules(variable);
     AclId id = new AclId(UUID.nameUUIDFromBytes(rules.getBytes(UTF_8)));
@@ -82,15 +89,19 @@ final class TemplatedPolicyRoutes {
   private static String variable(byte[] body) throws JsonDecodeException {
     return body.length == 0
         ? ""
-        : JsonObject.of(JsonReader.read(body), "", "structs.ACLTemplatedPolicyVariables")
-            .onlyKnows(List.of("Name"))
-            .text("Name");
+        : JsonObject.of(JsonReader.read(body)).onlyKnows(List.of("Name")).text("Name");
   }
 
   private static PolicyTemplate named(ApiCall call) {
     String name = AclRequests.required(call, "templated policy Name");
     return PolicyTemplate.find(name)
-        .orElseThrow(() -> AclRequests.badRequest("Invalid templated policy Name: " + name));
+        .orElseThrow(() ->
+            AclRequests.badRequest(
+                "Invalid templated policy Name: "
+                    + name
+                    + "; "
+                    + Choices.hint(
+                        name, PolicyTemplate.ALL.stream().map(PolicyTemplate::name).toList())));
   }
 
   private static void write(JsonGenerator json, PolicyTemplate template) throws IOException {

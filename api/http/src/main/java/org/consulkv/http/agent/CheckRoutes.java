@@ -129,8 +129,7 @@ public final class CheckRoutes {
     String status;
     String output;
     try {
-      JsonObject fields =
-          JsonObject.of(JsonReader.read(call.body()), "checkUpdate", "agent.checkUpdate");
+      JsonObject fields = JsonObject.of(JsonReader.read(call.body()));
       fields.onlyKnows(UPDATE_FIELDS);
       status = fields.text("Status");
       output = fields.text("Output");

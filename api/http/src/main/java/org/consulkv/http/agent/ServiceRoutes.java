@@ -114,7 +114,9 @@ public final class ServiceRoutes {
 
     Optional<String> replace = call.query().value("replace-existing-checks");
     boolean replaces =
-        replace.isPresent() && (replace.get().isEmpty() || GoNumberParser.bool(replace.get()));
+        replace.isPresent()
+            && (replace.get().isEmpty()
+                || GoNumberParser.bool("replace-existing-checks", replace.get()));
     changes.apply(
         call,
         () -> permissions.requireWrite(call, definition),
@@ -157,7 +159,7 @@ public final class ServiceRoutes {
       throw ApiCall.badRequest("Missing value for enable");
     }
     try {
-      return GoNumberParser.bool(enable.get());
+      return GoNumberParser.bool("enable", enable.get());
     } catch (ApiException e) {
       throw ApiCall.badRequest("Invalid value for enable: " + Quoting.go(enable.get()));
     }

@@ -134,7 +134,7 @@ public final class CatalogBody {
         id.isEmpty() ? name : id,
         name,
         fields.text("Kind"),
-        fields.texts("Tags", "[]string"),
+        fields.texts("Tags"),
         fields.text("Address"),
         addresses(fields),
         fields.textMap("Meta"),
@@ -153,7 +153,7 @@ public final class CatalogBody {
       return null;
     }
     Map<String, Service.Address> addresses = new LinkedHashMap<>();
-    var entries = fields.objectMap("TaggedAddresses", "structs.ServiceAddress");
+    var entries = fields.objectMap("TaggedAddresses");
     for (Map.Entry<String, JsonObject> entry : entries.entrySet()) {
       JsonObject address = entry.getValue().onlyKnows(List.of("Address", "Port"));
       addresses.put(
@@ -163,7 +163,7 @@ public final class CatalogBody {
   }
 
   private static Service.Weights weights(JsonObject fields) throws JsonDecodeException {
-    JsonObject weights = fields.object("Weights", "structs.Weights");
+    JsonObject weights = fields.object("Weights");
     if (weights == null) {
       return Service.Weights.EQUAL;
     }
@@ -190,12 +190,12 @@ public final class CatalogBody {
         fields.text("Output"),
         fields.text("ServiceID"),
         fields.text("ServiceName"),
-        fields.texts("ServiceTags", "[]string"),
+        fields.texts("ServiceTags"),
         fields.text("Type"),
         fields.text("Interval"),
         fields.text("Timeout"),
         fields.int32("ExposedPort"),
-        definition(fields.object("Definition", "structs.HealthCheckDefinition")),
+        definition(fields.object("Definition")),
         0,
         fields.unsigned("ModifyIndex"));
   }
@@ -207,11 +207,11 @@ public final class CatalogBody {
     }
     fields.onlyKnows(DEFINITION_FIELDS);
     Map<String, List<String>> header = null;
-    JsonObject headers = fields.object("Header", "map[string][]string");
+    JsonObject headers = fields.object("Header");
     if (headers != null) {
       header = new LinkedHashMap<>();
       for (String name : headers.names()) {
-        List<String> values = headers.texts(name, "[]string");
+        List<String> values = headers.texts(name);
         header.put(name, values == null ? List.of() : values);
       }
     }

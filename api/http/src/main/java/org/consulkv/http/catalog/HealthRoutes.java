@@ -117,7 +117,8 @@ public final class HealthRoutes {
     Optional<String> passing = call.query().value("passing");
     try {
       return Optional.of(
-          passing.isPresent() && (passing.get().isEmpty() || GoNumberParser.bool(passing.get())));
+          passing.isPresent()
+              && (passing.get().isEmpty() || GoNumberParser.bool("passing", passing.get())));
     } catch (ApiException e) {
       return Optional.empty();
     }

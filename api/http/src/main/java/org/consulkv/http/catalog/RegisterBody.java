@@ -36,8 +36,7 @@ record RegisterBody<C extends CatalogCommand>(String datacenter, C command) {
 
   /// @param here the datacenter to use if the body has none
   static RegisterBody<Register> register(byte[] body, String here) throws JsonDecodeException {
-    JsonObject fields =
-        JsonObject.of(JsonReader.read(body), "RegisterRequest", "structs.RegisterRequest");
+    JsonObject fields = JsonObject.of(JsonReader.read(body));
     fields.onlyKnows(REGISTER_FIELDS);
     String given = fields.text("Datacenter");
     Node node =
@@ -51,13 +50,13 @@ record RegisterBody<C extends CatalogCommand>(String datacenter, C command) {
             0,
             0);
     boolean skip = fields.flag("SkipNodeUpdate");
-    JsonObject service = fields.object("Service", "structs.NodeService");
+    JsonObject service = fields.object("Service");
     List<Check> checks = new ArrayList<>();
-    JsonObject one = fields.object("Check", "structs.HealthCheck");
+    JsonObject one = fields.object("Check");
     if (one != null) {
       checks.add(CatalogBody.check(one, node.name()));
     }
-    for (JsonObject check : fields.objects("Checks", "structs.HealthCheck")) {
+    for (JsonObject check : fields.objects("Checks")) {
       checks.add(CatalogBody.check(check, node.name()));
     }
     Optional<Service> registered =
@@ -66,8 +65,7 @@ record RegisterBody<C extends CatalogCommand>(String datacenter, C command) {
   }
 
   static RegisterBody<Deregister> deregister(byte[] body) throws JsonDecodeException {
-    JsonObject fields =
-        JsonObject.of(JsonReader.read(body), "", "struct { Address string; *structs.Alias }");
+    JsonObject fields = JsonObject.of(JsonReader.read(body));
     fields.onlyKnows(DEREGISTER_FIELDS);
     return new RegisterBody<>(
         fields.text("Datacenter"),

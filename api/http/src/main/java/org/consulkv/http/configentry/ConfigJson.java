@@ -30,15 +30,15 @@ public final class ConfigJson {
     return switch (value(JsonReader.read(body))) {
       case Fields fields -> fields;
       case Absent _ -> Fields.NONE;
-      case Items _ -> throw notMap("slice");
-      case Text _ -> throw notMap("string");
-      case Numeric _ -> throw notMap("float64");
-      case Flag _ -> throw notMap("bool");
+      case Items _ -> throw notMap("a list");
+      case Text _ -> throw notMap("a string");
+      case Numeric _ -> throw notMap("a number");
+      case Flag _ -> throw notMap("a boolean");
     };
   }
 
   private static JsonDecodeException notMap(String type) {
-    return new JsonDecodeException("'' expected a map, got '" + type + "'");
+    return new JsonDecodeException("expected a JSON object, got " + type);
   }
 
   private static ConfigValue value(JsonNode node) {

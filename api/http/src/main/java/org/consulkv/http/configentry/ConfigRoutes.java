@@ -63,7 +63,9 @@ public final class ConfigRoutes {
   }
 
   private static OptionalLong expectedIndex(String cas) {
-    return cas.isEmpty() ? OptionalLong.empty() : OptionalLong.of(GoNumberParser.unsigned(cas));
+    return cas.isEmpty()
+        ? OptionalLong.empty()
+        : OptionalLong.of(GoNumberParser.unsigned("cas", cas));
   }
 
   /// Requires permission for a single entry. Lists are filtered instead.

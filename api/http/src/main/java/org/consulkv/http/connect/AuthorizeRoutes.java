@@ -153,11 +153,7 @@ public final class AuthorizeRoutes {
 
   private static String field(ApiCall call, String name) {
     try {
-      return JsonObject.of(
-              JsonReader.read(call.body()),
-              "ConnectAuthorizeRequest",
-              "structs.ConnectAuthorizeRequest")
-          .text(name);
+      return JsonObject.of(JsonReader.read(call.body())).text(name);
     } catch (JsonDecodeException e) {
       throw ApiCall.badRequest(ConnectRequests.UNDECODABLE + e.getMessage());
     }

@@ -74,7 +74,7 @@ public final class CaConfigRoutes {
 
   private void put(ApiCall call) {
     try {
-      JsonObject body = JsonObject.of(JsonReader.read(call.body()), "", "structs.CAConfiguration");
+      JsonObject body = JsonObject.of(JsonReader.read(call.body()));
       String provider = body.text("Provider");
       boolean force =
           body.flag("ForceWithoutCrossSigning") || body.flag("force_without_cross_signing");

@@ -107,14 +107,15 @@ public final class DiscoveryChainRoutes {
         switch (field(body, "OverrideMeshGateway")) {
           case Absent _ -> "";
           case Fields gateway -> text(gateway, "Mode");
-          default -> throw undecodable("OverrideMeshGateway", "expected a map");
+          default -> throw undecodable("OverrideMeshGateway", "expected an object");
         };
     if (!List.of("", "none", "local", "remote").contains(mode)) {
       throw ApiCall.badRequest("Invalid OverrideMeshGateway.Mode parameter");
     }
     String protocol = Ascii.lower(text(body, "OverrideProtocol"));
     if (!List.of("", "tcp", "http", "http2", "grpc").contains(protocol)) {
-      throw ApiCall.badRequest("Invalid OverrideProtocol parameter");
+      throw ApiCall.badRequest(
+          "Invalid OverrideProtocol parameter: must be tcp, http, http2 or grpc");
     }
     return new ChainOverrides(protocol, mode, duration(body, "OverrideConnectTimeout"));
   }
@@ -149,7 +150,6 @@ public final class DiscoveryChainRoutes {
   }
 
   private static ApiException undecodable(String field, String problem) {
-    return ApiCall.badRequest(
-        UNDECODABLE + "1 error(s) decoding:\n\n* error decoding '" + field + "': " + problem);
+    return ApiCall.badRequest(UNDECODABLE + "error decoding '" + field + "': " + problem);
   }
 }

@@ -60,7 +60,7 @@ record IntentionBody(String id, String destination, Fields source) {
   }
 
   private static IntentionBody read(byte[] bytes) throws JsonDecodeException {
-    JsonObject json = JsonObject.of(JsonReader.read(bytes), "", "structs.Intention");
+    JsonObject json = JsonObject.of(JsonReader.read(bytes));
     for (String field :
         List.of("SourceNS", "DestinationNS", "SourcePartition", "DestinationPartition")) {
       ConnectRequests.requireDefault(field, json.text(field));
@@ -87,7 +87,7 @@ record IntentionBody(String id, String destination, Fields source) {
       });
       source = source.with(Intention.META, new Fields(values));
     }
-    if (!json.objects("Permissions", "structs.IntentionPermission").isEmpty()) {
+    if (!json.objects("Permissions").isEmpty()) {
       for (var field : ConfigJson.read(bytes).fields().entrySet()) {
         if (Ascii.same(field.getKey(), "Permissions")) {
           source = source.with("Permissions", field.getValue());

@@ -57,7 +57,7 @@ public final class RootRoutes {
   private static boolean wantsPem(ApiCall call) {
     String value = call.query().first("pem");
     try {
-      return value.isEmpty() ? call.query().has("pem") : GoNumberParser.bool(value);
+      return value.isEmpty() ? call.query().has("pem") : GoNumberParser.bool("pem", value);
     } catch (ApiException e) {
       throw new ApiException(
           ErrorKind.BAD_REQUEST, "The 'pem' query parameter must be a boolean value", e);

@@ -116,11 +116,9 @@ public final class CoordinateRoutes {
   private record CoordinateBody(String datacenter, NodeCoordinate coordinate) {
 
     static CoordinateBody read(byte[] body) throws JsonDecodeException {
-      JsonObject fields =
-          JsonObject.of(
-              JsonReader.read(body), "CoordinateUpdateRequest", "structs.CoordinateUpdateRequest");
+      JsonObject fields = JsonObject.of(JsonReader.read(body));
       fields.onlyKnows(List.of("Datacenter", "Node", "Segment", "Coord", "Token"));
-      JsonObject coord = fields.object("Coord", "coordinate.Coordinate");
+      JsonObject coord = fields.object("Coord");
       if (coord != null) {
         coord.onlyKnows(List.of("Vec", "Error", "Adjustment", "Height"));
       }

@@ -69,7 +69,7 @@ public final class DefinitionBodyFields implements DefinitionFields<JsonDecodeEx
 
   @Override
   public @Nullable List<String> texts(String name) throws JsonDecodeException {
-    return object.texts(name(name), "[]string");
+    return object.texts(name(name));
   }
 
   @Override
@@ -80,10 +80,10 @@ public final class DefinitionBodyFields implements DefinitionFields<JsonDecodeEx
   @Override
   public Map<String, List<String>> lists(String name) throws JsonDecodeException {
     Map<String, List<String>> lists = new LinkedHashMap<>();
-    JsonObject map = object.object(name(name), "map[string][]string");
+    JsonObject map = object.object(name(name));
     if (map != null) {
       for (String key : map.names()) {
-        List<String> values = map.texts(key, "[]string");
+        List<String> values = map.texts(key);
         lists.put(key, values == null ? List.of() : values);
       }
     }
@@ -101,14 +101,14 @@ public final class DefinitionBodyFields implements DefinitionFields<JsonDecodeEx
 
   @Override
   public @Nullable DefinitionBodyFields object(String name) throws JsonDecodeException {
-    JsonObject inner = object.object(name(name), GoTypeNames.of(name));
+    JsonObject inner = object.object(name(name));
     return inner == null ? null : nested(name, inner);
   }
 
   @Override
   public List<DefinitionFields<JsonDecodeException>> blocks(String name)
       throws JsonDecodeException {
-    JsonObject inner = object.object(name(name), GoTypeNames.of(name));
+    JsonObject inner = object.object(name(name));
     return inner == null ? List.of() : List.of(nested(name, inner));
   }
 
@@ -116,8 +116,7 @@ public final class DefinitionBodyFields implements DefinitionFields<JsonDecodeEx
   public List<DefinitionFields<JsonDecodeException>> objects(String name)
       throws JsonDecodeException {
     List<DefinitionFields<JsonDecodeException>> objects = new ArrayList<>();
-    for (JsonObject inner :
-        object.objects(name(name), GoTypeNames.ofElement(name), GoTypeNames.of(name))) {
+    for (JsonObject inner : object.objects(name(name))) {
       objects.add(nested(name, inner));
     }
     return objects;
@@ -132,8 +131,7 @@ public final class DefinitionBodyFields implements DefinitionFields<JsonDecodeEx
   public Map<String, DefinitionFields<JsonDecodeException>> objectMap(String name)
       throws JsonDecodeException {
     Map<String, DefinitionFields<JsonDecodeException>> objects = new LinkedHashMap<>();
-    for (Map.Entry<String, JsonObject> entry :
-        object.objectMap(name(name), "structs.ServiceAddress").entrySet()) {
+    for (Map.Entry<String, JsonObject> entry : object.objectMap(name(name)).entrySet()) {
       objects.put(
           entry.getKey(),
           new DefinitionBodyFields(entry.getValue()).onlyKnows(DefinitionFieldNames.ADDRESS));

@@ -19,8 +19,7 @@ public final class DefinitionBodyReader {
     ServiceDefinition read;
     try {
       DefinitionBodyFields fields =
-          new DefinitionBodyFields(
-              JsonObject.of(JsonReader.read(call.body()), "", GoTypeNames.SERVICE_BODY));
+          new DefinitionBodyFields(JsonObject.of(JsonReader.read(call.body())));
       read = ServiceDefinitionReader.read(fields.onlyKnows(DefinitionFieldNames.SERVICE));
     } catch (JsonDecodeException e) {
       throw ApiCall.badRequest("Request decode failed: " + e.getMessage());
@@ -35,8 +34,7 @@ public final class DefinitionBodyReader {
     boolean badStatus;
     try {
       DefinitionBodyFields fields =
-          new DefinitionBodyFields(
-              JsonObject.of(JsonReader.read(call.body()), "", GoTypeNames.CHECK_BODY));
+          new DefinitionBodyFields(JsonObject.of(JsonReader.read(call.body())));
       read = CheckDefinitionReader.read(fields.onlyKnows(DefinitionFieldNames.CHECK));
       badStatus = CheckDefinitionReader.hasInvalidStatus(fields);
     } catch (JsonDecodeException e) {

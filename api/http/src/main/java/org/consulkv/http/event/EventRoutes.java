@@ -67,7 +67,7 @@ public final class EventRoutes {
     ReadOptions options = ReadOptions.of(call);
     String name = call.query().first("name");
     String requested = call.query().first("index");
-    long index = requested.isEmpty() ? 0 : GoNumberParser.unsigned(requested);
+    long index = requested.isEmpty() ? 0 : GoNumberParser.unsigned("index", requested);
     List<UserEvent> list = events.list(name);
     if (index != 0 && UserEvents.index(list) == index) {
       new BlockingEventList(call, events, name, index).start(reading.waitNanos(options.maxWait()));

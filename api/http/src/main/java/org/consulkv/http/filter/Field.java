@@ -47,19 +47,15 @@ interface Field<T> {
   }
 
   /// The error for a value that does not have the field's type.
-  static FilterException wrongType(Match match, String function, String problem) {
+  static FilterException wrongType(Match match, String valid) {
     String value = Quoting.go(match.value());
     return new FilterException(
         "Failed to coerce value "
             + value
             + " for selector \""
             + match.selectorText()
-            + "\": strconv."
-            + function
-            + ": parsing "
-            + value
-            + ": "
-            + problem);
+            + "\": must be "
+            + valid);
   }
 
   /// A string.
@@ -141,13 +137,13 @@ interface Field<T> {
 
     private Predicate<T> equalTo(Match match) {
       if (!WHOLE.matches(match.value())) {
-        throw Field.wrongType(match, "ParseInt", "invalid syntax");
+        throw Field.wrongType(match, "a whole number");
       }
       long value;
       try {
         value = Long.parseLong(match.value());
       } catch (NumberFormatException e) {
-        throw Field.wrongType(match, "ParseInt", "value out of range");
+        throw Field.wrongType(match, "a whole number that fits into 64 bits");
       }
       return owner -> number.applyAsLong(owner) == value;
     }
@@ -160,7 +156,7 @@ interface Field<T> {
       Field.requireEnd(match, depth);
       IntPredicate accepts = match.operator().order().orElseThrow(() -> Field.unsupported(match));
       if (!GoNumberParser.isUnsigned(match.value())) {
-        throw Field.wrongType(match, "ParseUint", "invalid syntax");
+        throw Field.wrongType(match, "a whole number that is not negative");
       }
       long value = Long.parseUnsignedLong(match.value());
       return owner -> accepts.test(Long.compareUnsigned(number.applyAsLong(owner), value));
@@ -182,9 +178,9 @@ interface Field<T> {
     private Predicate<T> equalTo(Match match) {
       boolean value;
       try {
-        value = GoNumberParser.bool(match.value());
+        value = GoNumberParser.bool(match.selectorText(), match.value());
       } catch (ApiException e) {
-        throw Field.wrongType(match, "ParseBool", "invalid syntax");
+        throw Field.wrongType(match, "true or false");
       }
       return owner -> flag.test(owner) == value;
     }

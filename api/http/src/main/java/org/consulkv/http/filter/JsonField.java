@@ -80,7 +80,7 @@ record JsonField<T>(Function<T, JsonNode> document) implements Field<T> {
 
   private static Predicate<JsonNode> ordered(Match match) {
     if (!NUMBER.matches(match.value())) {
-      throw Field.wrongType(match, "ParseFloat", "invalid syntax");
+      throw Field.wrongType(match, "a number");
     }
     var number = new BigDecimal(match.value());
     IntPredicate accepts = match.operator().order().orElseThrow();

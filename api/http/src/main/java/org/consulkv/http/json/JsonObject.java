@@ -7,13 +7,13 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
 import org.consulkv.base.text.Ascii;
+import org.consulkv.base.text.Choices;
 import org.consulkv.ports.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /// A JSON object in a request body, read as Go does: field names are not case-sensitive, a missing
-/// or null field has the zero value of its type, and errors name the field and its Go type.
+/// or null field has the zero value of its type, and errors say what a field must be.
 public final class JsonObject {
   /// Fields of Consul Enterprise, which clients send with empty values.
   private static final List<String> ENTERPRISE_FIELDS =
@@ -24,29 +24,20 @@ public final class JsonObject {
           "DestinationPartition",
           "DestinationPeer");
 
-  /// Types whose errors contain the number that does not fit.
-  private static final Pattern NUMERIC = Pattern.compile("u?int\\d*|float64|time\\.Duration");
-
   private final CaseInsensitiveFields fields;
-  private final String struct;
   private final String path;
 
-  private JsonObject(JsonNode node, String struct, String path) {
-    this.struct = struct;
+  private JsonObject(JsonNode node, String path) {
     this.path = path;
     this.fields = new CaseInsensitiveFields(node);
   }
 
   /// Reads the object of a whole body; `null` is an empty object.
-  ///
-  /// @param struct Go's name of the object's type, for errors about fields; may be empty
-  /// @param type Go's name of the body's type, for errors about the whole body
-  public static JsonObject of(JsonNode node, String struct, String type)
-      throws JsonDecodeException {
+  public static JsonObject of(JsonNode node) throws JsonDecodeException {
     if (!node.isObject() && !node.isNull()) {
-      throw mismatch(node, type);
+      throw mismatch(node, "a JSON object");
     }
-    return new JsonObject(node, struct, "");
+    return new JsonObject(node, "");
   }
 
   /// Refuses unknown fields.
@@ -58,10 +49,16 @@ public final class JsonObject {
       if (!known.contains(name)
           && known.stream().noneMatch(it -> Ascii.same(name, it))
           && !isEmptyEnterpriseField(name)) {
-        throw new JsonDecodeException("json: unknown field \"" + name + "\"");
+        throw new JsonDecodeException(
+            "json: unknown field \"" + name + "\"; " + Choices.hint(name, withoutAliases(known)));
       }
     }
     return this;
+  }
+
+  /// Leaves out second spellings in lower case, such as `tagged_addresses`.
+  private static List<String> withoutAliases(Collection<String> known) {
+    return known.stream().filter(name -> Character.isUpperCase(name.charAt(0))).sorted().toList();
   }
 
   private boolean isEmptyEnterpriseField(String name) {
@@ -96,7 +93,7 @@ public final class JsonObject {
       return "";
     }
     if (!node.isTextual()) {
-      throw mismatch(node, name, "a string", "string");
+      throw mismatch(node, name, "a string");
     }
     return JsonScalars.text(node.textValue());
   }
@@ -107,31 +104,33 @@ public final class JsonObject {
       return false;
     }
     if (!node.isBoolean()) {
-      throw mismatch(node, name, "true or false", "bool");
+      throw mismatch(node, name, "true or false");
     }
     return node.booleanValue();
   }
 
   /// A signed 64-bit number.
-  ///
-  /// @param type Go's name of its type, for errors
-  public long integer(String name, String type) throws JsonDecodeException {
+  public long integer(String name) throws JsonDecodeException {
     JsonNode node = value(name);
     if (node == null) {
       return 0;
     }
     if (!node.isIntegralNumber() || !node.canConvertToLong()) {
-      throw mismatch(node, name, "a whole number", type);
+      throw mismatch(node, name, "a whole number");
     }
     return node.longValue();
   }
 
   /// A signed 32-bit number.
   public int int32(String name) throws JsonDecodeException {
-    long number = integer(name, "int");
+    long number = integer(name);
     if (number != (int) number) {
       throw new JsonDecodeException(
-          "json: number " + number + " does not fit into field " + qualified(name));
+          "json: number "
+              + number
+              + " does not fit into field "
+              + qualified(name)
+              + ", which has 32 bits");
     }
     return (int) number;
   }
@@ -143,7 +142,7 @@ public final class JsonObject {
       return Bytes.EMPTY;
     }
     if (!node.isTextual()) {
-      throw mismatch(node, name, "a string in base64", "[]uint8");
+      throw mismatch(node, name, "a string in base64");
     }
     return JsonScalars.base64(node.textValue());
   }
@@ -169,7 +168,7 @@ public final class JsonObject {
 
   private double real(JsonNode node, String name) throws JsonDecodeException {
     if (!node.isNumber() || !Double.isFinite(node.doubleValue())) {
-      throw mismatch(node, name, "a number", "float64");
+      throw mismatch(node, name, "a number");
     }
     return node.doubleValue();
   }
@@ -182,7 +181,7 @@ public final class JsonObject {
       return numbers;
     }
     if (!node.isArray()) {
-      throw mismatch(node, name, "a list of numbers", "[]float64");
+      throw mismatch(node, name, "a list of numbers");
     }
     for (JsonNode element : node) {
       numbers.add(real(element, name));
@@ -199,7 +198,7 @@ public final class JsonObject {
     if (!node.isIntegralNumber()
         || node.bigIntegerValue().signum() < 0
         || node.bigIntegerValue().bitLength() > 64) {
-      throw mismatch(node, name, "a whole number that is not negative", "uint64");
+      throw mismatch(node, name, "a whole number that is not negative");
     }
     return node.bigIntegerValue().longValue();
   }
@@ -216,23 +215,22 @@ public final class JsonObject {
     if (node.isNumber()) {
       return node.numberValue();
     }
-    throw mismatch(node, name, "a duration such as \"10s\"", "time.Duration");
+    throw mismatch(node, name, "a duration such as \"10s\"");
   }
 
   /// A list of strings; null if absent.
-  public @Nullable List<String> texts(String name, String type) throws JsonDecodeException {
+  public @Nullable List<String> texts(String name) throws JsonDecodeException {
     JsonNode node = value(name);
     if (node == null) {
       return null;
     }
     if (!node.isArray()) {
-      throw mismatch(node, name, "a list of strings", type);
+      throw mismatch(node, name, "a list of strings");
     }
     List<String> texts = new ArrayList<>();
     for (JsonNode element : node) {
       if (!element.isTextual() && !element.isNull()) {
-        throw mismatch(
-            element, name, "a list of strings", type.startsWith("[]") ? type.substring(2) : type);
+        throw mismatch(element, name, "a list of strings");
       }
       texts.add(element.isNull() ? "" : JsonScalars.text(element.textValue()));
     }
@@ -246,13 +244,13 @@ public final class JsonObject {
       return null;
     }
     if (!node.isObject()) {
-      throw mismatch(node, name, "an object of strings", "map[string]string");
+      throw mismatch(node, name, "an object of strings");
     }
     Map<String, String> map = new LinkedHashMap<>();
     for (Map.Entry<String, JsonNode> entry : node.properties()) {
       JsonNode value = entry.getValue();
       if (!value.isTextual() && !value.isNull()) {
-        throw mismatch(value, name, "an object of strings", "string");
+        throw mismatch(value, name, "an object of strings");
       }
       map.put(
           JsonScalars.text(entry.getKey()),
@@ -265,30 +263,30 @@ public final class JsonObject {
   public String document(String name) throws JsonDecodeException {
     JsonNode node = value(name);
     if (node != null && !node.isObject()) {
-      throw mismatch(node, name, "an object", "map[string]interface {}");
+      throw mismatch(node, name, "an object");
     }
     return node == null || node.isEmpty() ? "" : node.toString();
   }
 
   /// A nested object; null if absent.
-  public @Nullable JsonObject object(String name, String type) throws JsonDecodeException {
+  public @Nullable JsonObject object(String name) throws JsonDecodeException {
     JsonNode node = value(name);
     if (node == null) {
       return null;
     }
     if (!node.isObject()) {
-      throw mismatch(node, name, "an object", type);
+      throw mismatch(node, name, "an object");
     }
-    return new JsonObject(node, simpleName(type), qualified(name));
+    return new JsonObject(node, qualified(name));
   }
 
   /// A map of objects; empty if absent.
-  public Map<String, JsonObject> objectMap(String name, String type) throws JsonDecodeException {
+  public Map<String, JsonObject> objectMap(String name) throws JsonDecodeException {
     Map<String, JsonObject> objects = new LinkedHashMap<>();
-    JsonObject map = object(name, "map[string]" + type);
+    JsonObject map = object(name);
     if (map != null) {
       for (String key : map.fields.names()) {
-        JsonObject entry = map.object(key, type);
+        JsonObject entry = map.object(key);
         if (entry != null) {
           objects.put(key, entry);
         }
@@ -307,62 +305,37 @@ public final class JsonObject {
   }
 
   /// A list of nested objects; empty if absent.
-  public List<JsonObject> objects(String name, String type) throws JsonDecodeException {
-    return objects(name, type, "[]" + type);
-  }
-
-  /// A list of nested objects; empty if absent.
-  ///
-  /// @param listType Go's name of the list's type, for errors
-  public List<JsonObject> objects(String name, String type, String listType)
-      throws JsonDecodeException {
+  public List<JsonObject> objects(String name) throws JsonDecodeException {
     List<JsonObject> objects = new ArrayList<>();
     JsonNode node = value(name);
     if (node == null) {
       return objects;
     }
     if (!node.isArray()) {
-      throw mismatch(node, name, "a list of objects", listType);
+      throw mismatch(node, name, "a list of objects");
     }
     for (JsonNode element : node) {
       if (element.isObject()) {
-        objects.add(new JsonObject(element, simpleName(type), qualified(name)));
+        objects.add(new JsonObject(element, qualified(name)));
       } else if (!element.isNull()) {
-        throw mismatch(element, name, "a list of objects", type);
+        throw mismatch(element, name, "a list of objects");
       }
     }
     return objects;
   }
 
-  /// The name without its package: `KVTxnOp` for `api.KVTxnOp`. Empty for anonymous types.
-  private static String simpleName(String type) {
-    return type.startsWith("struct") && !type.startsWith("structs.")
-        ? ""
-        : type.substring(type.lastIndexOf('.') + 1);
+  /// The error for a value of the wrong type that is not a field.
+  public static JsonDecodeException mismatch(JsonNode node, String expected) {
+    return wrongType(node, "expected " + expected);
   }
 
-  /// The error of Go's decoder for a value of the wrong type that is not a field.
-  public static JsonDecodeException mismatch(JsonNode node, String type) {
-    return new JsonDecodeException(
-        "json: cannot unmarshal " + kind(node) + " into Go value of type " + type);
+  private JsonDecodeException mismatch(JsonNode node, String name, String expected) {
+    return wrongType(node, qualified(name) + " must be " + expected);
   }
 
-  /// Says what a field must be. The error of Go's decoder follows, for clients that search for it.
-  private JsonDecodeException mismatch(JsonNode node, String name, String expected, String type) {
-    boolean unfit = node.isNumber() && NUMERIC.matcher(type).matches();
-    String shown = unfit ? "number " + node.asText() : kind(node);
-    return new JsonDecodeException(
-        qualified(name)
-            + " must be "
-            + expected
-            + ": json: cannot unmarshal "
-            + shown
-            + " into Go struct field "
-            + struct
-            + "."
-            + qualified(name)
-            + " of type "
-            + type);
+  /// Starts with the phrase that clients search for.
+  private static JsonDecodeException wrongType(JsonNode node, String explanation) {
+    return new JsonDecodeException("json: cannot unmarshal " + kind(node) + ": " + explanation);
   }
 
   private String qualified(String name) {

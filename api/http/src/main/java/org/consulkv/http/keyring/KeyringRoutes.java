@@ -60,8 +60,7 @@ public final class KeyringRoutes {
   private void change(ApiCall call, KeyringAction action) {
     String key;
     try {
-      JsonObject body =
-          JsonObject.of(JsonReader.read(call.body()), "keyringArgs", "agent.keyringArgs");
+      JsonObject body = JsonObject.of(JsonReader.read(call.body()));
       key = body.onlyKnows(List.of("Key", "Token")).text("Key");
     } catch (JsonDecodeException e) {
       throw ApiCall.badRequest("Bad request: Request decode failed: " + e.getMessage());
@@ -96,7 +95,7 @@ public final class KeyringRoutes {
     }
     int relays;
     try {
-      relays = GoNumberParser.integer(text);
+      relays = GoNumberParser.integer("relay-factor", text);
     } catch (ApiException e) {
       throw ApiCall.badRequest("Bad request: Error parsing relay factor: " + e.getMessage());
     }
@@ -110,7 +109,7 @@ public final class KeyringRoutes {
   private static boolean isLocalOnly(ApiCall call) {
     String text = call.query().first("local-only");
     try {
-      return !text.isEmpty() && GoNumberParser.bool(text);
+      return !text.isEmpty() && GoNumberParser.bool("local-only", text);
     } catch (ApiException e) {
       throw ApiCall.badRequest("Bad request: Error parsing local-only: " + e.getMessage());
     }

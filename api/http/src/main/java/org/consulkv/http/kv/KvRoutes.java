@@ -190,8 +190,9 @@ public final class KvRoutes {
     checkReadParameters(call);
     Key key = required(new Key(call.rest()));
     refuseConflict(query, "cas", "acquire", "release");
-    long flags = query.value("flags").map(GoNumberParser::unsigned).orElse(0L);
-    Optional<Long> cas = query.value("cas").map(GoNumberParser::unsigned);
+    long flags =
+        query.value("flags").map(text -> GoNumberParser.unsigned("flags", text)).orElse(0L);
+    Optional<Long> cas = query.value("cas").map(text -> GoNumberParser.unsigned("cas", text));
     Duration ttl = KvParameters.ttl(query);
     Bytes value = Bytes.owning(call.rawBody("kv_max_value_size"));
     routing.require(call);
@@ -283,7 +284,7 @@ public final class KvRoutes {
     refuseConflict(query, "recurse", "cas");
     refuseUnsupported(query, "filter", "depth", "limit", "cursor", "count", "at");
     boolean recurse = query.has("recurse");
-    Optional<Long> cas = query.value("cas").map(GoNumberParser::unsigned);
+    Optional<Long> cas = query.value("cas").map(text -> GoNumberParser.unsigned("cas", text));
     if (!recurse) {
       required(key);
     }

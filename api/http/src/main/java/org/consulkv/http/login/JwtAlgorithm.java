@@ -8,8 +8,10 @@ import java.security.interfaces.EdECPublicKey;
 import java.security.interfaces.RSAPublicKey;
 import java.security.spec.MGF1ParameterSpec;
 import java.security.spec.PSSParameterSpec;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// The signatures that a JWT may have (RFC 7518, section 3.1; RFC 8037), without those by a shared
 /// secret and without `none`.
@@ -35,15 +37,16 @@ enum JwtAlgorithm {
 
   /// The algorithm with this name in JWTs.
   static Optional<JwtAlgorithm> parse(String name) {
-    if (name.equals("EdDSA")) {
-      return Optional.of(EDDSA);
-    }
-    for (JwtAlgorithm algorithm : values()) {
-      if (algorithm != EDDSA && algorithm.name().equals(name)) {
-        return Optional.of(algorithm);
-      }
-    }
-    return Optional.empty();
+    return Stream.of(values()).filter(algorithm -> algorithm.word().equals(name)).findFirst();
+  }
+
+  /// The names of all algorithms in JWTs.
+  static List<String> words() {
+    return Stream.of(values()).map(JwtAlgorithm::word).toList();
+  }
+
+  private String word() {
+    return this == EDDSA ? "EdDSA" : name();
   }
 
   /// Whether the key is of the algorithm's kind, for ECDSA also of its curve.

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import org.consulkv.base.text.Choices;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;
@@ -82,7 +83,13 @@ record JwtConfig(
     for (String name : texts(config, "JWTSupportedAlgs")) {
       algorithms.add(
           JwtAlgorithm.parse(name)
-              .orElseThrow(() -> invalid("JWTSupportedAlgs", "has the unknown algorithm " + name)));
+              .orElseThrow(() ->
+                  invalid(
+                      "JWTSupportedAlgs",
+                      "has the unknown algorithm "
+                          + name
+                          + "; expected "
+                          + Choices.list(JwtAlgorithm.words()))));
     }
     if (algorithms.isEmpty()) {
       algorithms.add(JwtAlgorithm.RS256);

@@ -27,9 +27,7 @@ final class AutopilotBody {
   private AutopilotBody() {}
 
   static AutopilotConfig read(byte[] body) throws JsonDecodeException {
-    JsonObject fields =
-        JsonObject.of(
-            JsonReader.read(body), "AutopilotConfiguration", "api.AutopilotConfiguration");
+    JsonObject fields = JsonObject.of(JsonReader.read(body));
     fields.onlyKnows(FIELDS);
     return new AutopilotConfig(
         fields.flag("CleanupDeadServers"),

@@ -93,9 +93,9 @@ public final class AutopilotRoutes {
         expected = OptionalLong.of(Long.parseUnsignedLong(cas));
       } catch (NumberFormatException e) {
         throw ApiCall.badRequest(
-            "Bad request: Error parsing cas value: strconv.ParseUint: parsing \""
+            "Bad request: Error parsing cas value: Invalid cas \""
                 + cas
-                + "\": invalid syntax");
+                + "\": must be a whole number that is not negative");
       }
     }
     routing.require(call);

@@ -48,10 +48,9 @@ record QueryBody(
           "Connect");
 
   static QueryBody read(byte[] body) throws JsonDecodeException {
-    JsonObject fields =
-        JsonObject.of(JsonReader.read(body), "PreparedQuery", "structs.PreparedQuery");
+    JsonObject fields = JsonObject.of(JsonReader.read(body));
     fields.onlyKnows(FIELDS);
-    JsonObject dns = fields.object("DNS", "structs.QueryDNSOptions");
+    JsonObject dns = fields.object("DNS");
     if (dns != null) {
       dns.onlyKnows(List.of("TTL"));
     }
@@ -60,9 +59,9 @@ record QueryBody(
         fields.text("Name"),
         fields.text("Session"),
         fields.text("Token"),
-        target(fields.object("Service", "structs.ServiceQuery")),
+        target(fields.object("Service")),
         dns == null ? "" : dns.text("TTL"),
-        template(fields.object("Template", "structs.QueryTemplateOptions")));
+        template(fields.object("Template")));
   }
 
   private static Template template(@Nullable JsonObject fields) throws JsonDecodeException {
@@ -80,11 +79,11 @@ record QueryBody(
     fields.onlyKnows(SERVICE_FIELDS);
     return new ServiceQuery(
         fields.text("Service"),
-        failover(fields.object("Failover", "structs.QueryFailoverOptions")),
+        failover(fields.object("Failover")),
         fields.flag("OnlyPassing"),
-        fields.texts("IgnoreCheckIDs", "[]types.CheckID"),
+        fields.texts("IgnoreCheckIDs"),
         fields.text("Near"),
-        fields.texts("Tags", "[]string"),
+        fields.texts("Tags"),
         fields.textMap("NodeMeta"),
         fields.textMap("ServiceMeta"),
         fields.flag("Connect"));
@@ -95,18 +94,18 @@ record QueryBody(
       return Failover.NONE;
     }
     fields.onlyKnows(List.of("NearestN", "Datacenters", "Targets"));
-    long nearest = fields.integer("NearestN", "int");
+    long nearest = fields.integer("NearestN");
     List<FailoverTarget> targets = null;
     if (fields.has("Targets")) {
       targets = new ArrayList<>();
-      for (JsonObject target : fields.objects("Targets", "structs.QueryFailoverTarget")) {
+      for (JsonObject target : fields.objects("Targets")) {
         target.onlyKnows(List.of("Peer", "Datacenter", "Partition", "Namespace"));
         targets.add(new FailoverTarget(target.text("Peer"), target.text("Datacenter")));
       }
     }
     return new Failover(
         Math.clamp(nearest, Integer.MIN_VALUE, Integer.MAX_VALUE),
-        fields.texts("Datacenters", "[]string"),
+        fields.texts("Datacenters"),
         targets);
   }
 

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.net.InetSocketAddress;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.consulkv.base.text.AddressFormat;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.GoNumberParser;
@@ -253,10 +253,14 @@ public final class QueryRoutes {
 
   /// The parsed value of a parameter; `absent` if it is missing or empty.
   private static <T> T parameter(
-      ApiCall call, String name, T absent, Function<String, T> parse, String errorPrefix) {
+      ApiCall call,
+      String name,
+      T absent,
+      BiFunction<String, String, T> parse,
+      String errorPrefix) {
     String text = call.query().first(name);
     try {
-      return text.isEmpty() ? absent : parse.apply(text);
+      return text.isEmpty() ? absent : parse.apply(name, text);
     } catch (ApiException e) {
       throw new ApiException(e.kind(), errorPrefix + e.getMessage(), e);
     }

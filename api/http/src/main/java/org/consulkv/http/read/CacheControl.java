@@ -48,7 +48,7 @@ public record CacheControl(
     if (text.isEmpty() || !GoNumberParser.isUnsigned(text)) {
       throw ApiCall.badRequest("Invalid Cache-Control header.");
     }
-    long seconds = GoNumberParser.unsigned(text);
+    long seconds = GoNumberParser.unsigned("Cache-Control", text);
     return Duration.ofSeconds(seconds < 0 ? Long.MAX_VALUE : seconds);
   }
 }

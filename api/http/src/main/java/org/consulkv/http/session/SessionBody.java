@@ -27,11 +27,11 @@ final class SessionBody {
     if (body.length == 0) {
       return NewSession.of(self);
     }
-    return new SessionBody(JsonObject.of(JsonReader.read(body), "", "structs.Session")).read(self);
+    return new SessionBody(JsonObject.of(JsonReader.read(body))).read(self);
   }
 
   private NewSession read(String self) throws JsonDecodeException {
-    List<String> checks = texts("Checks", "[]types.CheckID");
+    List<String> checks = texts("Checks");
     List<String> nodeChecks = nodeChecks(checks);
     return new NewSession(
         fields.has("Node") ? fields.text("Node") : self,
@@ -48,7 +48,7 @@ final class SessionBody {
   /// `Checks` is present and empty; otherwise the default.
   private @Nullable List<String> nodeChecks(List<String> checks) throws JsonDecodeException {
     if (fields.mentions("NodeChecks")) {
-      return fields.texts("NodeChecks", "[]string");
+      return fields.texts("NodeChecks");
     }
     return fields.mentions("Checks") && checks.isEmpty()
         ? List.of()
@@ -68,7 +68,7 @@ final class SessionBody {
       return null;
     }
     List<String> ids = new ArrayList<>();
-    for (JsonObject check : fields.objects("ServiceChecks", "structs.ServiceCheck")) {
+    for (JsonObject check : fields.objects("ServiceChecks")) {
       ids.add(check.text("ID"));
     }
     return ids;
@@ -83,8 +83,8 @@ final class SessionBody {
     return given == null ? NewSession.DEFAULT_LOCK_DELAY : given;
   }
 
-  private List<String> texts(String name, String type) throws JsonDecodeException {
-    List<String> texts = fields.texts(name, type);
+  private List<String> texts(String name) throws JsonDecodeException {
+    List<String> texts = fields.texts(name);
     return texts == null ? List.of() : texts;
   }
 }

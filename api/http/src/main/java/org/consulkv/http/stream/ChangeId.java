@@ -24,7 +24,10 @@ record ChangeId(long index, int position, String scope) {
   static ChangeId parse(String text, String source) {
     Matcher parts = SYNTAX.matcher(text);
     if (!parts.matches() || !GoNumberParser.isUnsigned(parts.group(1))) {
-      throw ApiCall.badRequest("Invalid " + source);
+      throw ApiCall.badRequest(
+          "Invalid "
+              + source
+              + ": must be an index, or the unchanged ID of an event of this stream");
     }
     long index = Long.parseUnsignedLong(parts.group(1));
     return new ChangeId(

@@ -64,7 +64,10 @@ final class ResultStream extends EventStream {
       digest = id.group(2);
     }
     if (!byHash && !position.isEmpty() && !GoNumberParser.isUnsigned(position)) {
-      throw ApiCall.badRequest("Invalid " + (header.isEmpty() ? "index" : LAST_EVENT_ID));
+      throw ApiCall.badRequest(
+          "Invalid "
+              + (header.isEmpty() ? "index" : LAST_EVENT_ID)
+              + ": must be an index, or the unchanged ID of an event of this stream");
     }
   }
 

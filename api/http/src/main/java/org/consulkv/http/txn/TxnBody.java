@@ -6,6 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.consulkv.base.text.Choices;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.catalog.CatalogBody;
@@ -47,7 +50,7 @@ final class TxnBody {
     // The number of values grows with `limits.txn_max_req_len`.
     JsonNode root = JsonReader.read(body, Math.max(JsonReader.MAX_VALUES, body.length / 8));
     if (root.isObject()) {
-      JsonObject fields = JsonObject.of(root, "Txn", "Txn");
+      JsonObject fields = JsonObject.of(root);
       if (BRANCHES.stream().anyMatch(fields::mentions)) {
         TxnCommand command = conditional(fields.onlyKnows(BRANCHES), details);
         refuseNullOperations(root);
@@ -82,14 +85,23 @@ final class TxnBody {
     return new TxnCommand(all, new TxnCommand.Branches(thenStart, elseStart), details);
   }
 
+  private static List<String> verbs(Predicate<KvVerb> condition) {
+    return Stream.of(KvVerb.values()).filter(condition).map(KvVerb::word).toList();
+  }
+
   /// Refuses unknown verbs at once, because a branch that is rarely taken would hide them.
   private List<TxnOp> branch(JsonObject fields, String name) throws JsonDecodeException {
     List<TxnOp> operations = new ArrayList<>();
-    for (JsonObject element : fields.objects(name, "api.TxnOp")) {
+    for (JsonObject element : fields.objects(name)) {
       TxnOp operation = operation(element);
       if (operation == null || operation instanceof TxnOp.UnknownVerb) {
         throw ApiCall.badRequest(
-            "Invalid " + name + ": operation " + operations.size() + " has no known verb");
+            "Invalid "
+                + name
+                + ": operation "
+                + operations.size()
+                + " has no known verb; those for keys are "
+                + Choices.list(verbs(_ -> true)));
       }
       operations.add(operation);
     }
@@ -101,11 +113,11 @@ final class TxnBody {
       return List.of();
     }
     if (!list.isArray()) {
-      throw JsonObject.mismatch(list, "api.TxnOps");
+      throw JsonObject.mismatch(list, "a list of operations");
     }
     List<TxnOp> operations = new ArrayList<>(list.size());
     for (JsonNode element : list) {
-      TxnOp operation = operation(JsonObject.of(element, "TxnOp", "api.TxnOp"));
+      TxnOp operation = operation(JsonObject.of(element));
       if (operation != null) {
         operations.add(operation);
       }
@@ -116,19 +128,19 @@ final class TxnBody {
   /// Returns null for an element without an operation, which is ignored.
   private @Nullable TxnOp operation(JsonObject fields) throws JsonDecodeException {
     fields.onlyKnows(KINDS);
-    JsonObject kv = fields.object("KV", "api.KVTxnOp");
+    JsonObject kv = fields.object("KV");
     if (kv != null) {
       return key(kv);
     }
-    JsonObject node = fields.object("Node", "api.NodeTxnOp");
+    JsonObject node = fields.object("Node");
     if (node != null) {
       return node(node);
     }
-    JsonObject service = fields.object("Service", "api.ServiceTxnOp");
+    JsonObject service = fields.object("Service");
     if (service != null) {
       return service(service);
     }
-    JsonObject check = fields.object("Check", "api.CheckTxnOp");
+    JsonObject check = fields.object("Check");
     return check == null ? null : check(check);
   }
 
@@ -154,7 +166,11 @@ final class TxnBody {
     Optional<KvVerb> verb = KvVerb.parse(word);
     Duration ttl = fields.has("TTL") ? KvParameters.ttl("TTL", fields.text("TTL")) : Duration.ZERO;
     if (!ttl.isZero() && verb.filter(KvVerb::takesTtl).isEmpty()) {
-      throw ApiCall.badRequest("Invalid TTL: not supported by the verb " + Quoting.go(word));
+      throw ApiCall.badRequest(
+          "Invalid TTL: not supported by the verb "
+              + Quoting.go(word)
+              + "; use "
+              + Choices.list(verbs(KvVerb::takesTtl)));
     }
     // A missing key is reported before an unknown verb.
     return verb.isPresent() || key.encoded().isEmpty()
@@ -166,7 +182,7 @@ final class TxnBody {
     fields.onlyKnows(List.of("Verb", "Node"));
     String word = fields.text("Verb");
     Optional<CatalogVerb> verb = CatalogVerb.parse(word);
-    Node node = CatalogBody.node(fields.object("Node", "api.Node"), datacenter);
+    Node node = CatalogBody.node(fields.object("Node"), datacenter);
     if (verb.filter(CatalogVerb::writes).isPresent()) {
       requireNodeId(node);
     }
@@ -187,8 +203,7 @@ final class TxnBody {
     fields.onlyKnows(List.of("Verb", "Node", "Service"));
     String word = fields.text("Verb");
     Optional<CatalogVerb> verb = CatalogVerb.parse(word);
-    Service service =
-        CatalogBody.service(fields.object("Service", "api.AgentService"), fields.text("Node"));
+    Service service = CatalogBody.service(fields.object("Service"), fields.text("Node"));
     return verb.isPresent()
         ? new TxnOp.ServiceOp(verb.get(), RegistrationValidator.withValidWeights(service))
         : new TxnOp.UnknownVerb("Service", word);
@@ -198,7 +213,7 @@ final class TxnBody {
     fields.onlyKnows(List.of("Verb", "Check"));
     String word = fields.text("Verb");
     Optional<CatalogVerb> verb = CatalogVerb.parse(word);
-    Check check = CatalogBody.check(fields.object("Check", "api.HealthCheck"), "");
+    Check check = CatalogBody.check(fields.object("Check"), "");
     return verb.isPresent()
         ? new TxnOp.CheckOp(verb.get(), check)
         : new TxnOp.UnknownVerb("Check", word);

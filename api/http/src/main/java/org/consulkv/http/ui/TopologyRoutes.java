@@ -57,7 +57,8 @@ public final class TopologyRoutes {
     }
     String kind = call.query().first("kind");
     if (!kind.isEmpty() && !kind.equals(Service.INGRESS_GATEWAY)) {
-      throw ApiCall.badRequest("Unsupported service kind " + Quoting.go(kind));
+      throw ApiCall.badRequest(
+          "Unsupported service kind " + Quoting.go(kind) + ": must be empty or ingress-gateway");
     }
     answer(
         call,

@@ -55,14 +55,17 @@ class ProxyJsonTest {
   void refusesFieldsThatAProxyDoesNotHave() {
     assertThatThrownBy(() -> written("{\"Service\": \"p\", \"Proxy\": {\"Frob\": 1}}"))
         .isInstanceOf(JsonDecodeException.class)
-        .hasMessage("json: unknown field \"Frob\"");
+        .hasMessage(
+            "json: unknown field \"Frob\"; expected Config, DestinationServiceID,"
+                + " DestinationServiceName, Expose, LocalServiceAddress, LocalServicePort,"
+                + " LocalServiceSocketPath, MeshGateway, Mode, TransparentProxy or Upstreams");
     assertThatThrownBy(() -> written("{\"Service\": \"p\", \"Proxy\": {\"Config\": [1]}}"))
         .isInstanceOf(JsonDecodeException.class);
   }
 
   /// The catalog's response for a service that was registered with this body.
   private static ObjectNode written(String body) throws Exception {
-    JsonObject fields = JsonObject.of(MAPPER.readTree(body), "", "structs.NodeService");
+    JsonObject fields = JsonObject.of(MAPPER.readTree(body));
     Service service = CatalogBody.service(fields, "n1");
     byte[] json = Json.bytes(true, out -> CatalogJson.service(out, service, true));
     return (ObjectNode) MAPPER.readTree(json);

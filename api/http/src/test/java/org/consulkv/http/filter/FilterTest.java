@@ -144,8 +144,7 @@ class FilterTest {
         "Invalid match operator \"Matches\" for selector \"First.Number\"");
     refuses(
         "First.Number==x",
-        "Failed to coerce value \"x\" for selector \"First.Number\": strconv.ParseInt: parsing"
-            + " \"x\": invalid syntax");
+        "Failed to coerce value \"x\" for selector \"First.Number\": must be a whole number");
   }
 
   @Test

@@ -16,8 +16,7 @@ class JsonObjectTest {
         IntStream.range(0, otherFields).mapToObj(i -> "'f" + i + "':0,").collect(joining());
     String body = "{" + others + "'port':1,'Port':2,'port':3,'m':{},'M':{},'m':{'a':'b'}}";
 
-    JsonObject object =
-        JsonObject.of(JsonReader.read(body.replace('\'', '"').getBytes(UTF_8)), "", "");
+    JsonObject object = JsonObject.of(JsonReader.read(body.replace('\'', '"').getBytes(UTF_8)));
 
     assertThat(object.int32("PORT")).isEqualTo(3);
     assertThat(object.textMap("M")).containsEntry("a", "b");

@@ -6,6 +6,10 @@ import java.util.Map;
 /// Parses and formats durations in Go's notation, which Consul's API and configuration use:
 /// `300ms`, `1m0.5s`, `24h0m0s`. The range is that of signed 64-bit nanoseconds.
 public final class GoDuration {
+  /// Describes the notation in error messages.
+  public static final String SYNTAX =
+      "a number with the unit ns, us, ms, s, m or h, such as 30s or 1m30s";
+
   private static final Map<String, Long> UNIT_NANOS =
       Map.of(
           "ns", 1L,
@@ -22,8 +26,8 @@ public final class GoDuration {
 
   private GoDuration() {}
 
-  /// @throws IllegalArgumentException with Go's message, such as `time: missing unit in duration
-  ///   "10"`
+  /// @throws IllegalArgumentException with the phrase of Go's message, such as `time: missing unit
+  ///   in duration "10"`, and [#SYNTAX]
   public static Duration parse(String text) {
     String rest = text;
     boolean negative = rest.startsWith("-");
@@ -43,13 +47,12 @@ public final class GoDuration {
       rest = rest.substring(numberEnd);
       int unitEnd = unitEnd(rest);
       if (unitEnd == 0) {
-        throw new IllegalArgumentException("time: missing unit in duration " + Quoting.go(text));
+        throw refused("missing unit in", text);
       }
       String unit = rest.substring(0, unitEnd);
       Long unitNanos = UNIT_NANOS.get(unit);
       if (unitNanos == null) {
-        throw new IllegalArgumentException(
-            "time: unknown unit " + Quoting.go(unit) + " in duration " + Quoting.go(text));
+        throw refused("unknown unit " + Quoting.go(unit) + " in", text);
       }
       try {
         nanos = Math.addExact(nanos, nanos(number, unitNanos, negative ? -1 : 1));
@@ -142,6 +145,11 @@ public final class GoDuration {
   }
 
   private static IllegalArgumentException invalid(String text) {
-    return new IllegalArgumentException("time: invalid duration " + Quoting.go(text));
+    return refused("invalid", text);
+  }
+
+  private static IllegalArgumentException refused(String problem, String text) {
+    return new IllegalArgumentException(
+        "time: " + problem + " duration " + Quoting.go(text) + ": expected " + SYNTAX);
   }
 }

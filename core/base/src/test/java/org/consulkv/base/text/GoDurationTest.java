@@ -58,6 +58,7 @@ class GoDurationTest {
         "9999999999h| time: invalid duration \"9999999999h\"",
       })
   void refusesInvalidTextWithTheMessageOfGo(String text, String message) {
-    assertThatThrownBy(() -> GoDuration.parse(text)).hasMessage(message);
+    assertThatThrownBy(() -> GoDuration.parse(text))
+        .hasMessage(message + ": expected " + GoDuration.SYNTAX);
   }
 }

@@ -135,7 +135,10 @@ public final class MeshValidator {
         errors.add("upstream destination name cannot be a wildcard");
       }
       if (!UPSTREAM_TYPES.contains(upstream.destinationType())) {
-        errors.add("unknown upstream destination type: \"" + upstream.destinationType() + "\"");
+        errors.add(
+            "unknown upstream destination type: \""
+                + upstream.destinationType()
+                + "\"; expected service or prepared_query");
       }
       if (upstream.localBindPort() == 0 && upstream.localBindSocketPath().isEmpty()) {
         errors.add("upstream local bind port or local socket path must be defined and nonzero");

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.consulkv.base.text.Ascii;
+import org.consulkv.base.text.Choices;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.server.configentry.FieldType.Field;
 import org.consulkv.server.configentry.FieldType.ListOf;
@@ -105,7 +106,11 @@ final class ConfigEntryNormalizer {
                   || (path.isEmpty() && INDEXES.contains(plain))
                   || (FOREIGN.contains(plain) && isDefault(value));
           if (!known) {
-            report("invalid config key \"" + path + name + "\"");
+            String hint =
+                Choices.nearest(name, struct.fields().stream().map(Field::name).toList())
+                    .map(field -> "; did you mean \"" + field + "\"?")
+                    .orElse("");
+            report("invalid config key \"" + path + name + "\"" + hint);
           }
         });
   }
@@ -135,7 +140,7 @@ final class ConfigEntryNormalizer {
                 : value;
         yield one instanceof Fields fields
             ? struct(struct, fields, path + ".")
-            : mismatch(path, "a map", value);
+            : mismatch(path, "an object", value);
       }
       case ListOf list -> {
         List<ConfigValue> given = value instanceof Items items ? items.items() : List.of(value);
@@ -150,7 +155,7 @@ final class ConfigEntryNormalizer {
       }
       case MapOf map -> {
         if (!(value instanceof Fields given)) {
-          yield mismatch(path, "a map", value);
+          yield mismatch(path, "an object", value);
         }
         Map<String, ConfigValue> entries = new LinkedHashMap<>();
         given
@@ -171,16 +176,16 @@ final class ConfigEntryNormalizer {
     return switch (type) {
       case TEXT -> {
         String text = text(value);
-        yield text == null ? mismatch(path, "string", value) : new Text(text);
+        yield text == null ? mismatch(path, "a string", value) : new Text(text);
       }
       case WORD -> {
         String text = text(value);
-        yield text == null ? mismatch(path, "string", value) : new Text(Ascii.lower(text));
+        yield text == null ? mismatch(path, "a string", value) : new Text(Ascii.lower(text));
       }
       case INTEGER, DECIMAL -> {
         Double number = number(value);
         yield number == null || (type == Scalar.INTEGER && number != Math.rint(number))
-            ? mismatch(path, type == Scalar.INTEGER ? "int" : "float32", value)
+            ? mismatch(path, type == Scalar.INTEGER ? "a whole number" : "a number", value)
             : new Numeric(number);
       }
       case FLAG ->
@@ -191,12 +196,12 @@ final class ConfigEntryNormalizer {
                 new Flag(true);
             case Text text when Set.of("false", "0", "f", "").contains(plain(text.text())) ->
                 new Flag(false);
-            default -> mismatch(path, "bool", value);
+            default -> mismatch(path, "true or false", value);
           };
       case DURATION -> duration(value, path);
       case OPAQUE -> {
         if (!(value instanceof Fields)) {
-          yield mismatch(path, "a map", value);
+          yield mismatch(path, "an object", value);
         }
         if (isDeeper(value, MAX_DEPTH)) {
           report("'" + path + "' is nested more than " + MAX_DEPTH + " levels deep");
@@ -240,7 +245,7 @@ final class ConfigEntryNormalizer {
     }
     return value instanceof Numeric number
         ? new Text(GoDuration.format(Duration.ofNanos((long) number.number())))
-        : mismatch(path, "duration", value);
+        : mismatch(path, "a duration such as \"10s\"", value);
   }
 
   private static boolean isDeeper(ConfigValue value, int levels) {
@@ -264,7 +269,7 @@ final class ConfigEntryNormalizer {
       case Absent _ -> "null";
       case Text _ -> "string";
       case Numeric _ -> "number";
-      case Flag _ -> "bool";
+      case Flag _ -> "true or false";
       case Items _ -> "list";
       case Fields _ -> "map";
     };

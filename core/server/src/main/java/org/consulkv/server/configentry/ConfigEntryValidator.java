@@ -160,7 +160,12 @@ final class ConfigEntryValidator {
         String.format(Locale.ROOT, "Bad ConnectTimeout '%s', must be >= 0", timeout));
     Fields balancer = entry.object("LoadBalancer");
     String policy = balancer.text("Policy");
-    require(BALANCERS.contains(policy), "LoadBalancer.Policy \"" + policy + "\" is not supported");
+    require(
+        BALANCERS.contains(policy),
+        "LoadBalancer.Policy \""
+            + policy
+            + "\" is not supported; expected random, round_robin, least_request, ring_hash or"
+            + " maglev");
     require(
         !balancer.has("HashPolicies") || HASHING.contains(policy),
         "LoadBalancer.HashPolicies needs the policy ring_hash or maglev");

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.consulkv.base.text.Ascii;
+import org.consulkv.base.text.Choices;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.base.time.Durations;
@@ -77,7 +78,12 @@ public record CaSettings(Fields fields) {
           NAMES.stream()
               .filter(it -> Ascii.same(field.getKey().replace("_", ""), it))
               .findFirst()
-              .orElseThrow(() -> invalid("unknown field " + Quoting.go(field.getKey())));
+              .orElseThrow(() ->
+                  invalid(
+                      "unknown field "
+                          + Quoting.go(field.getKey())
+                          + "; "
+                          + Choices.hint(field.getKey(), NAMES)));
       require(seen.add(name), name + " is given more than once");
       if (!(field.getValue() instanceof Absent) && !field.getValue().equals(new Text(""))) {
         fields = fields.with(name, field.getValue());

@@ -24,9 +24,11 @@ public final class ConversionReport {
     keptTables.add(table);
   }
 
-  /// Reports that what clients have changed in a table is discarded.
-  public void overwrite(String table) {
-    omit("changes of " + table + " in the new cluster", "they are overwritten");
+  /// Reports that what clients have changed is discarded.
+  ///
+  /// @param what such as `keys`
+  public void overwrite(String what) {
+    omit("changes of " + what + " in the new cluster", "they are overwritten");
   }
 
   /// The names of the tables that were taken from the present state instead of the snapshot.

@@ -150,7 +150,8 @@ public final class SnapshotOperations {
                         ErrorKind.BAD_REQUEST,
                         "the snapshot does not have the format of HashiCorp Consul")),
         report -> {
-          CopyGuard.lostChanges(present, report.keptTables()).forEach(report::overwrite);
+          CopyGuard.contents(CopyGuard.lostChanges(present, report.keptTables()))
+              .forEach(report::overwrite);
           return new RestoreCommand.Copy(overwrite, report.keptTables(), present.index());
         });
   }
@@ -241,9 +242,9 @@ public final class SnapshotOperations {
     if (outcome instanceof RestoreOutcome.Conflict conflict) {
       throw new ApiException(
           ErrorKind.CONFLICT,
-          "the new cluster was changed since the last copy, and the next one would undo that:"
-              + " tables="
-              + String.join(",", conflict.tables()));
+          "the new cluster was changed since the last copy, and the next one would undo the changes"
+              + " of "
+              + String.join(", ", CopyGuard.contents(conflict.tables())));
     }
     if (outcome instanceof Outcome.Failed failed) {
       throw new ApiException(ErrorKind.REFUSED, "failed to restore snapshot: " + failed.message());

@@ -3,6 +3,7 @@ package org.consulkv.server.query;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.Map;
+import org.consulkv.base.text.GoDuration;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.TestServer;
 import org.consulkv.state.query.PreparedQuery;
@@ -43,7 +44,12 @@ class QueryValidatorTest {
   @Test
   void invalidQueryHasABadTimeToLive() {
     ServiceQuery target = ServiceQuery.of("a");
-    refused("x", target, "x", Template.NONE, "Bad DNS TTL 'x': time: invalid duration \"x\"");
+    refused(
+        "x",
+        target,
+        "x",
+        Template.NONE,
+        "Bad DNS TTL 'x': time: invalid duration \"x\": expected " + GoDuration.SYNTAX);
     refused("x", target, "-1s", Template.NONE, "DNS TTL '-1000000000', must be >=0");
   }
 

@@ -131,7 +131,8 @@ class SessionsTest {
         "9s| Invalid Session TTL '9000000000', must be between [10s=24h0m0s]",
         "24h0m1s| Invalid Session TTL '86401000000000', must be between [10s=24h0m0s]",
         "-10s| Invalid Session TTL '-10000000000', must be between [10s=24h0m0s]",
-        "10| Session TTL '10' invalid: time: missing unit in duration \"10\"",
+        "10| Session TTL '10' invalid: time: missing unit in duration \"10\": expected a number"
+            + " with the unit ns, us, ms, s, m or h, such as 30s or 1m30s",
       })
   void areRefusedWhenTheirTtlIsOutOfRange(String ttl, String message) {
     assertThat(createFuture(ttl, "", Duration.ZERO))

@@ -88,6 +88,24 @@ public final class CopyGuard {
         .toList();
   }
 
+  /// The data in these tables as users know it, such as `keys`, without repetitions.
+  public static List<String> contents(List<String> tables) {
+    return tables.stream().map(CopyGuard::content).distinct().toList();
+  }
+
+  static String content(String table) {
+    if (table.startsWith("kv") || table.startsWith("tombstones")) {
+      return "keys";
+    }
+    return switch (table) {
+      case "service-changes" -> "services";
+      case "config-entries" -> "configuration entries";
+      case "autopilot" -> "autopilot settings";
+      case "ca-roots", "connect-ca" -> "certificate authorities";
+      default -> table.replace("acl-", "ACL ").replace('-', ' ');
+    };
+  }
+
   static boolean hasCopy(StateView view) {
     return row(view).isPresent();
   }

@@ -88,7 +88,8 @@ public final class RestoreApply {
             copy.kept().contains(table.name()) && txn.lastIndex(table) > copy.keptAtIndex())
         .findFirst()
         .map(table ->
-            new Outcome.Failed("the table " + table + " changed during the copy; try again"));
+            new Outcome.Failed(
+                CopyGuard.content(table.name()) + " changed during the copy; try again"));
   }
 
   private static void removeUploads(Transaction txn) {

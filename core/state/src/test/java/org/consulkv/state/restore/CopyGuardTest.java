@@ -75,6 +75,6 @@ class CopyGuardTest {
     next.apply(WRITE);
     assertThat(upload(new Copy(false, List.of("kvs"), next.index()))).isEqualTo(RESTORED);
     assertThat(upload(new Copy(true, List.of("kvs"), next.index()), WRITE))
-        .isEqualTo(new Outcome.Failed("the table kvs changed during the copy; try again"));
+        .isEqualTo(new Outcome.Failed("keys changed during the copy; try again"));
   }
 }
