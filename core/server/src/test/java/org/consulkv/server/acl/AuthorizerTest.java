@@ -276,6 +276,19 @@ class AuthorizerTest {
         .doesNotHaveDuplicates();
   }
 
+  /// `Aa` and `BB` have the same hash code.
+  @Test
+  void keepsRulesApartWhoseNamesHaveEqualHashCodes() {
+    Rule granted = Rule.exact(Resource.KEY, "Aa", Access.WRITE);
+    Rule other = Rule.exact(Resource.KEY, "BB", Access.READ);
+    Authorizer both = Authorizer.of(List.of(granted, other), false);
+
+    assertThat(both.allows(Resource.KEY, Access.WRITE, "BB")).isFalse();
+    assertThat(both.allows(Resource.KEY, Access.READ, "BB")).isTrue();
+    assertThat(Authorizer.of(List.of(granted), false))
+        .isNotEqualTo(Authorizer.of(List.of(Rule.exact(Resource.KEY, "BB", Access.WRITE)), false));
+  }
+
   private static Rule rule(Gen gen) {
     return new Rule(
         gen.oneOf(Resource.KEY, Resource.SERVICE),
