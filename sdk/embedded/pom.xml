@@ -57,7 +57,7 @@
         <executions>
           <execution>
             <id>release</id>
-            <phase>generate-resources</phase>
+            <phase>process-classes</phase>
             <goals>
               <goal>exec</goal>
             </goals>
