@@ -61,7 +61,7 @@ public final class Cli {
       return ExitCode.OK;
     }
     if (first.startsWith("-") && hasFlag(args, "v", "version")) {
-      return run(List.of("version"), terminal);
+      return run(args.contains("-v") ? List.of("version", "-short") : List.of("version"), terminal);
     }
     return switch (first) {
       case "-autocomplete-install", "--autocomplete-install" -> runAs("install", args, terminal);

@@ -73,7 +73,7 @@ final class HelpPages {
   static Map<String, String> programOptions() {
     Map<String, String> options = new LinkedHashMap<>();
     options.put("-help", "Prints the help, also after a command; short: -h");
-    options.put("-version", "Runs \"consul version\"; short: -v");
+    options.put("-version", "Runs \"consul version\"; -v adds its option -short");
     options.put("-autocomplete-install", "Runs \"consul completion install\"");
     options.put("-autocomplete-uninstall", "Runs \"consul completion uninstall\"");
     return options;

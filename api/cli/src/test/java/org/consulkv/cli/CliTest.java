@@ -12,11 +12,17 @@ class CliTest {
   private final CliRunner shell = new CliRunner();
 
   @ParameterizedTest
-  @ValueSource(strings = {"version", "-v", "-version", "--version"})
+  @ValueSource(strings = {"version", "-version", "--version"})
   void printsTheVersion(String word) {
     assertThat(shell.run(word)).isZero();
     assertThat(shell.out())
         .startsWith("Consul v1.2.3\nconsul-kv 0.4.5 (commit abc)\nProtocol 2 spoken by default");
+  }
+
+  @Test
+  void printsOnlyTheLinesOfConsulForTheShortOption() {
+    assertThat(shell.run("-v")).isZero();
+    assertThat(shell.out()).startsWith("Consul v1.2.3\nProtocol 2 spoken by default");
   }
 
   @Test

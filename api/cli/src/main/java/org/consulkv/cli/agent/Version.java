@@ -15,6 +15,8 @@ public final class Version extends Command {
   private final ProgramVersion version;
   private final Flag format =
       flags.string("format", "FORMAT", "Prints text (pretty) or JSON (json)").byDefault("pretty");
+  private final Flag brief =
+      flags.toggle("short", "Omits the product's name, release and commit from the text");
 
   public Version(ProgramVersion version) {
     this.version = version;
@@ -26,7 +28,7 @@ public final class Version extends Command {
         "consul version [options]",
         "Shows which release this program is",
         """
-        The command does not contact an agent. "consul -v" is short for it.
+        The command does not contact an agent. "consul -v" is "consul version -short".
         """,
         "consul version -format=json");
   }
@@ -46,8 +48,7 @@ public final class Version extends Command {
   private String pretty() {
     return "Consul v"
         + version.number()
-        + "\n"
-        + version.release().description()
+        + (brief.isOn() ? "" : "\n" + version.release().description())
         + "\nProtocol 2 spoken by default, understands 2 to 3 (agent will automatically use"
         + " protocol >2 when speaking to compatible agents)\n";
   }
