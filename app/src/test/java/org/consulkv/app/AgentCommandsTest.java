@@ -24,8 +24,8 @@ class AgentCommandsTest {
           ports { server = 8302 serf_wan = 8500 } | ''
           ports { http = 8301 } bind_addr = "10.0.0.1" | ''
           ports { http = -1 dns = -1 grpc = 8301 } | ''
-          tls { https { tls_cipher_suites = "X" } } | tls_cipher_suites: unsupported cipher "X"
-          tls { internal_rpc { tls_cipher_suites = "X" } } | tls_cipher_suites: unsupported cipher "X"
+          tls { https { tls_cipher_suites = "X" } } | tls_cipher_suites: unsupported cipher "X"; expected an IANA name such as TLS_AES_128_GCM_SHA256
+          tls { internal_rpc { tls_cipher_suites = "X" } } | tls_cipher_suites: unsupported cipher "X"; expected an IANA name such as TLS_AES_128_GCM_SHA256
           tls_cipher_suites = "TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305" | ''
           """)
   void validatesPortsAndCipherSuites(String settings, String problem, @TempDir Path directory)

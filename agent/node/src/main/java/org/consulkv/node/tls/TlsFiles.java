@@ -13,7 +13,6 @@ import javax.net.ssl.TrustManagerFactory;
 import org.consulkv.base.file.FileErrors;
 import org.consulkv.base.pem.PemKey;
 import org.consulkv.base.pem.PemStores;
-import org.consulkv.base.text.Choices;
 import org.consulkv.node.AgentException;
 
 /// Reads the agent's certificates and private keys. Errors have Consul's wording.
@@ -75,8 +74,7 @@ public final class TlsFiles {
         throw new AgentException(
             "tls_cipher_suites: unsupported cipher \""
                 + suite
-                + "\"; "
-                + Choices.hint(suite, known));
+                + "\"; expected an IANA name such as TLS_AES_128_GCM_SHA256");
       }
     }
   }
