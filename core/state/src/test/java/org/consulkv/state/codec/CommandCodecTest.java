@@ -231,6 +231,17 @@ class CommandCodecTest {
     }
   }
 
+  @Test
+  void marksACommandAsAutomaticWithoutChangingIt() {
+    Command delete = new KvCommand.Delete(Key.of("a"));
+    Bytes plain = CommandCodec.encode(delete);
+    Bytes marked = CommandCodec.automatic(plain);
+
+    assertThat(CommandCodec.isAutomatic(plain)).isFalse();
+    assertThat(CommandCodec.isAutomatic(marked)).isTrue();
+    assertThat(CommandCodec.decode(marked)).isEqualTo(delete);
+  }
+
   private static Bytes kind(int number, boolean ignorable) {
     return Bytes.owning(
         ProtobufFields.message(

@@ -3,6 +3,8 @@ package org.consulkv.state.configentry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.CodedInputStream;
+import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import org.consulkv.state.codec.ProtobufFields;
 import org.junit.jupiter.api.Test;
@@ -22,5 +24,23 @@ class ConfigCodecTest {
     byte[] encoded = ProtobufFields.message(32, out -> ConfigCodec.ENTRY.write(entry, out));
 
     assertThat(ConfigCodec.ENTRY.read(CodedInputStream.newInstance(encoded))).isEqualTo(entry);
+  }
+
+  @Test
+  void keepsValuesOfEveryTypeAlsoAfterNestedOnes() throws IOException {
+    ConfigValue inner =
+        ConfigValue.Fields.NONE
+            .with("a", new ConfigValue.Items(List.of(new ConfigValue.Numeric(1.5))))
+            .with("b", new ConfigValue.Flag(true));
+    ConfigValue value =
+        new ConfigValue.Items(
+            List.of(
+                inner,
+                new ConfigValue.Items(List.of()),
+                new ConfigValue.Flag(false),
+                new ConfigValue.Numeric(0),
+                new ConfigValue.Text("")));
+
+    assertThat(ConfigCodec.decode(ConfigCodec.encode(value))).isEqualTo(value);
   }
 }
