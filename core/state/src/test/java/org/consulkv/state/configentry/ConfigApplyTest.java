@@ -168,6 +168,30 @@ class ConfigApplyTest {
     assertThat(failure(new Delete("proxy-defaults", "global"))).contains("\"tcp\"");
   }
 
+  @Test
+  void deletesAReplicatedEntryOnlyAtTheExpectedIndexOrByReplication() {
+    TestStore replica = new TestStore();
+    String kind = ConfigEntry.SERVICE_RESOLVER;
+    replica.apply(
+        new ConfigCommand.Replicate(
+            List.of(
+                new ConfigEntry(kind, "a", ConfigValue.Fields.NONE, 0, 0),
+                new ConfigEntry(kind, "b", ConfigValue.Fields.NONE, 0, 0)),
+            List.of()));
+    long written = replica.index();
+
+    assertThat(replica.apply(new ConfigCommand.CompareAndDelete(kind, "a", written - 1)))
+        .isEqualTo(new ConfigOutcome.StaleIndex());
+    replica.apply(
+        new ConfigCommand.Replicate(List.of(), List.of(new ConfigCommand.Delete(kind, "b"))));
+    assertThat(replica.store.snapshot().rows(ConfigTable.TABLE).toList())
+        .map(ConfigEntry::name)
+        .containsExactly("a");
+
+    replica.apply(new ConfigCommand.CompareAndDelete(kind, "a", written));
+    assertThat(replica.store.snapshot().rows(ConfigTable.TABLE).toList()).isEmpty();
+  }
+
   private String failure(ConfigCommand command) {
     Outcome outcome = driver.apply(command);
     assertThat(outcome).isInstanceOf(ConfigOutcome.Conflict.class);

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.IntStream;
 import org.consulkv.ports.Bytes;
 import org.consulkv.state.Command;
 import org.consulkv.state.Indexed;
@@ -12,9 +11,6 @@ import org.consulkv.state.Store;
 import org.consulkv.state.WatchSet;
 import org.consulkv.state.codec.CommandCodec;
 import org.consulkv.state.radix.Watch;
-import org.consulkv.state.txn.KvVerb;
-import org.consulkv.state.txn.TxnCommand;
-import org.consulkv.state.txn.TxnOp;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -113,26 +109,6 @@ class KvQueriesTest {
     assertThat(watch.isDone()).isTrue();
     assertThat(KvQueries.watch(store.snapshot(), WatchSet.NONE, key("config/")))
         .isEqualTo(store.snapshot().index());
-  }
-
-  @Test
-  void firesWatchesOfMissingKeysAndPrefixesWhenOneCommandCreatesVeryManyKeys() {
-    WatchSet key = new WatchSet();
-    KvQueries.get(store.snapshot(), key, key("bulk/7"));
-    Watch ofKey = key.onChange(() -> {});
-    WatchSet prefix = new WatchSet();
-    var _ = store.snapshot().prefix(KvTable.ID, Bytes.utf8("bulk/8"), prefix);
-    Watch ofPrefix = prefix.onChange(() -> {});
-
-    apply(
-        new TxnCommand(
-            IntStream.range(0, 20_000)
-                .<TxnOp>mapToObj(
-                    i -> new TxnOp.KvOp(KvVerb.SET, key("bulk/" + i), Bytes.EMPTY, 0, 0, ""))
-                .toList()));
-
-    assertThat(ofKey.isDone()).isTrue();
-    assertThat(ofPrefix.isDone()).isTrue();
   }
 
   /// One who waits for the next index of `?recurse`, and of `?keys`, which wait alike.

@@ -122,6 +122,25 @@ class QueryApplyTest {
     assertThat(woken[0]).isEqualTo(2);
   }
 
+  @Test
+  void deletesOnlyTheNamedQuery() {
+    put(1, "q", "", Template.NONE);
+    put(2, "r", "", Template.NONE);
+
+    driver.apply(new QueryCommand.Delete(id(1)));
+
+    assertThat(named("q")).isEmpty();
+    assertThat(get(2)).isPresent();
+  }
+
+  @Test
+  void refusesANameThatIsTheIdOfAnotherQuery() {
+    put(1, "q", "", Template.NONE);
+
+    assertThat(put(2, "00000000-0000-4000-8000-000000000001", "", Template.NONE))
+        .isInstanceOf(Outcome.Failed.class);
+  }
+
   private Outcome put(int id, String name, String session, Template template) {
     return driver.apply(
         new QueryCommand.Put(

@@ -122,6 +122,16 @@ class RestoreApplyTest {
     assertThat(driver.apply(new Commit(7, 0))).isInstanceOf(Outcome.Failed.class);
   }
 
+  @Test
+  void keepsNoPartsAfterASuccessfulOrAFailedRestore() {
+    upload(new byte[] {1, 2, 3}, 1);
+    assertThat(driver.store.snapshot().rows(UploadTable.TABLE).toList()).isEmpty();
+
+    source.apply(new Begin(9));
+    upload(source.image(), 2);
+    assertThat(driver.store.snapshot().rows(UploadTable.TABLE).toList()).isEmpty();
+  }
+
   private Outcome upload(byte[] image, int chunks) {
     driver.apply(new Begin(7));
     int size = image.length / chunks + 1;
