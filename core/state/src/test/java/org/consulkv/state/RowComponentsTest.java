@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.CodedInputStream;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -93,5 +94,22 @@ class RowComponentsTest {
     byte[] encoded = ConfigCodec.encode(value);
 
     assertThatThrownBy(() -> ConfigCodec.decode(encoded)).isInstanceOf(IOException.class);
+  }
+
+  /// Replicas that differ would otherwise have the same checksum.
+  @ParameterizedTest
+  @MethodSource("tables")
+  <T> void everyComponentChangesTheChecksumOfItsRow(Table<T> table) {
+    RowCodec<T> codec = table.codec();
+    RowHasher hasher = new RowHasher();
+    Map<String, Long> hashes = new HashMap<>();
+    RecordVariants.variants(rowType(codec))
+        .forEach((path, variant) -> hashes.put(path, codec.hash(variant, hasher)));
+    if (rowType(codec) == UndoRecord.class) {
+      hashes.remove("key.encoded"); // the record and its entry have one key
+    }
+    T sample = RecordVariants.sample(rowType(codec));
+
+    assertThat(hashes).isNotEmpty().doesNotContainValue(codec.hash(sample, hasher));
   }
 }
