@@ -195,16 +195,47 @@
           </execution>
         </executions>
       </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <excludes>
+            <exclude>**/*IT.class</exclude>
+            <exclude>**/*$*</exclude>
+          </excludes>
+        </configuration>
+      </plugin>
+      <!-- The smoke test, which needs the archive. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <version>3.5.4</version>
+        <executions>
+          <execution>
+            <goals>
+              <goal>integration-test</goal>
+              <goal>verify</goal>
+            </goals>
+            <configuration>
+              <groups>${test.tags}</groups>
+              <classesDirectory>${project.build.outputDirectory}</classesDirectory>
+              <systemPropertyVariables>
+                <consul.archive>${project.build.directory}/consul-kv-${project.version}.tar.gz</consul.archive>
+              </systemPropertyVariables>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
     </plugins>
   </build>
 
   <profiles>
-    <!-- The software bill of materials of the distribution. The launcher's build (-Dunchecked) skips it. -->
+    <!-- The software bill of materials of the distribution. The launcher's build (-Dsbom.skip) leaves it out. -->
     <profile>
       <id>sbom</id>
       <activation>
         <property>
-          <name>!unchecked</name>
+          <name>!sbom.skip</name>
         </property>
       </activation>
       <build>

@@ -58,7 +58,7 @@ class TestTiersTest {
 
     assertThat(starting).map(Source::name).contains("MembershipTest", "ClusterFaultsTest");
     assertThat(starting)
-        .filteredOn(test -> !test.contains(TIER) && !test.name().contains("Smoke"))
+        .filteredOn(test -> !test.contains(TIER) && !test.name().equals("DistributionSmokeIT"))
         .map(Source::name)
         .as("tests that need @ProcessTier or @FaultTier")
         .isEmpty();

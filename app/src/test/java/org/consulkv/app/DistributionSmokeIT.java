@@ -1,0 +1,124 @@
+package org.consulkv.app;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.consulkv.testkit.machine.Await;
+import org.consulkv.testkit.machine.FreePort;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Unpacks the archive that the build has made, and uses it as a new user would.
+class DistributionSmokeIT {
+  @TempDir Path directory;
+
+  private final int httpPort = FreePort.next();
+
+  @Test
+  void aServerFromTheArchiveKeepsAKeyAcrossARestart() throws Exception {
+    run("tar", "xzf", System.getProperty("consul.archive"));
+    assertThat(run(consul(), "version")).startsWith("Consul v").contains("consul-kv");
+    List<String> server = serverCommand();
+
+    withAgent(
+        server,
+        () -> {
+          run(consul(), "kv", "put", "greeting", "hello");
+          assertThat(get("/ui/")).contains("<html");
+        });
+    withAgent(
+        server,
+        () -> {
+          assertThat(run(consul(), "kv", "get", "greeting")).isEqualTo("hello\n");
+          run(consul(), "kv", "delete", "greeting");
+          assertThat(run(consul(), "kv", "get", "-recurse")).isEmpty();
+        });
+  }
+
+  private String consul() {
+    return directory.resolve("consul-kv/bin/consul").toString();
+  }
+
+  private List<String> serverCommand() {
+    return List.of(
+        consul(),
+        "agent",
+        "-server",
+        "-bootstrap",
+        "-ui",
+        "-node=smoke",
+        "-data-dir=data",
+        "-bind=127.0.0.1",
+        "-http-port=" + httpPort,
+        "-dns-port=" + FreePort.next(),
+        "-server-port=" + FreePort.next(),
+        "-serf-lan-port=" + FreePort.next(),
+        "-serf-wan-port=" + FreePort.next());
+  }
+
+  private void withAgent(List<String> command, Steps steps) throws Exception {
+    Path log = Files.createTempFile(directory, "agent", ".log");
+    Process agent = start(command, log);
+    try {
+      Await.until(
+          Duration.ofMinutes(1),
+          () -> !agent.isAlive() || text(log).contains("Consul agent running!"),
+          () -> "the agent to start:\n" + text(log));
+      assertThat(agent.isAlive()).as(() -> text(log)).isTrue();
+      steps.run();
+      agent.destroy();
+      assertThat(agent.waitFor(60, SECONDS)).as(() -> "stopped:\n" + text(log)).isTrue();
+    } finally {
+      agent.destroyForcibly().waitFor();
+    }
+  }
+
+  /// Returns the output of a command, which must succeed.
+  private String run(String... command) throws IOException, InterruptedException {
+    Path output = Files.createTempFile(directory, "command", ".log");
+    Process process = start(List.of(command), output);
+    try {
+      assertThat(process.waitFor(60, SECONDS)).as("%s ended", List.of(command)).isTrue();
+      assertThat(process.exitValue()).as("%s: %s", List.of(command), text(output)).isZero();
+      return text(output);
+    } finally {
+      process.destroyForcibly();
+    }
+  }
+
+  private Process start(List<String> command, Path output) throws IOException {
+    var builder = new ProcessBuilder(command).directory(directory.toFile());
+    builder.environment().keySet().removeIf(name -> name.startsWith("CONSUL_"));
+    builder.environment().put("CONSUL_HTTP_ADDR", "127.0.0.1:" + httpPort);
+    builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+    return builder.redirectErrorStream(true).redirectOutput(output.toFile()).start();
+  }
+
+  private String get(String path) throws IOException {
+    try (InputStream body =
+        URI.create("http://127.0.0.1:" + httpPort + path).toURL().openStream()) {
+      return new String(body.readAllBytes(), UTF_8);
+    }
+  }
+
+  private static String text(Path file) {
+    try {
+      return new String(Files.readAllBytes(file), UTF_8);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private interface Steps {
+    void run() throws Exception;
+  }
+}
