@@ -12,7 +12,18 @@
 
   <properties>
     <maven.install.skip>true</maven.install.skip>
-    <exports>--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</exports>
+    <compiler.internals>
+      --add-opens=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED
+      --add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED
+      --add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED
+      --add-opens=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED
+      --add-opens=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED
+      --add-opens=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED
+      --add-opens=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED
+      --add-opens=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED
+      --add-opens=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED
+      --add-opens=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED
+    </compiler.internals>
   </properties>
 
   <dependencies>
@@ -47,14 +58,22 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <argLine>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 ${exports}</argLine>
+          <!-- These tests run long enough for the optimizing compiler to pay off, but only for the most frequent methods. -->
+          <argLine>
+            -XX:+UseParallelGC -Xms1g -XX:Tier4InvocationThreshold=15000 -XX:Tier4MinInvocationThreshold=2000
+            -XX:Tier4CompileThreshold=40000 -XX:MaxInlineLevel=5 -XX:FreqInlineSize=60 --sun-misc-unsafe-memory-access=allow
+            -Dslf4j.provider=org.slf4j.nop.NOPServiceProvider -Dslf4j.internal.verbosity=WARN ${compiler.internals}
+          </argLine>
+          <!-- The only assertions here are those of the compiler and the analysers. -->
+          <enableAssertions>false</enableAssertions>
         </configuration>
       </plugin>
     </plugins>
   </build>
 
   <profiles>
-    <!-- Only for the order of a parallel build: all other modules with classes precede these three. -Dalone needs no other module. -->
+    <!-- Error Prone, and the libraries of the sources that it reads. All other modules with classes precede the three that are named.
+         The script `format` needs none of this, and passes -Dalone. -->
     <profile>
       <id>after-all-modules</id>
       <activation>
@@ -69,12 +88,6 @@
           <version>${project.version}</version>
           <type>pom</type>
           <scope>test</scope>
-          <exclusions>
-            <exclusion>
-              <groupId>*</groupId>
-              <artifactId>*</artifactId>
-            </exclusion>
-          </exclusions>
         </dependency>
         <dependency>
           <groupId>${project.groupId}</groupId>
@@ -82,12 +95,6 @@
           <version>${project.version}</version>
           <type>pom</type>
           <scope>test</scope>
-          <exclusions>
-            <exclusion>
-              <groupId>*</groupId>
-              <artifactId>*</artifactId>
-            </exclusion>
-          </exclusions>
         </dependency>
         <dependency>
           <groupId>${project.groupId}</groupId>
@@ -95,12 +102,23 @@
           <version>${project.version}</version>
           <type>pom</type>
           <scope>test</scope>
-          <exclusions>
-            <exclusion>
-              <groupId>*</groupId>
-              <artifactId>*</artifactId>
-            </exclusion>
-          </exclusions>
+        </dependency>
+        <dependency>
+          <groupId>com.fasterxml.jackson.core</groupId>
+          <artifactId>jackson-databind</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>com.google.errorprone</groupId>
+          <artifactId>error_prone_core</artifactId>
+          <version>${errorprone.version}</version>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>com.uber.nullaway</groupId>
+          <artifactId>nullaway</artifactId>
+          <version>${nullaway.version}</version>
+          <scope>test</scope>
         </dependency>
       </dependencies>
     </profile>

@@ -27,16 +27,21 @@ final class Repository {
 
   /// All Java sources, including tests and this module.
   static List<Path> sources() {
-    return projects()
-        .map(folder -> folder.resolve("src"))
-        .filter(Files::isDirectory)
-        .flatMap(folder -> filesUnder(folder, ".java"))
-        .sorted()
-        .toList();
+    return projects().flatMap(module -> sources(module).stream()).toList();
+  }
+
+  static List<Path> sources(Path module) {
+    Path folder = module.resolve("src");
+    return Files.isDirectory(folder) ? filesUnder(folder, ".java").sorted().toList() : List.of();
+  }
+
+  /// The same path under `src/main`, for one under `src/test`; any other path is unchanged.
+  static Path mainCounterpart(Path path) {
+    return Path.of(path.toString().replace("/src/test/", "/src/main/"));
   }
 
   /// The Maven projects of the build, to which the examples for users do not belong.
-  private static Stream<Path> projects() {
+  static Stream<Path> projects() {
     try (Stream<Path> folders = Files.walk(ROOT, 2)) {
       return folders
           .filter(folder -> Files.exists(folder.resolve("pom.xml")))

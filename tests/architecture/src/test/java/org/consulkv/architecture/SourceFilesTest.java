@@ -61,7 +61,7 @@ class SourceFilesTest {
 
   /// A test is in the package of the code that it tests, whose `package-info.java` applies to both.
   private static boolean isTestOfMarkedPackage(Path folder) {
-    Path main = Path.of(folder.toString().replace("/src/test/", "/src/main/"));
+    Path main = Repository.mainCounterpart(folder);
     return !main.equals(folder) && text(main.resolve("package-info.java")).contains("@NullMarked");
   }
 
