@@ -57,7 +57,7 @@ export function browserTest(name, body, { anonymous = false } = {}) {
     } catch (error) {
       if (page === sharedTab) sharedTab = undefined;
       violations.splice(0).forEach((violation) => test.diagnostic(violation));
-      await page.screenshot({ path: `${REPOSITORY}ui/target/failures/${name.replace(/\W+/g, "-")}.png` });
+      await page.screenshot({ path: `${REPOSITORY}api/ui/target/failures/${name.replace(/\W+/g, "-")}.png` });
       throw error;
     } finally {
       if (page !== sharedTab) await page.context().close();
