@@ -15,7 +15,6 @@
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <older.jdk>${java.home}</older.jdk>
   </properties>
 
   <dependencyManagement>
@@ -184,7 +183,7 @@
               </excludes>
             </configuration>
           </execution>
-          <!-- With a JDK 17 or 21 in older.jdk, the agent runs as a process. -->
+          <!-- On Java 17 or 21 the agent runs as a process. older.jdk has no default: tests/run checks and passes it. -->
           <execution>
             <id>older-jdk</id>
             <phase>integration-test</phase>
@@ -205,15 +204,16 @@
   </build>
 
   <profiles>
+    <!-- The tests come from a page, so a change of that page could leave an execution without any. -->
     <profile>
-      <id>debian-jdk-17</id>
+      <id>all-tests</id>
       <activation>
-        <file>
-          <exists>/usr/lib/jvm/java-17-openjdk-${os.arch}/bin/java</exists>
-        </file>
+        <property>
+          <name>!test</name>
+        </property>
       </activation>
       <properties>
-        <older.jdk>/usr/lib/jvm/java-17-openjdk-${os.arch}</older.jdk>
+        <failIfNoTests>true</failIfNoTests>
       </properties>
     </profile>
   </profiles>

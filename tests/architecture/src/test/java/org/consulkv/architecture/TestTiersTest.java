@@ -19,6 +19,7 @@ class TestTiersTest {
   private static final Pattern TEST =
       Pattern.compile("@(Test|ParameterizedTest|SeededTest|RepeatedTest|TestFactory)\\b");
   private static final Pattern TIER = Pattern.compile("@(ProcessTier|FaultTier|Benchmark)\\b");
+  private static final Pattern FAULT_TIER = Pattern.compile("@(FaultTier|LongFaultsOnly)\\b");
   private static final Pattern SKIPS =
       Pattern.compile(
           "Assumptions|TestAbortedException|@Disabled|@Enabled(?!OnOs\\(\\s*(value = )?OS.LINUX)");
@@ -45,6 +46,30 @@ class TestTiersTest {
   @Test
   void onlyTheTiersAreTags() {
     assertThat(SOURCES.stream().filter(source -> source.text().contains("@Tag(")).map(Source::name))
+        .isEmpty();
+  }
+
+  /// `tests/run faults` looks only at the classes of its module whose names end in `Test`.
+  @Test
+  void theFaultTierFindsAllItsTests() {
+    assertThat(SOURCES)
+        .filteredOn(source -> source.contains(FAULT_TIER))
+        .isNotEmpty()
+        .filteredOn(source -> !source.isIn("faults") || !source.name().endsWith("Test"))
+        .map(Source::name)
+        .as("fault tests that no tier runs")
+        .isEmpty();
+  }
+
+  /// `mvn verify` does not build that module, so a unit test in it would never run.
+  @Test
+  void allInteropTestsAreInTheProcessTier() {
+    assertThat(SOURCES)
+        .filteredOn(source -> source.isIn("interop") && source.isTest())
+        .isNotEmpty()
+        .filteredOn(source -> !source.text().contains("\n@ProcessTier\n"))
+        .map(Source::name)
+        .as("classes that need @ProcessTier")
         .isEmpty();
   }
 
@@ -97,6 +122,10 @@ class TestTiersTest {
 
     boolean contains(Pattern pattern) {
       return pattern.matcher(text).find();
+    }
+
+    boolean isIn(String moduleName) {
+      return Path.of(module).endsWith(moduleName);
     }
 
     boolean isTest() {
