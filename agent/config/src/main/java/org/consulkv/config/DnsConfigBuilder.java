@@ -121,7 +121,7 @@ final class DnsConfigBuilder {
             throw new ConfigException(
                 String.format(
                     Locale.ROOT,
-                    "dns_config.service_ttl[\"%s\"]: invalid duration: \"%s\": %s",
+                    "dns_config.service_ttl[\"%s\"]: invalid duration: \"%s\": expected %s",
                     service,
                     ttl,
                     GoDuration.SYNTAX));

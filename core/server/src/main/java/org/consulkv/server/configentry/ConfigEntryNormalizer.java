@@ -267,11 +267,11 @@ final class ConfigEntryNormalizer {
   private static String nameOf(ConfigValue value) {
     return switch (value) {
       case Absent _ -> "null";
-      case Text _ -> "string";
-      case Numeric _ -> "number";
-      case Flag _ -> "true or false";
-      case Items _ -> "list";
-      case Fields _ -> "map";
+      case Text _ -> "a string";
+      case Numeric _ -> "a number";
+      case Flag _ -> "a boolean";
+      case Items _ -> "a list";
+      case Fields _ -> "an object";
     };
   }
 
