@@ -188,6 +188,7 @@
               <finalName>consul-kv-${project.version}</finalName>
               <appendAssemblyId>false</appendAssemblyId>
               <attach>false</attach>
+              <tarLongFileMode>posix</tarLongFileMode>
               <descriptors>
                 <descriptor>src/build/archive.xml</descriptor>
               </descriptors>
