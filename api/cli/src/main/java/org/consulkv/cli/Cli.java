@@ -5,6 +5,7 @@ import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.consulkv.base.text.Choices;
 import org.consulkv.cli.agent.AgentRuntime;
 import org.consulkv.cli.command.Command;
 import org.consulkv.cli.command.ExitCode;
@@ -85,8 +86,20 @@ public final class Cli {
       terminal.print(help);
       return ExitCode.OK;
     }
+    int length = CommandTable.nameLength(args);
+    if (length < args.size() && !args.get(length).startsWith("-")) {
+      terminal.error(unknownCommand(name, args.get(length)));
+      terminal.error("");
+    }
     terminal.error(help);
     return status;
+  }
+
+  private static String unknownCommand(String group, String word) {
+    String error = "Error: unknown command \"" + word + "\"";
+    return Choices.nearest(word, CommandTable.subcommands(group))
+        .map(nearest -> error + "; did you mean \"" + nearest + "\"?")
+        .orElse(error);
   }
 
   private static boolean hasFlag(List<String> args, String letter, String word) {

@@ -35,6 +35,7 @@ import org.consulkv.cli.debug.Debug;
 import org.consulkv.cli.event.Event;
 import org.consulkv.cli.event.Keyring;
 import org.consulkv.cli.event.Rtt;
+import org.consulkv.cli.excluded.ExcludedCommands;
 import org.consulkv.cli.kv.KvDelete;
 import org.consulkv.cli.kv.KvDiff;
 import org.consulkv.cli.kv.KvExport;
@@ -54,7 +55,6 @@ import org.consulkv.cli.operator.RaftListPeers;
 import org.consulkv.cli.operator.RaftRecover;
 import org.consulkv.cli.operator.RaftRemovePeer;
 import org.consulkv.cli.operator.RaftTransferLeader;
-import org.consulkv.cli.planned.PlannedCommands;
 import org.consulkv.cli.snapshot.SnapshotInspect;
 import org.consulkv.cli.snapshot.SnapshotRestore;
 import org.consulkv.cli.snapshot.SnapshotSave;
@@ -295,7 +295,7 @@ final class CommandTable {
       default ->
           name.startsWith("acl ")
               ? AclCommands.find(name, agent.hclReader())
-              : PlannedCommands.find(name);
+              : ExcludedCommands.find(name);
     };
   }
 }

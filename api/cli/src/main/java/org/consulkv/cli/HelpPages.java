@@ -97,10 +97,10 @@ final class HelpPages {
         "consul COMMAND [options] [ARGUMENT...]",
         "Runs and operates a cluster for key-value data and service discovery",
         """
-        Options come before arguments. Write them as -name=value or -name value, with
-        one dash or two. A BOOL is true or false, and needs the equals sign. A DURATION
-        has units, as in 500ms, 30s or 1h30m. An option overrides its environment
-        variable.
+        Options come before arguments, and have one dash or two. A value follows an
+        equals sign, as in -ttl=30s, or a space. A BOOL is true or false, and needs the
+        equals sign. A DURATION has units, as in 500ms, 30s or 1h30m. An option
+        overrides its environment variable.
         """,
         "consul agent -dev",
         "consul kv put app/color blue",
@@ -123,7 +123,7 @@ final class HelpPages {
       case "connect ca" -> "Configures the authority that signs certificates for services";
       case "intention" -> "Manages which services may connect to each other";
       case "kv" -> "Reads and writes keys, with their TTLs and history";
-      case "migrate" -> "Moves the data of a running Consul cluster to this product";
+      case "migrate" -> "Moves the data of a running Consul cluster to consul-kv";
       case "operator" -> "Inspects and repairs the group of servers";
       case "operator autopilot" -> "Controls the automatic promotion and removal of servers";
       case "operator raft" -> "Shows and changes the members and the leader of the Raft group";

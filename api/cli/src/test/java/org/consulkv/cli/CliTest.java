@@ -59,6 +59,26 @@ class CliTest {
   }
 
   @Test
+  void namesAnUnknownCommandAndTheNearestOne() {
+    assertThat(shell.run("memebrs")).isEqualTo(127);
+    assertThat(shell.err())
+        .startsWith("Error: unknown command \"memebrs\"; did you mean \"members\"?\n\nUsage: ");
+    assertThat(shell.run("kv", "gte", "color")).isEqualTo(1);
+    assertThat(shell.err())
+        .startsWith("Error: unknown command \"gte\"; did you mean \"get\"?\n\nUsage: consul kv ");
+    assertThat(shell.run("troubleshoot", "proxy")).isEqualTo(127);
+    assertThat(shell.err()).startsWith("Error: unknown command \"troubleshoot\"\n\nUsage: ");
+  }
+
+  @Test
+  void printsOnlyTheHelpIfNoCommandIsNamed() {
+    assertThat(shell.run("kv")).isEqualTo(1);
+    assertThat(shell.err()).startsWith("Usage: consul kv ");
+    assertThat(shell.run("kv", "-recurse")).isEqualTo(1);
+    assertThat(shell.err()).startsWith("Usage: consul kv ");
+  }
+
+  @Test
   void printsTheFlagsAfterAnUnknownFlag() {
     assertThat(shell.run("kv", "get", "-nosuch", "x")).isEqualTo(1);
     assertThat(shell.err())
@@ -72,7 +92,8 @@ class CliTest {
     assertThat(shell.err()).contains("not available");
     assertThat(shell.run("connect", "proxy")).isEqualTo(1);
     assertThat(shell.err())
-        .isEqualTo("Error: \"consul connect proxy\" is not available yet in this version\n");
+        .isEqualTo(
+            "Error: \"consul connect proxy\" is not available: consul-kv excludes this feature\n");
   }
 
   @Test

@@ -148,9 +148,12 @@ class CommandReferenceTest {
     return text.isEmpty() ? "" : "`" + text + "`";
   }
 
-  /// Sets options and quoted commands as code, and escapes what Markdown would interpret.
+  /// Sets options, quoted commands and names with underscores as code, and escapes what Markdown
+  /// would interpret.
   private static String escape(String text) {
     return text.replaceAll("[*\\[\\]|]", "\\\\$0")
-        .replaceAll("\"(consul\\s[^\"]+)\"|(?<![^\\s(])(-[a-z][\\w-]*(?:=\\w+)?)", "`$1$2`");
+        .replaceAll(
+            "\"(consul\\s[^\"]+)\"|(?<![^\\s(])(-[a-z][\\w-]*(?:=\\w+)?|(?:\\w+\\.)*\\w*_\\w+(?:=\\w+)?)",
+            "`$1$2`");
   }
 }

@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.consulkv.cli.command.CommandHelp;
+import org.consulkv.cli.excluded.ExcludedCommands;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagError;
-import org.consulkv.cli.planned.PlannedCommands;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -82,7 +82,7 @@ class HelpPagesTest {
     for (String name : CommandTable.NAMES) {
       assertThat(PAGES.description(name).summary().endsWith("(not available)"))
           .as(name)
-          .isEqualTo(PlannedCommands.find(name) != null);
+          .isEqualTo(ExcludedCommands.find(name) != null);
     }
     assertThat(PAGES.text("")).containsPattern("\n  exec .*\\(not available\\)\n");
     assertThat(PAGES.text("connect")).containsPattern("\n  envoy .*\\(not available\\)\n");

@@ -72,7 +72,7 @@ public final class Debug extends ClientCommand {
           host     facts about the machine
           logs     the log at level DEBUG, for the whole duration
           metrics  the metrics, once in each interval
-          pprof    not available in this product's agents; use the JDK's jcmd
+          pprof    not available in agents of consul-kv; use the JDK's jcmd
         """,
         "consul debug -duration=1m -capture=logs -capture=metrics");
   }

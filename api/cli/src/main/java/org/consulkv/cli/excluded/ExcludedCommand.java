@@ -1,4 +1,4 @@
-package org.consulkv.cli.planned;
+package org.consulkv.cli.excluded;
 
 import java.util.List;
 import org.consulkv.cli.command.ClientFlags;
@@ -10,25 +10,25 @@ import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagKind;
 import org.jspecify.annotations.Nullable;
 
-/// A command that is not available in this version. It has a help text and flags, and reports
-/// missing arguments like the real command.
-public final class PlannedCommand extends Command {
+/// A command of Consul that consul-kv excludes. It has a help text and flags, and reports missing
+/// arguments like the real command.
+public final class ExcludedCommand extends Command {
   private final String name;
   private final String arguments;
   private final String summary;
   private final String example;
-  private Requirement requirement = PlannedCommand::nothing;
+  private Requirement requirement = ExcludedCommand::nothing;
 
   /// Checks the required arguments.
   interface Requirement {
     /// Returns an error if an argument is missing, and otherwise an empty string.
-    String missing(PlannedCommand command, List<String> arguments);
+    String missing(ExcludedCommand command, List<String> arguments);
   }
 
   /// @param name the words that select the command
   /// @param arguments the rest of the usage line
   /// @param example the rest of a command line
-  PlannedCommand(
+  ExcludedCommand(
       String name, String arguments, String summary, String example, @Nullable RequestScope scope) {
     this.name = name;
     this.arguments = arguments;
@@ -39,7 +39,7 @@ public final class PlannedCommand extends Command {
     }
   }
 
-  private static String nothing(PlannedCommand command, List<String> arguments) {
+  private static String nothing(ExcludedCommand command, List<String> arguments) {
     return "";
   }
 
@@ -47,7 +47,7 @@ public final class PlannedCommand extends Command {
   ///
   /// @param spec the flag as the help shows it, without the dash: `verbose`, `port=N`,
   ///   `wait=DURATION`, or any other placeholder for a string; `...` after it for a list
-  PlannedCommand flag(String spec, String description) {
+  ExcludedCommand flag(String spec, String description) {
     String[] parts = spec.split("=", 2);
     String flag = parts[0];
     String value = parts.length == 1 ? "" : parts[1];
@@ -64,7 +64,7 @@ public final class PlannedCommand extends Command {
     return this;
   }
 
-  PlannedCommand requires(Requirement wanted) {
+  ExcludedCommand requires(Requirement wanted) {
     requirement = wanted;
     return this;
   }
@@ -75,9 +75,8 @@ public final class PlannedCommand extends Command {
         ("consul " + name + " " + arguments).strip(),
         summary + " (not available)",
         """
-        This product does not implement the command. It accepts the options that the
-        command has in Consul, but they have no effect: it prints an error and exits
-        with status 1.
+        consul-kv excludes this feature. The command accepts the options that it has in
+        Consul, but only prints an error and exits with status 1.
         """,
         ("consul " + name + " " + example).strip());
   }
@@ -88,6 +87,7 @@ public final class PlannedCommand extends Command {
     if (!missing.isEmpty()) {
       return terminal.fail(missing);
     }
-    return terminal.fail("Error: \"consul " + name + "\" is not available yet in this version");
+    return terminal.fail(
+        "Error: \"consul " + name + "\" is not available: consul-kv excludes this feature");
   }
 }

@@ -1,4 +1,4 @@
-package org.consulkv.cli.planned;
+package org.consulkv.cli.excluded;
 
 import static org.consulkv.cli.command.RequestScope.AGENT;
 import static org.consulkv.cli.command.RequestScope.DATACENTER;
@@ -6,25 +6,25 @@ import static org.consulkv.cli.command.RequestScope.DATACENTER;
 import org.jspecify.annotations.Nullable;
 
 /// The subcommands of `consul connect` that run or configure proxies.
-final class PlannedMesh {
-  private PlannedMesh() {}
+final class ProxyCommands {
+  private ProxyCommands() {}
 
-  static @Nullable PlannedCommand find(String name) {
+  static @Nullable ExcludedCommand find(String name) {
     return switch (name) {
       case "connect expose" -> expose(name);
       case "connect proxy" -> proxy(name);
       case "connect redirect-traffic" ->
-          new PlannedCommand(
+          new ExcludedCommand(
               name, "[options]", "Routes a machine's traffic through its proxy", "", AGENT);
       case "connect envoy" -> withNetworkFlags(envoy(name));
       case "connect envoy pipe-bootstrap" ->
-          new PlannedCommand(name, "", "Passes a generated configuration to Envoy", "", null);
+          new ExcludedCommand(name, "", "Passes a generated configuration to Envoy", "", null);
       default -> null;
     };
   }
 
-  private static PlannedCommand expose(String name) {
-    return new PlannedCommand(
+  private static ExcludedCommand expose(String name) {
+    return new ExcludedCommand(
             name,
             "[options]",
             "Makes an ingress gateway forward to a service",
@@ -37,8 +37,8 @@ final class PlannedMesh {
         .flag("service=NAME", "Service to publish");
   }
 
-  private static PlannedCommand proxy(String name) {
-    return new PlannedCommand(
+  private static ExcludedCommand proxy(String name) {
+    return new ExcludedCommand(
             name, "[options]", "Runs a simple proxy for mutual TLS", "-sidecar-for=web", DATACENTER)
         .flag("listen=ADDRESS", "Address for incoming connections")
         .flag("log-json", "Formats the log as JSON lines")
@@ -53,8 +53,8 @@ final class PlannedMesh {
         .flag("upstream=NAME:PORT...", "Offers another service on a local port");
   }
 
-  private static PlannedCommand envoy(String name) {
-    return new PlannedCommand(
+  private static ExcludedCommand envoy(String name) {
+    return new ExcludedCommand(
             name,
             "[options] [-- ARGUMENT...]",
             "Starts an Envoy proxy for the service mesh",
@@ -78,7 +78,7 @@ final class PlannedMesh {
         .flag("sidecar-for=ID", "Instance whose sidecar this is");
   }
 
-  private static PlannedCommand withNetworkFlags(PlannedCommand command) {
+  private static ExcludedCommand withNetworkFlags(ExcludedCommand command) {
     return command
         .flag("address=ADDRESS", "Address of a gateway within its datacenter")
         .flag("admin-access-log-path=FILE", "Log of requests to Envoy's administration port")

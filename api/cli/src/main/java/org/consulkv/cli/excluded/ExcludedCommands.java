@@ -1,20 +1,20 @@
-package org.consulkv.cli.planned;
+package org.consulkv.cli.excluded;
 
 import static org.consulkv.cli.command.RequestScope.DATACENTER;
 
 import org.consulkv.cli.command.Command;
 import org.jspecify.annotations.Nullable;
 
-/// All commands that are not available in this version, by name.
-public final class PlannedCommands {
-  private PlannedCommands() {}
+/// All commands that the help lists as not available, by name.
+public final class ExcludedCommands {
+  private ExcludedCommands() {}
 
   public static @Nullable Command find(String name) {
-    return name.equals("exec") ? exec() : PlannedMesh.find(name);
+    return name.equals("exec") ? exec() : ProxyCommands.find(name);
   }
 
-  private static PlannedCommand exec() {
-    return new PlannedCommand(
+  private static ExcludedCommand exec() {
+    return new ExcludedCommand(
             "exec",
             "[options] PROGRAM [ARGUMENT...]",
             "Runs a program on many nodes",
