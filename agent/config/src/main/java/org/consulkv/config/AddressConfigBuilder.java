@@ -95,7 +95,8 @@ final class AddressConfigBuilder {
         words(found).stream().filter(address -> ipv4 == address.indexOf(':') < 0).toList();
     String kind = ipv4 ? "private IPv4" : "public IPv6";
     if (candidates.isEmpty()) {
-      throw new ConfigException("No " + kind + " address found");
+      throw new ConfigException(
+          "No " + kind + " address found; select an address with -bind or -advertise");
     }
     if (candidates.size() > 1) {
       throw new ConfigException(
