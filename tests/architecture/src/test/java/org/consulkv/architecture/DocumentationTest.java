@@ -32,6 +32,10 @@ class DocumentationTest {
   private static final Pattern NOTE_FOR_MAINTAINERS =
       Pattern.compile("`[A-Z]\\w*Test`|internals/adr/");
 
+  /// The text of a log message after "logs", "logged as" or "the warning".
+  private static final Pattern LOG_MESSAGE =
+      Pattern.compile("\\b(?:logs?|logged as|the warning) `(\\w+ [^`]+)`");
+
   @Test
   void everyLinkLeadsToAFileAndItsHeading() throws IOException {
     List<String> broken = new ArrayList<>();
@@ -89,6 +93,25 @@ class DocumentationTest {
           .as("notes in %s that belong in docs/internals", guide.getFileName())
           .isEmpty();
     }
+  }
+
+  @Test
+  void everyLogMessageThatAGuideQuotesExists() throws IOException {
+    List<String> missing = new ArrayList<>();
+    for (Path guide :
+        Repository.filesUnder(Repository.ROOT.resolve("docs/guides"), ".md").toList()) {
+      String text = Files.readString(guide, UTF_8).replaceAll("\\s+", " ");
+      LOG_MESSAGE.matcher(text).results().forEach(message -> missing.add(message.group(1)));
+    }
+    assertThat(missing).isNotEmpty();
+
+    for (Path source : Repository.sources()) {
+      if (source.toString().contains("/src/main/")) {
+        missing.removeIf(Files.readString(source, UTF_8).replaceAll("\"\\s+\\+ \"", "")::contains);
+      }
+    }
+
+    assertThat(missing).as("log messages that a guide quotes and no source has").isEmpty();
   }
 
   private static List<Path> pages() throws IOException {
