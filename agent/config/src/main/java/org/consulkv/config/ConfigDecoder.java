@@ -115,7 +115,7 @@ final class ConfigDecoder {
     switch (node) {
       case SyntaxNode.Fields fields -> block(path + ".", schema.block(spec.block()), fields, into);
       case SyntaxNode.Items(var items, _) -> items.forEach(item -> nested(path, spec, item, into));
-      default -> wrongType(path, "a block", node);
+      default -> notACollection(path, "a block", node);
     }
   }
 
@@ -129,7 +129,7 @@ final class ConfigDecoder {
       if (elements.get(i) instanceof SyntaxNode.Fields fields) {
         block(element + ".", schema.block(spec.block()), fields, settings);
       } else {
-        wrongType(element, "a block", elements.get(i));
+        notACollection(element, "a block", elements.get(i));
       }
       all.add(settings);
     }
@@ -142,7 +142,8 @@ final class ConfigDecoder {
     List<SyntaxNode> parts = node instanceof SyntaxNode.Items(var items, _) ? items : List.of(node);
     for (SyntaxNode part : parts) {
       if (!(part instanceof SyntaxNode.Fields(var fields, _))) {
-        return typeError(path, "a block", part);
+        notACollection(path, "a block", part);
+        return Optional.empty();
       }
       for (SyntaxNode.Field field : fields) {
         Settings settings = new Settings();
@@ -206,7 +207,8 @@ final class ConfigDecoder {
 
   private Optional<List<String>> texts(String path, SyntaxNode node) {
     if (!(node instanceof SyntaxNode.Items(var items, _))) {
-      return typeError(path, "a list of strings", node);
+      notACollection(path, "a list of strings", node);
+      return Optional.empty();
     }
     List<String> all = new ArrayList<>();
     for (int i = 0; i < items.size(); i++) {
@@ -220,7 +222,8 @@ final class ConfigDecoder {
     List<SyntaxNode> parts = node instanceof SyntaxNode.Items(var items, _) ? items : List.of(node);
     for (SyntaxNode part : parts) {
       if (!(part instanceof SyntaxNode.Fields(var fields, _))) {
-        return typeError(path, "a block of strings", part);
+        notACollection(path, "a block of strings", part);
+        return Optional.empty();
       }
       for (SyntaxNode.Field field : fields) {
         text(path + "[" + field.name() + "]", field.value())
@@ -231,12 +234,16 @@ final class ConfigDecoder {
   }
 
   private <T> Optional<T> typeError(String path, String wanted, SyntaxNode node) {
-    wrongType(path, wanted, node);
+    wrongType(path, wanted, node, valueText(node));
     return Optional.empty();
   }
 
-  private void wrongType(String path, String wanted, SyntaxNode node) {
-    String value = valueText(node);
+  /// Omits the value, because it may be a secret without its brackets, as in `tokens = "…"`.
+  private void notACollection(String path, String wanted, SyntaxNode node) {
+    wrongType(path, wanted, node, null);
+  }
+
+  private void wrongType(String path, String wanted, SyntaxNode node, @Nullable String value) {
     error(
         node.line(),
         String.format(

@@ -51,6 +51,22 @@ class ConfigLoaderErrorsTest {
   }
 
   @Test
+  void omitsATextInPlaceOfAListOrBlockBecauseItMayBeASecret() {
+    for (String path :
+        List.of(
+            "acl.tokens",
+            "connect.ca_encryption_keys",
+            "http_config.response_headers",
+            "audit.sink",
+            "services")) {
+      String text = KeyExamples.entry(path, "\"s3cret\"");
+      assertThatThrownBy(() -> new ConfigFiles(folder).check("x.hcl", text))
+          .hasMessageContaining(path)
+          .hasMessageNotContaining("s3cret");
+    }
+  }
+
+  @Test
   void refusesInvalidValues() {
     assertRefused("x.hcl", "ports { http = 70000 }", "ports.http cannot be 70000");
     assertRefused(
