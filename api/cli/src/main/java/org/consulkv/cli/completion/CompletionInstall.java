@@ -3,6 +3,7 @@ package org.consulkv.cli.completion;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -79,11 +80,20 @@ final class CompletionInstall extends Command {
         String separator = text.isEmpty() || text.endsWith("\n") ? "" : "\n";
         Files.writeString(file, separator + line + "\n", StandardOpenOption.APPEND);
       } else {
-        Files.writeString(file, without, ISO_8859_1);
+        shorten(file, without.getBytes(ISO_8859_1));
       }
       return true;
     } catch (IOException e) {
-      throw new CommandError("Error changing the start-up file: " + FileErrors.describe(e));
+      throw new CommandError("Error changing " + file + ": " + FileErrors.describe(e));
+    }
+  }
+
+  /// Overwrites before it truncates: on a full disk, a file that was emptied first would stay
+  /// empty.
+  private static void shorten(Path file, byte[] content) throws IOException {
+    try (var open = new RandomAccessFile(file.toFile(), "rw")) {
+      open.write(content);
+      open.setLength(content.length);
     }
   }
 }

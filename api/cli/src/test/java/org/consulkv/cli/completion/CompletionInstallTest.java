@@ -35,6 +35,25 @@ class CompletionInstallTest {
   }
 
   @Test
+  void keepsTheLinesAroundTheRemovedOne() throws IOException {
+    Path file = Files.writeString(home.resolve(".bashrc"), "before\r\n");
+    CliRunner shell = new CliRunner().with("HOME", home.toString());
+    assertThat(shell.run("completion", "install")).isZero();
+    Files.writeString(file, Files.readString(file) + "after");
+
+    assertThat(shell.run("completion", "uninstall")).isZero();
+    assertThat(Files.readString(file)).isEqualTo("before\r\nafter");
+  }
+
+  @Test
+  void namesTheFileThatItCannotChange() throws IOException {
+    Path directory = Files.createDirectory(home.resolve(".zshrc"));
+    CliRunner shell = new CliRunner().with("HOME", home.toString());
+    assertThat(shell.run("completion", "install")).isEqualTo(1);
+    assertThat(shell.err()).startsWith("Error changing " + directory + ": ");
+  }
+
+  @Test
   void failsWithoutAStartupFile() {
     CliRunner shell = new CliRunner().with("HOME", home.toString());
     assertThat(shell.run("completion", "install")).isEqualTo(1);
