@@ -77,7 +77,7 @@ final class AgentProgram {
               randomSource,
               _ -> true,
               secure.tokensCreated());
-      int status = serve(config, secure, dependencies, shutdown);
+      int status = serve(loaded, secure, dependencies, shutdown);
       LOG.atInfo().addKeyValue("code", status).log("Exit code");
       return status;
     } catch (IOException e) {
@@ -87,15 +87,16 @@ final class AgentProgram {
   }
 
   private static int serve(
-      AgentConfig config,
+      LoadedConfig loaded,
       SecureMode secure,
       AgentDependencies dependencies,
       AgentShutdown shutdown) {
+    AgentConfig config = loaded.config();
     try {
       Optional<Path> pidFile = config.process().pidFile();
       PidFile pid = pidFile.isPresent() ? PidFile.write(pidFile.get()) : null;
       try (pid;
-          RunningAgent agent = start(config, secure, dependencies);
+          RunningAgent agent = start(loaded, secure, dependencies);
           HttpServer http = serveHttp(agent);
           DnsServer dns = serveDns(agent, dependencies)) {
         announceDns(dns);
@@ -118,8 +119,8 @@ final class AgentProgram {
   }
 
   private static RunningAgent start(
-      AgentConfig config, SecureMode secure, AgentDependencies dependencies) {
-    RunningAgent agent = RunningAgent.start(config, dependencies);
+      LoadedConfig loaded, SecureMode secure, AgentDependencies dependencies) {
+    RunningAgent agent = RunningAgent.start(loaded, dependencies);
     try {
       secure.createTokens(agent, dependencies.timers());
       return agent;

@@ -77,7 +77,8 @@ final class TestAgent implements AutoCloseable {
         """
             .formatted(port, dnsPort, lanPort, wanPort, FreePort.next()));
     fragments.add(settings.replace("HTTPS", Integer.toString(securePort)));
-    AgentConfig config = load().config();
+    LoadedConfig loaded = load();
+    AgentConfig config = loaded.config();
     log =
         AgentLog.start(
             config.log(),
@@ -86,7 +87,7 @@ final class TestAgent implements AutoCloseable {
     SystemRandomSource randomSource = new SystemRandomSource();
     agent =
         RunningAgent.start(
-            config,
+            loaded,
             new AgentDependencies(
                 AgentIdentity.acquire(config, randomSource),
                 log,

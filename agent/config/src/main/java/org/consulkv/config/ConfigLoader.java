@@ -18,6 +18,8 @@ import org.consulkv.config.address.NetworkInterfaces;
 ///
 /// Threading: confined to one thread.
 public final class ConfigLoader {
+  static final String DEFAULTS_SOURCE = "defaults of -secure";
+
   private final KeySchema schema = KeySchema.CONSUL;
   private final List<String> warnings = new ArrayList<>();
 
@@ -55,7 +57,7 @@ public final class ConfigLoader {
     AgentConfigBuilder builder = new AgentConfigBuilder(values, input.dev(), starting);
     AgentConfig config = builder.build(hostname(), interfaces);
     addWarnings(config, values);
-    return new LoadedConfig(config, warnings);
+    return new LoadedConfig(config, warnings, new RestartSettings(settings));
   }
 
   /// Returns the paths of all keys that are read when a configuration is built.
@@ -68,7 +70,7 @@ public final class ConfigLoader {
   private Settings settings(ConfigInput input) {
     Settings settings = new Settings();
     if (!defaults.isEmpty()) {
-      settings.addAll(SourceFiles.parse(schema, "defaults of -secure", "hcl", defaults));
+      settings.addAll(SourceFiles.parse(schema, DEFAULTS_SOURCE, "hcl", defaults));
     }
     SourceFiles files = new SourceFiles(input.format(), warnings);
     for (Path file : input.files()) {
@@ -204,7 +206,8 @@ public final class ConfigLoader {
   }
 
   /// A valid configuration with warnings for the operator.
-  public record LoadedConfig(AgentConfig config, List<String> warnings) {
+  public record LoadedConfig(
+      AgentConfig config, List<String> warnings, RestartSettings restartSettings) {
     public LoadedConfig {
       warnings = List.copyOf(warnings);
     }

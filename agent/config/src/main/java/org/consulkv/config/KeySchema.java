@@ -8,6 +8,7 @@ import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -19,10 +20,13 @@ import org.consulkv.ports.Invariant;
 import org.jspecify.annotations.Nullable;
 
 /// All configuration keys with their types, read from `keys.txt`. The indented lines of that file
-/// describe the keys for the reference, and are skipped here.
+/// describe the keys for the reference; only those about reloads are used here.
 ///
 /// Threading: immutable, so thread-safe.
 final class KeySchema {
+  private static final List<String> RELOADABLE =
+      List.of("    reload: yes", "    reload: next certificate");
+
   static final KeySchema CONSUL = load("keys.txt");
 
   private static final String ROOT = "root";
@@ -36,6 +40,7 @@ final class KeySchema {
   private static KeySchema load(String resource) {
     Map<String, Map<String, KeySpec>> blocks = new HashMap<>();
     Map<String, KeySpec> current = new HashMap<>();
+    KeySpec spec = null;
     try (InputStream in = Objects.requireNonNull(KeySchema.class.getResourceAsStream(resource));
         BufferedReader lines = new BufferedReader(new InputStreamReader(in, UTF_8))) {
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
@@ -43,8 +48,10 @@ final class KeySchema {
           current = new HashMap<>();
           blocks.put(line.substring(1, line.length() - 1), current);
         } else if (!line.isEmpty() && !line.startsWith("#") && !line.startsWith(" ")) {
-          KeySpec spec = spec(line);
+          spec = spec(line);
           current.put(spec.name(), spec);
+        } else if (spec != null && RELOADABLE.contains(line)) {
+          current.put(spec.name(), spec.asReloadable());
         }
       }
     } catch (IOException e) {
@@ -77,7 +84,8 @@ final class KeySchema {
         Kind.valueOf(Ascii.upper(kind)),
         block,
         State.valueOf(Ascii.upper(state[0])),
-        state.length == 2 ? state[1] : null);
+        state.length == 2 ? state[1] : null,
+        false);
   }
 
   /// The top-level keys.

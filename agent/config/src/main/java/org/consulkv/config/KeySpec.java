@@ -6,8 +6,18 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param block the name of the section with the block's own keys, for blocks and lists of blocks
 /// @param replacement the path of the key that replaces a renamed key
+/// @param reloadable whether a new value has its full effect without a restart
 record KeySpec(
-    String name, Kind kind, @Nullable String block, State state, @Nullable String replacement) {
+    String name,
+    Kind kind,
+    @Nullable String block,
+    State state,
+    @Nullable String replacement,
+    boolean reloadable) {
+
+  KeySpec asReloadable() {
+    return new KeySpec(name, kind, block, state, replacement, true);
+  }
 
   /// The type of a key's value; `keys.txt` describes each one.
   enum Kind {

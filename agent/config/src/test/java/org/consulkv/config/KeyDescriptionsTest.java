@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.consulkv.config.ConfigLoader.LoadedConfig;
 import org.consulkv.config.KeySpec.Kind;
 import org.consulkv.config.KeySpec.State;
 import org.junit.jupiter.api.DynamicTest;
@@ -109,6 +110,26 @@ class KeyDescriptionsTest {
         });
   }
 
+  @TestFactory
+  Stream<DynamicTest> aChangedKeyIsReportedUnlessAReloadAppliesItFully() {
+    return forKeys(
+        key -> key.list() == null && !key.reload().equals("fails"),
+        key -> {
+          String changed = setting(key, KeyExamples.value(key.path()));
+          List<String> reported =
+              List.of("no", "DNS only").contains(key.reload()) ? List.of(key.path()) : List.of();
+          assertThat(changedKeys(context(key, ""), changed)).isEqualTo(reported);
+          assertThat(changedKeys(changed, context(key, ""))).isEqualTo(reported);
+          assertThat(changedKeys(changed, "\n\n" + changed)).as("in another line").isEmpty();
+        });
+  }
+
+  private static List<String> changedKeys(String before, String after) {
+    return check(Role.CLIENT, before)
+        .restartSettings()
+        .changedIn(check(Role.CLIENT, after).restartSettings());
+  }
+
   private static Stream<DynamicTest> forKeys(
       Predicate<KeyDescription> selected, Consumer<KeyDescription> test) {
     return KEYS.stream()
@@ -158,11 +179,15 @@ class KeyDescriptionsTest {
   }
 
   private static AgentConfig load(Role role, String hcl) {
+    return check(role, hcl).config();
+  }
+
+  private static LoadedConfig check(Role role, String hcl) {
     String base =
         "data_dir = \"no-such-directory\"" + (role == Role.SERVER ? " server = true" : "");
     var input =
         new ConfigInput(
             role == Role.DEV, List.of(), Optional.empty(), List.of(base, hcl), List.of());
-    return ConfigLoader.check(input).config();
+    return ConfigLoader.check(input);
   }
 }

@@ -8,6 +8,7 @@ import java.util.function.Supplier;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.config.ConfigException;
 import org.consulkv.config.ConfigLoader.LoadedConfig;
+import org.consulkv.config.RestartSettings;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,11 +18,13 @@ import org.slf4j.LoggerFactory;
 final class ConfigReload {
   private static final Logger LOG = LoggerFactory.getLogger("agent");
 
+  private final RestartSettings started;
   private final Supplier<LoadedConfig> reader;
   private final LocalServices local;
   private final List<Function<AgentConfig, Runnable>> preparations = new CopyOnWriteArrayList<>();
 
-  ConfigReload(Supplier<LoadedConfig> reader, LocalServices local) {
+  ConfigReload(RestartSettings started, Supplier<LoadedConfig> reader, LocalServices local) {
+    this.started = started;
     this.reader = reader;
     this.local = local;
   }
@@ -44,6 +47,12 @@ final class ConfigReload {
       local.reload(newer); // the last step that may fail
       steps.forEach(Runnable::run);
       LOG.info("Configuration reloaded");
+      List<String> pending = started.changedIn(loaded.restartSettings());
+      if (!pending.isEmpty()) {
+        LOG.atWarn()
+            .addKeyValue("keys", String.join(",", pending))
+            .log("Changed configuration keys need a restart of the agent");
+      }
       return newer;
     } catch (ConfigException | AgentException e) {
       LOG.atError().addKeyValue("error", e.getMessage()).log("Failed to reload configs");

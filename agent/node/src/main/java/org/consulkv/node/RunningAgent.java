@@ -10,6 +10,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import javax.net.ssl.KeyManager;
 import org.consulkv.config.AgentConfig;
+import org.consulkv.config.ConfigLoader.LoadedConfig;
 import org.consulkv.node.acl.AgentTokens;
 import org.consulkv.node.cluster.ClusterMembership;
 import org.consulkv.node.connect.ServiceIdentities;
@@ -54,14 +55,14 @@ public final class RunningAgent implements Agent {
   private volatile AgentConfig config;
 
   private RunningAgent(
-      AgentConfig config,
+      LoadedConfig loaded,
       AgentDependencies dependencies,
       AgentMetrics metrics,
       ClusterMembership cluster,
       ClusterNode node,
       LocalServices local,
       CompletableFuture<Integer> ended) {
-    this.config = config;
+    this.config = loaded.config();
     this.dependencies = dependencies;
     this.node = node;
     this.local = local;
@@ -88,7 +89,7 @@ public final class RunningAgent implements Agent {
     leaveSequence = new LeaveSequence(node, cluster, dependencies.timers());
     keyrings = new DatacenterKeyrings(cluster, node.router(), config.node().datacenter());
     node.server().ifPresent(server -> keyrings.addTo(node.rpcMethods(), server));
-    configReload = new ConfigReload(dependencies.reloaded(), local);
+    configReload = new ConfigReload(loaded.restartSettings(), dependencies.reloaded(), local);
     configReload.add(node::prepare);
     configReload.add(newer -> () -> dependencies.log().setLevel(newer.log().level()));
     configReload.add(newer -> () -> metrics.reload(newer.telemetry()));
@@ -97,21 +98,21 @@ public final class RunningAgent implements Agent {
   /// Starts the agent of this process, which also handles the uncaught exceptions of all threads.
   ///
   /// @throws AgentException if it cannot start; everything that was started is stopped then
-  public static RunningAgent start(AgentConfig config, AgentDependencies dependencies) {
-
+  public static RunningAgent start(LoadedConfig loaded, AgentDependencies dependencies) {
     CompletableFuture<Integer> ended = new CompletableFuture<>();
     // An error on any thread, such as a broken invariant, stops the agent.
     Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> failed(thread, failure, ended));
-    return assemble(config, dependencies, ended);
+    return assemble(loaded, dependencies, ended);
   }
 
   /// Like [#start], in the process of another application: changes no global state.
-  public static RunningAgent startEmbedded(AgentConfig config, AgentDependencies dependencies) {
-    return assemble(config, dependencies, new CompletableFuture<>());
+  public static RunningAgent startEmbedded(LoadedConfig loaded, AgentDependencies dependencies) {
+    return assemble(loaded, dependencies, new CompletableFuture<>());
   }
 
   private static RunningAgent assemble(
-      AgentConfig config, AgentDependencies dependencies, CompletableFuture<Integer> ended) {
+      LoadedConfig loaded, AgentDependencies dependencies, CompletableFuture<Integer> ended) {
+    AgentConfig config = loaded.config();
     FileDescriptorLimit.requireEnoughFor(config.limits().httpMaxConnsPerClient());
     AgentMetrics metrics =
         new AgentMetrics(
@@ -121,7 +122,7 @@ public final class RunningAgent implements Agent {
     ClusterNode node = startNode(config, dependencies, metrics, cluster, ended);
     LocalServices local = startLocal(config, dependencies, metrics, cluster, node);
     RunningAgent agent =
-        new RunningAgent(config, dependencies, metrics, cluster, node, local, ended);
+        new RunningAgent(loaded, dependencies, metrics, cluster, node, local, ended);
     agent.registerGauges();
     var _ = cluster.nameLost().thenRun(agent::nameLost);
     return agent;

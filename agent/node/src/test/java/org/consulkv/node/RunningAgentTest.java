@@ -3,6 +3,9 @@ package org.consulkv.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -35,6 +38,7 @@ import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 @ProcessTier
 class RunningAgentTest {
@@ -143,6 +147,31 @@ class RunningAgentTest {
   }
 
   @Test
+  void namesTheChangedKeysThatNeedARestartAtEachReload() {
+    services = "enable_script_checks = true ";
+    Logger logger = (Logger) LoggerFactory.getLogger("agent");
+    var logged = new ListAppender<ILoggingEvent>();
+    try (RunningAgent agent = start()) {
+      logged.start();
+      logger.addAppender(logged);
+      logLevel = "warn";
+      agent.reload();
+      services = "enable_script_checks = false acl { tokens { initial_management = \"secret\" } } ";
+      agent.reload();
+      agent.reload();
+      services = "enable_script_checks = true ";
+      agent.reload();
+    } finally {
+      logger.detachAppender(logged);
+    }
+    String keys = "[keys=\"acl.tokens.initial_management,enable_script_checks\"]";
+    assertThat(logged.list)
+        .filteredOn(event -> event.getMessage().contains("need a restart"))
+        .map(event -> event.getLevel() + " " + event.getKeyValuePairs())
+        .containsExactly("WARN " + keys, "WARN " + keys);
+  }
+
+  @Test
   void keepsItsConfigurationIfAReloadFails() {
     try (RunningAgent agent = start()) {
       logLevel = "bogus";
@@ -204,11 +233,11 @@ class RunningAgentTest {
   }
 
   private RunningAgent start(CompletableFuture<Void> tokensCreated) {
-    AgentConfig config = config();
+    LoadedConfig loaded = load();
     return RunningAgent.start(
-        config,
+        loaded,
         new AgentDependencies(
-            AgentIdentity.acquire(config, new SystemRandomSource()),
+            AgentIdentity.acquire(loaded.config(), new SystemRandomSource()),
             log,
             this::load,
             new SystemClock(),

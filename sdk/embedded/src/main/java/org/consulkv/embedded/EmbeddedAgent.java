@@ -69,7 +69,7 @@ public final class EmbeddedAgent implements AutoCloseable {
       Timers timers = builder.time == null ? startTimers() : builder.time;
       agent =
           RunningAgent.startEmbedded(
-              loaded.config(),
+              loaded,
               new AgentDependencies(
                   identity,
                   new ApplicationLog(),

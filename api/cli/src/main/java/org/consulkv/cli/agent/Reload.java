@@ -21,7 +21,7 @@ public final class Reload extends ClientCommand {
         "Makes the agent read its configuration again",
         """
         The effect is that of SIGHUP. Settings that a reload does not apply keep their
-        values until the agent restarts.
+        values until the agent restarts; its log names those that have changed.
         """,
         "consul reload");
   }
