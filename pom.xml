@@ -63,7 +63,6 @@
     <archunit.version>1.5.0</archunit.version>
     <assertj.version>3.27.6</assertj.version>
     <bouncycastle.version>1.87</bouncycastle.version>
-    <conscrypt.version>2.9.0</conscrypt.version>
     <dnsjava.version>3.6.3</dnsjava.version>
     <errorprone.version>2.50.0</errorprone.version>
     <google-java-format.version>2.0.0</google-java-format.version>
@@ -138,11 +137,6 @@
         <groupId>org.bouncycastle</groupId>
         <artifactId>bcpkix-jdk18on</artifactId>
         <version>${bouncycastle.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.conscrypt</groupId>
-        <artifactId>conscrypt-openjdk-uber</artifactId>
-        <version>${conscrypt.version}</version>
       </dependency>
       <dependency>
         <groupId>org.slf4j</groupId>

@@ -36,12 +36,6 @@
       <artifactId>consul-kv-cli</artifactId>
       <version>${project.version}</version>
     </dependency>
-    <!-- Native keys and signatures for leaf certificates (ADR 0294). -->
-    <dependency>
-      <groupId>org.conscrypt</groupId>
-      <artifactId>conscrypt-openjdk-uber</artifactId>
-      <scope>runtime</scope>
-    </dependency>
     <dependency>
       <groupId>${project.groupId}</groupId>
       <artifactId>consul-kv-testkit</artifactId>

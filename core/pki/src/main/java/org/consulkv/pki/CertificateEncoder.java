@@ -6,13 +6,14 @@ import java.io.OutputStream;
 import java.math.BigInteger;
 import java.net.InetAddress;
 import java.security.GeneralSecurityException;
+import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.SecureRandom;
+import java.security.Signature;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Date;
 import java.util.List;
@@ -38,7 +39,6 @@ import org.bouncycastle.asn1.x509.KeyPurposeId;
 import org.bouncycastle.asn1.x509.KeyUsage;
 import org.bouncycastle.asn1.x509.NameConstraints;
 import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
-import org.bouncycastle.asn1.x509.Time;
 import org.bouncycastle.asn1.x9.X9ObjectIdentifiers;
 import org.bouncycastle.cert.X509CertificateHolder;
 import org.bouncycastle.cert.X509v3CertificateBuilder;
@@ -61,17 +61,12 @@ final class CertificateEncoder {
 
   private final X500Name issuer;
   private final AuthorityKeyIdentifier issuerId;
-  private final SigningKey key;
+  private final PrivateKey key;
   private final boolean selfSigning;
-
-  /// Encoding the two times takes longer than a signature, and they change once a second.
-  private volatile @Nullable Validity lastValidity;
-
-  private record Validity(Instant start, Instant end, Time notBefore, Time notAfter) {}
 
   /// @param authority the issuer's certificate; null if it is new
   CertificateEncoder(
-      X500Principal name, PublicKey publicKey, SigningKey key, @Nullable X509Certificate authority)
+      X500Principal name, PublicKey publicKey, PrivateKey key, @Nullable X509Certificate authority)
       throws GeneralSecurityException {
     var ids = new JcaX509ExtensionUtils();
     issuer = X500Name.getInstance(name.getEncoded());
@@ -96,23 +91,19 @@ final class CertificateEncoder {
     return new X500NameBuilder().addRDN(BCStyle.CN, new DERUTF8String(commonName)).build();
   }
 
-  /// @param betweenSteps runs between parts of the work that take about equally long
-  IssuedCertificate sign(
-      CertificateRequest request, PublicKey subject, Instant now, Runnable betweenSteps)
+  /// Returns the certificate in DER.
+  byte[] sign(CertificateRequest request, PublicKey subject, Instant now)
       throws GeneralSecurityException {
-    Validity validity = validity(now, request.life());
     BigInteger serial = new BigInteger(SERIAL_BITS, RANDOM).setBit(SERIAL_BITS);
     var publicKey = SubjectPublicKeyInfo.getInstance(subject.getEncoded());
     var builder =
         new X509v3CertificateBuilder(
             issuer,
             serial,
-            validity.notBefore(),
-            validity.notAfter(),
+            Date.from(now.minus(CLOCK_SKEW)),
+            Date.from(now.plus(request.life())),
             x500Name(request.commonName()),
             publicKey);
-    betweenSteps.run();
-
     try {
       addUsages(builder, request);
       // An intermediate signs only leaf certificates.
@@ -128,23 +119,10 @@ final class CertificateEncoder {
           new JcaX509ExtensionUtils().createSubjectKeyIdentifier(publicKey));
       builder.addExtension(Extension.authorityKeyIdentifier, false, issuerId);
       addNames(builder, request);
-      byte[] der = builder.build(new Signer(key, betweenSteps)).getEncoded();
-      return new IssuedCertificate(
-          Issuer.pem("CERTIFICATE", der), serial, validity.start(), validity.end());
+      return builder.build(new Signer(key)).getEncoded();
     } catch (IOException | RuntimeOperatorException e) {
       throw new CertificateException(e.getMessage(), e);
     }
-  }
-
-  private Validity validity(Instant now, Duration life) {
-    Instant start = now.minus(CLOCK_SKEW).truncatedTo(ChronoUnit.SECONDS);
-    Instant end = now.plus(life).truncatedTo(ChronoUnit.SECONDS);
-    Validity validity = lastValidity;
-    if (validity == null || !validity.start().equals(start) || !validity.end().equals(end)) {
-      validity = new Validity(start, end, new Time(Date.from(start)), new Time(Date.from(end)));
-      lastValidity = validity;
-    }
-    return validity;
   }
 
   /// Returns a copy of a root that this authority has signed, in DER.
@@ -170,7 +148,7 @@ final class CertificateEncoder {
           Extension.subjectAlternativeName,
           false,
           new GeneralNames(ascii(GeneralName.uniformResourceIdentifier, uri)));
-      return builder.build(new Signer(key, () -> {})).getEncoded();
+      return builder.build(new Signer(key)).getEncoded();
     } catch (IOException | RuntimeOperatorException e) {
       throw new CertificateException(e.getMessage(), e);
     }
@@ -230,17 +208,19 @@ final class CertificateEncoder {
   /// Replaces the library's signer, which first loads the identifiers of all its algorithms.
   private static final class Signer implements ContentSigner {
     private final ByteArrayOutputStream content = new ByteArrayOutputStream();
-    private final SigningKey key;
-    private final Runnable betweenSteps;
+    private final PrivateKey key;
 
-    Signer(SigningKey key, Runnable betweenSteps) {
+    Signer(PrivateKey key) {
       this.key = key;
-      this.betweenSteps = betweenSteps;
+    }
+
+    private boolean isRsa() {
+      return key.getAlgorithm().equals("RSA");
     }
 
     @Override
     public AlgorithmIdentifier getAlgorithmIdentifier() {
-      return key.isRsa()
+      return isRsa()
           ? new AlgorithmIdentifier(PKCSObjectIdentifiers.sha256WithRSAEncryption, DERNull.INSTANCE)
           : new AlgorithmIdentifier(X9ObjectIdentifiers.ecdsa_with_SHA256);
     }
@@ -253,10 +233,10 @@ final class CertificateEncoder {
     @Override
     public byte[] getSignature() {
       try {
-        betweenSteps.run();
-        byte[] signature = key.sign(content.toByteArray());
-        betweenSteps.run();
-        return signature;
+        Signature signature = Signature.getInstance(isRsa() ? "SHA256withRSA" : "SHA256withECDSA");
+        signature.initSign(key);
+        signature.update(content.toByteArray());
+        return signature.sign();
       } catch (GeneralSecurityException e) {
         throw new RuntimeOperatorException(e.getMessage(), e);
       }

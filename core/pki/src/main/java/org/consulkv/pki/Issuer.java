@@ -26,18 +26,17 @@ import org.jspecify.annotations.Nullable;
 
 /// A certificate authority, which signs certificates.
 ///
-/// Threading: thread-safe.
+/// Threading: immutable.
 public final class Issuer {
   private final X500Principal name;
   private final PublicKey publicKey;
-  private final SigningKey key;
+  private final PrivateKey key;
   private final @Nullable X509Certificate certificate;
-  private volatile @Nullable CertificateEncoder encoder;
 
   private Issuer(
       X500Principal name,
       PublicKey publicKey,
-      SigningKey key,
+      PrivateKey key,
       @Nullable X509Certificate certificate) {
     this.name = name;
     this.publicKey = publicKey;
@@ -54,34 +53,17 @@ public final class Issuer {
   /// Returns an existing authority.
   public static Issuer of(X509Certificate authority, PrivateKey key) {
     return new Issuer(
-        authority.getSubjectX500Principal(),
-        authority.getPublicKey(),
-        new SigningKey(key),
-        authority);
+        authority.getSubjectX500Principal(), authority.getPublicKey(), key, authority);
   }
 
   /// Returns a new authority, which can sign its own certificate.
   public static Issuer of(String commonName, KeyPair keys) throws GeneralSecurityException {
     return new Issuer(
-        CertificateEncoder.name(commonName),
-        keys.getPublic(),
-        new SigningKey(keys.getPrivate()),
-        null);
-  }
-
-  /// Returns this authority for signing many certificates. It uses native code if that is
-  /// available, which the first call loads.
-  public Issuer preferNativeCode() throws GeneralSecurityException {
-    return new Issuer(name, publicKey, key.preferNativeCode(), certificate);
+        CertificateEncoder.name(commonName), keys.getPublic(), keys.getPrivate(), null);
   }
 
   private CertificateEncoder encoder() throws GeneralSecurityException {
-    CertificateEncoder created = encoder;
-    if (created == null) {
-      created = new CertificateEncoder(name, publicKey, key, certificate);
-      encoder = created;
-    }
-    return created;
+    return new CertificateEncoder(name, publicKey, key, certificate);
   }
 
   /// Generates a key pair on the curve P-256.
@@ -96,17 +78,7 @@ public final class Issuer {
   /// @throws IllegalArgumentException if a name or address of the request is malformed
   public String sign(CertificateRequest request, PublicKey subject, InstantSource clock)
       throws GeneralSecurityException {
-    return issue(request, subject, clock, () -> {}).pem();
-  }
-
-  /// Like [#sign], but in steps, and returns some fields of the certificate too.
-  ///
-  /// @param betweenSteps runs several times during the work, so that the caller can free the
-  ///   processor for more urgent work
-  public IssuedCertificate issue(
-      CertificateRequest request, PublicKey subject, InstantSource clock, Runnable betweenSteps)
-      throws GeneralSecurityException {
-    return encoder().sign(request, subject, clock.instant(), betweenSteps);
+    return pem("CERTIFICATE", encoder().sign(request, subject, clock.instant()));
   }
 
   /// Certifies the name and key of another root, so that those who trust this authority accept the

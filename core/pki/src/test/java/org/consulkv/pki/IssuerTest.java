@@ -10,7 +10,6 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -23,10 +22,10 @@ class IssuerTest {
 
   @ParameterizedTest
   @CsvSource({"ec, 256", "ec, 384", "ec, 521", "rsa, 2048"})
-  void signsWhatTheJdkVerifiesIfNativeCodeIsPreferred(String type, int bits) throws Exception {
+  void signsWhatTheJdkVerifies(String type, int bits) throws Exception {
     KeyPair keys = KeyPairs.generate(type, bits);
     X509Certificate root = root(keys);
-    Issuer issuer = Issuer.of(root, keys.getPrivate()).preferNativeCode();
+    Issuer issuer = Issuer.of(root, keys.getPrivate());
 
     X509Certificate leaf = Issuer.parse(issuer.sign(LEAF, Issuer.newKeys().getPublic(), CLOCK));
 
@@ -37,7 +36,7 @@ class IssuerTest {
   }
 
   @Test
-  void reportsTheFieldsOfEachCertificateAsTimeAndLifeChange() throws Exception {
+  void truncatesTheValidityToWholeSeconds() throws Exception {
     KeyPair keys = Issuer.newKeys();
     Issuer issuer = Issuer.of("root", keys);
     for (long[] millis :
@@ -45,26 +44,25 @@ class IssuerTest {
       Instant now = CLOCK.instant().plusMillis(millis[0]);
       var request = CertificateRequest.ofAuthority("web", Duration.ofMillis(millis[1]));
 
-      IssuedCertificate issued = issuer.issue(request, keys.getPublic(), () -> now, () -> {});
+      X509Certificate parsed = Issuer.parse(issuer.sign(request, keys.getPublic(), () -> now));
 
-      X509Certificate parsed = Issuer.parse(issued.pem());
-      assertThat(issued.serialNumber()).isEqualTo(parsed.getSerialNumber());
-      assertThat(issued.notBefore())
-          .isEqualTo(parsed.getNotBefore().toInstant())
+      assertThat(parsed.getNotBefore().toInstant())
           .isEqualTo(now.minusSeconds(60).truncatedTo(ChronoUnit.SECONDS));
-      assertThat(issued.notAfter())
-          .isEqualTo(parsed.getNotAfter().toInstant())
+      assertThat(parsed.getNotAfter().toInstant())
           .isEqualTo(now.plus(request.life()).truncatedTo(ChronoUnit.SECONDS));
     }
   }
 
   @Test
-  void letsTheCallerPauseBetweenSteps() throws Exception {
+  void generatesAnotherKeyOnP256EachTime() throws Exception {
     KeyPair keys = Issuer.newKeys();
-    var pauses = new AtomicInteger();
-    IssuedCertificate _ =
-        Issuer.of("root", keys).issue(LEAF, keys.getPublic(), CLOCK, pauses::incrementAndGet);
-    assertThat(pauses).hasValueGreaterThan(1);
+    String pem = KeyPairs.sec1Pem(keys);
+
+    assertThat(pem).startsWith("-----BEGIN EC PRIVATE KEY-----\n");
+    assertThat(KeyPairs.parse(pem).getPublic())
+        .isEqualTo(keys.getPublic())
+        .isNotEqualTo(Issuer.newKeys().getPublic());
+    assertThat(KeyPairs.bits(keys.getPublic())).isEqualTo(256);
   }
 
   private static X509Certificate root(KeyPair keys) throws GeneralSecurityException {

@@ -89,9 +89,8 @@ class ArchitectureTest {
   }
 
   @Test
-  void onlyPkiUsesBouncyCastleAndConscrypt() {
+  void onlyPkiUsesBouncyCastle() {
     onlyIn("org.bouncycastle..", "org.consulkv.pki..");
-    onlyIn("org.conscrypt..", "org.consulkv.pki..");
   }
 
   @Test

@@ -68,10 +68,6 @@ final class DevAgent implements AutoCloseable {
     return http;
   }
 
-  long pid() {
-    return process.pid();
-  }
-
   private void awaitReady() throws IOException {
     URI checks = URI.create("http://127.0.0.1:" + http + "/v1/health/node/node1");
     long end = System.nanoTime() + TIMEOUT.toNanos();

@@ -2,17 +2,13 @@ package org.consulkv.node.connect;
 
 import com.google.protobuf.CodedInputStream;
 import java.io.IOException;
-import java.time.DateTimeException;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.consulkv.ports.Bytes;
 import org.consulkv.server.ApiException;
 import org.consulkv.server.ErrorKind;
-import org.consulkv.server.connect.CaClient.CertificateSummary;
 import org.consulkv.server.connect.CaClient.Signed;
 import org.consulkv.server.connect.CaSettings;
-import org.consulkv.server.connect.PublicCertificate;
 import org.consulkv.state.codec.ProtobufFields;
 import org.consulkv.state.connect.ServiceCa;
 import org.consulkv.state.connect.ServiceCaCodec;
@@ -28,39 +24,28 @@ final class CaMessages {
   private static final int PUBLIC_KEY = 3;
   private static final int INDEX = 4;
   private static final int FORWARDED = 5;
-  private static final int BACKGROUND = 6;
 
   private static final int CHAIN = 1;
   private static final int SPIFFE_ID = 2;
   private static final int SIGNER_ID = 3;
   private static final int DENIED = 5;
   private static final int RATE_LIMITED = 6;
-  private static final int SERIAL_NUMBER = 7;
-  private static final int NOT_BEFORE_SECONDS = 8;
-  private static final int NOT_AFTER_SECONDS = 9;
 
   private CaMessages() {}
 
   /// @param subject the service of a leaf certificate, or the key type of an intermediate
   /// @param forwarded whether a follower sent it, so that it must not be forwarded again
-  /// @param background whether it is a renewal that is not urgent
-  record Request(
-      String token,
-      String subject,
-      Bytes publicKey,
-      long index,
-      boolean forwarded,
-      boolean background) {
+  record Request(String token, String subject, Bytes publicKey, long index, boolean forwarded) {
     static Request forRoots(long index) {
-      return new Request("", "", Bytes.EMPTY, index, false, false);
+      return new Request("", "", Bytes.EMPTY, index, false);
     }
 
-    static Request toSign(String token, String subject, Bytes publicKey, boolean background) {
-      return new Request(token, subject, publicKey, 0, false, background);
+    static Request toSign(String token, String subject, Bytes publicKey) {
+      return new Request(token, subject, publicKey, 0, false);
     }
 
     Request forward() {
-      return new Request(token, subject, publicKey, 0, true, background);
+      return new Request(token, subject, publicKey, 0, true);
     }
 
     Bytes encode() {
@@ -73,7 +58,6 @@ final class CaMessages {
                 ProtobufFields.bytes(out, PUBLIC_KEY, publicKey);
                 ProtobufFields.number(out, INDEX, index);
                 ProtobufFields.flag(out, FORWARDED, forwarded);
-                ProtobufFields.flag(out, BACKGROUND, background);
               }));
     }
 
@@ -90,7 +74,6 @@ final class CaMessages {
     Bytes key = Bytes.EMPTY;
     long index = 0;
     boolean forwarded = false;
-    boolean background = false;
     try {
       CodedInputStream in = CodedInputStream.newInstance(encoded.shared());
       for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
@@ -100,14 +83,13 @@ final class CaMessages {
           case PUBLIC_KEY -> key = ProtobufFields.readBytes(in);
           case INDEX -> index = in.readUInt64();
           case FORWARDED -> forwarded = in.readBool();
-          case BACKGROUND -> background = in.readBool();
           default -> in.skipField(tag);
         }
       }
     } catch (IOException e) {
       throw malformed(e);
     }
-    return new Request(token, subject, key, index, forwarded, background);
+    return new Request(token, subject, key, index, forwarded);
   }
 
   /// Encodes only the public part.
@@ -125,10 +107,6 @@ final class CaMessages {
               ProtobufFields.text(out, SPIFFE_ID, signed.uri());
               ProtobufFields.text(out, SIGNER_ID, signed.signerId());
               ProtobufFields.number(out, INDEX, signed.caIndex());
-              CertificateSummary summary = signed.summary();
-              ProtobufFields.text(out, SERIAL_NUMBER, summary.serialNumber());
-              ProtobufFields.number(out, NOT_BEFORE_SECONDS, summary.notBefore().getEpochSecond());
-              ProtobufFields.number(out, NOT_AFTER_SECONDS, summary.notAfter().getEpochSecond());
             }));
   }
 
@@ -158,9 +136,6 @@ final class CaMessages {
     List<String> chain = new ArrayList<>();
     String uri = "";
     String signer = "";
-    String serialNumber = "";
-    Instant notBefore = Instant.EPOCH;
-    Instant notAfter = Instant.EPOCH;
     long index = 0;
     try {
       CodedInputStream in = CodedInputStream.newInstance(encoded.shared());
@@ -170,9 +145,6 @@ final class CaMessages {
           case SPIFFE_ID -> uri = in.readString();
           case SIGNER_ID -> signer = in.readString();
           case INDEX -> index = in.readUInt64();
-          case SERIAL_NUMBER -> serialNumber = in.readString();
-          case NOT_BEFORE_SECONDS -> notBefore = Instant.ofEpochSecond(in.readUInt64());
-          case NOT_AFTER_SECONDS -> notAfter = Instant.ofEpochSecond(in.readUInt64());
           case DENIED -> throw new ApiException(ErrorKind.FORBIDDEN, in.readString());
           case RATE_LIMITED -> throw new ApiException(ErrorKind.TOO_MANY_REQUESTS, in.readString());
           default -> in.skipField(tag);
@@ -181,17 +153,13 @@ final class CaMessages {
       if (chain.isEmpty()) {
         throw new IOException("no certificate");
       }
-    } catch (IOException | DateTimeException e) {
+    } catch (IOException e) {
       throw malformed(e);
     }
-    CertificateSummary summary =
-        serialNumber.isEmpty() // from an older server
-            ? PublicCertificate.of(chain.getFirst()).summary()
-            : new CertificateSummary(serialNumber, notBefore, notAfter);
-    return new Signed(chain, uri, signer, index, summary);
+    return new Signed(chain, uri, signer, index);
   }
 
-  private static ApiException malformed(Exception cause) {
+  private static ApiException malformed(IOException cause) {
     return new ApiException(ErrorKind.REFUSED, "malformed certificate message", cause);
   }
 }

@@ -23,18 +23,14 @@ record CaRpcClient(Function<RoutedCall, CompletableFuture<Bytes>> sender, Router
   }
 
   @Override
-  public CompletableFuture<Signed> signLeaf(
-      String token, String service, Bytes publicKey, boolean background) {
-    return call(
-            CaMessages.SIGN_LEAF, CaMessages.Request.toSign(token, service, publicKey, background))
+  public CompletableFuture<Signed> signLeaf(String token, String service, Bytes publicKey) {
+    return call(CaMessages.SIGN_LEAF, CaMessages.Request.toSign(token, service, publicKey))
         .thenApply(CaMessages::signed);
   }
 
   @Override
   public CompletableFuture<Signed> signIntermediate(String token, String keyType, Bytes publicKey) {
-    return call(
-            CaMessages.SIGN_INTERMEDIATE,
-            CaMessages.Request.toSign(token, keyType, publicKey, /* background= */ false))
+    return call(CaMessages.SIGN_INTERMEDIATE, CaMessages.Request.toSign(token, keyType, publicKey))
         .thenApply(CaMessages::signed);
   }
 

@@ -34,7 +34,7 @@ import org.consulkv.state.connect.ServiceCaTable;
 
 /// Answers the calls to the certificate authority on a server, and checks their tokens.
 ///
-/// Threading: thread-safe. Signs on virtual threads, except for background renewals.
+/// Threading: thread-safe. Signs on virtual threads.
 final class CaRpcHandler {
   /// The longest wait for a change of the roots.
   static final Duration MAX_WAIT = Duration.ofMinutes(2);
@@ -45,18 +45,15 @@ final class CaRpcHandler {
   private final ServiceAuthority authority;
   private final Router router;
   private final Timers timers;
-  private final Executor background;
   private final boolean enabled;
   private final CallAudit audit;
 
-  /// @param background signs renewals that are not urgent
   /// @param enabled `connect.enabled`
   CaRpcHandler(
       Server server,
       ServiceAuthority authority,
       Router router,
       Timers timers,
-      Executor background,
       boolean enabled,
       CallAudit audit) {
     this.audit = audit;
@@ -64,7 +61,6 @@ final class CaRpcHandler {
     this.authority = authority;
     this.router = router;
     this.timers = timers;
-    this.background = background;
     this.enabled = enabled;
   }
 
@@ -111,13 +107,7 @@ final class CaRpcHandler {
   }
 
   private CompletableFuture<Bytes> runOrForward(String method, Request request) {
-    // Without a stored authority, signing waits until one is created.
-    boolean inBackground =
-        request.background()
-            && method.equals(CaMessages.SIGN_LEAF)
-            && authority.stored().isPresent();
-    return CompletableFuture.supplyAsync(
-            () -> run(method, request), inBackground ? background : MAY_BLOCK)
+    return CompletableFuture.supplyAsync(() -> run(method, request), MAY_BLOCK)
         .exceptionallyComposeAsync(failure -> forward(method, request, failure), MAY_BLOCK);
   }
 
@@ -142,8 +132,7 @@ final class CaRpcHandler {
     }
     if (method.equals(CaMessages.SIGN_LEAF)) {
       requireWrite(request.token(), Resource.SERVICE, request.subject());
-      return CaMessages.encode(
-          authority.signLeaf(request.subject(), request.publicKey(), RenewalThread::pause));
+      return CaMessages.encode(authority.signLeaf(request.subject(), request.publicKey()));
     }
     requireWrite(request.token(), Resource.OPERATOR, "");
     return CaMessages.encode(authority.signIntermediate(request.subject(), request.publicKey()));

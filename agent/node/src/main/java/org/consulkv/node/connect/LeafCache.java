@@ -1,6 +1,7 @@
 package org.consulkv.node.connect;
 
 import java.security.GeneralSecurityException;
+import java.security.KeyPair;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -16,7 +17,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.consulkv.base.time.Durations;
-import org.consulkv.pki.LeafKey;
+import org.consulkv.pki.Issuer;
+import org.consulkv.pki.KeyPairs;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.Clock;
@@ -61,7 +63,6 @@ public final class LeafCache implements AutoCloseable {
   private final Timers timers;
   private final RandomSource random;
   private final Executor worker;
-  private final Executor background;
   private final int maxEntries;
 
   /// The least recently used entry comes first.
@@ -101,21 +102,18 @@ public final class LeafCache implements AutoCloseable {
   }
 
   /// @param worker generates keys and receives certificates
-  /// @param background does that for renewals that are not urgent
   LeafCache(
       CaClient ca,
       Clock clock,
       Timers timers,
       RandomSource random,
       Executor worker,
-      Executor background,
       int maxEntries) {
     this.ca = ca;
     this.clock = clock;
     this.timers = timers;
     this.random = random;
     this.worker = worker;
-    this.background = background;
     this.maxEntries = maxEntries;
   }
 
@@ -187,39 +185,30 @@ public final class LeafCache implements AutoCloseable {
   private void start(Entry entry) {
     entry.running = true;
     running++;
-    boolean inBackground = entry.equals(renewing);
-    executor(inBackground).execute(() -> request(entry, inBackground));
+    worker.execute(() -> request(entry));
   }
 
-  private Executor executor(boolean inBackground) {
-    return inBackground ? background : worker;
-  }
-
-  private void request(Entry entry, boolean inBackground) {
+  private void request(Entry entry) {
     try {
-      LeafKey key = LeafKey.generate();
-      RenewalThread.pause();
-      String privateKey = key.privateKeyPem();
-      RenewalThread.pause();
-      send(entry, inBackground, Bytes.owning(key.publicKey()), privateKey, 0);
-    } catch (GeneralSecurityException | RuntimeException e) { // Conscrypt throws both
+      KeyPair keys = Issuer.newKeys();
+      send(entry, Bytes.owning(keys.getPublic().getEncoded()), KeyPairs.sec1Pem(keys), 0);
+    } catch (GeneralSecurityException | RuntimeException e) {
       failed(entry, e);
     }
   }
 
-  private void send(
-      Entry entry, boolean inBackground, Bytes publicKey, String privateKey, int attempt) {
+  private void send(Entry entry, Bytes publicKey, String privateKey, int attempt) {
     var _ =
         CompletableFuture.completedFuture(entry.key)
-            .thenCompose(key -> ca.signLeaf(key.token(), key.service(), publicKey, inBackground))
-            .thenAcceptAsync(signed -> received(entry, signed, privateKey), executor(inBackground))
+            .thenCompose(key -> ca.signLeaf(key.token(), key.service(), publicKey))
+            .thenAcceptAsync(signed -> received(entry, signed, privateKey), worker)
             .whenComplete((_, failure) -> {
               if (failure != null
                   && !backOff(
                       entry,
                       failure,
                       attempt,
-                      () -> send(entry, inBackground, publicKey, privateKey, attempt + 1))) {
+                      () -> send(entry, publicKey, privateKey, attempt + 1))) {
                 failed(entry, AsyncErrors.cause(failure));
               }
             });

@@ -30,7 +30,6 @@ import org.jspecify.annotations.Nullable;
 public final class ServiceIdentities implements AutoCloseable {
   public static final String DISABLED = "Connect must be enabled in order to use this endpoint";
 
-  private final RenewalThread renewalThread = new RenewalThread();
   private final LeafCache leaves;
   private final @Nullable ServiceAuthority authority;
   private final @Nullable CaMaintenance maintenance;
@@ -73,19 +72,11 @@ public final class ServiceIdentities implements AutoCloseable {
       }
       var handler =
           new CaRpcHandler(
-              server.get(),
-              authority,
-              router,
-              timers,
-              renewalThread,
-              connect.enabled(),
-              methods.audit());
+              server.get(), authority, router, timers, connect.enabled(), methods.audit());
       handler.addTo(methods);
       client = new CaRpcClient(call -> handler.answer(call.method(), call.request()), router);
     }
-    leaves =
-        new LeafCache(
-            client, clock, timers, random, mayBlock, renewalThread, LeafCache.MAX_ENTRIES);
+    leaves = new LeafCache(client, clock, timers, random, mayBlock, LeafCache.MAX_ENTRIES);
     replicator =
         server.flatMap(it -> startReplication(config.node(), it, router, methods, tokens, timers));
   }
@@ -162,7 +153,6 @@ public final class ServiceIdentities implements AutoCloseable {
   @Override
   public void close() {
     leaves.close();
-    renewalThread.close();
     replicator.ifPresent(ConfigReplicator::close);
     if (maintenance != null) {
       maintenance.close();

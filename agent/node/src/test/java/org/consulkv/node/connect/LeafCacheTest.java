@@ -10,11 +10,8 @@ import ch.qos.logback.core.read.ListAppender;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.List;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.stream.IntStream;
 import org.consulkv.pki.CertificateRequest;
 import org.consulkv.pki.Issuer;
@@ -41,19 +38,10 @@ class LeafCacheTest {
   private final VirtualTime time = new VirtualTime();
   private final FakeCa ca;
   private final LeafCache cache;
-  private Executor background = Runnable::run;
 
   LeafCacheTest() throws GeneralSecurityException {
     ca = new FakeCa(Issuer.newKeys());
-    cache =
-        new LeafCache(
-            ca,
-            time,
-            time,
-            new SeededRandomSource(1),
-            Runnable::run,
-            task -> background.execute(task),
-            10);
+    cache = new LeafCache(ca, time, time, new SeededRandomSource(1), Runnable::run, 10);
   }
 
   private final class FakeCa implements CaClient {
@@ -63,7 +51,6 @@ class LeafCacheTest {
     Fields config = Fields.NONE;
     long index = 1;
     int requests;
-    int backgroundRequests;
     @Nullable ErrorKind failure;
     CompletableFuture<Void> rotated = new CompletableFuture<>();
     CompletableFuture<Void> delivery = CompletableFuture.completedFuture(null);
@@ -106,21 +93,13 @@ class LeafCacheTest {
     }
 
     @Override
-    public CompletableFuture<Signed> signLeaf(
-        String token, String service, Bytes publicKey, boolean background) {
+    public CompletableFuture<Signed> signLeaf(String token, String service, Bytes publicKey) {
       requests++;
-      backgroundRequests += background ? 1 : 0;
       if (failure != null) {
         return CompletableFuture.failedFuture(new ApiException(failure, failure.name()));
       }
-      String leaf = certificate();
       var signed =
-          new Signed(
-              List.of(leaf),
-              service,
-              PublicCertificate.of(root).id(),
-              index,
-              PublicCertificate.of(leaf).summary());
+          new Signed(List.of(certificate()), service, PublicCertificate.of(root).id(), index);
       return delivery.thenApply(_ -> signed);
     }
 
@@ -253,32 +232,6 @@ class LeafCacheTest {
     assertThat(ca.requests).isEqualTo(renewed.size() + 1);
     ca.delivery = CompletableFuture.completedFuture(null);
     assertThat(cache.get("new", "", 0)).isCompleted();
-  }
-
-  @Test
-  void generatesSignsAndParsesARenewalInTheBackground() {
-    Queue<Runnable> tasks = new ArrayDeque<>();
-    background = tasks::add;
-    CompletableFuture<Leaf> renewed = next("web");
-    ca.rotate();
-    time.advance(Duration.ofSeconds(2));
-    assertThat(ca.backgroundRequests).isZero();
-    tasks.remove().run();
-    assertThat(ca.backgroundRequests).isOne();
-    assertThat(renewed).isNotDone();
-    tasks.remove().run();
-    assertThat(renewed).isCompleted();
-  }
-
-  @Test
-  void needsNoBackgroundThreadForFirstCertificatesAndUrgentRenewals() {
-    background = _ -> {};
-    var renewed = IntStream.range(0, 5).mapToObj(i -> next("s" + i)).toList();
-    ca.rotate();
-    time.advance(LIFE.minusMinutes(1));
-    assertThat(renewed).filteredOn(leaf -> !leaf.isDone()).as("in the background").hasSize(1);
-    assertThat(cache.get("new", "", 0)).isCompleted();
-    assertThat(ca.backgroundRequests).isZero();
   }
 
   @Test

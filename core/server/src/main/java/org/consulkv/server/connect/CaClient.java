@@ -1,6 +1,5 @@
 package org.consulkv.server.connect;
 
-import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.ports.Bytes;
@@ -17,9 +16,7 @@ public interface CaClient {
 
   /// @param token needs `service:write`
   /// @param publicKey an elliptic curve key in X.509 encoding
-  /// @param background whether it is a renewal that should give way to other requests
-  CompletableFuture<Signed> signLeaf(
-      String token, String service, Bytes publicKey, boolean background);
+  CompletableFuture<Signed> signLeaf(String token, String service, Bytes publicKey);
 
   /// @param token needs `operator:write`
   /// @param keyType `ec` or `rsa`
@@ -29,15 +26,9 @@ public interface CaClient {
   /// @param uri its SPIFFE id
   /// @param signerId the fingerprint of the certificate that signed it
   /// @param caIndex the authority's ModifyIndex at that time
-  record Signed(
-      List<String> chain, String uri, String signerId, long caIndex, CertificateSummary summary) {
+  record Signed(List<String> chain, String uri, String signerId, long caIndex) {
     public Signed {
       chain = List.copyOf(chain);
     }
   }
-
-  /// Fields of a certificate. They save the agent from parsing it.
-  ///
-  /// @param serialNumber in hexadecimal, with colons
-  record CertificateSummary(String serialNumber, Instant notBefore, Instant notAfter) {}
 }

@@ -1,6 +1,5 @@
 package org.consulkv.server.connect;
 
-import java.math.BigInteger;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.cert.X509Certificate;
@@ -41,15 +40,7 @@ public record PublicCertificate(String id, X509Certificate x509) {
   }
 
   public String serialNumber() {
-    return formatSerialNumber(x509.getSerialNumber());
-  }
-
-  static String formatSerialNumber(BigInteger serialNumber) {
-    return HEX.formatHex(serialNumber.toByteArray());
-  }
-
-  public CaClient.CertificateSummary summary() {
-    return new CaClient.CertificateSummary(serialNumber(), notBefore(), notAfter());
+    return HEX.formatHex(x509.getSerialNumber().toByteArray());
   }
 
   public String keyType() {

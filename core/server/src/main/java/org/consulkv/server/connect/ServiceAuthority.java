@@ -15,7 +15,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 import org.consulkv.pki.CertificateRequest;
-import org.consulkv.pki.IssuedCertificate;
 import org.consulkv.pki.Issuer;
 import org.consulkv.pki.KeyEncryption;
 import org.consulkv.pki.KeyPairs;
@@ -177,9 +176,7 @@ public final class ServiceAuthority {
   }
 
   /// Signs the certificate of a service, within the rate limits.
-  ///
-  /// @param betweenSteps runs several times during the work, and may pause briefly
-  public Signed signLeaf(String service, Bytes publicKey, Runnable betweenSteps) {
+  public Signed signLeaf(String service, Bytes publicKey) {
     ServiceCa ca = getOrCreate();
     CaSettings settings = new CaSettings(ca.config());
     String uri = SpiffeIds.ofService(ca.trustDomain(), server.config().datacenter(), service);
@@ -198,8 +195,7 @@ public final class ServiceAuthority {
               List.of(),
               life(ca, settings.leafTtl())),
           "ec",
-          publicKey,
-          betweenSteps);
+          publicKey);
     } catch (GeneralSecurityException e) {
       throw failed(e);
     } finally {
@@ -226,8 +222,7 @@ public final class ServiceAuthority {
               ca,
               changes.authorityRequest("Intermediate", ca.trustDomain(), life),
               keyType,
-              publicKey,
-              () -> {});
+              publicKey);
       LOG.atInfo()
           .addKeyValue("id", PublicCertificate.of(signed.chain().getFirst()).id())
           .log("signed an intermediate certificate");
@@ -248,29 +243,15 @@ public final class ServiceAuthority {
     return left.compareTo(wanted) < 0 ? left : wanted;
   }
 
-  private Signed sign(
-      ServiceCa ca,
-      CertificateRequest request,
-      String keyType,
-      Bytes publicKey,
-      Runnable betweenSteps)
+  private Signed sign(ServiceCa ca, CertificateRequest request, String keyType, Bytes publicKey)
       throws GeneralSecurityException {
     LoadedSigner signer = load(ca.signer());
     PublicKey subject =
         KeyFactory.getInstance(keyType).generatePublic(new X509EncodedKeySpec(publicKey.toArray()));
     List<String> chain = new ArrayList<>(ca.signer().chain());
-    betweenSteps.run();
-    IssuedCertificate issued = signer.issuer().issue(request, subject, clock::now, betweenSteps);
-    chain.addFirst(issued.pem());
+    chain.addFirst(signer.issuer().sign(request, subject, clock::now));
     return new Signed(
-        chain,
-        request.uris().getFirst(),
-        signer.certificate().id(),
-        ca.modifyIndex(),
-        new CaClient.CertificateSummary(
-            PublicCertificate.formatSerialNumber(issued.serialNumber()),
-            issued.notBefore(),
-            issued.notAfter()));
+        chain, request.uris().getFirst(), signer.certificate().id(), ca.modifyIndex());
   }
 
   private LoadedSigner load(Signer signer) throws GeneralSecurityException {
@@ -281,9 +262,7 @@ public final class ServiceAuthority {
       }
       loaded =
           new LoadedSigner(
-              signer,
-              PublicCertificate.of(signer.certificate()),
-              changes.issuer(signer).preferNativeCode());
+              signer, PublicCertificate.of(signer.certificate()), changes.issuer(signer));
       lastSigner = loaded;
     }
     return loaded;

@@ -83,7 +83,7 @@ class ServiceAuthorityTest {
   @Test
   void namesAServiceOnlyByItsEscapedSpiffeId() throws Exception {
     X509Certificate leaf =
-        Issuer.parse(authority.signLeaf("we%62 é?", publicKey, () -> {}).chain().getFirst());
+        Issuer.parse(authority.signLeaf("we%62 é?", publicKey).chain().getFirst());
     String domain = "spiffe://" + authority.getOrCreate().trustDomain();
     assertThat(leaf.getSubjectAlternativeNames())
         .containsExactly(List.of(6, domain + "/ns/default/dc/dc1/svc/we%2562%20%C3%A9%3F"));
@@ -92,7 +92,7 @@ class ServiceAuthorityTest {
     assertThat(Issuer.parse(authority.getOrCreate().activeRoot()).getSubjectAlternativeNames())
         .containsExactly(List.of(6, domain));
     for (String name : List.of("", "*", "..", "a/svc/b", "a\n", "x".repeat(256))) {
-      assertThatThrownBy(() -> authority.signLeaf(name, publicKey, () -> {}))
+      assertThatThrownBy(() -> authority.signLeaf(name, publicKey))
           .hasMessageContaining("service name");
     }
   }
@@ -102,7 +102,7 @@ class ServiceAuthorityTest {
     String old = authority.getOrCreate().activeRoot();
     authority.configure(
         settings("private_key", KeyPairs.sec1Pem(keys), "LeafCertTTL", "1h"), false);
-    List<String> chain = authority.signLeaf("web", publicKey, () -> {}).chain();
+    List<String> chain = authority.signLeaf("web", publicKey).chain();
     assertThat(hasIssued(authority.getOrCreate().activeRoot(), chain.get(0))).isTrue();
     assertThat(hasIssued(chain.get(1), chain.get(0))).isTrue();
     assertThat(hasIssued(old, chain.get(1))).isTrue();
@@ -113,7 +113,7 @@ class ServiceAuthorityTest {
     time.advance(Duration.ofHours(2));
     authority.maintain();
     assertThat(authority.getOrCreate().roots()).hasSize(1);
-    assertThat(authority.signLeaf("web", publicKey, () -> {}).chain()).hasSize(1);
+    assertThat(authority.signLeaf("web", publicKey).chain()).hasSize(1);
   }
 
   @ParameterizedTest
@@ -216,12 +216,11 @@ class ServiceAuthorityTest {
     authority.maintain();
     assertThat(authority.getOrCreate()).isEqualTo(configured);
     assertThat(
-            PublicCertificate.of(authority.signLeaf("web", publicKey, () -> {}).chain().getFirst())
+            PublicCertificate.of(authority.signLeaf("web", publicKey).chain().getFirst())
                 .notAfter())
         .isEqualTo(PublicCertificate.of(root).notAfter());
     time.advance(Duration.ofHours(2));
-    assertThatThrownBy(() -> authority.signLeaf("web", publicKey, () -> {}))
-        .hasMessageContaining("expired");
+    assertThatThrownBy(() -> authority.signLeaf("web", publicKey)).hasMessageContaining("expired");
   }
 
   @Test
@@ -232,7 +231,7 @@ class ServiceAuthorityTest {
         .hasMessageContaining("does not belong");
     assertThatThrownBy(() -> settings("RootCert", root + otherKey))
         .hasMessageContaining("one certificate");
-    String leaf = authority.signLeaf("web", publicKey, () -> {}).chain().getFirst();
+    String leaf = authority.signLeaf("web", publicKey).chain().getFirst();
     assertThatThrownBy(() -> settings("RootCert", leaf)).hasMessageContaining("not a CA");
   }
 
@@ -267,9 +266,9 @@ class ServiceAuthorityTest {
     assertThat(
             hasIssued(
                 authority.getOrCreate().activeRoot(),
-                encryptedWith(KEY_B).signLeaf("web", publicKey, () -> {}).chain().getFirst()))
+                encryptedWith(KEY_B).signLeaf("web", publicKey).chain().getFirst()))
         .isTrue();
-    assertThatThrownBy(() -> encryptedWith(KEY_A).signLeaf("web", publicKey, () -> {}))
+    assertThatThrownBy(() -> encryptedWith(KEY_A).signLeaf("web", publicKey))
         .hasMessageContaining("connect.ca_encryption_keys");
   }
 
@@ -281,18 +280,18 @@ class ServiceAuthorityTest {
         .hasMessageContaining("ForceWithoutCrossSigning");
     assertThat(authority.getOrCreate()).isEqualTo(before);
     authority.configure(other, true);
-    assertThat(authority.signLeaf("web", publicKey, () -> {}).chain()).hasSize(1);
+    assertThat(authority.signLeaf("web", publicKey).chain()).hasSize(1);
   }
 
   @Test
   void limitsTheRateOfSignatures() {
     authority.configure(settings("CSRMaxPerSecond", "0.5"), false);
-    Signed _ = authority.signLeaf("web", publicKey, () -> {});
+    Signed _ = authority.signLeaf("web", publicKey);
     time.advance(Duration.ofSeconds(1));
-    assertThatThrownBy(() -> authority.signLeaf("web", publicKey, () -> {}))
+    assertThatThrownBy(() -> authority.signLeaf("web", publicKey))
         .hasMessageContaining("Rate limit");
     time.advance(Duration.ofSeconds(2));
-    assertThat(authority.signLeaf("web", publicKey, () -> {}).chain()).hasSize(1);
+    assertThat(authority.signLeaf("web", publicKey).chain()).hasSize(1);
   }
 
   @Test
@@ -348,7 +347,7 @@ class ServiceAuthorityTest {
                 server, CaSettings.DEFAULT, new KeyEncryption(List.of(key)), primary, time, random);
     ServiceCa _ = with.apply(KEY_A).getOrCreate();
     with.apply(KEY_B).configure(CaSettings.DEFAULT, true);
-    assertThat(with.apply(KEY_B).signLeaf("web", publicKey, () -> {}).chain()).hasSize(2);
+    assertThat(with.apply(KEY_B).signLeaf("web", publicKey).chain()).hasSize(2);
   }
 
   private final class DirectClient implements CaClient {
@@ -358,8 +357,7 @@ class ServiceAuthorityTest {
     }
 
     @Override
-    public CompletableFuture<Signed> signLeaf(
-        String token, String service, Bytes key, boolean background) {
+    public CompletableFuture<Signed> signLeaf(String token, String service, Bytes key) {
       throw new AssertionError("a secondary datacenter signs its own leaves");
     }
 
