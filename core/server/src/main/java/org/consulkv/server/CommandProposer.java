@@ -12,6 +12,7 @@ import org.consulkv.server.memory.MemoryGuard;
 import org.consulkv.state.Command;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.Snapshot;
+import org.consulkv.state.StateVersion;
 import org.consulkv.state.catalog.Ownership;
 import org.consulkv.state.codec.CommandCodec;
 
@@ -165,7 +166,8 @@ public final class CommandProposer {
     Supplier<CompletableFuture<Outcome>> proposal =
         () -> slow.inTurn(command, () -> log.propose(encoded));
     return upgrade.isRequiredFor(command)
-        ? requireStateVersion(CommandCodec.version(command)).thenCompose(_ -> wait.call(proposal))
+        ? requireStateVersion(StateVersion.requiredBy(command))
+            .thenCompose(_ -> wait.call(proposal))
         : wait.call(proposal);
   }
 

@@ -56,7 +56,7 @@ final class StateUpgrade {
 
   /// Whether the command needs a later version than the state has.
   boolean isRequiredFor(Command command) {
-    return CommandCodec.version(command) > state.get().version();
+    return StateVersion.requiredBy(command) > state.get().version();
   }
 
   /// Completes when the state has this version. Fails with an [ApiException] that names a server

@@ -11,17 +11,12 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.consulkv.pki.KeyEncryption;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.LogMembership;
 import org.consulkv.ports.SystemHeap;
 import org.consulkv.server.autopilot.ServerClient;
 import org.consulkv.server.autopilot.ServerReport;
-import org.consulkv.server.connect.CaMaintenance;
-import org.consulkv.server.connect.CaSettings;
-import org.consulkv.server.connect.ServiceAuthority;
 import org.consulkv.server.membership.ClusterMember;
 import org.consulkv.server.membership.ClusterMember.Status;
 import org.consulkv.server.membership.FakeClusterMembers;
@@ -40,13 +35,16 @@ import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvCommand;
 import org.consulkv.state.kv.KvOutcome;
 import org.consulkv.testkit.log.DirectLog;
+import org.consulkv.testkit.release.NextRelease;
 import org.consulkv.testkit.time.SeededRandomSource;
 import org.consulkv.testkit.time.VirtualTime;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@ExtendWith(NextRelease.class)
 class StateUpgradeTest {
   private static final Command NEW =
       new ConfigCommand.Set(ConfigEntry.of("proxy-defaults", "global", ConfigValue.Fields.NONE));
@@ -71,33 +69,6 @@ class StateUpgradeTest {
   void leavesTheStateOfAnOlderReleaseAsItIs() {
     Server server = startOnOldState();
     assertThat(propose(server, set("a"))).isEqualTo(KvOutcome.DONE);
-
-    assertThat(store.snapshot().version()).isOne();
-  }
-
-  @Test
-  void doesNotRaiseTheStateForARootThatWasNotRequested() {
-    Server server = startOnOldState();
-    var time = new VirtualTime();
-    var authority =
-        new ServiceAuthority(
-            server,
-            CaSettings.DEFAULT,
-            new KeyEncryption(List.of()),
-            Optional.empty(),
-            time,
-            new SeededRandomSource(1));
-    try (var maintenance =
-        new CaMaintenance(
-            server,
-            authority,
-            Optional.empty(),
-            CaMaintenance.Creation.AFTER_ELECTION,
-            time,
-            Runnable::run)) {
-      maintenance.start();
-      time.advance(Duration.ofMinutes(2));
-    }
 
     assertThat(store.snapshot().version()).isOne();
   }
@@ -206,7 +177,7 @@ class StateUpgradeTest {
     return new KvCommand.Set(Key.of(key), Bytes.EMPTY, 0);
   }
 
-  /// A server that begins to lead a cluster with data of a release that knew no versions.
+  /// A server that begins to lead a cluster with data of the first version.
   private Server startOnOldState() {
     store.apply(List.of(CommandCodec.encode(set("old"))));
     return startServer();

@@ -2,41 +2,19 @@ package org.consulkv.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.consulkv.state.TestStore.ALICE;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.time.Duration;
-import java.util.List;
-import java.util.Optional;
-import org.consulkv.ports.Bytes;
 import org.consulkv.ports.Invariant;
-import org.consulkv.state.catalog.CatalogCommand.Deregister;
-import org.consulkv.state.catalog.CatalogCommand.Register;
-import org.consulkv.state.catalog.CatalogTables;
-import org.consulkv.state.catalog.Node;
-import org.consulkv.state.catalog.Service;
-import org.consulkv.state.kv.Key;
-import org.consulkv.state.kv.KvCommand;
-import org.consulkv.state.kv.KvEntry;
-import org.consulkv.state.session.Session;
-import org.consulkv.state.session.Session.Behavior;
-import org.consulkv.state.session.SessionCommand;
-import org.consulkv.state.session.SessionQueries;
-import org.consulkv.state.txn.CatalogVerb;
-import org.consulkv.state.txn.TxnCommand;
-import org.consulkv.state.txn.TxnOp;
-import org.consulkv.state.txn.TxnOutcome;
+import org.consulkv.testkit.release.NextRelease;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
+@ExtendWith(NextRelease.class)
 class StateVersionTest {
-  private static final String NODE_ID = "6e1c2a0f-7d9b-4c56-9b7e-2f1f6f0c8a11";
-
-  private final TestStore first = new TestStore(1);
-  private final TestStore second = new TestStore(2);
-
   @Test
   void startsAtTheFirstAndNeverDecreases() {
+    var second = new TestStore(2);
     Store store = new Store();
     assertThat(store.snapshot().version()).isOne();
 
@@ -47,6 +25,7 @@ class StateVersionTest {
 
   @Test
   void takesNoIndexWhenItIsRaised() {
+    var first = new TestStore(1);
     first.put("a", "1");
     long index = first.index();
 
@@ -58,6 +37,7 @@ class StateVersionTest {
 
   @Test
   void stopsAServerThatDoesNotSupportIt() {
+    var second = new TestStore(2);
     assertThatThrownBy(() -> second.apply(new Command.RaiseVersion(StateVersion.latest() + 1)))
         .isInstanceOf(Invariant.Broken.class)
         .hasMessageContaining("later release");
@@ -65,122 +45,13 @@ class StateVersionTest {
 
   @Test
   void isKeptInSnapshots() throws IOException {
+    var first = new TestStore(1);
+    var second = new TestStore(2);
     second.put("a", "1");
     assertThat(StateImage.version(new ByteArrayInputStream(second.image()))).isEqualTo(2);
 
     first.restore(second.image());
 
     assertThat(first.store.snapshot().version()).isEqualTo(2);
-  }
-
-  @Test
-  void decidesWhetherAPlainWriteToALockedKeyKeepsItsLockIndex() {
-    assertThat(lockIndexAfterPlainWrite(first)).isOne();
-    assertThat(lockIndexAfterPlainWrite(second)).isZero();
-  }
-
-  private static long lockIndexAfterPlainWrite(TestStore driver) {
-    driver.register("node1");
-    driver.session(ALICE, "node1", Behavior.RELEASE);
-    driver.lock("a", "1", ALICE);
-    driver.put("a", "2");
-    return driver.entry("a").map(KvEntry::lockIndex).orElseThrow();
-  }
-
-  @Test
-  void decidesWhetherARegistrationWithoutIdClearsIt() {
-    assertThat(idAfterRegistrationWithout(first)).isEqualTo(NODE_ID);
-    assertThat(idAfterRegistrationWithout(second)).isEmpty();
-  }
-
-  private static String idAfterRegistrationWithout(TestStore driver) {
-    registerWithId(driver);
-    driver.register("node1");
-    return driver
-        .store
-        .snapshot()
-        .first(CatalogTables.NODE_NAME, "node1", WatchSet.NONE)
-        .map(Node::id)
-        .orElseThrow();
-  }
-
-  private static void registerWithId(TestStore driver) {
-    driver.apply(new Register(nodeWithId("node1"), false, Optional.empty(), List.of()));
-  }
-
-  private static Node nodeWithId(String name) {
-    return new Node(NODE_ID, name, "10.0.0.1", "dc1", null, null, 0, 0);
-  }
-
-  @Test
-  void decidesWhetherRemovingAServiceAdvancesTheIndexOfChecks() {
-    assertThat(checksIndexAfterRemovingAService(first)).isZero();
-    assertThat(checksIndexAfterRemovingAService(second)).isEqualTo(second.index());
-  }
-
-  private static long checksIndexAfterRemovingAService(TestStore driver) {
-    driver.register("node1", Service.of("node1", "web", "web", 80));
-    driver.apply(new Deregister("node1", "web", ""));
-    return driver.store.snapshot().lastIndex(CatalogTables.CHECKS);
-  }
-
-  @Test
-  void decidesWhetherTheDeprecatedChecksOfASessionMustExist() {
-    assertThat(createWithOldChecks(first)).isNotInstanceOf(Outcome.Failed.class);
-    assertThat(createWithOldChecks(second)).isInstanceOf(Outcome.Failed.class);
-  }
-
-  @Test
-  void decidesWhetherASessionDistinguishesAbsentAndEmptyLists() {
-    createWithOldChecks(first);
-
-    Session session =
-        SessionQueries.info(first.store.snapshot(), WatchSet.NONE, TestStore.id(ALICE))
-            .value()
-            .orElseThrow();
-    assertThat(session.nodeChecks()).isEmpty();
-    assertThat(session.serviceChecks()).isNull();
-  }
-
-  private static Outcome createWithOldChecks(TestStore driver) {
-    driver.register("node1");
-    return driver.apply(
-        new SessionCommand.Create(
-            new Session(
-                TestStore.id(ALICE),
-                "",
-                "node1",
-                Duration.ZERO,
-                Behavior.RELEASE,
-                "",
-                List.of("missing"),
-                null,
-                List.of(),
-                0,
-                0)));
-  }
-
-  @Test
-  void decidesWhetherTheHyphensOfASessionMayBeAnywhere() {
-    assertThat(lockWithMovedHyphen(first)).isInstanceOf(Outcome.Failed.class);
-    assertThat(lockWithMovedHyphen(second)).isNotInstanceOf(Outcome.Failed.class);
-  }
-
-  private static Outcome lockWithMovedHyphen(TestStore driver) {
-    driver.register("node1");
-    driver.session(ALICE, "node1", Behavior.RELEASE);
-    String moved = "-" + ALICE.replaceFirst("-", "");
-    return driver.apply(new KvCommand.Lock(Key.of("a"), Bytes.EMPTY, 0, moved));
-  }
-
-  @Test
-  void decidesWhetherATransactionReadsANodeByItsId() {
-    assertThat(readNodeById(first)).isInstanceOf(TxnOutcome.RolledBack.class);
-    assertThat(readNodeById(second)).isInstanceOf(TxnOutcome.Committed.class);
-  }
-
-  private static Outcome readNodeById(TestStore driver) {
-    registerWithId(driver);
-    return driver.apply(new TxnCommand(List.of(new TxnOp.NodeOp(CatalogVerb.GET, nodeWithId("")))));
   }
 }

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Three servers of an older release are upgraded to the current one, one after the other, while
+/// Three servers are upgraded to a release with a later state version, one after the other, while
 /// clients write and read.
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 @FaultTier
@@ -37,22 +37,22 @@ class RollingUpgradeTest {
 
   @Test
   void losesNoWriteAndRefusesNewFeaturesUntilAllServersSupportThem() {
-    Distribution old = Distribution.old(folder);
-    Distribution current = Distribution.current();
+    Distribution old = Distribution.old();
+    Distribution next = Distribution.next(folder);
     try (Cluster cluster =
             Cluster.start(folder, 3, settings -> settings.running(old).secured(false));
         Load load = Load.startOn(cluster.nodes(), CLIENTS, scale.seed())) {
       List<Node> servers = cluster.nodes();
       for (Node server : servers) {
         assertThat(writeEntry(servers.getFirst())).isNotEqualTo(200);
-        replace(server, current, cluster, load);
+        replace(server, next, cluster, load);
       }
 
       // A downgrade is possible until a new feature was used.
       Node returning = servers.getFirst();
       replace(returning, old, cluster, load);
       assertThat(writeEntry(servers.getLast())).isNotEqualTo(200);
-      replace(returning, current, cluster, load);
+      replace(returning, next, cluster, load);
 
       Await.until(
           LIMIT,

@@ -21,9 +21,6 @@ public final class CaMaintenance implements AutoCloseable {
   private static final Duration WATCH_PAUSE = Duration.ofSeconds(1);
   private static final Duration RETRY_PAUSE = Duration.ofSeconds(10);
 
-  /// The first state version that can store the authority.
-  private static final int STATE_VERSION = 3;
-
   private final Server server;
   private final ServiceAuthority authority;
   private final Optional<CaClient> primary;
@@ -60,18 +57,14 @@ public final class CaMaintenance implements AutoCloseable {
     schedule(awaitsElection || primary.isPresent() ? WATCH_PAUSE : INTERVAL, 0);
   }
 
-  /// Never raises the state version, because that would prevent the rollback of an upgrade.
-  private boolean mayCreate() {
-    return creation != Creation.ON_DEMAND && server.reads().snapshot().version() >= STATE_VERSION;
-  }
-
   private synchronized void schedule(Duration delay, long primaryIndex) {
     if (!closed) {
       next =
           timers.after(
               delay,
               () -> {
-                if (server.leads() && (authority.stored().isPresent() || mayCreate())) {
+                if (server.leads()
+                    && (authority.stored().isPresent() || creation != Creation.ON_DEMAND)) {
                   mayBlock.execute(() -> round(primaryIndex));
                 } else {
                   start();

@@ -53,9 +53,6 @@ public final class ConsulImport {
   /// on after the snapshot, and clients bring its later indexes with them.
   public static final long INDEX_GAP = 1_000_000;
 
-  /// The first version of the state with access control and configuration entries.
-  private static final int STATE_VERSION = 2;
-
   private static final OutputStream DISCARD = OutputStream.nullOutputStream();
   private static final List<Table<?>> ACL_TABLES =
       List.of(
@@ -113,9 +110,7 @@ public final class ConsulImport {
     }
     lastIndex = header.index("LastIndex");
     newIndex = Math.max(lastIndex + INDEX_GAP, target.state().index() + 1);
-    out =
-        new StateImage.Writer(
-            image, Math.max(STATE_VERSION, target.state().version()), newIndex, 1);
+    out = new StateImage.Writer(image, target.state().version(), newIndex, 1);
   }
 
   /// Whether a `state.bin` with this first byte is Consul's, which starts with a MessagePack map.

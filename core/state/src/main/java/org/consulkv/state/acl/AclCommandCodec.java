@@ -37,8 +37,7 @@ public final class AclCommandCodec {
   private static final int KEY = 1;
 
   public static final List<CommandKind<?>> KINDS =
-      CommandKind.since(
-          2,
+      List.of(
           new CommandKind<>(
               100,
               Bootstrap.class,

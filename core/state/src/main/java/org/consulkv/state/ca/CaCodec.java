@@ -46,8 +46,7 @@ public final class CaCodec {
       };
 
   public static final List<CommandKind<?>> KINDS =
-      CommandKind.since(
-          2,
+      List.of(
           new CommandKind<>(
               120,
               CaCommand.Replace.class,

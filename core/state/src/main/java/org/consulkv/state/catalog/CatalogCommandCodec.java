@@ -27,12 +27,11 @@ public final class CatalogCommandCodec {
   public static final List<CommandKind<?>> KINDS =
       List.of(
           new CommandKind<>(
-                  30,
-                  Register.class,
-                  register -> 1024,
-                  CatalogCommandCodec::write,
-                  CatalogCommandCodec::readRegister)
-              .withFields(register -> register.service().map(Service::version).orElse(1)),
+              30,
+              Register.class,
+              register -> 1024,
+              CatalogCommandCodec::write,
+              CatalogCommandCodec::readRegister),
           new CommandKind<>(
               31,
               Deregister.class,

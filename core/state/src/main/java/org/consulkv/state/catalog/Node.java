@@ -24,11 +24,6 @@ public record Node(
     meta = ImmutableCopies.ordered(meta);
   }
 
-  Node withId(String other) {
-    return new Node(
-        other, name, address, datacenter, taggedAddresses, meta, createIndex, modifyIndex);
-  }
-
   public Node withAddress(String other) {
     return new Node(id, name, other, datacenter, taggedAddresses, meta, createIndex, modifyIndex);
   }

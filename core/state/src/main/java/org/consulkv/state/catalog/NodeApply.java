@@ -17,7 +17,7 @@ final class NodeApply {
 
   /// Adds or updates a node. An identical update changes nothing. If the id exists under another
   /// name, the node is renamed and loses its services, checks and sessions. An update without an id
-  /// clears the id, except in version 1.
+  /// clears the id.
   ///
   /// @throws CatalogConflict if the name belongs to another node that is alive
   static void put(Transaction txn, Node node) throws CatalogConflict {
@@ -36,14 +36,12 @@ final class NodeApply {
     write(txn, node, old);
   }
 
-  private static void write(Transaction txn, Node given, @Nullable Node old) {
+  private static void write(Transaction txn, Node node, @Nullable Node old) {
     long index = txn.index();
     if (old == null) {
-      txn.put(CatalogTables.NODES, given.withIndexes(index, index));
+      txn.put(CatalogTables.NODES, node.withIndexes(index, index));
       return;
     }
-    boolean keepsId = txn.version() == 1 && given.id().isEmpty();
-    Node node = keepsId ? given.withId(old.id()) : given;
     if (!node.withIndexes(old.createIndex(), old.modifyIndex()).equals(old)) {
       txn.put(CatalogTables.NODES, node.withIndexes(old.createIndex(), index));
       ServiceApply.markServicesChangedOn(txn, node.name());

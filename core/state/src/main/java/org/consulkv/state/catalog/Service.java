@@ -146,11 +146,6 @@ public record Service(
         modifyIndex);
   }
 
-  /// The version of the state that is needed to store all of its fields.
-  public int version() {
-    return mesh.equals(MeshSettings.NONE) ? 1 : 2;
-  }
-
   public Service withIndexes(long created, long modified) {
     return new Service(
         node,

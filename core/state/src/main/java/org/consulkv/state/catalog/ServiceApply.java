@@ -41,7 +41,7 @@ final class ServiceApply {
   }
 
   /// Removes a service instance with its checks. As in Consul, this advances the index of checks
-  /// even if it had none; except in version 1.
+  /// even if it had none.
   static void remove(Transaction txn, Service service) {
     for (Check check :
         txn.all(
@@ -51,9 +51,7 @@ final class ServiceApply {
             .toList()) {
       CheckApply.remove(txn, check);
     }
-    if (txn.version() > 1) {
-      txn.touch(CatalogTables.CHECKS);
-    }
+    txn.touch(CatalogTables.CHECKS);
     txn.remove(CatalogTables.SERVICES, service);
     markChanged(txn, service.name());
   }

@@ -14,7 +14,6 @@ import org.consulkv.ports.Bytes;
 import org.consulkv.ports.Invariant;
 import org.consulkv.state.Command;
 import org.consulkv.state.Stamp;
-import org.consulkv.state.StateVersion;
 import org.consulkv.state.acl.AclCommandCodec;
 import org.consulkv.state.autopilot.AutopilotCodec;
 import org.consulkv.state.ca.CaCodec;
@@ -68,7 +67,6 @@ public final class CommandCodec {
               QueryCommandCodec.KINDS,
               AutopilotCodec.KINDS,
               ConfigCommandCodec.KINDS,
-              ConfigCommandCodec.REPLICATION_KINDS,
               AclCommandCodec.KINDS,
               CaCodec.KINDS,
               ServiceCaCodec.KINDS)
@@ -191,15 +189,6 @@ public final class CommandCodec {
     } catch (IOException e) {
       throw new Invariant.Broken("cannot decode a command in the log: " + e.getMessage());
     }
-  }
-
-  /// The [StateVersion] that the state must have before this command is proposed.
-  public static int version(Command command) {
-    return switch (command) {
-      case Command.Stamped stamped -> version(stamped.command());
-      case Command.Authorized _ -> 3;
-      default -> kindOf(command).version(command);
-    };
   }
 
   /// Returns the number of the command's kind without decoding the rest; -1 if it is not the first

@@ -23,8 +23,7 @@ public final class ConfigCommandCodec {
   private static final int DELETION = 2;
 
   public static final List<CommandKind<?>> KINDS =
-      CommandKind.since(
-          2,
+      List.of(
           new CommandKind<>(
               90,
               Set.class,
@@ -52,11 +51,7 @@ public final class ConfigCommandCodec {
                 ProtobufFields.text(out, NAME, cas.name());
                 ProtobufFields.number(out, DELETED_INDEX, cas.expectedIndex());
               },
-              ConfigCommandCodec::readCompareAndDelete));
-
-  public static final List<CommandKind<?>> REPLICATION_KINDS =
-      CommandKind.since(
-          3,
+              ConfigCommandCodec::readCompareAndDelete),
           new CommandKind<>(
               94,
               Replicate.class,

@@ -82,8 +82,7 @@ public final class ServiceCaCodec {
       };
 
   public static final List<CommandKind<?>> KINDS =
-      CommandKind.since(
-          3,
+      List.of(
           new CommandKind<>(
               121,
               ServiceCaCommand.Replace.class,

@@ -14,8 +14,7 @@ import org.consulkv.state.kv.Key;
 /// Encodes the commands of the history.
 public final class HistoryCommandCodec {
   public static final List<CommandKind<?>> KINDS =
-      CommandKind.since(
-          3,
+      List.of(
           new CommandKind<>(
               14,
               Configure.class,

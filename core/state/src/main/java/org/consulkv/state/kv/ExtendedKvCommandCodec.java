@@ -15,8 +15,7 @@ import org.consulkv.state.kv.ExtendedKvCommand.Write;
 /// Encodes the commands for expiring keys and fencing numbers.
 public final class ExtendedKvCommandCodec {
   public static final List<CommandKind<?>> KINDS =
-      CommandKind.since(
-          3,
+      List.of(
           new CommandKind<>(
               11,
               Write.class,

@@ -98,17 +98,14 @@ public final class KvApply {
     return actual != 0 && actual != cas.expectedIndex();
   }
 
-  /// Writes a value without changing the holder of the lock. A new value resets LockIndex to 0; in
-  /// version 1 only if the lock is free.
+  /// Writes a value without changing the holder of the lock. A new value resets LockIndex to 0.
   private static KvOutcome store(Transaction txn, Key key, Bytes value, long flags) {
     KvEntry old = entry(txn, key).orElse(null);
     if (old == null) {
       return write(txn, null, key, value, flags, 0, null);
     }
     ExpiryApply.removeDeadline(txn, key);
-    boolean keepsLockIndex =
-        old.hasContent(value, flags) || (txn.version() == 1 && old.holder() != null);
-    long lockIndex = keepsLockIndex ? old.lockIndex() : 0;
+    long lockIndex = old.hasContent(value, flags) ? old.lockIndex() : 0;
     return write(txn, old, key, value, flags, lockIndex, old.holder());
   }
 
@@ -152,7 +149,7 @@ public final class KvApply {
     if (lock.session().isEmpty()) {
       return new Outcome.Failed("missing session");
     }
-    Optional<SessionId> session = SessionId.parse(txn, lock.session());
+    Optional<SessionId> session = SessionId.parse(lock.session());
     if (session.isEmpty()) {
       return new Outcome.Failed(SessionId.MALFORMED);
     }
@@ -168,7 +165,7 @@ public final class KvApply {
       return new Refused(Reason.LOCK_HELD);
     }
     ExpiryApply.removeDeadline(txn, lock.key());
-    if (txn.version() >= 3 && (holder == null || KvQueries.fence(txn, lock.key()) == 0)) {
+    if (holder == null || KvQueries.fence(txn, lock.key()) == 0) {
       txn.put(FenceTable.TABLE, new FenceTable.Fence(lock.key(), txn.index()));
     }
     return write(txn, old, lock.key(), lock.value(), lock.flags(), lockIndex, session.get());
@@ -178,7 +175,7 @@ public final class KvApply {
     if (unlock.session().isEmpty()) {
       return new Outcome.Failed("missing session");
     }
-    Optional<SessionId> session = SessionId.parse(txn, unlock.session());
+    Optional<SessionId> session = SessionId.parse(unlock.session());
     KvEntry old = entry(txn, unlock.key()).orElse(null);
     if (old == null || old.holder() == null || !old.session().equals(session)) {
       return new Refused(Reason.LOCK_NOT_HELD);

@@ -52,7 +52,7 @@ public final class QueryApply {
     if (session.isEmpty()) {
       return "";
     }
-    Optional<SessionId> id = SessionId.parse(txn, session);
+    Optional<SessionId> id = SessionId.parse(session);
     if (id.isEmpty()) {
       return "invalid session: index error: UUID must be 36 characters";
     }
@@ -75,7 +75,7 @@ public final class QueryApply {
     if (same != null) {
       return "name '" + query.name() + "' aliases an existing query name";
     }
-    Optional<QueryId> asId = SessionId.parse(txn, query.name()).map(id -> new QueryId(id.value()));
+    Optional<QueryId> asId = SessionId.parse(query.name()).map(id -> new QueryId(id.value()));
     return asId.isPresent() && txn.first(QueryTable.ID, asId.get()).isPresent()
         ? "name '" + query.name() + "' aliases an existing query ID"
         : "";

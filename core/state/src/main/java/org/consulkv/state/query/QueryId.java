@@ -12,7 +12,7 @@ public record QueryId(UUID value) {
   public static final String MALFORMED =
       "failed prepared query lookup: index error: UUID must be 36 characters";
 
-  /// Parses an id as [SessionId#parse(String)] does.
+  /// Parses an id as [SessionId#parse] does.
   public static Optional<QueryId> parse(String text) {
     return SessionId.parse(text).map(id -> new QueryId(id.value()));
   }

@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.consulkv.ports.Bytes;
-import org.consulkv.state.StateVersion;
 import org.consulkv.state.codec.CommandKind;
 import org.consulkv.state.codec.ProtobufFields;
 import org.consulkv.state.restore.RestoreCommand.Begin;
@@ -38,12 +37,11 @@ public final class RestoreCommandCodec {
                 return new Chunk(fields.upload, fields.number, fields.data);
               }),
           new CommandKind<Commit>(
-                  62,
-                  Commit.class,
-                  commit -> 256,
-                  RestoreCommandCodec::write,
-                  RestoreCommandCodec::readCommit)
-              .withFields(commit -> commit.copy() == null ? StateVersion.FIRST : 3));
+              62,
+              Commit.class,
+              commit -> 256,
+              RestoreCommandCodec::write,
+              RestoreCommandCodec::readCommit));
 
   private RestoreCommandCodec() {}
 

@@ -51,33 +51,9 @@ public record Session(
     serviceChecks = serviceChecks == null ? null : List.copyOf(serviceChecks);
   }
 
-  /// The session as version 1 of the state stores it, which does not distinguish absent and empty
-  /// lists.
-  Session asInVersion1() {
-    return new Session(
-        id,
-        name,
-        node,
-        lockDelay,
-        behavior,
-        ttl,
-        checks,
-        nodeChecks == null ? List.of() : nodeChecks,
-        serviceChecks == null || serviceChecks.isEmpty() ? null : serviceChecks,
-        createIndex,
-        modifyIndex);
-  }
-
   /// The ids of all checks that it depends on.
   public List<String> dependencies() {
     List<String> ids = new ArrayList<>(checks);
-    ids.addAll(nodeAndServiceChecks());
-    return ids;
-  }
-
-  /// Like [#dependencies], without the deprecated field.
-  List<String> nodeAndServiceChecks() {
-    List<String> ids = new ArrayList<>();
     ids.addAll(nodeChecks == null ? List.of() : nodeChecks);
     ids.addAll(serviceChecks == null ? List.of() : serviceChecks);
     return ids;

@@ -32,12 +32,11 @@ public final class SessionApply {
     QueryApply.removeQueriesOf(txn, session);
   }
 
-  private static Outcome create(Transaction txn, Session given) {
-    Session session = txn.version() == 1 ? given.asInVersion1() : given;
+  private static Outcome create(Transaction txn, Session session) {
     if (txn.first(CatalogTables.NODE_NAME, session.node()).isEmpty()) {
       return new Outcome.Failed("Missing node registration");
     }
-    for (String id : txn.version() == 1 ? session.nodeAndServiceChecks() : session.dependencies()) {
+    for (String id : session.dependencies()) {
       Optional<Check> check =
           txn.first(CatalogTables.CHECK_ID, new NodeScopedId(session.node(), id));
       if (check.isEmpty()) {

@@ -4,9 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.UUID;
-import org.consulkv.base.text.Ascii;
 import org.consulkv.ports.Bytes;
-import org.consulkv.state.Transaction;
 
 /// The id of a session.
 public record SessionId(UUID value) {
@@ -32,12 +30,6 @@ public record SessionId(UUID value) {
             new UUID(
                 Long.parseUnsignedLong(digits, 0, 16, 16),
                 Long.parseUnsignedLong(digits, 16, 32, 16))));
-  }
-
-  /// Like [#parse(String)], for commands. In version 1 the hyphens must be at the positions of a
-  /// UUID.
-  public static Optional<SessionId> parse(Transaction txn, String text) {
-    return parse(text).filter(id -> txn.version() > 1 || Ascii.same(id.text(), text));
   }
 
   /// The id as 16 bytes.

@@ -55,10 +55,10 @@ final class CatalogOperations {
     return change(txn, op.verb(), subject(op.check()), op.check().modifyIndex());
   }
 
-  /// A node can be identified by its id alone, but not in version 1.
+  /// A node can be identified by its id alone.
   static Step read(StateView view, TxnOp.NodeOp op) {
     String id = op.node().id();
-    if (id.isEmpty() || view.version() == 1) {
+    if (id.isEmpty()) {
       return get(view, subject(op.node()));
     }
     Node found = view.all(CatalogTables.NODE_ID, id, WatchSet.NONE).next();

@@ -33,27 +33,13 @@ public final class TxnCommandCodec {
   public static final List<CommandKind<?>> KINDS =
       List.of(
           new CommandKind<>(
-                  40,
-                  TxnCommand.class,
-                  TxnCommandCodec::size,
-                  TxnCommandCodec::write,
-                  TxnCommandCodec::read)
-              .withFields(TxnCommandCodec::version));
+              40,
+              TxnCommand.class,
+              TxnCommandCodec::size,
+              TxnCommandCodec::write,
+              TxnCommandCodec::read));
 
   private TxnCommandCodec() {}
-
-  private static int version(TxnCommand command) {
-    int version = hasOptions(command) ? 3 : 1;
-    for (TxnOp operation : command.operations()) {
-      if (operation instanceof TxnOp.ServiceOp op) {
-        version = Math.max(version, op.service().version());
-      } else if (operation instanceof TxnOp.KvOp kv
-          && (kv.startsTtl() || kv.verb() == KvVerb.CHECK_LOCK)) {
-        version = Math.max(version, 3);
-      }
-    }
-    return version;
-  }
 
   private static int size(TxnCommand command) {
     int size = 64;

@@ -26,7 +26,7 @@ class OwnershipTest {
   void register() {
     driver.apply(
         new CatalogCommand.Register(
-            TestStore.node("n1").withId(NODE_ID),
+            new Node(NODE_ID, "n1", "10.0.0.1", "dc1", null, null, 0, 0),
             false,
             Optional.of(Service.of("n1", "id", "web", 80)),
             List.of(

@@ -5,10 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.CodedInputStream;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.consulkv.ports.Bytes;
@@ -17,15 +15,9 @@ import org.consulkv.state.Command;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.Stamp;
 import org.consulkv.state.TestStore;
-import org.consulkv.state.catalog.CatalogCommand.Register;
-import org.consulkv.state.catalog.MeshSettings;
 import org.consulkv.state.catalog.Ownership;
-import org.consulkv.state.catalog.Proxy;
-import org.consulkv.state.catalog.Service;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvCommand;
-import org.consulkv.state.txn.CatalogVerb;
-import org.consulkv.state.txn.KvVerb;
 import org.consulkv.state.txn.TxnCommand;
 import org.consulkv.state.txn.TxnOp;
 import org.consulkv.testkit.records.RecordVariants;
@@ -36,9 +28,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class CommandCodecTest {
-  private static final Set<Integer> KINDS_OF_VERSION_1 =
-      Set.of(1, 2, 3, 4, 5, 6, 7, 8, 20, 21, 30, 31, 35, 40, 60, 61, 62, 70, 71, 80);
-
   @SeededTest(runs = 300)
   void decodesWhatItEncoded(Gen gen) {
     Command command = CommandGen.command(gen);
@@ -95,53 +84,6 @@ class CommandCodecTest {
     assertThatThrownBy(() -> CommandCodec.decode(kind(9_999, false)))
         .isInstanceOf(Invariant.Broken.class)
         .hasMessageContaining("9999");
-  }
-
-  @Test
-  void requiresALaterStateVersionForNewKinds() {
-    for (CommandKind<?> kind : CommandCodec.KINDS) {
-      if (!KINDS_OF_VERSION_1.contains(kind.number())
-          && kind.type() != Command.RaiseVersion.class) {
-        assertThat(kind.since()).as("%s: use CommandKind.since(…)", kind.type()).isGreaterThan(1);
-      }
-    }
-  }
-
-  @Test
-  void requiresALaterStateVersionForNewFields() {
-    Service plain = Service.of("node1", "web", "web", 80);
-    Service nativeToMesh = plain.withMesh(new MeshSettings(true, Proxy.NONE));
-    assertThat(CommandCodec.version(register(plain))).isOne();
-    assertThat(CommandCodec.version(register(nativeToMesh))).isEqualTo(2);
-    assertThat(CommandCodec.version(transaction(plain))).isOne();
-    assertThat(CommandCodec.version(transaction(plain, nativeToMesh, plain))).isEqualTo(2);
-  }
-
-  @Test
-  void requiresVersionThreeForExtendedTransactions() {
-    Key key = Key.of("a");
-    assertThat(
-            List.of(
-                new TxnCommand(List.of(), null, true),
-                new TxnCommand(List.of(), new TxnCommand.Branches(0, 0), false),
-                new TxnCommand(
-                    List.of(new TxnOp.KvOp(KvVerb.CHECK_LOCK, key, Bytes.EMPTY, 0, 1, ""))),
-                new TxnCommand(
-                    List.of(
-                        new TxnOp.KvOp(
-                            KvVerb.SET, key, Bytes.EMPTY, 0, 0, "", Duration.ofSeconds(1))))))
-        .allMatch(command -> CommandCodec.version(command) == 3);
-  }
-
-  private static Command register(Service service) {
-    return new Register(TestStore.node("node1"), false, Optional.of(service), List.of());
-  }
-
-  private static Command transaction(Service... services) {
-    return new TxnCommand(
-        Stream.of(services)
-            .<TxnOp>map(service -> new TxnOp.ServiceOp(CatalogVerb.SET, service))
-            .toList());
   }
 
   @Test

@@ -158,18 +158,6 @@ class ExpiryApplyTest {
   }
 
   @Test
-  void storesFencingNumbersOnlyFromVersionThree() {
-    var store = new TestStore(2);
-    store.register("node1");
-    store.session(TestStore.ALICE, "node1", Session.Behavior.RELEASE);
-    store.lock("key", "", TestStore.ALICE);
-    assertThat(store.store.snapshot().lastIndex(FenceTable.TABLE)).isZero();
-    store.apply(new Command.RaiseVersion(3));
-    store.lock("key", "", TestStore.ALICE);
-    assertThat(KvQueries.fence(store.store.snapshot(), KEY)).isEqualTo(store.index());
-  }
-
-  @Test
   void keepsTheFencingNumberWhileTheSameSessionLocksAgain() {
     var store = withSession();
     var lock =

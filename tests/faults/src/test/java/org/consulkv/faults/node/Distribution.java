@@ -3,21 +3,17 @@ package org.consulkv.faults.node;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.lang.classfile.ClassFile;
-import java.lang.classfile.ClassTransform;
-import java.lang.classfile.instruction.ConstantInstruction;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.jar.JarFile;
 import java.util.stream.Stream;
+import org.consulkv.testkit.release.NextRelease;
 
 /// An unpacked distribution.
 ///
 /// @param environment variables for its program
 public record Distribution(Path folder, Map<String, String> environment) {
-  private static final String STATE_VERSION = "org/consulkv/state/StateVersion.class";
-
   public Distribution {
     environment = Map.copyOf(environment);
   }
@@ -29,26 +25,29 @@ public record Distribution(Path folder, Map<String, String> environment) {
     return new Distribution(folder.toAbsolutePath().normalize(), Map.of());
   }
 
-  /// A release that supports only version 1 of the state: the one in the directory named by the
-  /// system property `faults.old_release`, or else the current one with a changed
-  /// `StateVersion.latest()`.
+  /// The release from which a cluster is upgraded: the one in the directory named by the system
+  /// property `faults.old_release`, or else the current one.
+  public static Distribution old() {
+    String given = System.getProperty("faults.old_release", "");
+    return given.isEmpty()
+        ? current()
+        : new Distribution(Path.of(given).toAbsolutePath(), Map.of());
+  }
+
+  /// The current distribution, changed into the [NextRelease].
   ///
   /// @param scratch an existing directory for the changed class
-  public static Distribution old(Path scratch) {
-    String given = System.getProperty("faults.old_release", "");
-    if (!given.isEmpty()) {
-      return new Distribution(Path.of(given).toAbsolutePath(), Map.of());
-    }
+  public static Distribution next(Path scratch) {
     Distribution current = current();
     Path lib = current.folder().resolve("lib");
     try {
-      Path changed = scratch.resolve("old-release").resolve(STATE_VERSION);
+      Path changed = scratch.resolve("next-release").resolve(NextRelease.CHANGED_FILE);
       Files.createDirectories(changed.getParent());
-      Files.write(changed, supportingOnlyVersion1(read(lib, STATE_VERSION)));
+      Files.write(changed, NextRelease.change(read(lib, NextRelease.CHANGED_FILE)));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    String classpath = scratch.resolve("old-release") + ":" + lib.resolve("consul.jar");
+    String classpath = scratch.resolve("next-release") + ":" + lib.resolve("consul.jar");
     return new Distribution(
         current.folder(),
         // The start-up cache contains the unchanged class.
@@ -77,20 +76,5 @@ public record Distribution(Path folder, Map<String, String> environment) {
         InputStream in = open.getInputStream(open.getEntry(name))) {
       return in.readAllBytes();
     }
-  }
-
-  private static byte[] supportingOnlyVersion1(byte[] stateVersion) {
-    ClassFile format = ClassFile.of();
-    return format.transformClass(
-        format.parse(stateVersion),
-        ClassTransform.transformingMethodBodies(
-            method -> method.methodName().equalsString("latest"),
-            (code, element) -> {
-              if (element instanceof ConstantInstruction) {
-                code.loadConstant(1);
-              } else {
-                code.with(element);
-              }
-            }));
   }
 }
