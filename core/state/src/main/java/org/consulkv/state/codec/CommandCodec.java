@@ -150,6 +150,7 @@ public final class CommandCodec {
                 if (predecessor != null) {
                   ProtobufFields.number(inner, 4, predecessor.source());
                   ProtobufFields.number(inner, 5, predecessor.nanos());
+                  inner.writeBool(6, true);
                 }
               }));
     }
@@ -158,7 +159,7 @@ public final class CommandCodec {
   private static Stamp.ClockReading readClock(byte[] encoded) throws IOException {
     DecodedFields fields = DecodedFields.read(CodedInputStream.newInstance(encoded));
     Stamp.Predecessor predecessor =
-        fields.number(4) == 0 ? null : new Stamp.Predecessor(fields.number(4), fields.number(5));
+        fields.number(6) == 0 ? null : new Stamp.Predecessor(fields.number(4), fields.number(5));
     return new Stamp.ClockReading(
         fields.number(1), fields.number(2), fields.number(3), predecessor);
   }

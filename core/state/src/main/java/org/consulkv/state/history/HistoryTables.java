@@ -76,7 +76,7 @@ public final class HistoryTables {
                   ? null
                   : KvCodec.ENTRY.read(CodedInputStream.newInstance(fields.bytes(7).shared()));
           return new UndoRecord(
-              before == null ? new Key(fields.bytes(1)) : before.key(),
+              new Key(fields.bytes(1)),
               fields.number(2),
               fields.number(3),
               fields.number(4),

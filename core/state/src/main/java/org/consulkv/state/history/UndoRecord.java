@@ -30,6 +30,11 @@ public record UndoRecord(
   /// The key itself, and an escaped copy in a leaf and in an inner node of both trees.
   private static final int KEY_COPIES = 5;
 
+  /// Shares the key with the entry, also when the record is read from a snapshot.
+  public UndoRecord {
+    key = before == null ? key : before.key();
+  }
+
   UndoRecord withTime(long millis) {
     return new UndoRecord(
         key, sequence, index, previousIndex, millis, author, before, ttlNanos, deleted);

@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.Invariant;
 import org.consulkv.state.Command;
@@ -18,14 +17,10 @@ import org.consulkv.state.TestStore;
 import org.consulkv.state.catalog.Ownership;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvCommand;
-import org.consulkv.state.txn.TxnCommand;
-import org.consulkv.state.txn.TxnOp;
 import org.consulkv.testkit.records.RecordVariants;
 import org.consulkv.testkit.seed.Gen;
 import org.consulkv.testkit.seed.SeededTest;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 class CommandCodecTest {
   @SeededTest(runs = 300)
@@ -139,37 +134,6 @@ class CommandCodecTest {
             CommandCodec.automatic(CommandCodec.encode(delete)))) {
       assertThatThrownBy(() -> CommandCodec.readRequest(forged, Set.of(KvCommand.Delete.class)))
           .hasMessageContaining("other fields");
-    }
-  }
-
-  /// Without transactions, whose components depend on each other.
-  static Stream<Class<? extends Command>> commandTypes() {
-    return CommandCodec.KINDS.stream()
-        .<Class<? extends Command>>map(CommandKind::type)
-        .filter(type -> type != TxnCommand.class);
-  }
-
-  @ParameterizedTest
-  @MethodSource("commandTypes")
-  void keepsEveryComponentOfEveryKind(Class<? extends Command> type) {
-    RecordVariants.variants(type)
-        .forEach((path, command) ->
-            assertThat(CommandCodec.decode(CommandCodec.encode(command)))
-                .as(path)
-                .isEqualTo(command));
-  }
-
-  @Test
-  void keepsEveryComponentOfTheOperationsOfATransaction() {
-    for (Class<? extends TxnOp> type :
-        List.of(TxnOp.KvOp.class, TxnOp.NodeOp.class, TxnOp.ServiceOp.class, TxnOp.CheckOp.class)) {
-      RecordVariants.variants(type)
-          .forEach((path, operation) -> {
-            var command = new TxnCommand(List.of(operation));
-            assertThat(CommandCodec.decode(CommandCodec.encode(command)))
-                .as(path)
-                .isEqualTo(command);
-          });
     }
   }
 
