@@ -57,6 +57,7 @@ nav:
       - Glossary: reference/glossary.md
   - Internals:
       - Architecture: internals/architecture.md
+      - Recipes: internals/recipes.md
       - Testing: internals/testing.md
       - Gossip: internals/gossip.md
       - Web interface: internals/web-interface.md

@@ -12,7 +12,7 @@ import org.consulkv.config.ConfigLoader;
 import org.consulkv.config.ConfigLoader.LoadedConfig;
 import org.junit.jupiter.api.Test;
 
-/// Compares the help of `consul agent` with the configuration, which the command line cannot see.
+/// Compares the help of `consul agent` with the configuration that the agent builds.
 class AgentHelpTest {
   private final List<Flag> flags =
       new AgentCommand(new AgentCommands())

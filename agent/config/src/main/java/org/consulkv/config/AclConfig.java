@@ -1,7 +1,9 @@
 package org.consulkv.config;
 
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// `acl`, as far as it is in effect.
 ///
@@ -24,16 +26,7 @@ public record AclConfig(
   private static final List<String> DOWN_POLICIES =
       List.of("allow", "deny", "extend-cache", "async-cache");
 
-  public static final AclConfig DEFAULT =
-      new AclConfig(
-          false,
-          "allow",
-          "extend-cache",
-          false,
-          false,
-          false,
-          Duration.ofSeconds(30),
-          AclTokensConfig.NONE);
+  public static final AclConfig DEFAULT = of(ConfigValues.defaults());
 
   public AclConfig {
     if (!defaultPolicy.equals("allow") && !defaultPolicy.equals("deny")) {
@@ -49,16 +42,24 @@ public record AclConfig(
     }
   }
 
-  /// Only the tokens can be reloaded.
-  AclConfig reloaded(AclConfig newer) {
+  static AclConfig of(ConfigValues values) {
     return new AclConfig(
-        enabled,
-        defaultPolicy,
-        downPolicy,
-        keyListPolicy,
-        tokenPersistence,
-        tokenReplication,
-        tokenTtl,
-        tokens.reloaded(newer.tokens));
+        values.flag("acl.enabled"),
+        values.text("acl.default_policy"),
+        values.text("acl.down_policy"),
+        values.flag("acl.enable_key_list_policy"),
+        values.flag("acl.enable_token_persistence"),
+        values.flag("acl.enable_token_replication"),
+        shortestTtl(values),
+        AclTokensConfig.of(values));
+  }
+
+  /// Consul caches tokens, policies and roles separately. Here they are one answer, which is cached
+  /// for the shortest of the three times.
+  private static Duration shortestTtl(ConfigValues values) {
+    return Stream.of("acl.token_ttl", "acl.policy_ttl", "acl.role_ttl")
+        .map(values::duration)
+        .min(Comparator.naturalOrder())
+        .orElseThrow();
   }
 }

@@ -17,19 +17,17 @@ public record AclTokensConfig(
     String configFileRegistration,
     String dns,
     String replication) {
-  public static final AclTokensConfig NONE = new AclTokensConfig("", "", "", "", "", "", "");
+  public static final AclTokensConfig NONE = of(ConfigValues.defaults());
 
-  /// Returns the tokens of a newer configuration, except the one that servers read only at
-  /// start-up.
-  AclTokensConfig reloaded(AclTokensConfig newer) {
+  static AclTokensConfig of(ConfigValues values) {
     return new AclTokensConfig(
-        initialManagement,
-        newer.standard,
-        newer.agent,
-        newer.agentRecovery,
-        newer.configFileRegistration,
-        newer.dns,
-        newer.replication);
+        values.text(values.firstSet("acl.tokens.initial_management", "acl.tokens.master")),
+        values.text("acl.tokens.default"),
+        values.text("acl.tokens.agent"),
+        values.text(values.firstSet("acl.tokens.agent_recovery", "acl.tokens.agent_master")),
+        values.text("acl.tokens.config_file_service_registration"),
+        values.text("acl.tokens.dns"),
+        values.text("acl.tokens.replication"));
   }
 
   /// Omits the secrets, so that they never appear in logs.

@@ -1,12 +1,18 @@
 package org.consulkv.config;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.consulkv.config.TlsConfig.RpcTlsConfig;
+import org.consulkv.config.definition.ConfigTree;
 import org.consulkv.config.definition.Definitions;
+import org.consulkv.server.ApiException;
+import org.consulkv.server.configentry.ConfigEntries;
 import org.consulkv.state.configentry.ConfigEntry;
+import org.consulkv.state.configentry.ConfigValue;
 
 /// The complete configuration of an agent, validated and with defaults for everything that is not
 /// set.
@@ -46,52 +52,93 @@ public record AgentConfig(
     watches = List.copyOf(watches);
   }
 
-  /// Returns this configuration with the reloadable settings of a newer one. All other settings
-  /// need a restart.
-  public AgentConfig reloaded(AgentConfig newer) {
+  /// Builds the sections in Consul's order, which decides the first error.
+  ///
+  /// @param started the machine as it was at the start, for the keys that a reload does not apply
+  /// @param current the machine as it is now, for the others
+  /// @throws ConfigException with the first error
+  static AgentConfig of(ConfigValues values, Host started, Host current) {
+    LogConfig log = LogConfig.of(values);
+    NodeConfig node = NodeConfig.of(values, started);
+    ProcessConfig process = ProcessConfig.of(values);
+    RoleConfig role = RoleConfig.of(values);
+    PortConfig ports = PortConfig.of(values);
     return new AgentConfig(
-        node.reloaded(newer.node),
+        node,
         role,
-        addresses,
+        AddressConfig.of(values, started, ports),
         ports,
-        raft.reloaded(newer.raft),
-        gossip,
-        join,
-        limits.reloaded(newer.limits),
-        http,
-        newer.dns,
-        ui,
-        queries,
-        cache,
-        kv,
-        sessions,
-        acl.reloaded(newer.acl),
-        checks.reloaded(newer.checks),
-        log.reloaded(newer.log),
-        audit,
-        connect,
-        telemetry.reloaded(newer.telemetry),
-        leave,
+        RaftConfig.of(values),
+        GossipConfig.of(values),
+        JoinConfig.of(values, started),
+        LimitConfig.of(values),
+        HttpConfig.of(values),
+        DnsConfig.of(values, current, node.datacenter()),
+        UiConfig.of(values),
+        QueryConfig.of(values),
+        CacheConfig.of(values),
+        KvConfig.of(values),
+        SessionConfig.of(values),
+        AclConfig.of(values),
+        CheckConfig.of(values),
+        log,
+        AuditConfig.of(values),
+        ConnectConfig.of(values),
+        TelemetryConfig.of(values),
+        LeaveConfig.of(values),
         process,
-        newer.watches,
-        newer.https,
-        newer.rpcTls,
-        newer.definitions,
-        configEntries);
+        WatchConfigBuilder.build(values),
+        TlsConfig.https(values),
+        RpcTlsConfig.of(values),
+        new DefinitionBuilder(values).build(),
+        configEntries(values));
   }
 
-  /// Which signals make the agent leave its pools before it stops.
+  private static List<ConfigEntry> configEntries(ConfigValues values) {
+    List<ConfigEntry> entries = new ArrayList<>();
+    String path = "config_entries.bootstrap";
+    for (Object element : values.list(path)) {
+      String where = path + "[" + entries.size() + "]";
+      if (!(ConfigTree.of(element) instanceof ConfigValue.Fields fields)) {
+        throw new ConfigException(where + " must be a configuration entry");
+      }
+      try {
+        entries.add(ConfigEntries.parse(fields));
+      } catch (ApiException e) {
+        throw new ConfigException(where + ": " + e.getMessage());
+      }
+    }
+    return entries;
+  }
+
+  /// The signals on which the agent leaves its pools before it stops.
   public record LeaveConfig(boolean onTerminate, boolean skipOnInterrupt) {
-    public static final LeaveConfig SERVER = new LeaveConfig(false, true);
-    public static final LeaveConfig CLIENT = new LeaveConfig(true, false);
+
+    static LeaveConfig of(ConfigValues values) {
+      return new LeaveConfig(
+          values.flag("leave_on_terminate"), values.flag("skip_leave_on_interrupt"));
+    }
   }
 
   /// Files of the agent's process.
   ///
   /// @param dataDir empty only in dev mode
   /// @param enableDebug whether `/debug/pprof` is available if access control is disabled
-  public record ProcessConfig(
-      Optional<Path> dataDir, Optional<Path> pidFile, boolean enableDebug) {}
+  public record ProcessConfig(Optional<Path> dataDir, Optional<Path> pidFile, boolean enableDebug) {
+    static ProcessConfig of(ConfigValues values) {
+      Optional<Path> dataDir = values.optionalText("data_dir").map(Path::of);
+      if (dataDir.isEmpty() && !values.dev()) {
+        throw new ConfigException("data_dir cannot be empty");
+      }
+      if (dataDir.isPresent() && Files.exists(dataDir.get()) && !Files.isDirectory(dataDir.get())) {
+        throw new ConfigException("data_dir \"" + dataDir.get() + "\" is not a directory");
+      }
+      return new ProcessConfig(
+          values.dev() ? Optional.empty() : dataDir,
+          values.optionalText("pid_file").map(Path::of),
+          values.flag("enable_debug"));
+    }
+  }
 
   /// Whether the agent is a server, and how that server joins or starts a cluster.
   ///
@@ -100,6 +147,33 @@ public record AgentConfig(
   /// @param readReplica whether this server receives all data but has no vote
   public record RoleConfig(
       boolean dev, boolean server, boolean bootstrap, int bootstrapExpect, boolean readReplica) {
+    static RoleConfig of(ConfigValues values) {
+      boolean dev = values.dev();
+      boolean server = values.flag("server");
+      boolean bootstrap = values.flag("bootstrap");
+      int expect = values.integer("bootstrap_expect");
+      ConfigValidation.requireNotNegative("bootstrap_expect", expect);
+      if (dev && bootstrap) {
+        throw new ConfigException("'bootstrap = true' not allowed in dev mode");
+      }
+      if (dev && expect > 0) {
+        throw new ConfigException("'bootstrap_expect > 0' not allowed in dev mode");
+      }
+      if (bootstrap && !server) {
+        throw new ConfigException("'bootstrap = true' requires 'server = true'");
+      }
+      if (expect > 0 && !server) {
+        throw new ConfigException("'bootstrap_expect > 0' requires 'server = true'");
+      }
+      if (expect > 0 && bootstrap) {
+        throw new ConfigException(
+            "'bootstrap_expect > 0' and 'bootstrap = true' are mutually exclusive");
+      }
+      boolean replica = values.flag("read_replica");
+      return new RoleConfig(
+          dev, server, bootstrap || expect == 1, expect == 1 ? 0 : expect, server && replica);
+    }
+
     /// Whether this server may bootstrap a cluster without waiting for other servers.
     public boolean canBootstrapAlone() {
       return server && (dev || bootstrap || bootstrapExpect == 1);
@@ -110,7 +184,10 @@ public record AgentConfig(
   ///
   /// @param ttlMin `session_ttl_min` as configured; zero stands for the default of 10 s
   public record SessionConfig(Duration ttlMin) {
-    public static final SessionConfig DEFAULT = new SessionConfig(Duration.ZERO);
+
+    static SessionConfig of(ConfigValues values) {
+      return new SessionConfig(values.duration("session_ttl_min"));
+    }
   }
 
   /// Limits for blocking queries and stale reads.
@@ -123,8 +200,6 @@ public record AgentConfig(
   ///   of Consul's streaming backend
   public record QueryConfig(
       Duration defaultTime, Duration maxTime, Duration discoveryMaxStale, boolean streaming) {
-    public static final QueryConfig DEFAULT =
-        new QueryConfig(Duration.ofMinutes(5), Duration.ofMinutes(10), Duration.ZERO, true);
 
     public QueryConfig {
       ConfigValidation.requirePositive("default_query_time", defaultTime);
@@ -132,6 +207,14 @@ public record AgentConfig(
       if (maxTime.compareTo(defaultTime) < 0) {
         maxTime = defaultTime;
       }
+    }
+
+    static QueryConfig of(ConfigValues values) {
+      return new QueryConfig(
+          values.duration("default_query_time"),
+          values.duration("max_query_time"),
+          values.duration("discovery_max_stale"),
+          values.flag("use_streaming_backend"));
     }
   }
 }

@@ -41,59 +41,29 @@ public record AuditConfig(boolean enabled, boolean includeReads, List<Sink> sink
 
   static AuditConfig of(ConfigValues values) {
     List<Sink> sinks = new ArrayList<>();
-    values
-        .namedBlocks("audit.sink")
-        .forEach((name, block) -> sinks.add(new SinkReader(name, block).read()));
-    return new AuditConfig(
-        values.flag("audit.enabled", false), values.flag("audit.include_reads", false), sinks);
+    values.namedBlocks("audit.sink").forEach((name, block) -> sinks.add(sink(name, block)));
+    return new AuditConfig(values.flag("audit.enabled"), values.flag("audit.include_reads"), sinks);
   }
 
-  private record SinkReader(String name, Settings block) {
-    Sink read() {
-      require(text("type", "file").equals("file"), "type", "must be file");
-      require(text("format", "json").equals("json"), "format", "must be json");
-      String path = text("path", "");
-      require(!path.isEmpty(), "path", "is required");
-      String guarantee = text("delivery_guarantee", "best-effort");
-      require(
-          guarantee.matches("best-effort|enforced"),
-          "delivery_guarantee",
-          "must be best-effort or enforced");
-      long bytes = value("rotate_bytes", Long.class, 0L);
-      require(bytes >= 0, "rotate_bytes", "cannot be negative");
-      Duration duration = value("rotate_duration", Duration.class, Duration.ofHours(24));
-      require(!duration.isNegative(), "rotate_duration", "cannot be negative");
-      long files = value("rotate_max_files", Long.class, 0L);
-      require(files >= 0 && files <= Integer.MAX_VALUE, "rotate_max_files", "is out of range");
-      return new Sink(
-          name, path, mode(), guarantee.equals("enforced"), bytes, duration, (int) files);
-    }
-
-    private Set<PosixFilePermission> mode() {
-      String octal = text("mode", "0600");
-      require(octal.matches("0?[0-7]{3}"), "mode", "must be an octal file mode such as 0600");
-      return FileModes.permissions(Integer.parseInt(octal, 8));
-    }
-
-    private String text(String key, String defaultValue) {
-      return value(key, String.class, defaultValue);
-    }
-
-    private <T> T value(String key, Class<T> type, T defaultValue) {
-      Settings.Setting setting = block.all().get(pathOf(key));
-      return setting == null ? defaultValue : type.cast(setting.value());
-    }
-
-    private void require(boolean valid, String key, String rule) {
-      if (!valid) {
-        Settings.Setting setting = block.all().get(pathOf(key));
-        throw new ConfigException(
-            pathOf(key) + " " + rule + (setting == null ? "" : " (" + setting.origin() + ")"));
-      }
-    }
-
-    private String pathOf(String key) {
-      return "audit.sink." + name + "." + key;
-    }
+  private static Sink sink(String name, ConfigValues block) {
+    block.require(block.text("type").equals("file"), "type", "must be file");
+    block.require(block.text("format").equals("json"), "format", "must be json");
+    String path = block.text("path");
+    block.require(!path.isEmpty(), "path", "is required");
+    String guarantee = block.text("delivery_guarantee");
+    block.require(
+        guarantee.matches("best-effort|enforced"),
+        "delivery_guarantee",
+        "must be best-effort or enforced");
+    long bytes = block.whole("rotate_bytes");
+    block.require(bytes >= 0, "rotate_bytes", "cannot be negative");
+    Duration duration = block.duration("rotate_duration");
+    block.require(!duration.isNegative(), "rotate_duration", "cannot be negative");
+    long files = block.whole("rotate_max_files");
+    block.require(files >= 0 && files <= Integer.MAX_VALUE, "rotate_max_files", "is out of range");
+    String octal = block.text("mode");
+    block.require(octal.matches("0?[0-7]{3}"), "mode", "must be an octal file mode such as 0600");
+    Set<PosixFilePermission> mode = FileModes.permissions(Integer.parseInt(octal, 8));
+    return new Sink(name, path, mode, guarantee.equals("enforced"), bytes, duration, (int) files);
   }
 }

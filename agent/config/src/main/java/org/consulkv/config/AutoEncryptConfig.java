@@ -12,7 +12,6 @@ import java.util.List;
 /// @param addresses `ip_san`: addresses in addition to the loopback addresses
 /// @param forRpc whether calls to servers use that certificate
 /// @param forHttps whether the HTTPS listener uses it
-
 public record AutoEncryptConfig(
     boolean allowTls,
     long caGeneration,
@@ -23,8 +22,7 @@ public record AutoEncryptConfig(
     boolean forHttps) {
   private static final int MAX_NAMES = 100;
 
-  public static final AutoEncryptConfig DEFAULT =
-      new AutoEncryptConfig(false, 0, false, List.of(), List.of(), false, false);
+  public static final AutoEncryptConfig DEFAULT = of(ConfigValues.defaults());
 
   public AutoEncryptConfig {
     dnsNames = List.copyOf(dnsNames);
@@ -33,6 +31,26 @@ public record AutoEncryptConfig(
       throw new ConfigException("auto_encrypt.ca_generation cannot be negative");
     }
     requireValidNames(dnsNames, addresses);
+  }
+
+  static AutoEncryptConfig of(ConfigValues values) {
+    boolean server = values.flag("server");
+    var config =
+        new AutoEncryptConfig(
+            values.flag("auto_encrypt.allow_tls"),
+            values.whole("auto_encrypt.ca_generation"),
+            values.flag("auto_encrypt.tls"),
+            values.texts("auto_encrypt.dns_san"),
+            values.texts("auto_encrypt.ip_san"),
+            TlsConfig.usesAutoCertificate(values, "internal_rpc"),
+            TlsConfig.usesAutoCertificate(values, "https"));
+    if (server && config.tls()) {
+      throw new ConfigException("auto_encrypt.tls can only be used on a client.");
+    }
+    if (!server && config.allowTls()) {
+      throw new ConfigException("auto_encrypt.allow_tls can only be used on a server.");
+    }
+    return config;
   }
 
   /// Checks the syntax and the number of the names for a certificate.

@@ -5,7 +5,7 @@ package org.consulkv.config;
 /// @param fetchRate `entry_fetch_rate`, fetches per second
 /// @param fetchBurst `entry_fetch_max_burst`, fetches that may exceed the rate
 public record CacheConfig(double fetchRate, int fetchBurst) {
-  public static final CacheConfig DEFAULT = new CacheConfig(Double.POSITIVE_INFINITY, 2);
+  public static final CacheConfig DEFAULT = of(ConfigValues.defaults());
 
   public CacheConfig {
     if (!(fetchRate > 0)) {
@@ -16,5 +16,13 @@ public record CacheConfig(double fetchRate, int fetchBurst) {
       throw new ConfigException(
           "cache.entry_fetch_max_burst must be strictly positive, was: " + fetchBurst);
     }
+  }
+
+  static CacheConfig of(ConfigValues values) {
+    return new CacheConfig(
+        values.has("cache.entry_fetch_rate")
+            ? values.number("cache.entry_fetch_rate")
+            : Double.POSITIVE_INFINITY,
+        values.integer("cache.entry_fetch_max_burst"));
   }
 }

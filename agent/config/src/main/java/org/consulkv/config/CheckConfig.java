@@ -20,27 +20,24 @@ public record CheckConfig(
     boolean scripts,
     boolean localScripts,
     boolean agentTls) {
-  public static final CheckConfig DEFAULT =
-      new CheckConfig(
-          Duration.ofMinutes(5), CheckSettings.DEFAULT.outputMaxSize(), false, false, false, false);
 
   public CheckConfig {
     ConfigValidation.requirePositive("check_output_max_size", outputMaxSize);
   }
 
+  static CheckConfig of(ConfigValues values) {
+    return new CheckConfig(
+        values.duration("check_update_interval"),
+        values.integer("check_output_max_size"),
+        values.flag("discard_check_output"),
+        values.flag("enable_script_checks"),
+        values.flag("enable_local_script_checks"),
+        values.flag(
+            values.firstSet("tls.enable_agent_tls_for_checks", "enable_agent_tls_for_checks")));
+  }
+
   /// The part that the runners of checks need.
   public CheckSettings settings() {
     return new CheckSettings(outputMaxSize, discardOutput, scripts, localScripts);
-  }
-
-  /// Returns these settings with the reloadable ones of a newer configuration.
-  CheckConfig reloaded(CheckConfig newer) {
-    return new CheckConfig(
-        newer.updateInterval,
-        outputMaxSize,
-        newer.discardOutput,
-        scripts,
-        localScripts,
-        newer.agentTls);
   }
 }

@@ -2,63 +2,21 @@ package org.consulkv.config;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.consulkv.base.config.AgentFlag;
+import org.consulkv.base.config.KeySchema;
+import org.consulkv.base.config.KeySpec;
+import org.consulkv.base.config.KeySpec.Kind;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.config.ConfigInput.FlagValue;
-import org.consulkv.config.KeySpec.Kind;
 import org.consulkv.config.Settings.Setting;
 
-/// The flags of `consul agent`, and the configuration keys that they set.
+/// Converts the flags of `consul agent` to sources and settings of the configuration.
 public final class ConfigFlags {
-  /// Flags by name, with the path of the key that each one sets.
-  static final Map<String, String> KEYS = keys();
-
   private ConfigFlags() {}
-
-  private static Map<String, String> keys() {
-    Map<String, String> keys = new LinkedHashMap<>();
-    for (String name :
-        """
-        alt-domain auto-reload-config bootstrap bootstrap-expect data-dir datacenter default-query-time \
-        disable-host-node-id disable-keyring-file domain enable-local-script-checks \
-        enable-script-checks encrypt log-file log-json log-level log-rotate-bytes \
-        log-rotate-duration log-rotate-max-files max-query-time node-id node-meta partition pid-file \
-        primary-gateway protocol raft-protocol read-replica retry-interval retry-interval-wan \
-        retry-join retry-join-wan retry-max retry-max-wan segment serf-lan-allowed-cidrs \
-        serf-wan-allowed-cidrs server check_output_max_size\
-        """
-            .split(" +", -1)) {
-      keys.put(name, name.replace('-', '_'));
-    }
-    for (String name : List.of("dns", "grpc", "grpc-tls", "http", "https", "server")) {
-      keys.put(name + "-port", "ports." + name.replace('-', '_'));
-    }
-    keys.put("serf-lan-port", "ports.serf_lan");
-    keys.put("serf-wan-port", "ports.serf_wan");
-    keys.put("advertise", "advertise_addr");
-    keys.put("advertise-wan", "advertise_addr_wan");
-    keys.put("allow-write-http-from", "http_config.allow_write_http_from");
-    keys.put("bind", "bind_addr");
-    keys.put("client", "client_addr");
-    keys.put("join", "start_join");
-    keys.put("join-wan", "start_join_wan");
-    keys.put("node", "node_name");
-    keys.put("non-voting-server", "non_voting_server");
-    keys.put("primary-gateway", "primary_gateways");
-    keys.put("recursor", "recursors");
-    keys.put("rejoin", "rejoin_after_leave");
-    keys.put("serf-lan-bind", "serf_lan");
-    keys.put("serf-wan-bind", "serf_wan");
-    keys.put("syslog", "enable_syslog");
-    keys.put("ui", "ui_config.enabled");
-    keys.put("ui-content-path", "ui_config.content_path");
-    keys.put("ui-dir", "ui_config.dir");
-    return Map.copyOf(keys);
-  }
 
   /// Separates flags that name files or formats from flags that set a key.
   public static ConfigInput input(List<FlagValue> flags) {
@@ -83,7 +41,8 @@ public final class ConfigFlags {
   static Settings settings(KeySchema schema, List<FlagValue> flags) {
     Settings settings = new Settings();
     for (FlagValue flag : flags) {
-      String path = KEYS.get(flag.name());
+      AgentFlag declared = schema.flags().get(flag.name());
+      String path = declared == null ? null : declared.path();
       if (path == null) {
         throw new ConfigException("flag provided but not defined: -" + flag.name());
       }

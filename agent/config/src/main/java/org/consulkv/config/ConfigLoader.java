@@ -1,18 +1,16 @@
 package org.consulkv.config;
 
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import org.consulkv.config.KeySpec.State;
+import org.consulkv.base.config.KeySchema;
+import org.consulkv.base.config.KeySpec;
+import org.consulkv.base.config.KeySpec.State;
 import org.consulkv.config.Settings.Setting;
-import org.consulkv.config.address.NetworkInterfaces;
 
 /// Reads and merges all sources of a configuration, and builds its records.
 ///
@@ -25,7 +23,7 @@ public final class ConfigLoader {
 
   private final String defaults;
 
-  private ConfigLoader(String defaults) {
+  ConfigLoader(String defaults) {
     this.defaults = defaults;
   }
 
@@ -39,31 +37,32 @@ public final class ConfigLoader {
 
   /// Like [#load(ConfigInput)], with settings in HCL that all sources of the input override.
   public static LoadedConfig load(ConfigInput input, String defaults) {
-    return new ConfigLoader(defaults).load(input, true, NetworkInterfaces.ofThisMachine());
+    return new ConfigLoader(defaults).load(input, Host.thisMachine());
   }
 
   /// Validates a configuration. The result does not depend on the machine.
   ///
   /// @throws ConfigException as [#load]
   public static LoadedConfig check(ConfigInput input) {
-    LoadedConfig loaded = new ConfigLoader("").load(input, false, List::of);
+    LoadedConfig loaded = new ConfigLoader("").load(input, Host.forValidation());
     PortCollisions.requireNone(loaded.config());
     return loaded;
   }
 
-  private LoadedConfig load(ConfigInput input, boolean starting, NetworkInterfaces interfaces) {
+  LoadedConfig load(ConfigInput input, Host host) {
     Settings settings = settings(input);
-    ConfigValues values = new ConfigValues(schema, settings);
-    AgentConfigBuilder builder = new AgentConfigBuilder(values, input.dev(), starting);
-    AgentConfig config = builder.build(hostname(), interfaces);
+    ConfigValues values = new ConfigValues(settings, input.dev());
+    AgentConfig config = AgentConfig.of(values, host, host);
     addWarnings(config, values);
-    return new LoadedConfig(config, warnings, new RestartSettings(settings));
+    return new LoadedConfig(
+        config, warnings, values.debugValues(), new SourceSettings(settings, host));
   }
 
   /// Returns the paths of all keys that are read when a configuration is built.
   static Set<String> pathsInUse() {
-    ConfigValues values = new ConfigValues(KeySchema.CONSUL, new Settings());
-    AgentConfig _ = new AgentConfigBuilder(values, true, false).build("node", List::of);
+    ConfigValues values = new ConfigValues(new Settings(), true);
+    Host host = Host.forValidation();
+    AgentConfig _ = AgentConfig.of(values, host, host);
     return values.requestedPaths();
   }
 
@@ -143,7 +142,7 @@ public final class ConfigLoader {
                   + " digits and hyphens",
               name));
     }
-    warnings.addAll(GossipConfigBuilder.joinWarnings(values));
+    warnings.addAll(JoinConfig.warnings(values));
     if (!config.addresses().https().isEmpty()
         && !config.https().hasCertificate()
         && !config.rpcTls().autoEncrypt().forHttps()) {
@@ -164,7 +163,7 @@ public final class ConfigLoader {
           "auto_encrypt.allow_tls is set without tls.internal_rpc.verify_incoming: callers need no"
               + " certificate");
     }
-    if (values.whole("bootstrap_expect", 0) == 1) {
+    if (values.whole("bootstrap_expect") == 1) {
       warnings.add("BootstrapExpect is set to 1; this is the same as Bootstrap mode.");
     } else if (config.role().bootstrap()) {
       warnings.add(
@@ -188,28 +187,31 @@ public final class ConfigLoader {
     }
   }
 
-  /// Reads the machine's name from the kernel if possible: resolving it may take seconds.
-  private static String hostname() {
-    try {
-      return Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
-    } catch (IOException _) {
-      return resolvedHostname();
-    }
-  }
-
-  private static String resolvedHostname() {
-    try {
-      return InetAddress.getLocalHost().getHostName();
-    } catch (UnknownHostException _) {
-      return Objects.requireNonNullElse(System.getenv("HOSTNAME"), "");
-    }
-  }
-
   /// A valid configuration with warnings for the operator.
+  ///
+  /// @param debugValues the keys that declare a name in `DebugConfig`, by that name
   public record LoadedConfig(
-      AgentConfig config, List<String> warnings, RestartSettings restartSettings) {
+      AgentConfig config,
+      List<String> warnings,
+      Map<String, Object> debugValues,
+      SourceSettings sources) {
     public LoadedConfig {
       warnings = List.copyOf(warnings);
+      debugValues = Map.copyOf(debugValues);
+    }
+
+    /// Returns this configuration with those keys of a newer one that declare `reload:` in
+    /// `keys.txt`.
+    ///
+    /// @throws ConfigException if they contradict the keys that stay
+    public LoadedConfig reloaded(LoadedConfig newer) {
+      SourceSettings merged = sources.reloaded(newer.sources);
+      ConfigValues values = new ConfigValues(merged.settings(), config.role().dev());
+      return new LoadedConfig(
+          AgentConfig.of(values, merged.host(), newer.sources.host()),
+          newer.warnings,
+          values.debugValues(),
+          merged);
     }
   }
 }

@@ -27,6 +27,13 @@ final class ConfigValidation {
     }
   }
 
+  static void requireNotNegative(String key, long value) {
+    if (value < 0) {
+      throw new ConfigException(
+          key + " cannot be " + value + ". Must be greater than or equal to zero");
+    }
+  }
+
   static void requireAtLeast(String key, Duration value, Duration least, String shown) {
     if (value.compareTo(least) < 0) {
       throw new ConfigException(key + " must be >= " + shown);

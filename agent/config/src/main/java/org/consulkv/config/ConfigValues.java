@@ -1,118 +1,180 @@
 package org.consulkv.config;
 
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.consulkv.base.config.KeySchema;
+import org.consulkv.base.config.KeySpec;
+import org.consulkv.base.config.KeySpec.Kind;
+import org.consulkv.base.text.GoDuration;
 import org.consulkv.config.Settings.Setting;
 import org.consulkv.ports.Invariant;
 import org.jspecify.annotations.Nullable;
 
-/// Typed access to the merged settings by path, with defaults.
+/// Typed access to the merged settings by path. A key that is not set has the default that
+/// `keys.txt` declares for the agent's role.
 ///
 /// Threading: confined to the thread that loads the configuration.
 final class ConfigValues {
-  private final KeySchema schema;
+  private final Map<String, KeySpec> keys;
+  private final String prefix;
   private final Settings settings;
+  private final boolean dev;
+  private final boolean server;
   private final Set<String> requestedPaths = new HashSet<>();
 
-  ConfigValues(KeySchema schema, Settings settings) {
-    this.schema = schema;
+  ConfigValues(Settings settings, boolean dev) {
+    keys = KeySchema.CONSUL.paths();
+    prefix = "";
     this.settings = settings;
+    this.dev = dev;
+    // The role selects other defaults, and so cannot select its own.
+    server =
+        find("server", Kind.BOOL) instanceof Boolean set
+            ? set
+            : Boolean.parseBoolean(spec("server").defaultValue(false, dev));
+  }
+
+  private ConfigValues(ConfigValues parent, String path, String name, Settings block) {
+    keys = KeySchema.CONSUL.block(parent.spec(path).block());
+    prefix = path + "." + name + ".";
+    settings = block;
+    dev = parent.dev;
+    server = parent.server;
+  }
+
+  /// Returns the values of a client agent that sets no key.
+  static ConfigValues defaults() {
+    return new ConfigValues(new Settings(), false);
+  }
+
+  boolean dev() {
+    return dev;
   }
 
   boolean has(String path) {
-    return find(path, null) != null;
+    return find(path, spec(path).kind()) != null;
   }
 
-  String text(String path, String defaultValue) {
-    return find(path, KeySpec.Kind.STRING) instanceof String text ? text : defaultValue;
+  /// Returns the first of several keys for one setting that is set; the first if none is.
+  String firstSet(String... paths) {
+    List<String> set = Stream.of(paths).filter(this::has).toList();
+    return set.isEmpty() ? paths[0] : set.getFirst();
   }
 
-  Optional<String> text(String path) {
-    return Optional.of(text(path, "")).filter(text -> !text.isEmpty());
+  String text(String path) {
+    return (String) value(path, Kind.STRING);
   }
 
-  boolean flag(String path, boolean defaultValue) {
-    return find(path, KeySpec.Kind.BOOL) instanceof Boolean flag ? flag : defaultValue;
+  /// For keys where the empty string selects the default.
+  String nonEmptyText(String path) {
+    return optionalText(path).orElseGet(() -> (String) defaultValue(path));
   }
 
-  long whole(String path, long defaultValue) {
-    return find(path, KeySpec.Kind.INT) instanceof Long number ? number : defaultValue;
+  /// Returns the text that is set, unless it is empty; never the default.
+  Optional<String> optionalText(String path) {
+    return Optional.ofNullable((String) find(path, Kind.STRING)).filter(text -> !text.isEmpty());
   }
 
-  int integer(String path, int defaultValue) {
-    long value = whole(path, defaultValue);
+  boolean flag(String path) {
+    return (Boolean) value(path, Kind.BOOL);
+  }
+
+  long whole(String path) {
+    return (Long) value(path, Kind.INT);
+  }
+
+  int integer(String path) {
+    long value = whole(path);
     if (value != (int) value) {
       throw new ConfigException(path + " cannot be " + value + ". It is out of range");
     }
     return (int) value;
   }
 
-  double number(String path, double defaultValue) {
-    return find(path, KeySpec.Kind.FLOAT) instanceof Double number ? number : defaultValue;
+  /// For keys where zero selects the default.
+  int nonZeroInteger(String path) {
+    int value = integer(path);
+    return value == 0 ? Math.toIntExact((Long) defaultValue(path)) : value;
   }
 
-  Duration duration(String path, Duration defaultValue) {
-    return find(path, KeySpec.Kind.DURATION) instanceof Duration duration ? duration : defaultValue;
+  double number(String path) {
+    return (Double) value(path, Kind.FLOAT);
+  }
+
+  Duration duration(String path) {
+    return (Duration) value(path, Kind.DURATION);
   }
 
   /// For keys where zero selects the default.
-  Duration nonZeroDuration(String path, Duration defaultValue) {
-    Duration value = duration(path, defaultValue);
-    return value.isZero() ? defaultValue : value;
+  Duration nonZeroDuration(String path) {
+    Duration value = duration(path);
+    return value.isZero() ? (Duration) defaultValue(path) : value;
   }
 
-  /// For keys where zero selects the default.
-  int nonZeroInteger(String path, int defaultValue) {
-    int value = integer(path, defaultValue);
-    return value == 0 ? defaultValue : value;
+  List<String> texts(String path) {
+    return ((List<?>) value(path, Kind.STRINGS)).stream().map(String::valueOf).toList();
   }
 
-  List<String> texts(String path, List<String> defaultValue) {
-    return find(path, KeySpec.Kind.STRINGS) instanceof List<?> list
-        ? list.stream().map(String::valueOf).toList()
-        : defaultValue;
-  }
-
-  Map<String, String> map(String path, Map<String, String> defaultValue) {
-    return find(path, KeySpec.Kind.MAP) instanceof Map<?, ?> map
-        ? map.entrySet().stream()
-            .collect(
-                Collectors.toMap(
-                    entry -> String.valueOf(entry.getKey()),
-                    entry -> String.valueOf(entry.getValue())))
-        : defaultValue;
+  Map<String, String> map(String path) {
+    Map<String, String> map = new HashMap<>();
+    ((Map<?, ?>) value(path, Kind.MAP))
+        .forEach((key, text) -> map.put((String) key, (String) text));
+    return map;
   }
 
   /// Returns a value of any type; null if it is not set.
   @Nullable Object any(String path) {
-    return find(path, KeySpec.Kind.ANY);
+    return find(path, Kind.ANY);
   }
 
   /// Returns a list whose elements may have any type.
   List<?> list(String path) {
-    return find(path, KeySpec.Kind.LIST) instanceof List<?> list ? list : List.of();
+    return (List<?>) value(path, Kind.LIST);
   }
 
   /// Returns the blocks of a list of blocks.
   List<Settings> blocks(String path) {
-    return find(path, KeySpec.Kind.BLOCKS) instanceof List<?> list
-        ? list.stream().map(Settings.class::cast).toList()
-        : List.of();
+    return ((List<?>) value(path, Kind.BLOCKS)).stream().map(Settings.class::cast).toList();
   }
 
-  /// Returns blocks by their names.
-  Map<String, Settings> namedBlocks(String path) {
-    Map<String, Settings> blocks = new TreeMap<>();
-    if (find(path, KeySpec.Kind.NAMED_BLOCKS) instanceof Map<?, ?> map) {
-      map.forEach((name, block) -> blocks.put((String) name, (Settings) block));
-    }
+  /// Returns blocks by their names. Paths in each of them are relative to it.
+  Map<String, ConfigValues> namedBlocks(String path) {
+    Map<String, ConfigValues> blocks = new TreeMap<>();
+    ((Map<?, ?>) value(path, Kind.NAMED_BLOCKS))
+        .forEach((name, block) ->
+            blocks.put(
+                (String) name, new ConfigValues(this, path, (String) name, (Settings) block)));
     return blocks;
+  }
+
+  /// @throws ConfigException with the key, the rule and the place that sets the key, unless valid
+  void require(boolean valid, String path, String rule) {
+    if (!valid) {
+      Setting setting = settings.all().get(prefix + path);
+      throw new ConfigException(
+          prefix + path + " " + rule + (setting == null ? "" : " (" + setting.origin() + ")"));
+    }
+  }
+
+  /// Returns the values of the keys that declare a name in `DebugConfig`, by that name.
+  Map<String, Object> debugValues() {
+    Map<String, Object> shown = new TreeMap<>();
+    keys.forEach((path, spec) -> {
+      String name = spec.debugName();
+      if (name != null) {
+        Object value = value(path, spec.kind());
+        shown.put(name, value instanceof Duration duration ? GoDuration.format(duration) : value);
+      }
+    });
+    return shown;
   }
 
   /// Returns all paths that were read, including those without a value.
@@ -120,11 +182,40 @@ final class ConfigValues {
     return Set.copyOf(requestedPaths);
   }
 
-  private @Nullable Object find(String path, KeySpec.@Nullable Kind kind) {
-    KeySpec spec = schema.at(path);
-    Invariant.check(kind == null || spec.kind() == kind, "%s is a %s", path, spec.kind());
+  private Object value(String path, Kind kind) {
+    Object set = find(path, kind);
+    return set == null ? defaultValue(path) : set;
+  }
+
+  private Object defaultValue(String path) {
+    KeySpec spec = spec(path);
+    String other = spec.inheritsFrom();
+    if (other != null) {
+      return value(other, spec.kind());
+    }
+    String text = spec.defaultValue(server, dev);
+    return switch (spec.kind()) {
+      case BOOL -> Boolean.parseBoolean(text);
+      case INT -> text == null ? 0L : Long.parseLong(text);
+      case FLOAT -> text == null ? 0.0 : Double.parseDouble(text);
+      case STRING -> text == null ? "" : text;
+      case DURATION -> text == null ? Duration.ZERO : GoDuration.parse(text);
+      case STRINGS, LIST, BLOCKS -> List.of();
+      case MAP, ANY, BLOCK, NAMED_BLOCKS -> Map.of();
+    };
+  }
+
+  private @Nullable Object find(String path, Kind kind) {
+    Kind declared = spec(path).kind();
+    Invariant.check(declared == kind, "%s is a %s", path, declared);
     requestedPaths.add(path);
-    Setting setting = settings.all().get(path);
+    Setting setting = settings.all().get(prefix + path);
     return setting == null ? null : setting.value();
+  }
+
+  private KeySpec spec(String path) {
+    KeySpec spec = keys.get(path);
+    Invariant.check(spec != null, "keys.txt has no key %s", path);
+    return Objects.requireNonNull(spec);
   }
 }

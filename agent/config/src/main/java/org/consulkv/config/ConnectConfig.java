@@ -26,15 +26,15 @@ public record ConnectConfig(
   }
 
   static ConnectConfig of(ConfigValues values) {
-    boolean enabled = values.flag("connect.enabled", true);
-    if (!values.text("connect.ca_provider").orElse(CaSettings.PROVIDER).equals(CaSettings.PROVIDER)
-        && enabled) {
+    boolean explicit = values.flag("connect.enabled");
+    boolean enabled = explicit || !values.has("connect.enabled");
+    if (!values.nonEmptyText("connect.ca_provider").equals(CaSettings.PROVIDER) && enabled) {
       throw new ConfigException("connect.ca_provider: only \"consul\" is supported");
     }
     return new ConnectConfig(
         enabled,
-        values.flag("connect.enabled", false),
-        values.text("default_intention_policy", ""),
+        explicit,
+        values.text("default_intention_policy"),
         enabled ? ca(values) : CaSettings.DEFAULT,
         encryption(values));
   }
@@ -62,7 +62,7 @@ public record ConnectConfig(
 
   private static KeyEncryption encryption(ConfigValues values) {
     try {
-      return new KeyEncryption(values.texts("connect.ca_encryption_keys", List.of()));
+      return new KeyEncryption(values.texts("connect.ca_encryption_keys"));
     } catch (IllegalArgumentException e) {
       throw new ConfigException(
           "connect.ca_encryption_keys: each key must be 32 bytes in Base64; use \"consul keygen\"");

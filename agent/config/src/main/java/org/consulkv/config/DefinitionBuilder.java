@@ -30,9 +30,8 @@ final class DefinitionBuilder {
   }
 
   private SidecarPorts sidecarPorts() {
-    SidecarPorts defaults = SidecarPorts.DEFAULT;
-    int min = values.integer("ports.sidecar_min_port", defaults.min());
-    int max = values.integer("ports.sidecar_max_port", defaults.max());
+    int min = values.integer("ports.sidecar_min_port");
+    int max = values.integer("ports.sidecar_max_port");
     if (min < 0 || max > 65_535 || min > max) {
       throw new ConfigException(
           "ports.sidecar_min_port and ports.sidecar_max_port cannot be "

@@ -1,9 +1,16 @@
 package org.consulkv.config;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import org.consulkv.base.text.Ascii;
+import org.consulkv.base.text.FoldedName;
+import org.consulkv.base.text.GoDuration;
+import org.consulkv.config.address.IpAddresses;
 
 /// `dns_config` and the top-level keys that belong to it.
 ///
@@ -48,30 +55,24 @@ public record DnsConfig(
   /// `dns_config.soa`: the fields of the SOA record, in seconds.
   ///
   /// @param minTtl how long resolvers may cache that a name does not exist
-  public record Soa(int refresh, int retry, int expire, int minTtl) {
-    public static final Soa DEFAULT = new Soa(3600, 600, 86_400, 0);
-  }
+  public record Soa(int refresh, int retry, int expire, int minTtl) {}
+
+  private static final int PORT = 53;
+  private static final int PORTS = 65_536;
+
+  private static final int FLAG_STALE = 1;
+  private static final int FLAG_PASSING = 2;
+  private static final int FLAG_TRUNCATION = 4;
+  private static final int FLAG_COMPRESSION = 8;
+  private static final int FLAG_META = 16;
+  private static final int FLAG_RECURSION = 32;
+
+  /// Stands for the recursors of the agent that received the question; only their existence
+  /// matters.
+  private static final List<String> SOME_RECURSOR = List.of("recursor");
 
   public static final DnsConfig DEFAULT =
-      new DnsConfig(
-          Optional.empty(),
-          List.of(),
-          false,
-          Duration.ofSeconds(2),
-          true,
-          Duration.ofDays(3650),
-          Duration.ZERO,
-          Map.of(),
-          false,
-          3,
-          0,
-          false,
-          true,
-          true,
-          Soa.DEFAULT,
-          false,
-          Duration.ZERO,
-          "");
+      of(ConfigValues.defaults(), new Host("", false, List::of), "");
 
   public DnsConfig {
     recursors = List.copyOf(recursors);
@@ -79,5 +80,171 @@ public record DnsConfig(
     ConfigValidation.requirePositive("dns_config.recursor_timeout", recursorTimeout);
     ConfigValidation.requireNotNegative("dns_config.node_ttl", nodeTtl);
     ConfigValidation.requireNotNegative("dns_config.cache_max_age", cacheMaxAge);
+  }
+
+  /// @param host evaluates templates in the addresses of recursors
+  static DnsConfig of(ConfigValues values, Host host, String datacenter) {
+    boolean useCache = values.flag("dns_config.use_cache");
+    return new DnsConfig(
+        altDomain(values, datacenter),
+        recursors(values, host),
+        randomRecursor(values),
+        values.duration("dns_config.recursor_timeout"),
+        useCache || values.flag("dns_config.allow_stale"),
+        values.duration("dns_config.max_stale"),
+        values.duration("dns_config.node_ttl"),
+        serviceTtls(values),
+        values.flag("dns_config.only_passing"),
+        notNegative(values, "dns_config.udp_answer_limit"),
+        notNegative(values, "dns_config.a_record_limit"),
+        values.flag("dns_config.enable_truncate"),
+        !values.flag("dns_config.disable_compression"),
+        values.flag("dns_config.enable_additional_node_meta_txt"),
+        soa(values),
+        useCache,
+        values.duration("dns_config.cache_max_age"),
+        values.flag("translate_wan_addrs") ? datacenter : "");
+  }
+
+  private static Soa soa(ConfigValues values) {
+    return new Soa(
+        notNegative(values, "dns_config.soa.refresh"),
+        notNegative(values, "dns_config.soa.retry"),
+        notNegative(values, "dns_config.soa.expire"),
+        notNegative(values, "dns_config.soa.min_ttl"));
+  }
+
+  /// The label before the domain selects the kind of lookup, so the domain itself must not start
+  /// with one of these labels.
+  private static Optional<String> altDomain(ConfigValues values, String datacenter) {
+    Optional<String> domain =
+        values.optionalText("alt_domain").map(text -> text.endsWith(".") ? text : text + ".");
+    List<String> taken = List.of("service", "connect", "node", "query", "addr", datacenter);
+    if (domain.isPresent() && taken.contains(Ascii.lower(domain.get().split("\\.", -1)[0]))) {
+      throw new ConfigException(
+          "alt_domain cannot start with {service,connect,node,query,addr," + datacenter + "}");
+    }
+    return domain;
+  }
+
+  private static boolean randomRecursor(ConfigValues values) {
+    String strategy = values.text("dns_config.recursor_strategy");
+    return switch (strategy) {
+      case "sequential" -> false;
+      case "random" -> true;
+      default ->
+          throw new ConfigException(
+              "dns_config.recursor_strategy: invalid strategy: \""
+                  + strategy
+                  + "\". Must be sequential or random");
+    };
+  }
+
+  private static List<String> recursors(ConfigValues values, Host host) {
+    List<String> all = new ArrayList<>();
+    for (String recursor : values.texts("recursors")) {
+      all.add(withPort(host.evaluate("recursors", recursor).strip()));
+    }
+    return all;
+  }
+
+  /// Adds the default port: `10.0.0.2:53`, `[fd00::2]:53`.
+  private static String withPort(String recursor) {
+    String bare = recursor.replaceAll("^\\[(.*)]$", "$1");
+    if (IpAddresses.parse(bare).isPresent()) {
+      return new ListenAddress.Tcp(bare, PORT).toString();
+    }
+    int colon = recursor.lastIndexOf(':');
+    String host = colon < 0 ? "" : recursor.substring(0, colon).replaceAll("^\\[(.*)]$", "$1");
+    String port = recursor.substring(colon + 1);
+    if (IpAddresses.parse(host).isEmpty()
+        || !port.matches("\\d{1,5}")
+        || Integer.parseInt(port) >= PORTS) {
+      throw new ConfigException(
+          "recursors: invalid address: \""
+              + recursor
+              + "\"; expected an IP address, with or without a port");
+    }
+    return new ListenAddress.Tcp(host, Integer.parseInt(port)).toString();
+  }
+
+  private static Map<String, Duration> serviceTtls(ConfigValues values) {
+    Map<String, Duration> ttls = new HashMap<>();
+    values
+        .map("dns_config.service_ttl")
+        .forEach((service, ttl) -> {
+          try {
+            ttls.put(FoldedName.fold(service), GoDuration.parse(ttl));
+          } catch (IllegalArgumentException e) {
+            throw new ConfigException(
+                String.format(
+                    Locale.ROOT,
+                    "dns_config.service_ttl[\"%s\"]: invalid duration: \"%s\": expected %s",
+                    service,
+                    ttl,
+                    GoDuration.SYNTAX));
+          }
+        });
+    return ttls;
+  }
+
+  private static int notNegative(ConfigValues values, String key) {
+    int value = values.integer(key);
+    ConfigValidation.requireNotNegative(key, value);
+    return value;
+  }
+
+  /// Returns the switches and numbers that decide an answer. They accompany a forwarded question,
+  /// so that a server answers as this agent would.
+  public long[] forwardedNumbers() {
+    long flags =
+        (allowStale ? FLAG_STALE : 0)
+            | (onlyPassing ? FLAG_PASSING : 0)
+            | (truncationFlag ? FLAG_TRUNCATION : 0)
+            | (compression ? FLAG_COMPRESSION : 0)
+            | (nodeMetaTxt ? FLAG_META : 0)
+            | (recursors.isEmpty() ? 0 : FLAG_RECURSION);
+    return new long[] {
+      flags,
+      maxStale.toMillis(),
+      nodeTtl.toSeconds(),
+      udpAnswerLimit,
+      addressLimit,
+      soa.refresh(),
+      soa.retry(),
+      soa.expire(),
+      soa.minTtl()
+    };
+  }
+
+  /// Restores the settings of the agent that forwarded a question.
+  ///
+  /// @param all as [#forwardedNumbers] returns them
+  public static DnsConfig forwarded(
+      String altDomain, List<Long> all, Map<String, Duration> ttls, String translatesFor) {
+    long flags = all.get(0);
+    return new DnsConfig(
+        altDomain.isEmpty() ? Optional.empty() : Optional.of(altDomain),
+        (flags & FLAG_RECURSION) != 0 ? SOME_RECURSOR : List.of(),
+        false,
+        DEFAULT.recursorTimeout,
+        (flags & FLAG_STALE) != 0,
+        Duration.ofMillis(all.get(1)),
+        Duration.ofSeconds(all.get(2)),
+        ttls,
+        (flags & FLAG_PASSING) != 0,
+        all.get(3).intValue(),
+        all.get(4).intValue(),
+        (flags & FLAG_TRUNCATION) != 0,
+        (flags & FLAG_COMPRESSION) != 0,
+        (flags & FLAG_META) != 0,
+        new Soa(
+            all.get(5).intValue(),
+            all.get(6).intValue(),
+            all.get(7).intValue(),
+            all.get(8).intValue()),
+        false,
+        Duration.ZERO,
+        translatesFor);
   }
 }

@@ -1,8 +1,5 @@
 package org.consulkv.config;
 
-import static java.time.Duration.ofMillis;
-import static java.time.Duration.ofSeconds;
-
 import java.time.Duration;
 
 /// `gossip_lan` or `gossip_wan`: how often members exchange messages, and how soon one that does
@@ -14,13 +11,26 @@ public record GossipTimings(
     Duration probeTimeout,
     int suspicionMult,
     int retransmitMult) {
-  public static final GossipTimings LAN =
-      new GossipTimings(ofMillis(200), 3, ofSeconds(1), ofMillis(500), 4, 4);
-  public static final GossipTimings WAN =
-      new GossipTimings(ofMillis(500), 4, ofSeconds(5), ofSeconds(3), 6, 4);
 
-  /// @param key `gossip_lan` or `gossip_wan`, for error messages
-  GossipTimings validated(String key) {
+  /// @param key `gossip_lan` or `gossip_wan`
+  static GossipTimings of(ConfigValues values, String key) {
+    Duration interval = values.duration(key + ".probe_interval");
+    Duration timeout = values.duration(key + ".probe_timeout");
+    // The default timeout must fit into a shorter interval.
+    if (!values.has(key + ".probe_timeout") && timeout.compareTo(interval) > 0) {
+      timeout = interval.dividedBy(2);
+    }
+    return new GossipTimings(
+            values.duration(key + ".gossip_interval"),
+            values.integer(key + ".gossip_nodes"),
+            interval,
+            timeout,
+            values.integer(key + ".suspicion_mult"),
+            values.integer(key + ".retransmit_mult"))
+        .validated(key);
+  }
+
+  private GossipTimings validated(String key) {
     ConfigValidation.requirePositive(key + ".gossip_interval", gossipInterval);
     ConfigValidation.requirePositive(key + ".gossip_nodes", gossipNodes);
     ConfigValidation.requirePositive(key + ".probe_interval", probeInterval);

@@ -25,18 +25,6 @@ public record HttpConfig(
     Duration readHeaderTimeout,
     boolean unprintableCharFilter) {
 
-  public static final HttpConfig DEFAULT =
-      new HttpConfig(
-          List.of(),
-          Map.of(),
-          List.of(),
-          List.of(),
-          List.of(),
-          true,
-          1 << 20,
-          Duration.ofSeconds(10),
-          true);
-
   public HttpConfig {
     blockEndpoints = List.copyOf(blockEndpoints);
     responseHeaders = Map.copyOf(responseHeaders);
@@ -57,6 +45,19 @@ public record HttpConfig(
             "a name such as consul.example.com or *.example.com, without a port");
     ConfigValidation.requirePositive("http_config.max_header_bytes", maxHeaderBytes);
     ConfigValidation.requirePositive("http_config.read_header_timeout", readHeaderTimeout);
+  }
+
+  static HttpConfig of(ConfigValues values) {
+    return new HttpConfig(
+        values.texts("http_config.block_endpoints"),
+        values.map("http_config.response_headers"),
+        values.texts("http_config.allow_write_http_from"),
+        values.texts("http_config.allowed_origins"),
+        values.texts("http_config.allowed_hosts"),
+        values.flag("http_config.use_cache"),
+        values.integer("http_config.max_header_bytes"),
+        values.duration("http_config.read_header_timeout"),
+        !values.flag("disable_http_unprintable_char_filter"));
   }
 
   private static List<String> validated(

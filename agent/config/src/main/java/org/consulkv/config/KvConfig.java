@@ -14,8 +14,6 @@ public record KvConfig(
     Duration historyMaxAge,
     long historyMaxVersions,
     long historyMaxBytes) {
-  public static final KvConfig DEFAULT =
-      new KvConfig(64, Optional.empty(), Duration.ofDays(7), 100, 32L << 20);
 
   public KvConfig {
     ConfigValidation.requirePositive("limits.txn_max_ops", txnMaxOps);
@@ -25,7 +23,7 @@ public record KvConfig(
   }
 
   static KvConfig of(ConfigValues values) {
-    boolean enabled = values.flag("kv_history.enabled", false);
+    boolean enabled = values.flag("kv_history.enabled");
     boolean configured = values.has("kv_history.enabled");
     for (String limit :
         List.of("kv_history.max_age", "kv_history.max_versions", "kv_history.max_bytes")) {
@@ -34,10 +32,10 @@ public record KvConfig(
       }
     }
     return new KvConfig(
-        values.integer("limits.txn_max_ops", DEFAULT.txnMaxOps),
+        values.integer("limits.txn_max_ops"),
         configured ? Optional.of(enabled) : Optional.empty(),
-        values.duration("kv_history.max_age", DEFAULT.historyMaxAge),
-        values.whole("kv_history.max_versions", DEFAULT.historyMaxVersions),
-        values.whole("kv_history.max_bytes", DEFAULT.historyMaxBytes));
+        values.duration("kv_history.max_age"),
+        values.whole("kv_history.max_versions"),
+        values.whole("kv_history.max_bytes"));
   }
 }

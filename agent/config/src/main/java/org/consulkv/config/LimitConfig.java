@@ -27,18 +27,7 @@ public record LimitConfig(
     long txnMaxReqLen,
     RequestLimitConfig requests) {
 
-  public static final LimitConfig DEFAULT =
-      new LimitConfig(
-          200,
-          Duration.ofSeconds(5),
-          Duration.ofSeconds(5),
-          100,
-          Duration.ofSeconds(60),
-          Double.POSITIVE_INFINITY,
-          1000,
-          512 * 1024,
-          512 * 1024,
-          RequestLimitConfig.DEFAULT);
+  public static final LimitConfig DEFAULT = of(ConfigValues.defaults());
 
   /// The size limit of a log entry. A server needs several times as much memory to process it.
   private static final long LONGEST = 64L << 20;
@@ -51,19 +40,18 @@ public record LimitConfig(
     requireWithin("limits.txn_max_req_len", txnMaxReqLen);
   }
 
-  /// Returns these limits with the reloadable ones of a newer configuration.
-  LimitConfig reloaded(LimitConfig newer) {
+  static LimitConfig of(ConfigValues values) {
     return new LimitConfig(
-        newer.httpMaxConnsPerClient,
-        httpsHandshakeTimeout,
-        rpcHandshakeTimeout,
-        newer.rpcMaxConnsPerClient,
-        newer.rpcClientTimeout,
-        newer.rpcRate,
-        newer.rpcMaxBurst,
-        kvMaxValueSize,
-        txnMaxReqLen,
-        newer.requests);
+        values.integer("limits.http_max_conns_per_client"),
+        values.duration("limits.https_handshake_timeout"),
+        values.duration("limits.rpc_handshake_timeout"),
+        values.integer("limits.rpc_max_conns_per_client"),
+        values.duration("limits.rpc_client_timeout"),
+        values.number("limits.rpc_rate"),
+        values.integer("limits.rpc_max_burst"),
+        values.whole("limits.kv_max_value_size"),
+        values.whole("limits.txn_max_req_len"),
+        RequestLimitConfig.of(values));
   }
 
   private static void requireWithin(String key, long bytes) {

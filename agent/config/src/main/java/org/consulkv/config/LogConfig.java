@@ -1,6 +1,7 @@
 package org.consulkv.config;
 
 import java.time.Duration;
+import org.consulkv.base.text.Ascii;
 
 /// Logging: the keys `log_…` and those of syslog.
 ///
@@ -17,19 +18,23 @@ public record LogConfig(
     boolean syslog,
     String syslogFacility) {
 
-  public static final LogConfig DEFAULT =
-      new LogConfig(LogLevel.INFO, false, "", 0, Duration.ofHours(24), 0, false, "LOCAL0");
+  public static final LogConfig DEFAULT = of(ConfigValues.defaults());
 
-  /// Returns these settings with the reloadable ones of a newer configuration.
-  LogConfig reloaded(LogConfig newer) {
+  static LogConfig of(ConfigValues values) {
+    String level = values.nonEmptyText("log_level");
     return new LogConfig(
-        newer.level,
-        json,
-        file,
-        rotateBytes,
-        rotateDuration,
-        rotateMaxFiles,
-        syslog,
-        syslogFacility);
+        LogLevel.parse(level)
+            .orElseThrow(() ->
+                new ConfigException(
+                    "Invalid log level: "
+                        + level
+                        + ". Valid log levels are: [TRACE DEBUG INFO WARN ERR ERROR]")),
+        values.flag("log_json"),
+        values.text("log_file"),
+        values.whole("log_rotate_bytes"),
+        values.duration("log_rotate_duration"),
+        values.integer("log_rotate_max_files"),
+        values.flag("enable_syslog"),
+        Ascii.upper(values.text("syslog_facility")));
   }
 }

@@ -1,7 +1,11 @@
 package org.consulkv.config;
 
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
+import org.consulkv.base.text.Ascii;
+import org.consulkv.base.text.FoldedName;
 
 /// Identity of the node.
 ///
@@ -23,24 +27,102 @@ public record NodeConfig(
     boolean disableHostNodeId,
     boolean disableCoordinates) {
 
+  private static final Pattern DATACENTER = Pattern.compile("[a-z0-9_-]+");
+  private static final Pattern META_KEY = Pattern.compile("[a-zA-Z0-9_-]+");
+  private static final Pattern UUID =
+      Pattern.compile("[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}");
+  private static final int META_PAIRS = 64;
+  private static final int META_KEY_LENGTH = 128;
+  private static final int META_VALUE_LENGTH = 512;
+
   public NodeConfig {
     meta = Map.copyOf(meta);
   }
 
-  /// Returns this configuration with the reloadable settings of a newer one.
-  NodeConfig reloaded(NodeConfig newer) {
-    return new NodeConfig(
-        name,
-        id,
-        datacenter,
-        primaryDatacenter,
-        domain,
-        newer.meta,
-        disableHostNodeId,
-        disableCoordinates);
-  }
-
   public boolean isInPrimaryDatacenter() {
     return primaryDatacenter.equals(datacenter);
+  }
+
+  static NodeConfig of(ConfigValues values, Host host) {
+    String datacenter = datacenterName("datacenter", values.nonEmptyText("datacenter"));
+    String name = values.optionalText("node_name").orElse(host.name()).strip();
+    if (name.isEmpty()) {
+      throw new ConfigException("node_name cannot be empty");
+    }
+    FoldedName.problem("node_name", name)
+        .ifPresent(problem -> {
+          throw new ConfigException(problem);
+        });
+    String domain = values.text("domain");
+    return new NodeConfig(
+        name,
+        id(values),
+        datacenter,
+        datacenterName(
+            "primary_datacenter", values.optionalText("primary_datacenter").orElse(datacenter)),
+        domain.endsWith(".") ? domain : domain + ".",
+        validMeta(values.map("node_meta")),
+        values.flag("disable_host_node_id"),
+        values.flag("disable_coordinates"));
+  }
+
+  private static String datacenterName(String key, String text) {
+    String name = Ascii.lower(text);
+    if (!DATACENTER.matcher(name).matches()) {
+      throw new ConfigException(
+          key
+              + " can only contain lowercase alphanumeric, - or _ characters. received: \""
+              + name
+              + '"');
+    }
+    return name;
+  }
+
+  private static Optional<String> id(ConfigValues values) {
+    Optional<String> id = values.optionalText("node_id").map(Ascii::lower);
+    id.ifPresent(text -> {
+      if (!UUID.matcher(text).matches()) {
+        throw new ConfigException("node_id is not a UUID: \"" + text + '"');
+      }
+    });
+    return id;
+  }
+
+  private static Map<String, String> validMeta(Map<String, String> meta) {
+    if (meta.size() > META_PAIRS) {
+      throw new ConfigException(
+          "Node Meta cannot contain more than " + META_PAIRS + " key/value pairs");
+    }
+    meta.forEach((key, value) -> {
+      String reason = metaError(key, value);
+      if (!reason.isEmpty()) {
+        throw new ConfigException(
+            String.format(
+                Locale.ROOT,
+                "Couldn't load metadata pair (\"%s\", \"%s\"): %s",
+                key,
+                value,
+                reason));
+      }
+    });
+    return meta;
+  }
+
+  private static String metaError(String key, String value) {
+    if (key.isEmpty()) {
+      return "Key cannot be blank";
+    }
+    if (!META_KEY.matcher(key).matches()) {
+      return "Key contains invalid characters";
+    }
+    if (key.length() > META_KEY_LENGTH) {
+      return "Key is too long (limit: " + META_KEY_LENGTH + " characters)";
+    }
+    if (key.startsWith("consul-")) {
+      return "Key prefix 'consul-' is reserved for internal use";
+    }
+    return value.length() > META_VALUE_LENGTH
+        ? "Value is too long (limit: " + META_VALUE_LENGTH + " characters)"
+        : "";
   }
 }

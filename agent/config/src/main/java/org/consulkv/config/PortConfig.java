@@ -4,11 +4,6 @@ package org.consulkv.config;
 public record PortConfig(
     int dns, int http, int https, int grpc, int grpcTls, int serfLan, int serfWan, int server) {
 
-  public static final PortConfig DEFAULT = new PortConfig(8600, 8500, -1, -1, -1, 8301, 8302, 8300);
-
-  /// The defaults in dev mode.
-  public static final PortConfig DEV = new PortConfig(8600, 8500, -1, 8502, -1, 8301, 8302, 8300);
-
   public PortConfig {
     requirePort("ports.dns", dns);
     requirePort("ports.http", http);
@@ -18,6 +13,18 @@ public record PortConfig(
     requirePort("ports.serf_lan", serfLan);
     requirePort("ports.serf_wan", serfWan);
     requirePort("ports.server", server);
+  }
+
+  static PortConfig of(ConfigValues values) {
+    return new PortConfig(
+        values.integer("ports.dns"),
+        values.integer("ports.http"),
+        values.integer("ports.https"),
+        values.integer("ports.grpc"),
+        values.integer("ports.grpc_tls"),
+        values.integer("ports.serf_lan"),
+        values.integer("ports.serf_wan"),
+        values.integer("ports.server"));
   }
 
   private static void requirePort(String key, int port) {

@@ -26,19 +26,6 @@ public record RaftConfig(
     SnapshotSchedule schedule,
     Duration rejoinAgeMax) {
 
-  public static final RaftConfig DEFAULT =
-      new RaftConfig(
-          3,
-          5,
-          16384,
-          Duration.ofSeconds(30),
-          10240,
-          Duration.ofSeconds(7),
-          Duration.ofSeconds(5),
-          AutopilotConfig.DEFAULT,
-          SnapshotSchedule.NONE,
-          Duration.ofDays(7));
-
   public RaftConfig {
     if (multiplier < 1 || multiplier > 10) {
       throw new ConfigException(
@@ -59,19 +46,51 @@ public record RaftConfig(
         "server_rejoin_age_max", rejoinAgeMax, Duration.ofHours(6), "6h0m0s");
   }
 
-  /// Returns these settings with the reloadable ones of a newer configuration.
-  RaftConfig reloaded(RaftConfig newer) {
+  static RaftConfig of(ConfigValues values) {
     return new RaftConfig(
-        protocol,
-        multiplier,
-        newer.snapshotThreshold,
-        newer.snapshotInterval,
-        newer.trailingLogs,
-        rpcHoldTimeout,
-        leaveDrainTime,
-        autopilot,
-        schedule,
-        rejoinAgeMax);
+        values.integer("raft_protocol"),
+        values.integer("performance.raft_multiplier"),
+        values.nonZeroInteger("raft_snapshot_threshold"),
+        values.nonZeroDuration("raft_snapshot_interval"),
+        values.nonZeroInteger("raft_trailing_logs"),
+        values.duration("performance.rpc_hold_timeout"),
+        values.duration("performance.leave_drain_time"),
+        autopilot(values),
+        snapshots(values),
+        values.duration("server_rejoin_age_max"));
+  }
+
+  private static AutopilotConfig autopilot(ConfigValues values) {
+    return new AutopilotConfig(
+        values.flag("autopilot.cleanup_dead_servers"),
+        notNegativeDuration(values, "autopilot.last_contact_threshold"),
+        notNegative(values, "autopilot.max_trailing_logs"),
+        notNegative(values, "autopilot.min_quorum"),
+        notNegativeDuration(values, "autopilot.server_stabilization_time"),
+        values.text("autopilot.redundancy_zone_tag"),
+        values.flag("autopilot.disable_upgrade_migration"),
+        values.text("autopilot.upgrade_version_tag"),
+        0,
+        0);
+  }
+
+  private static SnapshotSchedule snapshots(ConfigValues values) {
+    return new SnapshotSchedule(
+        notNegativeDuration(values, "snapshot_agent.snapshot.interval"),
+        values.integer("snapshot_agent.snapshot.retain"),
+        values.optionalText("snapshot_agent.local_storage.path").map(Path::of));
+  }
+
+  private static Duration notNegativeDuration(ConfigValues values, String key) {
+    Duration value = values.duration(key);
+    ConfigValidation.requireNotNegative(key, value);
+    return value;
+  }
+
+  private static long notNegative(ConfigValues values, String key) {
+    long value = values.whole(key);
+    ConfigValidation.requireNotNegative(key, value);
+    return value;
   }
 
   /// `snapshot_agent`: when the leader saves snapshots automatically, and where.
@@ -80,8 +99,6 @@ public record RaftConfig(
   /// @param retain how many files to keep; the oldest are deleted first
   /// @param directory empty for `snapshots` in the data directory
   public record SnapshotSchedule(Duration interval, int retain, Optional<Path> directory) {
-    public static final SnapshotSchedule NONE =
-        new SnapshotSchedule(Duration.ZERO, 30, Optional.empty());
 
     private static final Duration SHORTEST = Duration.ofSeconds(10);
 

@@ -5,7 +5,7 @@ package org.consulkv.config;
 /// @param readRate infinite if negative
 /// @param writeRate infinite if negative
 public record RequestLimitConfig(Mode mode, double readRate, double writeRate) {
-  public static final RequestLimitConfig DEFAULT = new RequestLimitConfig(Mode.DISABLED, -1, -1);
+  public static final RequestLimitConfig DEFAULT = of(ConfigValues.defaults());
 
   /// What happens to requests above the rate.
   public enum Mode {
@@ -22,7 +22,7 @@ public record RequestLimitConfig(Mode mode, double readRate, double writeRate) {
   }
 
   static RequestLimitConfig of(ConfigValues values) {
-    String name = values.text("limits.request_limits.mode").orElse("disabled");
+    String name = values.nonEmptyText("limits.request_limits.mode");
     Mode mode =
         switch (name) {
           case "disabled" -> Mode.DISABLED;
@@ -36,7 +36,7 @@ public record RequestLimitConfig(Mode mode, double readRate, double writeRate) {
         };
     return new RequestLimitConfig(
         mode,
-        values.number("limits.request_limits.read_rate", DEFAULT.readRate),
-        values.number("limits.request_limits.write_rate", DEFAULT.writeRate));
+        values.number("limits.request_limits.read_rate"),
+        values.number("limits.request_limits.write_rate"));
   }
 }

@@ -7,10 +7,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.consulkv.base.config.KeySpec;
 
 /// The values that one source, or several merged sources, set; by path, such as `ports.http`.
 ///
-/// Threading: confined to the thread that loads the configuration.
+/// Threading: only the thread that loads the configuration changes it.
 final class Settings {
   private final SortedMap<String, Setting> values = new TreeMap<>();
 
@@ -23,6 +25,14 @@ final class Settings {
   /// Merges a source with higher precedence.
   void addAll(Settings later) {
     later.values.forEach(this::add);
+  }
+
+  /// Returns a copy with the selected keys.
+  Settings only(Predicate<KeySpec> selected) {
+    Settings copy = new Settings();
+    copy.values.putAll(values);
+    copy.values.values().removeIf(setting -> !selected.test(setting.spec()));
+    return copy;
   }
 
   void remove(String path) {

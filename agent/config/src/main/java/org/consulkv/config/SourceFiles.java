@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.consulkv.base.config.KeySchema;
 import org.consulkv.base.file.FileErrors;
 import org.consulkv.hcl.HclParser;
 import org.consulkv.hcl.JsonSyntaxParser;

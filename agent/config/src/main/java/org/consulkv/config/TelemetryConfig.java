@@ -15,16 +15,18 @@ public record TelemetryConfig(
     List<String> prefixFilter,
     boolean filterDefault) {
 
-  public static final TelemetryConfig DEFAULT =
-      new TelemetryConfig("consul", false, Duration.ZERO, List.of(), true);
+  public static final TelemetryConfig DEFAULT = of(ConfigValues.defaults());
 
   public TelemetryConfig {
     prefixFilter = List.copyOf(prefixFilter);
   }
 
-  /// Returns these settings with the reloadable ones of a newer configuration.
-  TelemetryConfig reloaded(TelemetryConfig newer) {
+  static TelemetryConfig of(ConfigValues values) {
     return new TelemetryConfig(
-        metricsPrefix, disableHostname, prometheusRetention, newer.prefixFilter, filterDefault);
+        values.text("telemetry.metrics_prefix"),
+        values.flag("telemetry.disable_hostname"),
+        values.duration("telemetry.prometheus_retention_time"),
+        values.texts("telemetry.prefix_filter"),
+        values.flag("telemetry.filter_default"));
   }
 }

@@ -2,6 +2,7 @@ package org.consulkv.config;
 
 import java.util.List;
 import java.util.stream.Stream;
+import org.consulkv.base.text.Ascii;
 
 /// TLS settings of one listener. An empty string means "not set".
 ///
@@ -20,8 +21,7 @@ public record TlsConfig(
     boolean verifyIncoming,
     List<String> protocols,
     List<String> cipherSuites) {
-  public static final TlsConfig DEFAULT =
-      new TlsConfig("", "", "", "", false, List.of("TLSv1.2", "TLSv1.3"), List.of());
+  public static final TlsConfig DEFAULT = https(ConfigValues.defaults());
 
   /// The cipher suites of TLS 1.3, which cannot be configured.
   private static final List<String> TLS_1_3_SUITES =
@@ -44,6 +44,79 @@ public record TlsConfig(
     cipherSuites = List.copyOf(cipherSuites);
   }
 
+  static TlsConfig https(ConfigValues values) {
+    return listener(values, "https", "verify_incoming_https");
+  }
+
+  /// @param oldVerifyKey the older form of this listener's `verify_incoming`
+  private static TlsConfig listener(ConfigValues values, String block, String oldVerifyKey) {
+    boolean verify =
+        values.flag(
+            values.firstSet(
+                "tls." + block + ".verify_incoming",
+                oldVerifyKey,
+                "tls.defaults.verify_incoming",
+                "verify_incoming"));
+    TlsConfig config =
+        new TlsConfig(
+            values.text(key(values, block, "cert_file")),
+            values.text(key(values, block, "key_file")),
+            values.text(key(values, block, "ca_file")),
+            values.text(key(values, block, "ca_path")),
+            verify,
+            protocols(values.text(key(values, block, "tls_min_version"))),
+            suites(values.text(key(values, block, "tls_cipher_suites"))));
+    if (verify && config.caFile().isEmpty() && config.caPath().isEmpty()) {
+      throw new ConfigException("verify_incoming set, and no CA certificate provided!");
+    }
+    if (verify && !config.hasCertificate() && !usesAutoCertificate(values, block)) {
+      throw new ConfigException("verify_incoming set, and no Cert/Key pair provided!");
+    }
+    return config;
+  }
+
+  /// By default, HTTPS prefers a configured certificate, and calls to servers do not.
+  static boolean usesAutoCertificate(ConfigValues values, String block) {
+    String key = values.firstSet("tls." + block + ".use_auto_cert", "tls.defaults.use_auto_cert");
+    boolean wanted =
+        values.has(key)
+            ? values.flag(key)
+            : !block.equals("https") || values.text(key(values, block, "cert_file")).isEmpty();
+    return wanted && values.flag("auto_encrypt.tls");
+  }
+
+  /// Returns the key that decides a setting: that of the listener, else that of `tls.defaults`,
+  /// else the older one at the top level.
+  private static String key(ConfigValues values, String block, String name) {
+    return values.firstSet("tls." + block + "." + name, "tls.defaults." + name, name);
+  }
+
+  private static List<String> protocols(String least) {
+    return switch (Ascii.lower(least)) {
+      case "", "tls_auto", "tlsv1_2", "tls12" -> List.of("TLSv1.2", "TLSv1.3");
+      case "tlsv1_3", "tls13" -> List.of("TLSv1.3");
+      case "tlsv1_0", "tls10" -> List.of("TLSv1", "TLSv1.1", "TLSv1.2", "TLSv1.3");
+      case "tlsv1_1", "tls11" -> List.of("TLSv1.1", "TLSv1.2", "TLSv1.3");
+      default ->
+          throw new ConfigException(
+              "tls_min_version: value "
+                  + least
+                  + " not supported, please specify one of [TLS_AUTO,TLSv1_0,TLSv1_1,TLSv1_2,"
+                  + "TLSv1_3]");
+    };
+  }
+
+  private static List<String> suites(String text) {
+    return text.isBlank()
+        ? List.of()
+        : Stream.of(text.strip().split("\\s*,\\s*", -1)).map(TlsConfig::platformName).toList();
+  }
+
+  /// Converts Consul's name of a cipher suite to Java's. They differ only for ChaCha20-Poly1305.
+  private static String platformName(String suite) {
+    return suite.endsWith("_POLY1305") ? suite + "_SHA256" : suite;
+  }
+
   /// TLS between agents: `tls.internal_rpc`, with `tls.defaults` for what it does not set.
   ///
   /// @param certificates this agent's certificate and the trusted authorities; its `verifyIncoming`
@@ -57,8 +130,22 @@ public record TlsConfig(
       boolean verifyOutgoing,
       boolean verifyServerHostname,
       AutoEncryptConfig autoEncrypt) {
-    /// TLS is disabled.
-    public static final RpcTlsConfig DEFAULT =
-        new RpcTlsConfig(TlsConfig.DEFAULT, false, false, AutoEncryptConfig.DEFAULT);
+
+    static RpcTlsConfig of(ConfigValues values) {
+      AutoEncryptConfig auto = AutoEncryptConfig.of(values);
+      boolean hostname = values.flag(key(values, "internal_rpc", "verify_server_hostname"));
+      boolean outgoing =
+          hostname || values.flag(key(values, "internal_rpc", "verify_outgoing")) || auto.tls();
+      TlsConfig certificates = listener(values, "internal_rpc", "verify_incoming_rpc");
+      if (outgoing && certificates.caFile().isEmpty() && certificates.caPath().isEmpty()) {
+        throw new ConfigException(
+            (auto.tls() ? "auto_encrypt.tls" : "verify_outgoing")
+                + " set, and no CA certificate provided!");
+      }
+      if (auto.allowTls() && !certificates.hasCertificate()) {
+        throw new ConfigException("auto_encrypt.allow_tls set, and no Cert/Key pair provided!");
+      }
+      return new RpcTlsConfig(certificates, outgoing, hostname, auto);
+    }
   }
 }

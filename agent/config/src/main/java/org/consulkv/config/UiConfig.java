@@ -11,8 +11,6 @@ public record UiConfig(boolean enabled, String dir, String contentPath) {
 
   private static final Pattern PATH = Pattern.compile("[A-Za-z0-9_/-]*");
 
-  public static final UiConfig DEFAULT = new UiConfig(false, "", "/ui/");
-
   public UiConfig {
     if (!PATH.matcher(contentPath).matches()) {
       throw new ConfigException(
@@ -22,5 +20,12 @@ public record UiConfig(boolean enabled, String dir, String contentPath) {
     }
     enabled = enabled || !dir.isEmpty();
     contentPath = ("/" + contentPath + "/").replaceAll("/+", "/");
+  }
+
+  static UiConfig of(ConfigValues values) {
+    return new UiConfig(
+        values.flag("ui_config.enabled"),
+        values.text("ui_config.dir"),
+        values.text("ui_config.content_path"));
   }
 }

@@ -3,8 +3,8 @@ package org.consulkv.config;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import org.consulkv.base.config.KeySpec.State;
 import org.consulkv.base.text.Ascii;
-import org.consulkv.config.KeySpec.State;
 import org.consulkv.config.Settings.Setting;
 
 /// Refuses settings that protect something and have no effect yet. An agent that ignored them would

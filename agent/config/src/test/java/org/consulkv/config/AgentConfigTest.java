@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.consulkv.checks.CheckSettings;
 import org.consulkv.config.AddressConfig.UnixSocketConfig;
 import org.consulkv.config.AgentConfig.LeaveConfig;
 import org.consulkv.config.AgentConfig.ProcessConfig;
@@ -14,6 +15,7 @@ import org.consulkv.config.AgentConfig.QueryConfig;
 import org.consulkv.config.AgentConfig.RoleConfig;
 import org.consulkv.config.AgentConfig.SessionConfig;
 import org.consulkv.config.RaftConfig.SnapshotSchedule;
+import org.consulkv.config.definition.Definitions;
 import org.consulkv.state.autopilot.AutopilotConfig;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -56,8 +58,17 @@ class AgentConfigTest {
                 AutopilotConfig.DEFAULT,
                 new SnapshotSchedule(Duration.ZERO, 30, Optional.empty()),
                 Duration.ofDays(7)));
-    assertThat(config.gossip()).isEqualTo(GossipConfig.DEFAULT);
-    assertThat(config.join()).isEqualTo(JoinConfig.DEFAULT);
+    assertThat(config.gossip())
+        .isEqualTo(
+            new GossipConfig(
+                pool(
+                    new GossipTimings(
+                        Duration.ofMillis(200), 3, seconds(1), Duration.ofMillis(500), 4, 4)),
+                pool(new GossipTimings(Duration.ofMillis(500), 4, seconds(5), seconds(3), 6, 4)),
+                Optional.empty(),
+                new GossipConfig.Encrypt("", true, true, true)));
+    var retry = new JoinConfig.Retry(List.of(), seconds(30), 0);
+    assertThat(config.join()).isEqualTo(new JoinConfig(retry, retry, false));
     assertThat(config.limits())
         .isEqualTo(
             new LimitConfig(
@@ -70,7 +81,7 @@ class AgentConfigTest {
                 1000,
                 512 * 1024,
                 512 * 1024,
-                RequestLimitConfig.DEFAULT));
+                new RequestLimitConfig(RequestLimitConfig.Mode.DISABLED, -1, -1)));
     assertThat(config.http())
         .isEqualTo(
             new HttpConfig(
@@ -83,14 +94,44 @@ class AgentConfigTest {
                 1 << 20,
                 seconds(10),
                 true));
-    assertThat(config.dns()).isEqualTo(DnsConfig.DEFAULT);
+    assertThat(config.dns())
+        .isEqualTo(
+            new DnsConfig(
+                Optional.empty(),
+                List.of(),
+                false,
+                seconds(2),
+                true,
+                Duration.ofDays(3650),
+                Duration.ZERO,
+                Map.of(),
+                false,
+                3,
+                0,
+                false,
+                true,
+                true,
+                new DnsConfig.Soa(3600, 600, 86_400, 0),
+                false,
+                Duration.ZERO,
+                ""));
     assertThat(config.ui()).isEqualTo(new UiConfig(false, "", "/ui/"));
     assertThat(config.queries())
         .isEqualTo(
             new QueryConfig(Duration.ofMinutes(5), Duration.ofMinutes(10), Duration.ZERO, true));
     assertThat(config.cache()).isEqualTo(new CacheConfig(Double.POSITIVE_INFINITY, 2));
     assertThat(config.sessions()).isEqualTo(new SessionConfig(Duration.ZERO));
-    assertThat(config.acl()).isEqualTo(AclConfig.DEFAULT);
+    assertThat(config.acl())
+        .isEqualTo(
+            new AclConfig(
+                false,
+                "allow",
+                "extend-cache",
+                false,
+                false,
+                false,
+                seconds(30),
+                new AclTokensConfig("", "", "", "", "", "", "")));
     assertThat(config.checks())
         .isEqualTo(new CheckConfig(Duration.ofMinutes(5), 4096, false, false, false, false));
     assertThat(config.log())
@@ -117,9 +158,21 @@ class AgentConfigTest {
     assertThat(config.raft().multiplier()).isEqualTo(1);
     assertThat(config.ui().enabled()).isTrue();
     assertThat(config.log().level()).isEqualTo(LogLevel.DEBUG);
-    assertThat(config.leave()).isEqualTo(LeaveConfig.SERVER);
+    assertThat(config.leave()).isEqualTo(new LeaveConfig(false, true));
     assertThat(config.process())
         .isEqualTo(new ProcessConfig(Optional.empty(), Optional.empty(), true));
+  }
+
+  /// These components cannot see the configuration, and have defaults for use without it.
+  @Test
+  void agreesWithTheDefaultsOfLowerLayers() {
+    AgentConfig config = new ConfigFiles(folder).check("x.hcl", "");
+    assertThat(config.checks().settings()).isEqualTo(CheckSettings.DEFAULT);
+    assertThat(config.definitions()).isEqualTo(Definitions.NONE);
+  }
+
+  private static GossipConfig.Pool pool(GossipTimings timings) {
+    return new GossipConfig.Pool(timings, Duration.ofDays(3), List.of());
   }
 
   private static Duration seconds(long count) {

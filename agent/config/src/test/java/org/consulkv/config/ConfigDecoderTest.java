@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.Map;
 import java.util.Objects;
-import org.consulkv.config.KeySpec.Kind;
+import org.consulkv.base.config.KeySchema;
+import org.consulkv.base.config.KeySpec;
+import org.consulkv.base.config.KeySpec.Kind;
 import org.consulkv.hcl.HclParser;
 import org.consulkv.hcl.SyntaxException;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -71,7 +71,7 @@ class ConfigLoaderTest {
   @Test
   void treatsNullAsNotSet() {
     AgentConfig config = files.check("x.json", "{\"ports\": {\"http\": null}, \"tls\": null}");
-    assertThat(config.ports()).isEqualTo(PortConfig.DEFAULT);
+    assertThat(config.ports()).isEqualTo(new PortConfig(8600, 8500, -1, -1, -1, 8301, 8302, 8300));
   }
 
   @Test

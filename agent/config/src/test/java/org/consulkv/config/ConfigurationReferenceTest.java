@@ -3,11 +3,12 @@ package org.consulkv.config;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Collectors;
+import org.consulkv.base.config.AgentFlag;
+import org.consulkv.base.config.KeySchema;
+import org.consulkv.base.config.KeySpec.Kind;
+import org.consulkv.base.config.KeySpec.State;
 import org.consulkv.base.text.Ascii;
-import org.consulkv.config.KeySpec.Kind;
-import org.consulkv.config.KeySpec.State;
 import org.consulkv.testkit.docs.GeneratedPage;
 import org.junit.jupiter.api.Test;
 
@@ -164,9 +165,9 @@ class ConfigurationReferenceTest {
     return "`"
         + key.path()
         + "`"
-        + ConfigFlags.KEYS.entrySet().stream()
-            .filter(flag -> flag.getValue().equals(key.path()))
-            .map(Map.Entry::getKey)
+        + KeySchema.CONSUL.flags().values().stream()
+            .filter(flag -> key.path().equals(flag.path()))
+            .map(AgentFlag::name)
             .sorted()
             .map(flag -> "<br>`-" + flag + "`")
             .collect(Collectors.joining());

@@ -10,14 +10,14 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.consulkv.base.config.KeySpec.Kind;
+import org.consulkv.base.config.KeySpec.State;
 import org.consulkv.config.ConfigLoader.LoadedConfig;
-import org.consulkv.config.KeySpec.Kind;
-import org.consulkv.config.KeySpec.State;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
-/// Proves what `keys.txt` says about defaults and reloads.
+/// Checks that the records follow what `keys.txt` declares about defaults and reloads.
 class KeyDescriptionsTest {
   private static final List<KeyDescription> KEYS = KeyDescription.all();
 
@@ -103,10 +103,13 @@ class KeyDescriptionsTest {
     return forKeys(
         key -> key.list() == null,
         key -> {
-          AgentConfig running = load(Role.CLIENT, context(key, ""));
-          AgentConfig newer = load(Role.CLIENT, setting(key, KeyExamples.value(key.path())));
-          assertThat(running.reloaded(newer))
-              .isEqualTo(key.reload().equals("no") ? running : newer);
+          LoadedConfig running = check(Role.CLIENT, context(key, ""));
+          LoadedConfig newer = check(Role.CLIENT, setting(key, KeyExamples.value(key.path())));
+          LoadedConfig expected = key.reload().equals("no") ? running : newer;
+          assertThat(running.reloaded(newer).config()).isEqualTo(expected.config());
+          assertThat(running.reloaded(newer).debugValues()).isEqualTo(expected.debugValues());
+          assertThat(running.reloaded(newer).reloaded(running).config())
+              .isEqualTo(running.config());
         });
   }
 
@@ -125,9 +128,7 @@ class KeyDescriptionsTest {
   }
 
   private static List<String> changedKeys(String before, String after) {
-    return check(Role.CLIENT, before)
-        .restartSettings()
-        .changedIn(check(Role.CLIENT, after).restartSettings());
+    return check(Role.CLIENT, before).sources().changedIn(check(Role.CLIENT, after).sources());
   }
 
   private static Stream<DynamicTest> forKeys(

@@ -1,6 +1,8 @@
 package org.consulkv.config;
 
 import java.util.Map;
+import org.consulkv.base.config.KeySchema;
+import org.consulkv.base.config.KeySpec;
 
 /// A valid value for each key that differs from its default, in HCL.
 final class KeyExamples {

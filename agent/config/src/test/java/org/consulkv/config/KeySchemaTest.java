@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.TreeSet;
-import org.consulkv.config.KeySpec.State;
+import org.consulkv.base.config.KeySchema;
+import org.consulkv.base.config.KeySpec;
+import org.consulkv.base.config.KeySpec.Kind;
+import org.consulkv.base.config.KeySpec.State;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
@@ -58,7 +61,26 @@ class KeySchemaTest {
   }
 
   @Test
-  void hasAKeyForEveryFlag() {
-    assertThat(ConfigFlags.KEYS.values()).allSatisfy(path -> KeySchema.CONSUL.at(path));
+  void hasAPlaceholderForEveryFlagThatTakesAString() {
+    assertThat(KeySchema.CONSUL.flags().values())
+        .filteredOn(
+            flag -> Set.of(Kind.STRING, Kind.STRINGS, Kind.MAP).contains(flag.spec().kind()))
+        .isNotEmpty()
+        .allSatisfy(flag -> assertThat(flag.placeholder()).as(flag.name()).isNotEmpty());
+  }
+
+  @Test
+  void showsNoTwoKeysUnderOneNameInDebugConfig() {
+    assertThat(KeySchema.CONSUL.paths().values().stream().map(KeySpec::debugName))
+        .filteredOn(name -> name != null)
+        .doesNotHaveDuplicates();
+  }
+
+  @Test
+  void declaresOnlyReloadsThatTheReferenceExplains() {
+    assertThat(KeySchema.CONSUL.paths().values())
+        .filteredOn(KeySpec::isReloaded)
+        .map(spec -> spec.attributes().get("reload"))
+        .isSubsetOf("yes", "next certificate", "DNS only", "fails");
   }
 }

@@ -12,6 +12,7 @@ import org.consulkv.base.release.Release;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.config.AgentConfig;
+import org.consulkv.config.ConfigLoader.LoadedConfig;
 import org.consulkv.node.cluster.ClusterMembership;
 import org.consulkv.node.local.LocalCheck;
 import org.consulkv.node.local.LocalState;
@@ -21,6 +22,7 @@ import org.consulkv.state.coordinate.Coordinate;
 
 /// Builds the answer of `/v1/agent/self`.
 final class AgentSelfBuilder {
+  private final LoadedConfig loaded;
   private final AgentConfig config;
   private final String nodeId;
   private final ClusterMembership cluster;
@@ -29,12 +31,13 @@ final class AgentSelfBuilder {
 
   /// @param server empty for a client agent
   AgentSelfBuilder(
-      AgentConfig config,
+      LoadedConfig loaded,
       String nodeId,
       ClusterMembership cluster,
       Optional<Server> server,
       LocalState local) {
-    this.config = config;
+    this.loaded = loaded;
+    this.config = loaded.config();
     this.nodeId = nodeId;
     this.cluster = cluster;
     this.server = server;
@@ -44,7 +47,7 @@ final class AgentSelfBuilder {
   AgentSelf build() {
     return new AgentSelf(
         identity(),
-        DebugConfig.of(config, nodeId),
+        DebugConfig.of(loaded, nodeId),
         coordinate(),
         cluster.self(),
         stats(),

@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.config.ConfigException;
 import org.consulkv.config.ConfigLoader.LoadedConfig;
-import org.consulkv.config.RestartSettings;
+import org.consulkv.config.SourceSettings;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,12 +18,12 @@ import org.slf4j.LoggerFactory;
 final class ConfigReload {
   private static final Logger LOG = LoggerFactory.getLogger("agent");
 
-  private final RestartSettings started;
+  private final SourceSettings started;
   private final Supplier<LoadedConfig> reader;
   private final LocalServices local;
   private final List<Function<AgentConfig, Runnable>> preparations = new CopyOnWriteArrayList<>();
 
-  ConfigReload(RestartSettings started, Supplier<LoadedConfig> reader, LocalServices local) {
+  ConfigReload(SourceSettings started, Supplier<LoadedConfig> reader, LocalServices local) {
     this.started = started;
     this.reader = reader;
     this.local = local;
@@ -37,23 +37,24 @@ final class ConfigReload {
 
   /// @return the configuration in effect
   /// @throws AgentException if the new configuration cannot be applied; nothing changes then
-  AgentConfig reload(AgentConfig current) {
+  LoadedConfig reload(LoadedConfig current) {
     try {
       LoadedConfig loaded = reader.get();
       loaded.warnings().forEach(LOG::warn);
-      AgentConfig newer = current.reloaded(loaded.config());
+      LoadedConfig applied = current.reloaded(loaded);
+      AgentConfig newer = applied.config();
       List<Runnable> steps = new ArrayList<>();
       preparations.forEach(preparation -> steps.add(preparation.apply(newer)));
       local.reload(newer); // the last step that may fail
       steps.forEach(Runnable::run);
       LOG.info("Configuration reloaded");
-      List<String> pending = started.changedIn(loaded.restartSettings());
+      List<String> pending = started.changedIn(loaded.sources());
       if (!pending.isEmpty()) {
         LOG.atWarn()
             .addKeyValue("keys", String.join(",", pending))
             .log("Changed configuration keys need a restart of the agent");
       }
-      return newer;
+      return applied;
     } catch (ConfigException | AgentException e) {
       LOG.atError().addKeyValue("error", e.getMessage()).log("Failed to reload configs");
       throw new AgentException(e.getMessage() == null ? "" : e.getMessage(), e);

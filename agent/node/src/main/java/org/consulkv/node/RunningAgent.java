@@ -52,7 +52,7 @@ public final class RunningAgent implements Agent {
   private final CompletableFuture<Integer> ended;
   private final ConfigReload configReload;
   private final LeaveSequence leaveSequence;
-  private volatile AgentConfig config;
+  private volatile LoadedConfig loaded;
 
   private RunningAgent(
       LoadedConfig loaded,
@@ -62,7 +62,8 @@ public final class RunningAgent implements Agent {
       ClusterNode node,
       LocalServices local,
       CompletableFuture<Integer> ended) {
-    this.config = loaded.config();
+    AgentConfig config = loaded.config();
+    this.loaded = loaded;
     this.dependencies = dependencies;
     this.node = node;
     this.local = local;
@@ -89,7 +90,7 @@ public final class RunningAgent implements Agent {
     leaveSequence = new LeaveSequence(node, cluster, dependencies.timers());
     keyrings = new DatacenterKeyrings(cluster, node.router(), config.node().datacenter());
     node.server().ifPresent(server -> keyrings.addTo(node.rpcMethods(), server));
-    configReload = new ConfigReload(loaded.restartSettings(), dependencies.reloaded(), local);
+    configReload = new ConfigReload(loaded.sources(), dependencies.reloaded(), local);
     configReload.add(node::prepare);
     configReload.add(newer -> () -> dependencies.log().setLevel(newer.log().level()));
     configReload.add(newer -> () -> metrics.reload(newer.telemetry()));
@@ -238,11 +239,11 @@ public final class RunningAgent implements Agent {
     registerExpiryGauge(GaugeMetric.AGENT_TLS_CERT_EXPIRY, node.tls()::certificateExpiry);
     registerExpiryGauge(GaugeMetric.MESH_ACTIVE_ROOT_CA_EXPIRY, identities::rootExpiry);
     registerExpiryGauge(GaugeMetric.MESH_ACTIVE_SIGNING_CA_EXPIRY, identities::signerExpiry);
-    String datacenter = config.node().datacenter();
+    String datacenter = config().node().datacenter();
     node.server()
         .ifPresent(server -> ServerHealthGauges.register(metrics, server, cluster, datacenter));
-    if (node.server().isPresent() && config.process().dataDir().isPresent()) {
-      Path raft = config.process().dataDir().get().resolve("raft");
+    if (node.server().isPresent() && config().process().dataDir().isPresent()) {
+      Path raft = config().process().dataDir().get().resolve("raft");
       metrics.gauge(
           GaugeMetric.RAFT_DISK_BYTES, new DirectorySizeGauge(raft, Thread::startVirtualThread));
     }
@@ -262,7 +263,7 @@ public final class RunningAgent implements Agent {
 
   @Override
   public AgentConfig config() {
-    return config;
+    return loaded.config();
   }
 
   @Override
@@ -303,7 +304,7 @@ public final class RunningAgent implements Agent {
   @Override
   public Optional<KeyManager> autoCertificate() {
     return Optional.of(node.tls().autoCertificate())
-        .filter(_ -> config.rpcTls().autoEncrypt().tls());
+        .filter(_ -> config().rpcTls().autoEncrypt().tls());
   }
 
   @Override
@@ -328,7 +329,7 @@ public final class RunningAgent implements Agent {
 
   @Override
   public AgentSelf self() {
-    return new AgentSelfBuilder(config, nodeId(), cluster, node.server(), local.state()).build();
+    return new AgentSelfBuilder(loaded, nodeId(), cluster, node.server(), local.state()).build();
   }
 
   @Override
@@ -368,7 +369,7 @@ public final class RunningAgent implements Agent {
 
   @Override
   public synchronized void reload() {
-    config = configReload.reload(config);
+    loaded = configReload.reload(loaded);
   }
 
   /// Compares the local services with the catalog now, and not at the next interval.
@@ -392,7 +393,7 @@ public final class RunningAgent implements Agent {
   @Override
   public CompletableFuture<Void> leave() {
     local.stopSyncing(); // the servers remove this node from the catalog
-    CompletableFuture<Void> left = leaveSequence.leave(config);
+    CompletableFuture<Void> left = leaveSequence.leave(config());
     var _ = left.thenRun(() -> ended.complete(0));
     return left;
   }

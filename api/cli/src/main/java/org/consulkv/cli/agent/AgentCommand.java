@@ -1,18 +1,46 @@
 package org.consulkv.cli.agent;
 
 import java.util.List;
+import org.consulkv.base.config.AgentFlag;
+import org.consulkv.base.config.KeySchema;
+import org.consulkv.base.config.KeySpec;
 import org.consulkv.cli.command.Command;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.Terminal;
+import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagError;
+import org.consulkv.cli.flag.FlagKind;
 
-/// `consul agent`: parses the flags and starts the agent.
+/// `consul agent`: parses the flags that `keys.txt` declares, and starts the agent.
 public final class AgentCommand extends Command {
   private final AgentRuntime agent;
 
   public AgentCommand(AgentRuntime agent) {
     this.agent = agent;
-    AgentFlags.declare(flags);
+    for (AgentFlag.Section section : AgentFlag.Section.values()) {
+      flags.section(section.heading());
+      for (AgentFlag flag : KeySchema.CONSUL.flags().values()) {
+        if (flag.section() == section) {
+          Flag _ = declare(flag);
+        }
+      }
+    }
+  }
+
+  /// Only given flags reach the agent, so the default is only for the help.
+  private Flag declare(AgentFlag flag) {
+    KeySpec key = flag.spec();
+    String declared = key.state() == KeySpec.State.ACTIVE ? key.defaultValue(false, false) : null;
+    String shown = declared == null || declared.equals("false") ? "" : declared;
+    return switch (key.kind()) {
+      case BOOL -> flags.declare(flag.name(), FlagKind.SWITCH, shown, flag.help());
+      case INT -> flags.declare(flag.name(), FlagKind.INT, shown, flag.help());
+      case DURATION -> flags.declare(flag.name(), FlagKind.OPTIONAL_DURATION, shown, flag.help());
+      case STRING -> flags.string(flag.name(), flag.placeholder(), flag.help()).byDefault(shown);
+      case STRINGS, MAP -> flags.list(flag.name(), flag.placeholder(), flag.help());
+      case FLOAT, ANY, LIST, BLOCK, BLOCKS, NAMED_BLOCKS ->
+          throw new IllegalStateException("-" + flag.name() + " has a type that no flag can have");
+    };
   }
 
   @Override

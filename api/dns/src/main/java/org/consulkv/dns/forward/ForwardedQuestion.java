@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import org.consulkv.config.DnsConfig;
 import org.consulkv.ports.Bytes;
@@ -46,18 +45,7 @@ record ForwardedQuestion(
 
   private static final int MAX_NUMBERS = 64;
 
-  private static final int FLAG_STALE = 1;
-  private static final int FLAG_PASSING = 2;
-  private static final int FLAG_TRUNCATION = 4;
-  private static final int FLAG_COMPRESSION = 8;
-  private static final int FLAG_META = 16;
-  private static final int FLAG_RECURSION = 32;
-
   private static final Bytes LOOPBACK = Bytes.owning(new byte[] {127, 0, 0, 1});
-
-  /// Stands for the recursors of the agent that received the question; only their existence
-  /// matters.
-  private static final List<String> SOME_RECURSOR = List.of("recursor");
 
   /// The question without the client's id and address, so that all agents can share the answer.
   ForwardedQuestion anonymous() {
@@ -86,34 +74,12 @@ record ForwardedQuestion(
               ProtobufFields.flag(out, MAY_FORWARD, mayForward);
               ProtobufFields.text(out, DOMAIN, domain);
               ProtobufFields.text(out, ALT_DOMAIN, config.altDomain().orElse(""));
-              for (long number : numbers()) {
+              for (long number : config.forwardedNumbers()) {
                 out.writeSInt64(NUMBERS, number);
               }
               writeTtls(out);
               ProtobufFields.text(out, TRANSLATES_FOR, config.translatesFor());
             }));
-  }
-
-  private long[] numbers() {
-    long flags =
-        (config.allowStale() ? FLAG_STALE : 0)
-            | (config.onlyPassing() ? FLAG_PASSING : 0)
-            | (config.truncationFlag() ? FLAG_TRUNCATION : 0)
-            | (config.compression() ? FLAG_COMPRESSION : 0)
-            | (config.nodeMetaTxt() ? FLAG_META : 0)
-            | (config.recursors().isEmpty() ? 0 : FLAG_RECURSION);
-    DnsConfig.Soa soa = config.soa();
-    return new long[] {
-      flags,
-      config.maxStale().toMillis(),
-      config.nodeTtl().toSeconds(),
-      config.udpAnswerLimit(),
-      config.addressLimit(),
-      soa.refresh(),
-      soa.retry(),
-      soa.expire(),
-      soa.minTtl()
-    };
   }
 
   private void writeTtls(CodedOutputStream out) throws IOException {
@@ -166,7 +132,7 @@ record ForwardedQuestion(
         default -> in.skipField(tag);
       }
     }
-    DnsConfig config = config(altDomain, numbers, ttls, translatesFor);
+    DnsConfig config = DnsConfig.forwarded(altDomain, numbers, ttls, translatesFor);
     return new ForwardedQuestion(message, tcp, sender, node, token, mayForward, domain, config);
   }
 
@@ -181,34 +147,6 @@ record ForwardedQuestion(
       }
     }
     ttls.put(name, Duration.ofSeconds(seconds));
-  }
-
-  private static DnsConfig config(
-      String altDomain, List<Long> all, Map<String, Duration> ttls, String translatesFor) {
-    long flags = all.get(0);
-    return new DnsConfig(
-        altDomain.isEmpty() ? Optional.empty() : Optional.of(altDomain),
-        (flags & FLAG_RECURSION) != 0 ? SOME_RECURSOR : List.of(),
-        false,
-        DnsConfig.DEFAULT.recursorTimeout(),
-        (flags & FLAG_STALE) != 0,
-        Duration.ofMillis(all.get(1)),
-        Duration.ofSeconds(all.get(2)),
-        ttls,
-        (flags & FLAG_PASSING) != 0,
-        all.get(3).intValue(),
-        all.get(4).intValue(),
-        (flags & FLAG_TRUNCATION) != 0,
-        (flags & FLAG_COMPRESSION) != 0,
-        (flags & FLAG_META) != 0,
-        new DnsConfig.Soa(
-            all.get(5).intValue(),
-            all.get(6).intValue(),
-            all.get(7).intValue(),
-            all.get(8).intValue()),
-        false,
-        Duration.ZERO,
-        translatesFor);
   }
 
   /// Never the token: this may end up in a log.

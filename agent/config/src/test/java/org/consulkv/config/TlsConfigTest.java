@@ -9,7 +9,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class TlsConfigBuilderTest {
+class TlsConfigTest {
   private static final String FILES = "ca_file = \"ca\" cert_file = \"cert\" key_file = \"key\" ";
 
   @TempDir Path folder;

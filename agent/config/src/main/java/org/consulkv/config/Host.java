@@ -1,0 +1,88 @@
+package org.consulkv.config;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import org.consulkv.config.address.AddressException;
+import org.consulkv.config.address.AddressTemplate;
+import org.consulkv.config.address.InterfaceAddress;
+import org.consulkv.config.address.NetworkInterfaces;
+import org.jspecify.annotations.Nullable;
+
+/// The machine for which a configuration is built. It lists the network interfaces at most once, so
+/// the same settings always result in the same addresses.
+///
+/// Threading: thread-safe; its own lock guards the list.
+final class Host {
+  private final String name;
+  private final boolean starting;
+  private final NetworkInterfaces interfaces;
+  private @Nullable List<InterfaceAddress> addresses;
+
+  Host(String name, boolean starting, NetworkInterfaces interfaces) {
+    this.name = name;
+    this.starting = starting;
+    this.interfaces = interfaces;
+  }
+
+  static Host thisMachine() {
+    return new Host(hostname(), true, NetworkInterfaces.ofThisMachine());
+  }
+
+  /// Has no interfaces, because `consul validate` must not depend on the machine that it runs on.
+  static Host forValidation() {
+    return new Host(hostname(), false, List::of);
+  }
+
+  String name() {
+    return name;
+  }
+
+  /// Whether an agent starts here, and so needs the machine's addresses.
+  boolean starting() {
+    return starting;
+  }
+
+  /// Returns the text of a key with its address templates evaluated.
+  String evaluate(String path, String text) {
+    try {
+      return new AddressTemplate(this::addresses).evaluate(text);
+    } catch (AddressException e) {
+      throw new ConfigException(path + ": " + e.getMessage());
+    }
+  }
+
+  /// Like [#evaluate], for addresses that are separated by spaces.
+  List<String> evaluateList(String path, String text) {
+    String all = evaluate(path, text);
+    return all.isBlank() ? List.of() : List.of(all.strip().split("\\s+", -1));
+  }
+
+  private synchronized List<InterfaceAddress> addresses() {
+    if (addresses == null) {
+      addresses = List.copyOf(interfaces.all());
+    }
+    return addresses;
+  }
+
+  /// Reads the machine's name from the kernel if possible: resolving it may take seconds.
+  private static String hostname() {
+    try {
+      return Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
+    } catch (IOException _) {
+      return resolvedHostname();
+    }
+  }
+
+  private static String resolvedHostname() {
+    try {
+      return InetAddress.getLocalHost().getHostName();
+    } catch (UnknownHostException _) {
+      return Objects.requireNonNullElse(System.getenv("HOSTNAME"), "");
+    }
+  }
+}

@@ -1,0 +1,89 @@
+package org.consulkv.config;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.consulkv.base.config.KeySpec;
+import org.consulkv.base.config.KeySpec.State;
+import org.consulkv.config.Settings.Setting;
+
+/// The settings from which a configuration was built, kept for reloads. Their values may be
+/// secrets, so other modules can only compare them.
+///
+/// Threading: thread-safe; the settings do not change after construction.
+public final class SourceSettings {
+  private final Settings settings;
+  private final Host host;
+
+  SourceSettings(Settings settings, Host host) {
+    this.settings = settings;
+    this.host = host;
+  }
+
+  Settings settings() {
+    return settings;
+  }
+
+  Host host() {
+    return host;
+  }
+
+  /// Takes the keys that a reload applies from newer settings, and all others from these.
+  SourceSettings reloaded(SourceSettings newer) {
+    Settings merged = settings.only(spec -> !spec.isReloaded());
+    merged.addAll(newer.settings.only(KeySpec::isReloaded));
+    return new SourceSettings(merged, host);
+  }
+
+  /// Returns the sorted paths of the keys that need a restart, and that were added, removed or
+  /// given another value.
+  public List<String> changedIn(SourceSettings newer) {
+    Map<String, Object> before = restartValues();
+    Map<String, Object> after = newer.restartValues();
+    return Stream.concat(before.keySet().stream(), after.keySet().stream())
+        .filter(path -> !Objects.equals(before.get(path), after.get(path)))
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
+  private Map<String, Object> restartValues() {
+    Map<String, Object> values = new HashMap<>();
+    settings
+        .only(spec -> spec.state() == State.ACTIVE && spec.needsRestart())
+        .all()
+        .forEach((path, setting) -> {
+          if (!isKeyringCopy(path, setting)) {
+            values.put(path, withoutOrigins(setting.value()));
+          }
+        });
+    return values;
+  }
+
+  /// `-secure` sets `encrypt` to the key that the agent already uses.
+  private static boolean isKeyringCopy(String path, Setting setting) {
+    return path.equals("encrypt") && setting.origin().startsWith(ConfigLoader.DEFAULTS_SOURCE);
+  }
+
+  /// Moving a block to another line or file does not change it.
+  private static Object withoutOrigins(Object value) {
+    return switch (value) {
+      case Setting setting -> withoutOrigins(setting.value());
+      case Settings block -> withoutOrigins(block.all());
+      case List<?> list ->
+          list.stream().filter(Objects::nonNull).map(SourceSettings::withoutOrigins).toList();
+      case Map<?, ?> map -> {
+        Map<Object, Object> plain = new HashMap<>();
+        map.forEach((key, item) -> {
+          if (item != null) {
+            plain.put(key, withoutOrigins(item));
+          }
+        });
+        yield plain;
+      }
+      default -> value;
+    };
+  }
+}
