@@ -1,8 +1,12 @@
 package org.consulkv.checks;
 
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.CodedOutputStream;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
-import java.nio.charset.StandardCharsets;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.List;
 
 /// Encodes the messages of gRPC's health service: a request with the service's name and a response
@@ -36,36 +40,41 @@ final class GrpcHealthCodec {
           "Unauthenticated");
   private static final int PREFIX_BYTES = 5; // the compression flag and the length
   private static final int FIELD_1_VARINT = 0x08;
-  private static final int FIELD_1_BYTES = 0x0a;
 
   private GrpcHealthCodec() {}
 
   static ByteBuf request(String service) {
-    byte[] name = service.getBytes(StandardCharsets.UTF_8);
-    ByteBuf message = Unpooled.buffer();
-    if (name.length > 0) {
-      message.writeByte(FIELD_1_BYTES);
-      writeVarint(message, name.length);
-      message.writeBytes(name);
+    byte[] message =
+        new byte[service.isEmpty() ? 0 : CodedOutputStream.computeStringSize(1, service)];
+    try {
+      if (!service.isEmpty()) {
+        CodedOutputStream.newInstance(message).writeString(1, service);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException("failed to encode a gRPC request in memory", e);
     }
-    ByteBuf framed = Unpooled.buffer(PREFIX_BYTES + message.readableBytes());
-    return framed.writeByte(0).writeInt(message.readableBytes()).writeBytes(message);
+    ByteBuf framed = Unpooled.buffer(PREFIX_BYTES + message.length);
+    return framed.writeByte(0).writeInt(message.length).writeBytes(message);
   }
 
-  /// The serving status of a response; 0 (unknown) if it has none. Unknown fields are skipped.
+  /// The serving status of a response; 0 (unknown) if it has none or is malformed. Unknown fields
+  /// are skipped.
   static int servingStatus(ByteBuf answer) {
     if (answer.readableBytes() < PREFIX_BYTES) {
       return 0;
     }
-    answer.skipBytes(PREFIX_BYTES);
+    var in = CodedInputStream.newInstance(ByteBufUtil.getBytes(answer.skipBytes(PREFIX_BYTES)));
     long status = 0;
-    while (answer.isReadable()) {
-      int tag = (int) readVarint(answer);
-      if (tag == FIELD_1_VARINT) {
-        status = readVarint(answer);
-      } else if (!skip(answer, tag & 7)) {
-        return 0;
+    try {
+      for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
+        if (tag == FIELD_1_VARINT) {
+          status = in.readInt64();
+        } else if (!in.skipField(tag)) {
+          return 0;
+        }
       }
+    } catch (IOException _) {
+      return 0;
     }
     return status < 0 || status > Integer.MAX_VALUE ? 0 : (int) status;
   }
@@ -85,45 +94,5 @@ final class GrpcHealthCodec {
 
   static String codeName(int code) {
     return code >= 0 && code < CODE_NAMES.size() ? CODE_NAMES.get(code) : "Code(" + code + ")";
-  }
-
-  private static boolean skip(ByteBuf bytes, int wireType) {
-    long length =
-        switch (wireType) {
-          case 0 -> {
-            readVarint(bytes);
-            yield 0;
-          }
-          case 1 -> 8;
-          case 2 -> readVarint(bytes);
-          case 5 -> 4;
-          default -> -1;
-        };
-    if (length < 0 || length > bytes.readableBytes()) {
-      return false;
-    }
-    bytes.skipBytes((int) length);
-    return true;
-  }
-
-  private static void writeVarint(ByteBuf out, int value) {
-    int rest = value;
-    while ((rest & ~0x7f) != 0) {
-      out.writeByte((rest & 0x7f) | 0x80);
-      rest >>>= 7;
-    }
-    out.writeByte(rest);
-  }
-
-  private static long readVarint(ByteBuf in) {
-    long value = 0;
-    for (int shift = 0; shift < 64 && in.isReadable(); shift += 7) {
-      byte next = in.readByte();
-      value |= (long) (next & 0x7f) << shift;
-      if (next >= 0) {
-        break;
-      }
-    }
-    return value;
   }
 }
