@@ -3,6 +3,7 @@ package org.consulkv.config.address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /// Parses and compares numeric IP addresses. Never resolves host names.
@@ -34,6 +35,13 @@ public final class IpAddresses {
   ///
   /// @throws AddressException if `network` is not valid
   public static boolean contains(String network, InetAddress address) {
+    return network(network).test(address);
+  }
+
+  /// Parses a network such as `10.0.0.0/8` to a test for its addresses.
+  ///
+  /// @throws AddressException if `network` is not valid
+  public static Predicate<InetAddress> network(String network) {
     int slash = network.indexOf('/');
     Optional<InetAddress> base = parse(slash < 0 ? network : network.substring(0, slash));
     if (base.isEmpty()) {
@@ -42,7 +50,10 @@ public final class IpAddresses {
     }
     byte[] networkBytes = base.get().getAddress();
     int bits = slash < 0 ? networkBytes.length * 8 : bits(network, slash, networkBytes.length * 8);
-    byte[] addressBytes = address.getAddress();
+    return address -> havePrefixInCommon(networkBytes, address.getAddress(), bits);
+  }
+
+  private static boolean havePrefixInCommon(byte[] networkBytes, byte[] addressBytes, int bits) {
     if (addressBytes.length != networkBytes.length) {
       return false;
     }
