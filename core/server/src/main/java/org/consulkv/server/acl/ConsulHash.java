@@ -1,7 +1,10 @@
 package org.consulkv.server.acl;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.util.List;
 import java.util.Set;
+import org.consulkv.pki.Blake2b;
 import org.consulkv.ports.Bytes;
 import org.consulkv.state.acl.AclEntry;
 import org.consulkv.state.acl.AclId;
@@ -41,7 +44,7 @@ public final class ConsulHash {
         return entry.hash();
       }
     }
-    return Blake2b.digest(Bytes.utf8(text.toString()));
+    return Bytes.owning(Blake2b.digest(text.toString().getBytes(UTF_8)));
   }
 
   /// The `Type` that Consul 1.10 stores for its ACL system of before 1.4; empty for most tokens.

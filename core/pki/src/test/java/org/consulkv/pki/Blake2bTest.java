@@ -1,9 +1,9 @@
-package org.consulkv.server.acl;
+package org.consulkv.pki;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.HexFormat;
-import org.consulkv.ports.Bytes;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -18,7 +18,7 @@ class Blake2bTest {
     "256, eae4d3a7627549b383179dc18049964f91a6fed14c9f3fb26705eda3eeda5558"
   })
   void hashesMessagesAroundTheSizeOfABlock(int length, String digest) {
-    assertThat(HexFormat.of().formatHex(Blake2b.digest(Bytes.utf8("a".repeat(length))).shared()))
+    assertThat(HexFormat.of().formatHex(Blake2b.digest("a".repeat(length).getBytes(UTF_8))))
         .isEqualTo(digest);
   }
 }
