@@ -73,6 +73,7 @@
     <logback.version>1.6.5</logback.version>
     <netty.version>4.2.18.Final</netty.version>
     <nullaway.version>0.14.3</nullaway.version>
+    <nimbus.version>10.10</nimbus.version>
     <protobuf.version>4.36.1</protobuf.version>
     <ratis.version>3.3.0</ratis.version>
     <re2j.version>1.8</re2j.version>
@@ -132,6 +133,11 @@
         <groupId>com.google.re2j</groupId>
         <artifactId>re2j</artifactId>
         <version>${re2j.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.nimbusds</groupId>
+        <artifactId>nimbus-jose-jwt</artifactId>
+        <version>${nimbus.version}</version>
       </dependency>
       <dependency>
         <groupId>org.bouncycastle</groupId>

@@ -93,6 +93,18 @@ class ArchitectureTest {
     onlyIn("org.bouncycastle..", "org.consulkv.pki..");
   }
 
+  /// That class passes only bounded input to it (ADR 0232).
+  @Test
+  void onlyJwtKeyUsesNimbus() {
+    noClasses()
+        .that()
+        .doNotHaveFullyQualifiedName("org.consulkv.http.login.JwtKey")
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage("com.nimbusds..")
+        .check(CLASSES);
+  }
+
   @Test
   void onlyDnsUsesDnsjava() {
     onlyIn("org.xbill..", "org.consulkv.dns..");

@@ -12,10 +12,9 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
@@ -23,6 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
+import org.consulkv.base.pem.PemStores;
 import org.consulkv.base.text.FormEncoding;
 import org.consulkv.http.json.JsonDecodeException;
 import org.consulkv.http.json.JsonReader;
@@ -125,17 +125,10 @@ record JsonClient(String certificates) {
 
   private SSLContext trust() throws IOException {
     try {
-      KeyStore store = KeyStore.getInstance("PKCS12");
-      store.load(null, null);
-      int count = 0;
-      for (Certificate certificate :
-          CertificateFactory.getInstance("X.509")
-              .generateCertificates(new ByteArrayInputStream(certificates.getBytes(UTF_8)))) {
-        store.setCertificateEntry("ca" + count++, certificate);
-      }
+      var in = new ByteArrayInputStream(certificates.getBytes(UTF_8));
       TrustManagerFactory trusted =
-          TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-      trusted.init(store);
+          PemStores.trust(
+              List.copyOf(CertificateFactory.getInstance("X.509").generateCertificates(in)));
       SSLContext context = SSLContext.getInstance("TLS");
       context.init(null, trusted.getTrustManagers(), null);
       return context;

@@ -16,17 +16,20 @@ import org.consulkv.ports.Bytes;
 
 /// A signed token of claims in its compact form (RFC 7515, RFC 7519).
 ///
-/// @param signed what the signature is about
+/// @param signed the encoded header and claims, which the signature covers
 record Jwt(JsonNode header, JsonNode claims, Bytes signed, Bytes signature) {
-  private static final int LONGEST = 64 * 1024;
+  private static final int MAX_LENGTH = 64 * 1024;
 
-  /// Instants beyond this are of no use, and some cannot be computed with.
+  /// The end of the year 9999. Later times could overflow when a leeway is added.
   private static final long LATEST_SECOND = 253_402_300_799L;
 
   static Jwt parse(String text) throws LoginException {
     int first = text.indexOf('.');
     int second = text.indexOf('.', first + 1);
-    if (text.length() > LONGEST || first < 0 || second < 0 || text.indexOf('.', second + 1) >= 0) {
+    if (text.length() > MAX_LENGTH
+        || first < 0
+        || second < 0
+        || text.indexOf('.', second + 1) >= 0) {
       throw new LoginException("the bearer token is not a signed JWT");
     }
     try {
@@ -46,17 +49,16 @@ record Jwt(JsonNode header, JsonNode claims, Bytes signed, Bytes signature) {
     }
   }
 
-  /// Checks the signature.
-  void requireSignature(JwtConfig config, List<JwtKeys.Key> keys) throws LoginException {
-    Optional<JwtAlgorithm> algorithm =
-        JwtAlgorithm.parse(header.path("alg").asText("")).filter(config.algorithms()::contains);
-    if (algorithm.isEmpty() || header.has("crit")) {
+  /// Checks the signature. Keys and URLs in the header are ignored.
+  void requireSignature(JwtConfig config, List<JwtKey> keys) throws LoginException {
+    String algorithm = header.path("alg").asText("");
+    if (!config.algorithms().contains(algorithm) || header.has("crit")) {
       throw new LoginException("the JWT is signed in a way that the auth method does not support");
     }
     String id = header.path("kid").asText("");
-    for (JwtKeys.Key key : keys) {
+    for (JwtKey key : keys) {
       if ((id.isEmpty() || key.id().isEmpty() || key.id().equals(id))
-          && algorithm.get().verifies(key.key(), signed.toArray(), signature.toArray())) {
+          && key.verifies(algorithm, signed.toArray(), signature.toArray())) {
         return;
       }
     }
@@ -77,7 +79,7 @@ record Jwt(JsonNode header, JsonNode claims, Bytes signed, Bytes signature) {
     requireTime(config, now);
   }
 
-  /// What is missing of the beginning and the end of the validity follows from the other claims.
+  /// Derives a missing start or end of the validity from the other claims and the leeways.
   private void requireTime(JwtConfig config, Instant now) throws LoginException {
     Optional<Instant> issued = time("iat");
     Optional<Instant> notBefore = time("nbf");

@@ -2,7 +2,6 @@ package org.consulkv.http.login;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,11 +30,11 @@ import org.consulkv.state.configentry.ConfigValue.Text;
 /// @param notBeforeLeeway how long before its expiration a token without a beginning is valid
 /// @param clockSkew by which clocks may differ
 record JwtConfig(
-    List<JwtKeys.Key> keys,
+    List<JwtKey> keys,
     String jwksUrl,
     String discoveryUrl,
     String certificates,
-    Set<JwtAlgorithm> algorithms,
+    List<String> algorithms,
     List<String> audiences,
     String issuer,
     Map<String, String> claims,
@@ -45,6 +44,12 @@ record JwtConfig(
     Duration clockSkew) {
   private static final Duration LEEWAY = Duration.ofSeconds(150);
   private static final Duration SKEW = Duration.ofSeconds(60);
+
+  /// The allow list of algorithms (RFC 7518, section 3.1; RFC 8037). It must never contain `none`
+  /// or an algorithm with a shared secret.
+  private static final List<String> ALGORITHMS =
+      List.of(
+          "RS256", "RS384", "RS512", "PS256", "PS384", "PS512", "ES256", "ES384", "ES512", "EdDSA");
 
   private static final Set<String> FIELDS =
       Set.of(
@@ -72,27 +77,20 @@ record JwtConfig(
   ///
   /// @param defaultAudiences apply if `BoundAudiences` is empty
   static JwtConfig of(Fields config, List<String> defaultAudiences) {
-    List<JwtKeys.Key> keys = new ArrayList<>();
+    List<JwtKey> keys = new ArrayList<>();
     for (String pem : texts(config, "JWTValidationPubKeys")) {
       keys.add(
-          JwtKeys.pem(pem)
+          JwtKey.fromPem(pem)
               .orElseThrow(() ->
                   invalid("JWTValidationPubKeys", "must hold PEM blocks of the type PUBLIC KEY")));
     }
-    Set<JwtAlgorithm> algorithms = EnumSet.noneOf(JwtAlgorithm.class);
-    for (String name : texts(config, "JWTSupportedAlgs")) {
-      algorithms.add(
-          JwtAlgorithm.parse(name)
-              .orElseThrow(() ->
-                  invalid(
-                      "JWTSupportedAlgs",
-                      "has the unknown algorithm "
-                          + name
-                          + "; expected "
-                          + Choices.list(JwtAlgorithm.words()))));
-    }
-    if (algorithms.isEmpty()) {
-      algorithms.add(JwtAlgorithm.RS256);
+    List<String> algorithms = texts(config, "JWTSupportedAlgs");
+    for (String name : algorithms) {
+      if (!ALGORITHMS.contains(name)) {
+        throw invalid(
+            "JWTSupportedAlgs",
+            "has the unknown algorithm " + name + "; expected " + Choices.list(ALGORITHMS));
+      }
     }
     boolean discovers = !config.text("OIDCDiscoveryURL").isEmpty();
     List<String> audiences = texts(config, "BoundAudiences");
@@ -103,7 +101,7 @@ record JwtConfig(
         config.text("JWKSURL"),
         config.text("OIDCDiscoveryURL"),
         text(config, discovers ? "OIDCDiscoveryCACert" : "JWKSCACert"),
-        algorithms,
+        algorithms.isEmpty() ? List.of("RS256") : algorithms,
         audiences.isEmpty() ? defaultAudiences : audiences,
         issuer.isEmpty() ? config.text("OIDCDiscoveryURL") : issuer,
         mappings(config, "ClaimMappings"),

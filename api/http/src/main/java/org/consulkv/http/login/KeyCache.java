@@ -56,10 +56,10 @@ final class KeyCache {
   private record Source(String url, boolean discovers, String certificates) {}
 
   /// @param metadata the discovery document; missing for a plain key set
-  private record Fetched(List<JwtKeys.Key> keys, JsonNode metadata, long nanos) {}
+  private record Fetched(List<JwtKey> keys, JsonNode metadata, long nanos) {}
 
   /// @throws IOException if the keys cannot be fetched
-  List<JwtKeys.Key> keys(JwtConfig config) throws IOException {
+  List<JwtKey> keys(JwtConfig config) throws IOException {
     return config.keys().isEmpty() ? cached(config).keys() : config.keys();
   }
 
@@ -170,6 +170,6 @@ final class KeyCache {
       }
       url = provider.path("jwks_uri").asText("");
     }
-    return new Fetched(JwtKeys.set(client.get(url, "")), provider, clock.nanos());
+    return new Fetched(JwtKey.fromKeySet(client.get(url, "")), provider, clock.nanos());
   }
 }

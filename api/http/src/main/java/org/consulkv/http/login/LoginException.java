@@ -1,6 +1,6 @@
 package org.consulkv.http.login;
 
-/// Credentials that are not accepted, with the reason in words that may be shown to who sent them.
+/// Thrown if credentials are refused. The message may be shown to the caller.
 final class LoginException extends Exception {
   private static final long serialVersionUID = 1L;
 
