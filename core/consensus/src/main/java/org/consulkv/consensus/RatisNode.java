@@ -28,7 +28,6 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
-import org.apache.ratis.util.ExitUtils;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.LogException;
 import org.consulkv.ports.LogException.Reason;
@@ -97,7 +96,6 @@ final class RatisNode<R> implements RaftState {
   static <R> RatisNode<R> start(
       RatisLogConfig config, boolean soleVoter, RatisStateMachine<R> machine, RaftRpc rpc)
       throws IOException {
-    disableSystemExit();
     RaftGroup group =
         RaftGroup.valueOf(
             GROUP, config.initialMembers().stream().map(RatisPeers::toRatis).toList());
@@ -330,13 +328,5 @@ final class RatisNode<R> implements RaftState {
     } else {
       batch.fail(new LogException(Reason.NO_LEADER, config.id() + " is not the leader", failure));
     }
-  }
-
-  /// Ratis would exit the process on unexpected errors. The first use of this class also replaces
-  /// the process's handler for uncaught exceptions.
-  private static synchronized void disableSystemExit() {
-    Thread.UncaughtExceptionHandler handler = Thread.getDefaultUncaughtExceptionHandler();
-    ExitUtils.disableSystemExit();
-    Thread.setDefaultUncaughtExceptionHandler(handler);
   }
 }
