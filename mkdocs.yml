@@ -60,6 +60,7 @@ nav:
       - Recipes: internals/recipes.md
       - Testing: internals/testing.md
       - Gossip: internals/gossip.md
+      - Defects of Ratis: internals/ratis.md
       - Web interface: internals/web-interface.md
       - Fault tests: internals/faults.md
       - Benchmarks: internals/benchmarks.md

@@ -16,8 +16,8 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 
-/// Passes the requests of other servers to Ratis, and avoids its defects in processing them (ADR
-/// 0227).
+/// Passes the requests of other servers to Ratis, and avoids its defects in processing them
+/// (docs/internals/ratis.md).
 ///
 /// Raft assumes that a server processes one request at a time. Ratis accepts entries before they
 /// are in its log, and meanwhile would vote for a candidate that lacks them. So elections and
