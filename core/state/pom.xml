@@ -28,4 +28,71 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <!-- protoc checks the schemas and writes their descriptors, from which CodecGenerator generates the codecs (ADR 0400). -->
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>io.github.ascopes</groupId>
+        <artifactId>protobuf-maven-plugin</artifactId>
+        <version>3.10.3</version>
+        <executions>
+          <execution>
+            <goals>
+              <goal>generate</goal>
+            </goals>
+            <configuration>
+              <protocVersion>${protobuf.version}</protocVersion>
+              <sourceDirectories>
+                <sourceDirectory>${project.basedir}/src/main/proto</sourceDirectory>
+              </sourceDirectories>
+              <javaEnabled>false</javaEnabled>
+              <fatalWarnings>true</fatalWarnings>
+              <incrementalCompilation>false</incrementalCompilation>
+              <!-- Only for descriptor.proto. The other modules of this build may not be packaged yet. -->
+              <ignoreProjectDependencies>true</ignoreProjectDependencies>
+              <importDependencies>
+                <importDependency>
+                  <groupId>com.google.protobuf</groupId>
+                  <artifactId>protobuf-java</artifactId>
+                  <version>${protobuf.version}</version>
+                </importDependency>
+              </importDependencies>
+              <outputDescriptorFile>${project.build.directory}/schemas.binpb</outputDescriptorFile>
+              <outputDescriptorIncludeImports>true</outputDescriptorIncludeImports>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>generate-codecs</id>
+            <phase>generate-sources</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>${java.home}/bin/java</executable>
+              <classpathScope>compile</classpathScope>
+              <arguments>
+                <argument>-XX:+UseSerialGC</argument>
+                <argument>-XX:TieredStopAtLevel=1</argument>
+                <argument>-classpath</argument>
+                <classpath>
+                  <dependency>com.google.protobuf:protobuf-java</dependency>
+                </classpath>
+                <argument>${project.basedir}/src/build/java/org/consulkv/generator/CodecGenerator.java</argument>
+                <argument>${project.build.directory}/schemas.binpb</argument>
+                <argument>${project.build.directory}/generated-sources/codecs</argument>
+              </arguments>
+              <sourceRoot>${project.build.directory}/generated-sources/codecs</sourceRoot>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

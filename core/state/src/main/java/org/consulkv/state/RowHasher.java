@@ -1,51 +1,30 @@
 package org.consulkv.state;
 
-import com.google.protobuf.CodedOutputStream;
-import java.io.IOException;
-import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.util.zip.CRC32C;
 import org.consulkv.ports.Bytes;
+import org.consulkv.state.codec.MessageCodec;
+import org.consulkv.state.codec.MessageWriter;
 
 /// Hashes rows for the checksum of the state, which is based on the sum of all rows' hashes: a
 /// change costs only as much as the rows it touches, and the order of rows does not matter.
 ///
 /// Threading: confined to the apply thread.
 public final class RowHasher {
-  private static final int BUFFER_BYTES = 512;
-
   private final CRC32C crc = new CRC32C();
-  private final CodedOutputStream out =
-      CodedOutputStream.newInstance(
-          new OutputStream() {
-            @Override
-            public void write(int value) {
-              crc.update(value);
-            }
-
-            @Override
-            public void write(byte[] bytes, int offset, int length) {
-              crc.update(bytes, offset, length);
-            }
-          },
-          BUFFER_BYTES);
 
   RowHasher() {}
 
   <T> long hash(Table<T> table, T row) {
-    return mix(table.name().hashCode(), table.codec().hash(row, this));
+    return mix(table.name().hashCode(), table.hash(row, this));
   }
 
   /// Hashes a row's encoded form. The result does not change when the row is read from a snapshot,
   /// nor in a release that adds fields as long as they are not used.
-  <T> long encoded(RowCodec<T> format, T row) {
+  <T> long encoded(MessageCodec<T> codec, T row) {
+    var out = new MessageWriter();
+    codec.write(row, out);
     crc.reset();
-    try {
-      format.write(row, out);
-      out.flush();
-    } catch (IOException e) {
-      throw new UncheckedIOException("cannot hash a row", e);
-    }
+    out.update(crc);
     return crc.getValue();
   }
 

@@ -1,24 +1,20 @@
 package org.consulkv.state;
 
-import com.google.protobuf.CodedInputStream;
-import com.google.protobuf.CodedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.BufferUnderflowException;
 import java.util.ArrayList;
 import java.util.List;
 import org.consulkv.state.codec.BlockInput;
 import org.consulkv.state.codec.BlockOutput;
-import org.consulkv.state.codec.ProtobufFields;
+import org.consulkv.state.codec.MessageReader;
+import org.consulkv.state.codec.MessageWriter;
 import org.consulkv.state.history.HistoryTables;
 import org.consulkv.state.kv.KvTable;
 import org.consulkv.state.radix.TreeScan;
 import org.jspecify.annotations.Nullable;
 
-/// The whole state in a snapshot file. The file consists of checksummed blocks of protobuf fields:
-/// a header, then for each table its name and last index, followed by its rows in order. The header
-/// contains the [StateVersion], so that a release that does not know it refuses the file.
+/// The whole state in a snapshot file, whose format `snapshot.proto` describes.
 ///
 /// Threading: confined to the thread that reads it.
 public final class StateImage {
@@ -38,15 +34,13 @@ public final class StateImage {
   private static final int TABLE = 2;
   private static final int ROW = 3;
 
-  private static final int HEADER_VERSION = 1;
-  private static final int HEADER_INDEX = 2;
-  private static final int HEADER_RESTORE_INDEX = 3;
-  private static final int TABLE_NAME = 1;
-  private static final int TABLE_LAST_INDEX = 2;
+  record Header(int version, long index, long restoreIndex) {}
+
+  record TableHeader(String name, long lastIndex) {}
 
   private int version;
   private long index;
-  private long restoreIndex = 1;
+  private long restoreIndex;
   private final List<Rows<?>> tables = new ArrayList<>();
 
   private StateImage() {}
@@ -63,13 +57,13 @@ public final class StateImage {
 
     private void add(byte[] encoded, long newest) throws IOException {
       try {
-        T row = table.codec().read(CodedInputStream.newInstance(encoded));
+        T row = table.codec().decode(encoded);
         long changed = table.indexOf().applyAsLong(row);
         if (changed < 0 || changed > newest) {
           throw new IOException("its index " + changed + " is greater than that of the snapshot");
         }
         rows.add(row);
-      } catch (IOException | IllegalArgumentException | BufferUnderflowException e) {
+      } catch (IOException e) {
         throw new IOException("cannot read a row of table " + table + ": " + e.getMessage(), e);
       }
     }
@@ -114,15 +108,9 @@ public final class StateImage {
     public Writer(OutputStream target, int version, long index, long restoreIndex)
         throws IOException {
       blocks = new BlockOutput(target);
-      blocks.field(
-          HEADER,
-          ProtobufFields.message(
-              64,
-              out -> {
-                out.writeUInt32(HEADER_VERSION, version);
-                out.writeUInt64(HEADER_INDEX, index);
-                out.writeUInt64(HEADER_RESTORE_INDEX, restoreIndex);
-              }));
+      var header = new MessageWriter();
+      SnapshotCodec.writeHeader(new Header(version, index, restoreIndex), header);
+      blocks.field(HEADER, header.toByteArray());
     }
 
     /// Writes a whole table of a state.
@@ -136,14 +124,9 @@ public final class StateImage {
 
     public void start(Table<?> table, long lastIndex) throws IOException {
       current = table;
-      blocks.field(
-          TABLE,
-          ProtobufFields.message(
-              64,
-              out -> {
-                ProtobufFields.text(out, TABLE_NAME, table.name());
-                out.writeUInt64(TABLE_LAST_INDEX, lastIndex);
-              }));
+      var header = new MessageWriter();
+      SnapshotCodec.writeTableHeader(new TableHeader(table.name(), lastIndex), header);
+      blocks.field(TABLE, header.toByteArray());
     }
 
     /// Writes a row. If another table was started last, this starts the row's table with index 0.
@@ -151,10 +134,7 @@ public final class StateImage {
       if (table != current) {
         start(table, 0);
       }
-      blocks.field(
-          ROW,
-          ProtobufFields.message(
-              table.rowBytes(row), (CodedOutputStream out) -> table.codec().write(row, out)));
+      blocks.field(ROW, table.codec().encode(row));
     }
 
     public void finish() throws IOException {
@@ -207,15 +187,10 @@ public final class StateImage {
   }
 
   private void readHeader(byte[] encoded) throws IOException {
-    CodedInputStream in = CodedInputStream.newInstance(encoded);
-    for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
-      switch (ProtobufFields.field(tag)) {
-        case HEADER_VERSION -> version = in.readUInt32();
-        case HEADER_INDEX -> index = in.readUInt64();
-        case HEADER_RESTORE_INDEX -> restoreIndex = in.readUInt64();
-        default -> in.skipField(tag);
-      }
-    }
+    Header header = SnapshotCodec.readHeader(new MessageReader(encoded));
+    version = header.version();
+    index = header.index();
+    restoreIndex = header.restoreIndex();
     if (version < StateVersion.FIRST || version > StateVersion.latest()) {
       throw new IOException(
           "the snapshot has state version "
@@ -230,7 +205,7 @@ public final class StateImage {
   }
 
   private @Nullable Rows<?> readTable(byte[] encoded) throws IOException {
-    TableHeader header = TableHeader.read(encoded);
+    TableHeader header = SnapshotCodec.readTableHeader(new MessageReader(encoded));
     Table<?> table = Schema.BY_NAME.get(header.name());
     if (table == null) {
       return null;
@@ -276,15 +251,14 @@ public final class StateImage {
     String name = "";
     while (blocks.next()) {
       if (blocks.number() == TABLE) {
-        name = TableHeader.read(blocks.field()).name();
+        name = SnapshotCodec.readTableHeader(new MessageReader(blocks.field())).name();
       } else if (blocks.number() == ROW) {
         byte[] encoded = blocks.field();
         Table<?> table = Schema.BY_NAME.get(name);
         if (encoded.length > maxStructuredBytes && table != null && !holdsValues(table)) {
           throw new IOException("a row of table " + name + " is too large for this server's heap");
         }
-        Object row =
-            table == null ? null : table.codec().read(CodedInputStream.newInstance(encoded));
+        Object row = table == null ? null : table.codec().decode(encoded);
         visitor.row(name, row, encoded.length);
       }
     }
@@ -292,21 +266,5 @@ public final class StateImage {
 
   private static boolean holdsValues(Table<?> table) {
     return table == KvTable.TABLE || table == HistoryTables.CHANGES;
-  }
-
-  private record TableHeader(String name, long lastIndex) {
-    static TableHeader read(byte[] encoded) throws IOException {
-      CodedInputStream in = CodedInputStream.newInstance(encoded);
-      String name = "";
-      long lastIndex = 0;
-      for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
-        switch (ProtobufFields.field(tag)) {
-          case TABLE_NAME -> name = in.readString();
-          case TABLE_LAST_INDEX -> lastIndex = in.readUInt64();
-          default -> in.skipField(tag);
-        }
-      }
-      return new TableHeader(name, lastIndex);
-    }
   }
 }

@@ -3,9 +3,11 @@ package org.consulkv.state;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToIntFunction;
+import java.util.function.ToLongBiFunction;
 import java.util.function.ToLongFunction;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.Invariant;
+import org.consulkv.state.codec.MessageCodec;
 
 /// A table of the state: its name, its indexes and how its rows are encoded.
 ///
@@ -15,39 +17,32 @@ public final class Table<T> {
 
   private final int number;
   private final String name;
-  private final RowCodec<T> codec;
+  private final MessageCodec<T> codec;
   private final ToLongFunction<T> indexOf;
   private final List<Index<T, ?>> indexes;
   private ToIntFunction<T> rowBytes = this::estimate;
+  private ToLongBiFunction<T, RowHasher> hash = this::hashEncoded;
 
   private Table(
-      int number,
-      String name,
-      RowCodec<T> codec,
-      ToLongFunction<T> indexOf,
-      List<Index<T, ?>> indexes) {
+      int number, MessageCodec<T> codec, ToLongFunction<T> indexOf, List<Index<T, ?>> indexes) {
     this.number = number;
-    this.name = name;
+    name = codec.table();
     this.codec = codec;
     this.indexOf = indexOf;
     this.indexes = indexes;
   }
 
   /// @param number its position in [Schema#TABLES]
-  /// @param name its name in snapshots, which no other table may ever get
+  /// @param codec also supplies the name
   /// @param indexOf returns the index at which a row last changed
   @SafeVarargs
   public static <T> Table<T> of(
-      int number,
-      String name,
-      RowCodec<T> codec,
-      ToLongFunction<T> indexOf,
-      Index<T, ?>... indexes) {
+      int number, MessageCodec<T> codec, ToLongFunction<T> indexOf, Index<T, ?>... indexes) {
     List<Index<T, ?>> list = new ArrayList<>();
     for (Index<T, ?> index : indexes) {
       list.add(index);
     }
-    Table<T> table = new Table<>(number, name, codec, indexOf, List.copyOf(list));
+    Table<T> table = new Table<>(number, codec, indexOf, List.copyOf(list));
     for (int i = 0; i < indexes.length; i++) {
       indexes[i].bind(table, i);
     }
@@ -72,6 +67,21 @@ public final class Table<T> {
     return this;
   }
 
+  /// Sets a hash that is faster than that of the encoded row, for rows that change often. It must
+  /// depend on every component.
+  public Table<T> withHash(ToLongBiFunction<T, RowHasher> fasterHash) {
+    hash = fasterHash;
+    return this;
+  }
+
+  private long hashEncoded(T row, RowHasher hasher) {
+    return hasher.encoded(codec, row);
+  }
+
+  long hash(T row, RowHasher hasher) {
+    return hash.applyAsLong(row, hasher);
+  }
+
   /// All tables of the state.
   public static List<Table<?>> all() {
     return Schema.TABLES;
@@ -85,7 +95,7 @@ public final class Table<T> {
     return number;
   }
 
-  RowCodec<T> codec() {
+  MessageCodec<T> codec() {
     return codec;
   }
 

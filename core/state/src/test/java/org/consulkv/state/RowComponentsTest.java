@@ -12,7 +12,8 @@ import org.consulkv.state.acl.Role;
 import org.consulkv.state.acl.Token;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.Service;
-import org.consulkv.state.configentry.ConfigCodec;
+import org.consulkv.state.codec.MessageReader;
+import org.consulkv.state.configentry.ConfigEntryCodec;
 import org.consulkv.state.configentry.ConfigValue;
 import org.consulkv.testkit.records.RecordVariants;
 import org.junit.jupiter.api.Test;
@@ -53,8 +54,9 @@ class RowComponentsTest {
     for (int level = 0; level < 300; level++) {
       value = new ConfigValue.Items(List.of(value));
     }
-    byte[] encoded = ConfigCodec.encode(value);
+    byte[] encoded = value.encoded();
 
-    assertThatThrownBy(() -> ConfigCodec.decode(encoded)).isInstanceOf(IOException.class);
+    assertThatThrownBy(() -> ConfigEntryCodec.readConfigValue(new MessageReader(encoded)))
+        .isInstanceOf(IOException.class);
   }
 }

@@ -150,6 +150,7 @@ class StateImageTest {
         out -> {
           out.writeUInt32(1, version);
           out.writeUInt64(2, index);
+          out.writeUInt64(3, 1);
           out.writeString(50, "later");
         });
   }

@@ -95,7 +95,7 @@ final class CaMessages {
   /// Encodes only the public part.
   static Bytes encode(ServiceCa ca) {
     ServiceCa sent = ca.publicPart().withConfig(new CaSettings(ca.config()).forAgents());
-    return Bytes.owning(ProtobufFields.message(4096, out -> ServiceCaCodec.ROW.write(sent, out)));
+    return Bytes.owning(ServiceCaCodec.SERVICE_CA.encode(sent));
   }
 
   static Bytes encode(Signed signed) {
@@ -125,7 +125,7 @@ final class CaMessages {
 
   static ServiceCa roots(Bytes encoded) {
     try {
-      return ServiceCaCodec.ROW.read(CodedInputStream.newInstance(encoded.shared()));
+      return ServiceCaCodec.SERVICE_CA.decode(encoded.shared());
     } catch (IOException e) {
       throw malformed(e);
     }

@@ -14,7 +14,6 @@ import org.consulkv.server.ErrorKind;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.WatchSet;
 import org.consulkv.state.codec.ProtobufFields;
-import org.consulkv.state.configentry.ConfigCodec;
 import org.consulkv.state.configentry.ConfigCommand;
 import org.consulkv.state.configentry.ConfigCommand.Replicate;
 import org.consulkv.state.configentry.ConfigEntry;
@@ -30,7 +29,7 @@ record ConfigDigest(Map<ConfigEntry.Key, Bytes> hashes) {
   static ConfigDigest of(Snapshot state) {
     Map<ConfigEntry.Key, Bytes> hashes = new LinkedHashMap<>();
     for (ConfigEntry entry : ConfigQueries.all(state, WatchSet.NONE).value()) {
-      hashes.put(entry.key(), hash(ConfigCodec.encode(entry.data())));
+      hashes.put(entry.key(), hash(entry.data().encoded()));
     }
     return new ConfigDigest(hashes);
   }
@@ -44,7 +43,7 @@ record ConfigDigest(Map<ConfigEntry.Key, Bytes> hashes) {
       if (bytes >= BATCH_BYTES) {
         break;
       }
-      byte[] encoded = ConfigCodec.encode(entry.data());
+      byte[] encoded = entry.data().encoded();
       if (!hash(encoded).equals(hashes.getOrDefault(entry.key(), Bytes.EMPTY))) {
         written.add(entry);
         bytes += encoded.length + size(entry.key());

@@ -1,6 +1,9 @@
 package org.consulkv.state.acl;
 
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import org.consulkv.ports.Bytes;
+import org.consulkv.state.codec.MessageWriter;
 
 /// A row of one of the tables of access control that users can write.
 public sealed interface AclEntry permits Token, Policy, Role, AuthMethod, BindingRule {
@@ -14,6 +17,13 @@ public sealed interface AclEntry permits Token, Policy, Role, AuthMethod, Bindin
   /// A digest (SHA-256) of the content: equal for equal entries, whenever they were written. A
   /// token's secret is not part of it, so that the hash reveals nothing about the secret.
   default Bytes hash() {
-    return AclCodec.hash(this);
+    var content = new MessageWriter();
+    AclEntry entry = this instanceof Token token ? token.withSecret("") : this;
+    AclCodec.writeAclEntry(entry.withIndexes(0, 0), content);
+    try {
+      return Bytes.owning(MessageDigest.getInstance("SHA-256").digest(content.toByteArray()));
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("SHA-256 is not available", e);
+    }
   }
 }

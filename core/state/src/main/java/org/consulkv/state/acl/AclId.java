@@ -20,10 +20,6 @@ public record AclId(UUID value) {
     return new SessionId(value).encoded();
   }
 
-  static AclId decode(Bytes encoded) {
-    return new AclId(SessionId.decode(encoded).value());
-  }
-
   /// The id as Consul writes it, in lower case.
   public String text() {
     return value.toString();

@@ -27,34 +27,26 @@ public final class AclTables {
       Index.sparse("expiration", Token::expiration, AclTables::ordered);
 
   public static final Table<Token> TOKENS =
-      Table.of(
-          13,
-          "acl-tokens",
-          AclCodec.TOKEN,
-          Token::modifyIndex,
-          ACCESSOR,
-          SECRET,
-          CREATED_BY,
-          EXPIRATION);
+      Table.of(13, AclCodec.TOKEN, Token::modifyIndex, ACCESSOR, SECRET, CREATED_BY, EXPIRATION);
 
   static final Index<Policy, AclId> POLICY_ID = Index.unique("id", Policy::id, AclId::encoded);
   static final Index<Policy, String> POLICY_NAME =
       Index.unique("name", Policy::name, Index::nameKey);
 
   public static final Table<Policy> POLICIES =
-      Table.of(14, "acl-policies", AclCodec.POLICY, Policy::modifyIndex, POLICY_ID, POLICY_NAME);
+      Table.of(14, AclCodec.POLICY, Policy::modifyIndex, POLICY_ID, POLICY_NAME);
 
   static final Index<Role, AclId> ROLE_ID = Index.unique("id", Role::id, AclId::encoded);
   static final Index<Role, String> ROLE_NAME = Index.unique("name", Role::name, Index::nameKey);
 
   public static final Table<Role> ROLES =
-      Table.of(15, "acl-roles", AclCodec.ROLE, Role::modifyIndex, ROLE_ID, ROLE_NAME);
+      Table.of(15, AclCodec.ROLE, Role::modifyIndex, ROLE_ID, ROLE_NAME);
 
   static final Index<AuthMethod, String> METHOD_NAME =
       Index.unique("name", AuthMethod::name, Index::nameKey);
 
   public static final Table<AuthMethod> AUTH_METHODS =
-      Table.of(16, "acl-auth-methods", AclCodec.AUTH_METHOD, AuthMethod::modifyIndex, METHOD_NAME);
+      Table.of(16, AclCodec.AUTH_METHOD, AuthMethod::modifyIndex, METHOD_NAME);
 
   static final Index<BindingRule, AclId> RULE_ID =
       Index.unique("id", BindingRule::id, AclId::encoded);
@@ -62,19 +54,13 @@ public final class AclTables {
       Index.shared("auth-method", BindingRule::authMethod, Index::nameKey);
 
   public static final Table<BindingRule> BINDING_RULES =
-      Table.of(
-          17,
-          "acl-binding-rules",
-          AclCodec.BINDING_RULE,
-          BindingRule::modifyIndex,
-          RULE_ID,
-          RULE_METHOD);
+      Table.of(17, AclCodec.BINDING_RULE, BindingRule::modifyIndex, RULE_ID, RULE_METHOD);
 
   static final Index<Bootstrapped, Bytes> SINGLETON =
       Index.unique("only", _ -> Bytes.EMPTY, key -> key);
 
   public static final Table<Bootstrapped> BOOTSTRAP =
-      Table.of(18, "acl-bootstrap", AclCodec.BOOTSTRAPPED, Bootstrapped::index, SINGLETON);
+      Table.of(18, AclCodec.BOOTSTRAPPED, Bootstrapped::index, SINGLETON);
 
   static Optional<Bootstrapped> bootstrapped(StateView view) {
     return view.first(SINGLETON, Bytes.EMPTY, WatchSet.NONE);

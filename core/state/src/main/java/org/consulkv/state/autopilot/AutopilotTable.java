@@ -14,7 +14,7 @@ public final class AutopilotTable {
   static final Index<AutopilotConfig, String> ID = Index.unique("id", _ -> SINGLETON, Bytes::utf8);
 
   public static final Table<AutopilotConfig> TABLE =
-      Table.of(11, "autopilot", AutopilotCodec.ROW, AutopilotConfig::modifyIndex, ID);
+      Table.of(11, AutopilotCodec.AUTOPILOT_CONFIG, AutopilotConfig::modifyIndex, ID);
 
   private AutopilotTable() {}
 

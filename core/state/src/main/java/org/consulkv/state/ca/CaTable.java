@@ -12,8 +12,7 @@ public final class CaTable {
   private static final String ACTIVE = "active";
   private static final Index<CaRoot, String> ID = Index.unique("id", _ -> ACTIVE, Bytes::utf8);
 
-  public static final Table<CaRoot> TABLE =
-      Table.of(19, "ca-roots", CaCodec.ROW, CaRoot::modifyIndex, ID);
+  public static final Table<CaRoot> TABLE = Table.of(19, CaCodec.CA_ROOT, CaRoot::modifyIndex, ID);
 
   private CaTable() {}
 

@@ -25,7 +25,7 @@ public final class CatalogTables {
           "id", node -> Optional.of(node.id()).filter(id -> !id.isEmpty()), Index::nameKey);
 
   public static final Table<Node> NODES =
-      Table.of(5, "nodes", NodeCodec.NODE, Node::modifyIndex, NODE_NAME, NODE_ID);
+      Table.of(5, CatalogCodec.NODE, Node::modifyIndex, NODE_NAME, NODE_ID);
 
   public static final Index<Service, NodeScopedId> SERVICE_ID =
       Index.unique(
@@ -43,13 +43,7 @@ public final class CatalogTables {
 
   public static final Table<Service> SERVICES =
       Table.of(
-          6,
-          "services",
-          ServiceCodec.SERVICE,
-          Service::modifyIndex,
-          SERVICE_ID,
-          SERVICE_NAME,
-          SERVICE_CONNECT);
+          6, CatalogCodec.SERVICE, Service::modifyIndex, SERVICE_ID, SERVICE_NAME, SERVICE_CONNECT);
 
   public static final Index<Check, NodeScopedId> CHECK_ID =
       Index.unique(
@@ -77,8 +71,7 @@ public final class CatalogTables {
   public static final Table<Check> CHECKS =
       Table.of(
           7,
-          "checks",
-          CheckCodec.CHECK,
+          CatalogCodec.CHECK,
           Check::modifyIndex,
           CHECK_ID,
           CHECK_SERVICE,
@@ -89,5 +82,5 @@ public final class CatalogTables {
       Index.unique("service", ServiceChange::service, Index::nameKey);
 
   public static final Table<ServiceChange> SERVICE_CHANGES =
-      Table.of(8, "service-changes", ServiceCodec.CHANGE, ServiceChange::index, CHANGE_SERVICE);
+      Table.of(8, CatalogCodec.SERVICE_CHANGE, ServiceChange::index, CHANGE_SERVICE);
 }

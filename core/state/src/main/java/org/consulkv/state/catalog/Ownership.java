@@ -1,14 +1,9 @@
 package org.consulkv.state.catalog;
 
-import com.google.protobuf.CodedInputStream;
-import java.io.IOException;
-import java.util.List;
 import java.util.Optional;
 import org.consulkv.state.StateView;
 import org.consulkv.state.WatchSet;
 import org.consulkv.state.catalog.CatalogTables.NodeScopedId;
-import org.consulkv.state.codec.DecodedFields;
-import org.consulkv.state.codec.ProtobufFields;
 import org.consulkv.state.query.QueryId;
 import org.consulkv.state.query.QueryQueries;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// @param owner null if the entry does not exist
 public record Ownership(Kind kind, String node, String id, @Nullable String owner) {
 
-  /// The kind of entry. The order is part of the log's format.
+  /// The kind of entry.
   public enum Kind {
     /// A node by its name. The owner is empty.
     NODE,
@@ -72,30 +67,5 @@ public record Ownership(Kind kind, String node, String id, @Nullable String owne
   /// Whether the entry has the same owner in this state.
   public boolean holdsIn(StateView state) {
     return equals(of(state, kind, node, id));
-  }
-
-  public byte[] encode() {
-    return ProtobufFields.message(
-        128,
-        out -> {
-          ProtobufFields.number(out, 1, List.of(Kind.values()).indexOf(kind));
-          ProtobufFields.text(out, 2, node);
-          ProtobufFields.text(out, 3, id);
-          ProtobufFields.flag(out, 4, owner != null);
-          ProtobufFields.text(out, 5, owner == null ? "" : owner);
-        });
-  }
-
-  public static Ownership decode(byte[] encoded) throws IOException {
-    DecodedFields fields = DecodedFields.read(CodedInputStream.newInstance(encoded));
-    long kind = fields.number(1);
-    if (kind < 0 || kind >= Kind.values().length) {
-      throw new IOException("unknown kind of catalog entry " + kind);
-    }
-    return new Ownership(
-        Kind.values()[(int) kind],
-        fields.text(2),
-        fields.text(3),
-        fields.number(4) == 0 ? null : fields.text(5));
   }
 }

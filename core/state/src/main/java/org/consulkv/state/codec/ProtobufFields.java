@@ -8,10 +8,7 @@ import com.google.protobuf.WireFormat;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import org.consulkv.ports.Bytes;
 import org.jspecify.annotations.Nullable;
 
@@ -109,38 +106,6 @@ public final class ProtobufFields {
     }
   }
 
-  /// A map that may be absent, encoded like a protobuf map: messages of a key (1) and a value (2).
-  ///
-  /// @param present number of the field that marks the map as present
-  public static void map(
-      CodedOutputStream out, int field, int present, @Nullable Map<String, String> map)
-      throws IOException {
-    if (map == null) {
-      return;
-    }
-    out.writeBool(present, true);
-    for (Map.Entry<String, String> entry : map.entrySet()) {
-      byte[] pair =
-          message(
-              16 + 3 * (entry.getKey().length() + entry.getValue().length()),
-              inner -> {
-                text(inner, 1, entry.getKey());
-                text(inner, 2, entry.getValue());
-              });
-      out.writeByteArray(field, pair);
-    }
-  }
-
-  /// Reads an element of a list.
-  ///
-  /// @param before the elements that were read so far; null for none
-  public static List<String> readText(CodedInputStream in, @Nullable List<String> before)
-      throws IOException {
-    List<String> list = before == null ? new ArrayList<>() : before;
-    list.add(in.readString());
-    return list;
-  }
-
   /// Adds an element of a list whose elements need much more memory than their encoding.
   ///
   /// @throws IOException if the list is full
@@ -149,34 +114,6 @@ public final class ProtobufFields {
       throw new IOException("more than " + limit + " " + name);
     }
     list.add(element);
-  }
-
-  /// Reads an entry of a map.
-  ///
-  /// @param before the entries that were read so far; null for none
-  public static Map<String, String> readEntry(
-      CodedInputStream in, @Nullable Map<String, String> before) throws IOException {
-    CodedInputStream pair = CodedInputStream.newInstance(in.readByteArray());
-    String key = "";
-    String value = "";
-    for (int tag = pair.readTag(); tag != 0; tag = pair.readTag()) {
-      switch (field(tag)) {
-        case 1 -> key = pair.readString();
-        case 2 -> value = pair.readString();
-        default -> pair.skipField(tag);
-      }
-    }
-    Map<String, String> map = before == null ? new TreeMap<>() : before;
-    map.put(key, value);
-    return map;
-  }
-
-  /// Reads the field that marks a map as present, even if it has no entries.
-  ///
-  /// @param before the entries that were read so far; null for none
-  public static <V> @Nullable Map<String, V> present(
-      CodedInputStream in, @Nullable Map<String, V> before) throws IOException {
-    return in.readBool() && before == null ? new TreeMap<>() : before;
   }
 
   public static Bytes readBytes(CodedInputStream in) throws IOException {

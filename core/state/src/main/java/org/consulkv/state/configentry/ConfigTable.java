@@ -1,7 +1,14 @@
 package org.consulkv.state.configentry;
 
+import com.google.protobuf.CodedOutputStream;
 import org.consulkv.state.Index;
 import org.consulkv.state.Table;
+import org.consulkv.state.configentry.ConfigValue.Absent;
+import org.consulkv.state.configentry.ConfigValue.Fields;
+import org.consulkv.state.configentry.ConfigValue.Flag;
+import org.consulkv.state.configentry.ConfigValue.Items;
+import org.consulkv.state.configentry.ConfigValue.Numeric;
+import org.consulkv.state.configentry.ConfigValue.Text;
 
 /// The configuration entries.
 public final class ConfigTable {
@@ -11,6 +18,23 @@ public final class ConfigTable {
       Index.unique("id", ConfigEntry::key, key -> Index.nameKey(key.kind(), key.name()));
 
   public static final Table<ConfigEntry> TABLE =
-      Table.of(12, "config-entries", ConfigCodec.ENTRY, ConfigEntry::modifyIndex, ID)
-          .withRowBytes(entry -> ConfigCodec.bytes(entry.data()));
+      Table.of(12, ConfigEntryCodec.CONFIG_ENTRY, ConfigEntry::modifyIndex, ID)
+          .withRowBytes(entry -> bytes(entry.data()));
+
+  /// Approximate memory of a value.
+  private static int bytes(ConfigValue value) {
+    return switch (value) {
+      case Absent _, Flag _, Numeric _ -> 24;
+      case Text text -> 48 + CodedOutputStream.computeStringSizeNoTag(text.text());
+      case Items list -> list.items().stream().mapToInt(ConfigTable::bytes).sum() + 32;
+      case Fields map ->
+          map.fields().entrySet().stream()
+                  .mapToInt(field ->
+                      100
+                          + CodedOutputStream.computeStringSizeNoTag(field.getKey())
+                          + bytes(field.getValue()))
+                  .sum()
+              + 64;
+    };
+  }
 }

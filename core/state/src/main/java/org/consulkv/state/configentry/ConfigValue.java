@@ -4,10 +4,18 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.consulkv.state.codec.MessageWriter;
 import org.jspecify.annotations.Nullable;
 
 /// A value in a configuration entry: whatever JSON can express. Numbers are doubles, as in JSON.
 public sealed interface ConfigValue {
+  /// The value as the message `ConfigValue` of `config_entry.proto`.
+  default byte[] encoded() {
+    var out = new MessageWriter();
+    ConfigEntryCodec.writeConfigValue(this, out);
+    return out.toByteArray();
+  }
+
   record Absent() implements ConfigValue {}
 
   record Text(String text) implements ConfigValue {}

@@ -14,7 +14,7 @@ public final class ServiceCaTable {
   private static final Index<ServiceCa, String> ID = Index.unique("id", _ -> ONLY, Bytes::utf8);
 
   public static final Table<ServiceCa> TABLE =
-      Table.of(20, "connect-ca", ServiceCaCodec.ROW, ServiceCa::modifyIndex, ID);
+      Table.of(20, ServiceCaCodec.SERVICE_CA, ServiceCa::modifyIndex, ID);
 
   private ServiceCaTable() {}
 

@@ -17,5 +17,5 @@ public final class CoordinateTable {
           at -> Index.nameKey(at.node(), at.segment()));
 
   public static final Table<NodeCoordinate> TABLE =
-      Table.of(9, "coordinates", CoordinateCodec.ROW, NodeCoordinate::modifyIndex, NODE);
+      Table.of(9, CoordinateCodec.NODE_COORDINATE, NodeCoordinate::modifyIndex, NODE);
 }

@@ -1,16 +1,10 @@
 package org.consulkv.state.history;
 
-import com.google.protobuf.CodedInputStream;
-import com.google.protobuf.CodedOutputStream;
-import java.io.IOException;
 import org.consulkv.ports.Bytes;
 import org.consulkv.state.Index;
-import org.consulkv.state.RowCodec;
 import org.consulkv.state.StateView;
 import org.consulkv.state.Table;
 import org.consulkv.state.WatchSet;
-import org.consulkv.state.codec.DecodedFields;
-import org.consulkv.state.codec.ProtobufFields;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.radix.TreeScan;
 
@@ -32,30 +26,12 @@ public record Gap(Key key, boolean isPrefix, long index, long timeMillis) {
   private static final Bytes OF_KEY = Bytes.utf8("k");
   private static final Bytes OF_PREFIX = Bytes.utf8("p");
 
-  private static final RowCodec<Gap> CODEC =
-      new RowCodec<>() {
-        @Override
-        public void write(Gap row, CodedOutputStream out) throws IOException {
-          ProtobufFields.bytes(out, 1, row.key.encoded());
-          ProtobufFields.flag(out, 2, row.isPrefix);
-          ProtobufFields.number(out, 3, row.index);
-          ProtobufFields.number(out, 4, row.timeMillis);
-        }
-
-        @Override
-        public Gap read(CodedInputStream in) throws IOException {
-          DecodedFields fields = DecodedFields.read(in);
-          return new Gap(
-              new Key(fields.bytes(1)), fields.number(2) != 0, fields.number(3), fields.number(4));
-        }
-      };
-
   static final Index<Gap, Bytes> ID = Index.unique("id", Gap::id, bytes -> bytes);
 
   static final Index<Gap, Long> BY_INDEX = Index.shared("index", Gap::index, Index::numberKey);
 
   public static final Table<Gap> TABLE =
-      Table.of(26, "kv-history-gaps", CODEC, Gap::index, ID, BY_INDEX)
+      Table.of(26, HistoryCodec.GAP, Gap::index, ID, BY_INDEX)
           .withRowBytes(row -> 256 + 3 * row.key.encoded().length());
 
   public Gap {

@@ -1,23 +1,14 @@
 package org.consulkv.state.history;
 
-import com.google.protobuf.CodedInputStream;
-import com.google.protobuf.CodedOutputStream;
-import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.Optional;
 import org.consulkv.ports.Bytes;
 import org.consulkv.state.Index;
-import org.consulkv.state.RowCodec;
 import org.consulkv.state.RowHasher;
 import org.consulkv.state.Table;
-import org.consulkv.state.codec.DecodedFields;
-import org.consulkv.state.codec.ProtobufFields;
 import org.consulkv.state.kv.Key;
-import org.consulkv.state.kv.KvCodec;
-import org.consulkv.state.kv.KvEntry;
-import org.jspecify.annotations.Nullable;
+import org.consulkv.state.kv.KvTable;
 
 /// The retained changes of keys, and one row with the settings that exists while history is
 /// enabled.
@@ -38,99 +29,6 @@ public final class HistoryTables {
       long evictableIndex,
       long index) {}
 
-  private static final RowCodec<UndoRecord> CHANGE_CODEC =
-      new RowCodec<>() {
-        @Override
-        public void write(UndoRecord row, CodedOutputStream out) throws IOException {
-          ProtobufFields.bytes(out, 1, row.key().encoded());
-          ProtobufFields.number(out, 2, row.sequence());
-          ProtobufFields.number(out, 3, row.index());
-          ProtobufFields.number(out, 4, row.previousIndex());
-          ProtobufFields.number(out, 5, row.timeMillis());
-          ProtobufFields.text(out, 6, row.author());
-          ProtobufFields.bytes(out, 7, encode(row.before()));
-          ProtobufFields.flag(out, 8, row.deleted());
-          ProtobufFields.number(out, 9, row.ttlNanos());
-        }
-
-        @Override
-        public long hash(UndoRecord row, RowHasher hasher) {
-          long hash =
-              row.before() == null
-                  ? hasher.hash(row.key().encoded(), Bytes.EMPTY)
-                  : KvCodec.ENTRY.hash(row.before(), hasher);
-          hash = RowHasher.mix(hash, row.sequence());
-          hash = RowHasher.mix(hash, row.index());
-          hash = RowHasher.mix(hash, row.previousIndex());
-          hash = RowHasher.mix(hash, row.timeMillis());
-          hash = RowHasher.mix(hash, row.ttlNanos());
-          hash = RowHasher.mix(hash, row.deleted() ? 1 : 0);
-          return RowHasher.mix(hash, row.author().hashCode());
-        }
-
-        @Override
-        public UndoRecord read(CodedInputStream in) throws IOException {
-          DecodedFields fields = DecodedFields.read(in);
-          KvEntry before =
-              fields.bytes(7).isEmpty()
-                  ? null
-                  : KvCodec.ENTRY.read(CodedInputStream.newInstance(fields.bytes(7).shared()));
-          return new UndoRecord(
-              new Key(fields.bytes(1)),
-              fields.number(2),
-              fields.number(3),
-              fields.number(4),
-              fields.number(5),
-              fields.text(6),
-              before,
-              fields.number(9),
-              fields.number(8) != 0);
-        }
-      };
-
-  private static final RowCodec<Status> STATUS_CODEC =
-      new RowCodec<>() {
-        @Override
-        public void write(Status row, CodedOutputStream out) throws IOException {
-          ProtobufFields.number(out, 1, row.retention().maxAge().toNanos());
-          ProtobufFields.number(out, 2, row.retention().maxVersions());
-          ProtobufFields.number(out, 3, row.retention().maxBytes());
-          ProtobufFields.number(out, 4, row.bytes());
-          ProtobufFields.number(out, 5, row.startIndex());
-          ProtobufFields.number(out, 6, row.startMillis());
-          ProtobufFields.number(out, 7, row.lastMillis());
-          ProtobufFields.number(out, 8, row.index());
-          ProtobufFields.number(out, 9, row.evictableIndex());
-        }
-
-        @Override
-        public long hash(Status row, RowHasher hasher) {
-          long hash = row.retention().maxAge().toNanos();
-          hash = RowHasher.mix(hash, row.retention().maxVersions());
-          hash = RowHasher.mix(hash, row.retention().maxBytes());
-          hash = RowHasher.mix(hash, row.bytes());
-          hash = RowHasher.mix(hash, row.startIndex());
-          hash = RowHasher.mix(hash, row.startMillis());
-          hash = RowHasher.mix(hash, row.lastMillis());
-          hash = RowHasher.mix(hash, row.evictableIndex());
-          return RowHasher.mix(hash, row.index());
-        }
-
-        @Override
-        public Status read(CodedInputStream in) throws IOException {
-          DecodedFields fields = DecodedFields.read(in);
-          return new Status(
-              new HistoryRetention(
-                  Duration.ofNanos(fields.number(1)), fields.number(2), fields.number(3)),
-              fields.number(4),
-              fields.number(5),
-              fields.number(6),
-              fields.number(7),
-              fields.number(9),
-              fields.number(8));
-        }
-      };
-
   /// All changes, the oldest first. Those of one key form a chain: the `ModifyIndex` of its entry
   /// leads to the newest, and [UndoRecord#previousIndex] to the one before.
   static final Index<UndoRecord, Bytes> LOG =
@@ -150,7 +48,8 @@ public final class HistoryTables {
           bytes -> bytes);
 
   public static final Table<UndoRecord> CHANGES =
-      Table.of(24, "kv-history", CHANGE_CODEC, UndoRecord::index, LOG, BY_KEY)
+      Table.of(24, HistoryCodec.UNDO_RECORD, UndoRecord::index, LOG, BY_KEY)
+          .withHash(HistoryTables::hashChange)
           .withRowBytes(row ->
               256
                   + 3 * row.key().encoded().length()
@@ -160,7 +59,8 @@ public final class HistoryTables {
       Index.unique("only", _ -> Bytes.EMPTY, bytes -> bytes);
 
   public static final Table<Status> STATUS =
-      Table.of(25, "kv-history-status", STATUS_CODEC, Status::index, SINGLETON);
+      Table.of(25, HistoryCodec.STATUS, Status::index, SINGLETON)
+          .withHash((row, _) -> hashStatus(row));
 
   /// Two zero bytes end the key in an id.
   private static final int TERMINATOR_BYTES = 2;
@@ -220,11 +120,29 @@ public final class HistoryTables {
     return length;
   }
 
-  private static Bytes encode(@Nullable KvEntry entry) {
-    if (entry == null) {
-      return Bytes.EMPTY;
-    }
-    int size = 96 + entry.key().encoded().length() + entry.value().length();
-    return Bytes.owning(ProtobufFields.message(size, out -> KvCodec.ENTRY.write(entry, out)));
+  private static long hashChange(UndoRecord row, RowHasher hasher) {
+    long hash =
+        row.before() == null
+            ? hasher.hash(row.key().encoded(), Bytes.EMPTY)
+            : KvTable.hash(row.before(), hasher);
+    hash = RowHasher.mix(hash, row.sequence());
+    hash = RowHasher.mix(hash, row.index());
+    hash = RowHasher.mix(hash, row.previousIndex());
+    hash = RowHasher.mix(hash, row.timeMillis());
+    hash = RowHasher.mix(hash, row.ttlNanos());
+    hash = RowHasher.mix(hash, row.deleted() ? 1 : 0);
+    return RowHasher.mix(hash, row.author().hashCode());
+  }
+
+  private static long hashStatus(Status row) {
+    long hash = row.retention().maxAge().toNanos();
+    hash = RowHasher.mix(hash, row.retention().maxVersions());
+    hash = RowHasher.mix(hash, row.retention().maxBytes());
+    hash = RowHasher.mix(hash, row.bytes());
+    hash = RowHasher.mix(hash, row.startIndex());
+    hash = RowHasher.mix(hash, row.startMillis());
+    hash = RowHasher.mix(hash, row.lastMillis());
+    hash = RowHasher.mix(hash, row.evictableIndex());
+    return RowHasher.mix(hash, row.index());
   }
 }

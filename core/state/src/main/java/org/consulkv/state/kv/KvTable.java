@@ -3,6 +3,7 @@ package org.consulkv.state.kv;
 import java.util.Optional;
 import org.consulkv.ports.Bytes;
 import org.consulkv.state.Index;
+import org.consulkv.state.RowHasher;
 import org.consulkv.state.Table;
 import org.consulkv.state.session.SessionId;
 
@@ -26,8 +27,9 @@ public final class KvTable {
       Index.sparse("session", KvEntry::session, SessionId::encoded);
 
   public static final Table<KvEntry> TABLE =
-      Table.of(0, "kvs", KvCodec.ENTRY, KvEntry::modifyIndex, ID, SESSION)
-          .withRowBytes(KvTable::bytes);
+      Table.of(0, KvCodec.KV_ENTRY, KvEntry::modifyIndex, ID, SESSION)
+          .withRowBytes(KvTable::bytes)
+          .withHash(KvTable::hash);
 
   static final Index<Tombstone, Key> TOMBSTONE_ID =
       Index.unique("id", Tombstone::start, Key::encoded);
@@ -36,14 +38,14 @@ public final class KvTable {
       Index.shared("index", Tombstone::index, Index::numberKey);
 
   public static final Table<Tombstone> TOMBSTONES =
-      Table.of(1, "tombstones", KvCodec.TOMBSTONE, Tombstone::index, TOMBSTONE_ID, TOMBSTONE_INDEX)
+      Table.of(1, KvCodec.TOMBSTONE, Tombstone::index, TOMBSTONE_ID, TOMBSTONE_INDEX)
           .withRowBytes(tombstone -> tombstoneBytes(tombstone.start()));
 
   static final Index<Reaped, Bytes> SINGLETON =
       Index.unique("only", reaped -> Bytes.EMPTY, bytes -> bytes);
 
   public static final Table<Reaped> REAPED =
-      Table.of(2, "tombstones-reaped", KvCodec.REAPED, Reaped::upToIndex, SINGLETON);
+      Table.of(2, KvCodec.REAPED, Reaped::upToIndex, SINGLETON);
 
   /// An entry counts at least as much as its tombstone, because its deletion cannot be refused.
   private static int bytes(KvEntry entry) {
@@ -58,5 +60,20 @@ public final class KvTable {
 
   static long reapedUpTo(Optional<Reaped> reaped) {
     return reaped.map(Reaped::upToIndex).orElse(0L);
+  }
+
+  /// Hashes an entry without copying its value.
+  public static long hash(KvEntry entry, RowHasher hasher) {
+    long hash = hasher.hash(entry.key().encoded(), entry.value());
+    hash = RowHasher.mix(hash, entry.createIndex());
+    hash = RowHasher.mix(hash, entry.modifyIndex());
+    hash = RowHasher.mix(hash, entry.flags());
+    hash = RowHasher.mix(hash, entry.lockIndex());
+    SessionId holder = entry.holder();
+    return holder == null
+        ? hash
+        : RowHasher.mix(
+            RowHasher.mix(hash, holder.value().getMostSignificantBits()),
+            holder.value().getLeastSignificantBits());
   }
 }

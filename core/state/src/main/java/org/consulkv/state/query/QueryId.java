@@ -21,10 +21,6 @@ public record QueryId(UUID value) {
     return new SessionId(value).encoded();
   }
 
-  static QueryId decode(Bytes encoded) {
-    return new QueryId(SessionId.decode(encoded).value());
-  }
-
   /// The id in lower case, as Consul writes it.
   public String text() {
     return value.toString();

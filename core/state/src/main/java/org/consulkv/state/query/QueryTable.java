@@ -31,14 +31,7 @@ public final class QueryTable {
 
   public static final Table<PreparedQuery> TABLE =
       Table.of(
-          10,
-          "prepared-queries",
-          QueryCodec.QUERY,
-          PreparedQuery::modifyIndex,
-          ID,
-          NAME,
-          TEMPLATE,
-          SESSION);
+          10, QueryCodec.PREPARED_QUERY, PreparedQuery::modifyIndex, ID, NAME, TEMPLATE, SESSION);
 
   private static boolean named(String name) {
     return !name.isEmpty();

@@ -1,20 +1,15 @@
 package org.consulkv.state.restore;
 
-import com.google.protobuf.CodedInputStream;
-import com.google.protobuf.CodedOutputStream;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.consulkv.ports.Bytes;
 import org.consulkv.state.Index;
-import org.consulkv.state.RowCodec;
 import org.consulkv.state.StateView;
 import org.consulkv.state.Table;
 import org.consulkv.state.Transaction;
 import org.consulkv.state.WatchSet;
 import org.consulkv.state.codec.CommandCodec;
-import org.consulkv.state.codec.ProtobufFields;
 
 /// Records which tables clients have changed since the state was copied from a cluster that it
 /// follows, so that the next copy does not undo their changes unnoticed (ADR 0351). Its table is
@@ -25,34 +20,11 @@ public final class CopyGuard {
   /// @param changed names of tables
   record Changes(List<String> changed, long index) {}
 
-  private static final RowCodec<Changes> CODEC =
-      new RowCodec<>() {
-        @Override
-        public void write(Changes row, CodedOutputStream out) throws IOException {
-          ProtobufFields.texts(out, 1, row.changed());
-          ProtobufFields.number(out, 2, row.index());
-        }
-
-        @Override
-        public Changes read(CodedInputStream in) throws IOException {
-          List<String> changed = new ArrayList<>();
-          long index = 0;
-          for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
-            switch (ProtobufFields.field(tag)) {
-              case 1 -> changed.add(in.readString());
-              case 2 -> index = in.readUInt64();
-              default -> in.skipField(tag);
-            }
-          }
-          return new Changes(List.copyOf(changed), index);
-        }
-      };
-
   private static final Index<Changes, Bytes> SINGLETON =
       Index.unique("only", _ -> Bytes.EMPTY, bytes -> bytes);
 
   public static final Table<Changes> TABLE =
-      Table.of(27, "changes-since-copy", CODEC, Changes::index, SINGLETON);
+      Table.of(27, RestoreCodec.CHANGES, Changes::index, SINGLETON);
 
   private CopyGuard() {}
 

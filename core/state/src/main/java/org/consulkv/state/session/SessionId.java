@@ -41,12 +41,6 @@ public record SessionId(UUID value) {
             .array());
   }
 
-  /// The reverse of [#encoded].
-  public static SessionId decode(Bytes encoded) {
-    ByteBuffer buffer = ByteBuffer.wrap(encoded.shared());
-    return new SessionId(new UUID(buffer.getLong(), buffer.getLong()));
-  }
-
   /// The id in lower case, as Consul writes it.
   public String text() {
     return value.toString();

@@ -14,5 +14,5 @@ public final class SessionTable {
       Index.shared("node", Session::node, Index::nameKey);
 
   public static final Table<Session> TABLE =
-      Table.of(3, "sessions", SessionCodec.SESSION, Session::modifyIndex, ID, NODE);
+      Table.of(3, SessionCodec.SESSION, Session::modifyIndex, ID, NODE);
 }

@@ -4,38 +4,31 @@ import java.util.Optional;
 
 /// What an operation of a transaction does with a key.
 public enum KvVerb {
-  SET(1, "set", true),
-  CAS(2, "cas", true),
-  LOCK(3, "lock", true),
-  UNLOCK(4, "unlock", true),
-  GET(5, "get", false),
-  GET_OR_EMPTY(6, "get-or-empty", false),
-  GET_TREE(7, "get-tree", false),
-  CHECK_INDEX(8, "check-index", false),
-  CHECK_SESSION(9, "check-session", false),
-  CHECK_NOT_EXISTS(10, "check-not-exists", false),
-  DELETE(11, "delete", true),
-  DELETE_TREE(12, "delete-tree", true),
-  DELETE_CAS(13, "delete-cas", true),
-  RENEW(14, "renew", true),
-  CHECK_LOCK(15, "check-lock", false);
+  SET("set", true),
+  CAS("cas", true),
+  LOCK("lock", true),
+  UNLOCK("unlock", true),
+  GET("get", false),
+  GET_OR_EMPTY("get-or-empty", false),
+  GET_TREE("get-tree", false),
+  CHECK_INDEX("check-index", false),
+  CHECK_SESSION("check-session", false),
+  CHECK_NOT_EXISTS("check-not-exists", false),
+  DELETE("delete", true),
+  DELETE_TREE("delete-tree", true),
+  DELETE_CAS("delete-cas", true),
+  RENEW("renew", true),
+  CHECK_LOCK("check-lock", false);
 
-  private final int number;
   private final String word;
   private final boolean writes;
 
-  KvVerb(int number, String word, boolean writes) {
-    this.number = number;
+  KvVerb(String word, boolean writes) {
     this.word = word;
     this.writes = writes;
   }
 
-  /// The number in the encoding, which no other verb may ever get.
-  public int number() {
-    return number;
-  }
-
-  /// The name in the API.
+  /// The number in the encoding, which no other verb may ever get. The name in the API.
   public String word() {
     return word;
   }

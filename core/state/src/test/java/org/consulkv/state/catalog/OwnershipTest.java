@@ -10,6 +10,7 @@ import org.consulkv.state.Outcome;
 import org.consulkv.state.TestStore;
 import org.consulkv.state.catalog.CatalogCommand.Deregister;
 import org.consulkv.state.catalog.Ownership.Kind;
+import org.consulkv.state.codec.CommandCodec;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -50,7 +51,8 @@ class OwnershipTest {
     Ownership found = Ownership.of(driver.store.snapshot(), kind, node, id);
 
     assertThat(found).isEqualTo(new Ownership(kind, node, id, owner));
-    assertThat(Ownership.decode(found.encode())).isEqualTo(found);
+    var command = new Command.Authorized(new Deregister(node, "", ""), List.of(found));
+    assertThat(CommandCodec.read(CommandCodec.encode(command))).isEqualTo(command);
   }
 
   @Test

@@ -36,14 +36,13 @@ class CommandCodecTest {
         .isEqualTo(command);
   }
 
-  /// The same message with unknown fields around its own and, except in transactions, within.
+  /// The same message with unknown fields around its own and within.
   private static Bytes withLaterFields(Bytes encoded) throws IOException {
     CodedInputStream in = CodedInputStream.newInstance(encoded.shared());
     in.readTag();
     int kind = in.readUInt32();
     in.readTag();
     byte[] content = in.readByteArray();
-    boolean txn = kind == 40;
     return Bytes.owning(
         ProtobufFields.message(
             64,
@@ -57,10 +56,9 @@ class CommandCodecTest {
                       64,
                       inner -> {
                         inner.writeRawBytes(content);
-                        if (!txn) {
-                          inner.writeString(97, "later");
-                          inner.writeUInt64(96, 7);
-                        }
+
+                        inner.writeString(97, "later");
+                        inner.writeUInt64(96, 7);
                       }));
             }));
   }

@@ -1,0 +1,472 @@
+package org.consulkv.generator;
+
+import static java.util.stream.Collectors.joining;
+
+import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
+import com.google.protobuf.DescriptorProtos.FileDescriptorSet;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.DescriptorValidationException;
+import com.google.protobuf.Descriptors.EnumDescriptor;
+import com.google.protobuf.Descriptors.EnumValueDescriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Descriptors.FileDescriptor;
+import com.google.protobuf.Descriptors.GenericDescriptor;
+import com.google.protobuf.Message;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// Generates a class for each schema, such as `CatalogCodec` for `catalog.proto`, that writes and
+/// reads the records themselves (ADR 0400). `options.proto` has the rules.
+///
+/// Maven starts this file with its own JVM, so it must be valid Java 17 and use no other source.
+public final class CodecGenerator {
+  // The numbers of the options for messages and for fields in options.proto.
+  private static final int KIND = 50001;
+  private static final int TABLE = 50002;
+  private static final int NESTED_IN = 50003;
+  private static final int SHARES_NONE = 50004;
+  private static final int MAX_DEPTH = 50005;
+  private static final int HAND_WRITTEN = 50006;
+  private static final int KEY = 50001;
+  private static final int JAVA_OPTIONAL = 50002;
+  private static final int LIMIT = 50003;
+
+  private final StringBuilder code = new StringBuilder();
+  private int depth;
+
+  private CodecGenerator() {}
+
+  /// @param arguments the descriptor set that `protoc` wrote, and the directory for the sources
+  public static void main(String[] arguments) throws IOException, DescriptorValidationException {
+    List<FileDescriptor> files = new ArrayList<>();
+    List<Path> generated = new ArrayList<>();
+    Path root = Path.of(arguments[1]);
+    for (FileDescriptorProto proto :
+        FileDescriptorSet.parseFrom(Files.readAllBytes(Path.of(arguments[0]))).getFileList()) {
+      var file = FileDescriptor.buildFrom(proto, files.toArray(FileDescriptor[]::new));
+      files.add(file);
+      List<Descriptor> messages = messages(file.getMessageTypes()).toList();
+      if (file.getPackage().startsWith("org.consulkv") && !messages.isEmpty()) {
+        Path target = root.resolve(codecClass(file).replace('.', '/') + ".java");
+        update(target, new CodecGenerator().generate(file, messages));
+        generated.add(target);
+      }
+    }
+    try (Stream<Path> all = Files.walk(root)) {
+      for (Path stale : all.filter(Files::isRegularFile).toList()) {
+        if (!generated.contains(stale)) {
+          Files.delete(stale);
+        }
+      }
+    }
+  }
+
+  /// Leaves an unchanged file alone, so that the module is not compiled again.
+  private static void update(Path file, String text) throws IOException {
+    if (!Files.exists(file) || !Files.readString(file).equals(text)) {
+      Files.createDirectories(file.getParent());
+      Files.writeString(file, text);
+    }
+  }
+
+  /// These messages and the nested ones, as far as they need code.
+  private static Stream<Descriptor> messages(List<Descriptor> messages) {
+    return messages.stream()
+        .filter(message -> !message.getOptions().getMapEntry())
+        .filter(message -> number(message.getOptions(), HAND_WRITTEN) == 0)
+        .flatMap(message ->
+            message.getFields().isEmpty() && !message.getNestedTypes().isEmpty()
+                ? messages(message.getNestedTypes())
+                : Stream.concat(Stream.of(message), messages(message.getNestedTypes())));
+  }
+
+  private String generate(FileDescriptor file, List<Descriptor> messages) {
+    line("// Generated from " + file.getName() + ". Do not edit.");
+    line("package " + file.getPackage() + ";");
+    line("import java.io.IOException;");
+    line("import org.consulkv.state.codec.*;");
+    String name = codecClass(file).substring(file.getPackage().length() + 1);
+    line("public final class " + name + "<T> extends MessageCodec<T> {");
+    constants(name, messages.stream().filter(m -> kind(m) != 0 || !table(m).isEmpty()).toList());
+    for (Descriptor message : messages) {
+      String type = javaName(message);
+      line(
+          "public static void write" + path(message) + "(" + type + " value, MessageWriter out) {");
+      if (message.getRealOneofs().isEmpty()) {
+        components(message).forEach(this::writeComponent);
+      } else {
+        writeAlternatives(message);
+      }
+      line("}");
+      line("public static " + type + " read" + path(message) + "(MessageReader in)");
+      line("    throws IOException {");
+      if (message.getRealOneofs().isEmpty()) {
+        readRecord(message);
+      } else {
+        readAlternatives(message);
+      }
+      line("}");
+    }
+    line("}");
+    return code.toString();
+  }
+
+  /// The codecs of commands and rows. They are instances of one class, which loads faster than a
+  /// class or lambda for each.
+  private void constants(String name, List<Descriptor> roots) {
+    List<String> commands = new ArrayList<>();
+    List<String> writes = new ArrayList<>();
+    List<String> reads = new ArrayList<>();
+    for (Descriptor root : roots) {
+      String type = javaName(root);
+      String constant = constantName(path(root));
+      int id = roots.indexOf(root);
+      line("public static final MessageCodec<" + type + "> " + constant + " =");
+      line(
+          format(
+              "    new %s<>(%d, %s.class, %d, \"%s\");", name, id, type, kind(root), table(root)));
+      writes.add(format("case %d -> write%s((%s) value, out);", id, path(root), type));
+      reads.add(format("case %d -> { return type().cast(read%s(in)); }", id, path(root)));
+      if (kind(root) != 0) {
+        commands.add(constant);
+      }
+    }
+    line("public static final java.util.List<MessageCodec<? extends org.consulkv.state.Command>>");
+    line("    COMMANDS = java.util.List.of(" + String.join(", ", commands) + ");");
+    line("private final int id;");
+    line("private " + name + "(int id, Class<T> type, int kind, String table) {");
+    line("super(type, kind, table);", "this.id = id;", "}");
+    line("@Override public void write(T value, MessageWriter out) {", "switch (id) {");
+    writes.forEach(this::line);
+    line("default -> throw new AssertionError(id);", "}", "}");
+    line("@Override protected T readFields(MessageReader in) throws IOException {");
+    line("switch (id) {");
+    reads.forEach(this::line);
+    line("default -> throw new AssertionError(id);", "}", "}");
+  }
+
+  private void writeAlternatives(Descriptor message) {
+    line("switch (value) {");
+    for (FieldDescriptor field : message.getFields()) {
+      line("case " + typeOf(field).java() + " one -> { " + write(field, "one", true) + " }");
+    }
+    line("}");
+  }
+
+  private void writeComponent(FieldDescriptor field) {
+    String value = "value." + camelCase(field.getName()) + "()";
+    if (field.isRepeated()) {
+      Optional<FieldDescriptor> presence = presence(field);
+      if (presence.isPresent()) {
+        line("if (" + value + " != null) {");
+      }
+      if (field.isMapField()) {
+        List<FieldDescriptor> entry = field.getMessageType().getFields();
+        line("for (var entry : " + value + ".entrySet()) {");
+        line("int start = out.begin(" + field.getNumber() + ");");
+        line(write(entry.get(0), "entry.getKey()", true));
+        line(write(entry.get(1), "entry.getValue()", true), "out.end(start);", "}");
+      } else {
+        line("for (var element : " + value + ") {", write(field, "element", true), "}");
+      }
+      presence.ifPresent(flag -> line("out.flag(" + flag.getNumber() + ", true);", "}"));
+    } else if (number(field.getOptions(), JAVA_OPTIONAL) != 0) {
+      line("if (" + value + ".isPresent()) {", write(field, value + ".get()", true), "}");
+    } else if (isOptional(field)) {
+      line("if (" + value + " != null) {", write(field, value, true), "}");
+    } else {
+      line(write(field, value, false));
+    }
+  }
+
+  /// Returns the statement that writes one value.
+  ///
+  /// @param always whether to write a default value too
+  private static String write(FieldDescriptor field, String value, boolean always) {
+    int number = field.getNumber();
+    Type type = typeOf(field);
+    if (field.getType() != FieldDescriptor.Type.MESSAGE) {
+      String statement = format("out." + type.write() + ";", number, value);
+      return always ? statement : "if (" + format(type.isSet(), value) + ") " + statement;
+    }
+    return format(
+        "{ int at = out.begin(%d); %s(%s, out); out.%s; }",
+        number, type.write(), value, always ? "end(at)" : "endUnlessEmpty(" + number + ", at)");
+  }
+
+  private void readAlternatives(Descriptor message) {
+    long maxDepth = number(message.getOptions(), MAX_DEPTH);
+    if (maxDepth != 0) {
+      line("in.descend(" + maxDepth + ");");
+    }
+    line(javaName(message) + " value = null;");
+    readLoop(() ->
+        message.getFields().forEach(field -> line(caseOf(field) + read(field, "value = %s;"))));
+    if (maxDepth != 0) {
+      line("in.ascend();");
+    }
+    line("return value != null ? value : MessageReader.unknown(\"" + message.getName() + "\");");
+  }
+
+  private void readRecord(Descriptor message) {
+    for (FieldDescriptor field : message.getFields()) {
+      Type type = typeOf(field);
+      if (field.isMapField()) {
+        String values = typeOf(field.getMessageType().getFields().get(1)).boxed();
+        line(format("var %s = new java.util.LinkedHashMap<String, %s>();", local(field), values));
+      } else if (field.isRepeated()) {
+        line(format("var %s = new java.util.ArrayList<%s>();", local(field), type.boxed()));
+      } else {
+        line(type.java() + " " + local(field) + " = " + initial(field) + ";");
+      }
+    }
+    readLoop(() -> message.getFields().forEach(this::readField));
+    line("return new " + javaName(message) + "(");
+    line(
+        components(message).map(field -> "    " + result(field)).collect(joining(",\n    "))
+            + ");");
+  }
+
+  private void readField(FieldDescriptor field) {
+    String name = local(field);
+    String limit = text(field.getOptions(), LIMIT);
+    if (field.isMapField()) {
+      List<FieldDescriptor> entry = field.getMessageType().getFields();
+      line(caseOf(field) + "{", "int outer = in.enter();");
+      entry.forEach(
+          part -> line(format("%s %s = %s;", typeOf(part).java(), part.getName(), initial(part))));
+      line("for (int inner = in.tag(); inner != 0; inner = in.tag()) {", "switch (inner) {");
+      entry.forEach(part -> line(caseOf(part) + read(part, part.getName() + " = %s;")));
+      line("default -> in.skip(inner);", "}", "}");
+      line(name + ".put(key, " + orDefault(entry.get(1), "value") + ");", "in.leave(outer);", "}");
+    } else if (!limit.isEmpty()) {
+      String most = javaName(field.getContainingType()) + "." + limit;
+      String add = format("ProtobufFields.add(%s, %%s, %s, \"%s\");", name, most, field.getName());
+      line(caseOf(field) + read(field, add));
+    } else {
+      line(caseOf(field) + read(field, name + (field.isRepeated() ? ".add(%s);" : " = %s;")));
+    }
+  }
+
+  private void readLoop(Runnable cases) {
+    line("for (int tag = in.tag(); tag != 0; tag = in.tag()) {", "switch (tag) {");
+    cases.run();
+    line("default -> in.skip(tag);", "}", "}");
+  }
+
+  private static String caseOf(FieldDescriptor field) {
+    return "case " + (field.getNumber() << 3 | field.getLiteType().getWireType()) + " -> ";
+  }
+
+  /// Returns the statement that reads one value and passes it to the statement `use`.
+  private static String read(FieldDescriptor field, String use) {
+    String statement = format(use, typeOf(field).read());
+    return field.getType() == FieldDescriptor.Type.MESSAGE
+        ? "{ int limit = in.enter(); " + statement + " in.leave(limit); }"
+        : statement;
+  }
+
+  private static String initial(FieldDescriptor field) {
+    return field.hasPresence() || field.getType() == FieldDescriptor.Type.ENUM
+        ? "null"
+        : typeOf(field).absent();
+  }
+
+  private static String orDefault(FieldDescriptor field, String name) {
+    return initial(field).equals("null")
+        ? format("%s != null ? %s : %s", name, name, typeOf(field).absent())
+        : name;
+  }
+
+  /// The argument of the record's constructor.
+  private static String result(FieldDescriptor field) {
+    String name = local(field);
+    if (field.isRepeated()) {
+      String all = field.isMapField() ? name : "java.util.List.copyOf(" + name + ")";
+      return presence(field)
+          .map(flag -> format("%s || !%s.isEmpty() ? %s : null", local(flag), name, all))
+          .orElse(all);
+    }
+    if (number(field.getOptions(), JAVA_OPTIONAL) != 0) {
+      return "java.util.Optional.ofNullable(" + name + ")";
+    }
+    return isOptional(field) ? name : orDefault(field, name);
+  }
+
+  /// Pieces of code for the values of a field.
+  ///
+  /// @param isSet tests that a value is not the default
+  /// @param write the call of `MessageWriter` for a number and a value, or the method for a message
+  private record Type(String java, String absent, String isSet, String write, String read) {
+    String boxed() {
+      return switch (java) {
+        case "int" -> "Integer";
+        case "long", "double", "boolean" -> capitalized(java);
+        default -> java;
+      };
+    }
+  }
+
+  private static Type typeOf(FieldDescriptor field) {
+    if (field.isPacked()) {
+      throw new IllegalArgumentException(field.getFullName() + " needs [packed = false]");
+    }
+    String bytes = "org.consulkv.ports.Bytes";
+    if (number(field.getOptions(), KEY) != 0) {
+      String key = "org.consulkv.state.kv.Key";
+      return new Type(
+          key,
+          "MessageReader.NO_KEY",
+          "!%s.encoded().isEmpty()",
+          "bytes(%d, %s.encoded())",
+          "new " + key + "(in.bytes())");
+    }
+    return switch (field.getType()) {
+      case STRING -> new Type("String", "\"\"", "!%s.isEmpty()", "text(%d, %s)", "in.text()");
+      case BYTES ->
+          new Type(bytes, bytes + ".EMPTY", "!%s.isEmpty()", "bytes(%d, %s)", "in.bytes()");
+      case BOOL -> new Type("boolean", "false", "%s", "flag(%d, %s)", "in.number() != 0");
+      case INT32 -> new Type("int", "0", "%s != 0", "number(%d, %s)", "(int) in.number()");
+      case INT64, UINT64 -> new Type("long", "0", "%s != 0", "number(%d, %s)", "in.number()");
+      case DOUBLE ->
+          new Type("double", "0", "Double.compare(%s, 0) != 0", "real(%d, %s)", "in.real()");
+      case ENUM -> enumType(field.getEnumType());
+      case MESSAGE -> messageType(field.getMessageType());
+      default ->
+          throw new IllegalArgumentException(field.getFullName() + " has an unsupported type");
+    };
+  }
+
+  /// An absent message is read at the end of the enclosing one, where it has no fields.
+  private static Type messageType(Descriptor message) {
+    String java = javaName(message);
+    String codec = codecClass(message.getFile());
+    if (number(message.getOptions(), HAND_WRITTEN) != 0) {
+      codec = "ValueCodec";
+      java =
+          switch (message.getName()) {
+            case "Uuid" -> "java.util.UUID";
+            case "Texts" -> "java.util.List<String>";
+            default -> "java.time." + message.getName();
+          };
+    }
+    String read = codec + ".read" + path(message) + "(in)";
+    String absent = number(message.getOptions(), SHARES_NONE) == 0 ? read : java + ".NONE";
+    return new Type(java, absent, "", codec + ".write" + path(message), read);
+  }
+
+  private static Type enumType(EnumDescriptor type) {
+    String java = javaName(type);
+    String writes = "";
+    String reads = "";
+    for (EnumValueDescriptor value : type.getValues()) {
+      String constant = value.getName().substring(constantName(type.getName()).length() + 1);
+      if (!constant.equals("UNSPECIFIED")) {
+        writes += format("case %s -> %d; ", constant, value.getNumber());
+        reads += format("case %d -> %s.%s; ", value.getNumber(), java, constant);
+      }
+    }
+    String unknown = "MessageReader.<" + java + ">unknown(\"" + type.getName() + "\")";
+    String zero =
+        type.getValues().get(0).getName().substring(constantName(type.getName()).length() + 1);
+    boolean hasDefault = !zero.equals("UNSPECIFIED");
+    return new Type(
+        java,
+        hasDefault ? java + "." + zero : unknown,
+        "%s != " + (hasDefault ? java + "." + zero : "null"),
+        "number(%d, switch (%s) { " + writes + "})",
+        "switch ((int) in.number()) { " + reads + "default -> " + unknown + "; }");
+  }
+
+  /// The fields of a message without those that mark a list or map as present.
+  private static Stream<FieldDescriptor> components(Descriptor message) {
+    List<FieldDescriptor> flags =
+        message.getFields().stream().flatMap(field -> presence(field).stream()).toList();
+    return message.getFields().stream().filter(field -> !flags.contains(field));
+  }
+
+  private static Optional<FieldDescriptor> presence(FieldDescriptor field) {
+    return Optional.ofNullable(field.getContainingType().findFieldByName("has_" + field.getName()))
+        .filter(flag -> field.isRepeated());
+  }
+
+  private static boolean isOptional(FieldDescriptor field) {
+    return field.toProto().getProto3Optional();
+  }
+
+  private static long kind(Descriptor message) {
+    return number(message.getOptions(), KIND);
+  }
+
+  private static String table(Descriptor message) {
+    return text(message.getOptions(), TABLE);
+  }
+
+  private static long number(Message options, int option) {
+    return options.getUnknownFields().getField(option).getVarintList().stream()
+        .findAny()
+        .orElse(0L);
+  }
+
+  private static String text(Message options, int option) {
+    return options.getUnknownFields().getField(option).getLengthDelimitedList().stream()
+        .map(value -> value.toStringUtf8())
+        .collect(joining());
+  }
+
+  private static String javaName(GenericDescriptor type) {
+    String outer = type instanceof Descriptor message ? text(message.getOptions(), NESTED_IN) : "";
+    return outer.isEmpty()
+        ? type.getFullName()
+        : type.getFile().getPackage() + "." + outer + "." + type.getName();
+  }
+
+  /// The name of a message with those of the enclosing ones, such as `ServiceWeights`.
+  private static String path(Descriptor message) {
+    return message
+        .getFullName()
+        .substring(message.getFile().getPackage().length())
+        .replace(".", "");
+  }
+
+  private static String codecClass(FileDescriptor file) {
+    String name = camelCase(file.getName().replace(".proto", ""));
+    return file.getPackage() + "." + capitalized(name) + "Codec";
+  }
+
+  private static String local(FieldDescriptor field) {
+    return "_" + camelCase(field.getName());
+  }
+
+  private static String camelCase(String name) {
+    return Pattern.compile("_(.)").matcher(name).replaceAll(found -> capitalized(found.group(1)));
+  }
+
+  private static String capitalized(String name) {
+    return name.substring(0, 1).toUpperCase(Locale.ROOT) + name.substring(1);
+  }
+
+  private static String constantName(String name) {
+    return name.replaceAll("(?<=[a-z])(?=[A-Z])", "_").toUpperCase(Locale.ROOT);
+  }
+
+  @SuppressWarnings("AnnotateFormatMethod") // some templates are put together
+  private static String format(String template, Object... values) {
+    return String.format(Locale.ROOT, template, values);
+  }
+
+  private void line(String... lines) {
+    for (String line : lines) {
+      depth -= line.startsWith("}") ? 1 : 0;
+      code.append("  ".repeat(depth)).append(line).append('\n');
+      depth += line.endsWith("{") ? 1 : 0;
+    }
+  }
+}

@@ -1,0 +1,81 @@
+package org.consulkv.state.codec;
+
+import com.google.protobuf.CodedInputStream;
+import java.io.IOException;
+import org.consulkv.ports.Bytes;
+import org.consulkv.state.kv.Key;
+
+/// Reads a protobuf message and those within it from an array, and limits their nesting.
+///
+/// Threading: confined to one thread.
+public final class MessageReader {
+  /// The value of an absent key.
+  public static final Key NO_KEY = new Key(Bytes.EMPTY);
+
+  private final CodedInputStream in;
+  private int depth;
+
+  public MessageReader(byte[] encoded) {
+    this(CodedInputStream.newInstance(encoded));
+  }
+
+  MessageReader(CodedInputStream in) {
+    this.in = in;
+  }
+
+  /// Returns the number and wire type of the next field, or 0 at the end of the current message.
+  public int tag() throws IOException {
+    return in.readTag();
+  }
+
+  public void skip(int tag) throws IOException {
+    in.skipField(tag);
+  }
+
+  public long number() throws IOException {
+    return in.readRawVarint64();
+  }
+
+  public double real() throws IOException {
+    return in.readDouble();
+  }
+
+  long fixed64() throws IOException {
+    return in.readFixed64();
+  }
+
+  public String text() throws IOException {
+    return in.readString();
+  }
+
+  public Bytes bytes() throws IOException {
+    return Bytes.owning(in.readByteArray());
+  }
+
+  /// Starts a nested message, and returns the value to pass to [#leave] at its end.
+  public int enter() throws IOException {
+    return in.pushLimit(in.readRawVarint32());
+  }
+
+  public void leave(int outerLimit) {
+    in.popLimit(outerLimit);
+  }
+
+  /// Counts one more level of a message that contains itself, until [#ascend].
+  public void descend(int maxDepth) throws IOException {
+    if (++depth > maxDepth) {
+      throw new IOException("a value is nested more than " + maxDepth + " levels deep");
+    }
+  }
+
+  public void ascend() {
+    depth--;
+  }
+
+  /// Fails at a value of an enum, or a field of a `oneof`, that a later release has added. Servers
+  /// that know it would apply it, so skipping it would make the states differ.
+  @SuppressWarnings("TypeParameterUnusedInFormals") // it stands in place of any value
+  public static <T> T unknown(String type) throws IOException {
+    throw new IOException("this release does not support this kind of " + type);
+  }
+}

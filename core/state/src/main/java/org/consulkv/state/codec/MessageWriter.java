@@ -1,0 +1,121 @@
+package org.consulkv.state.codec;
+
+import static com.google.protobuf.WireFormat.WIRETYPE_FIXED64;
+import static com.google.protobuf.WireFormat.WIRETYPE_LENGTH_DELIMITED;
+import static com.google.protobuf.WireFormat.WIRETYPE_VARINT;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.Arrays;
+import java.util.zip.Checksum;
+import org.consulkv.ports.Bytes;
+
+/// Writes a protobuf message into one growing array. Unlike protobuf's own encoder, it does not
+/// need the size of a nested message in advance.
+///
+/// Threading: confined to one thread.
+public final class MessageWriter {
+  /// The initial size, and the room for further fields after a large one.
+  private static final int SPARE_BYTES = 256;
+
+  private static final int MAX_VARINT_BYTES = 10;
+
+  private byte[] buffer = new byte[SPARE_BYTES];
+  private int length;
+
+  public void number(int field, long value) {
+    tag(field, WIRETYPE_VARINT, 0);
+    varint(value);
+  }
+
+  public void flag(int field, boolean value) {
+    number(field, value ? 1 : 0);
+  }
+
+  public void real(int field, double value) {
+    fixed64(field, Double.doubleToLongBits(value));
+  }
+
+  void fixed64(int field, long value) {
+    tag(field, WIRETYPE_FIXED64, 0);
+    for (int shift = 0; shift < Long.SIZE; shift += Byte.SIZE) {
+      buffer[length++] = (byte) (value >>> shift);
+    }
+  }
+
+  public void text(int field, String value) {
+    array(field, value.getBytes(UTF_8));
+  }
+
+  public void bytes(int field, Bytes value) {
+    array(field, value.shared());
+  }
+
+  private void array(int field, byte[] value) {
+    tag(field, WIRETYPE_LENGTH_DELIMITED, value.length);
+    varint(value.length);
+    System.arraycopy(value, 0, buffer, length, value.length);
+    length += value.length;
+  }
+
+  /// Starts a nested message, and returns the position to pass to [#end].
+  public int begin(int field) {
+    tag(field, WIRETYPE_LENGTH_DELIMITED, 0);
+    return ++length; // after one byte for its length
+  }
+
+  /// Ends a nested message. It is moved if its length needs more than one byte.
+  public void end(int start) {
+    int size = length - start;
+    int more = varintBytes(size) - 1;
+    if (more > 0) {
+      reserve(more);
+      System.arraycopy(buffer, start, buffer, start + more, size);
+    }
+    length = start - 1;
+    varint(size);
+    length += size;
+  }
+
+  /// Ends a nested message, or removes it if it has no fields.
+  public void endUnlessEmpty(int field, int start) {
+    if (length == start) {
+      length -= 1 + varintBytes(field << 3);
+    } else {
+      end(start);
+    }
+  }
+
+  public byte[] toByteArray() {
+    return Arrays.copyOf(buffer, length);
+  }
+
+  /// Adds the message to a checksum.
+  public void update(Checksum checksum) {
+    checksum.update(buffer, 0, length);
+  }
+
+  /// Writes a tag, and makes room for a number and so many more bytes.
+  private void tag(int field, int wireType, int moreBytes) {
+    reserve(2 * MAX_VARINT_BYTES + moreBytes);
+    varint(field << 3 | wireType);
+  }
+
+  private void reserve(int bytes) {
+    if (bytes > buffer.length - length) {
+      int needed = Math.addExact(length, bytes + SPARE_BYTES);
+      buffer = Arrays.copyOf(buffer, Math.max(needed, 2 * buffer.length));
+    }
+  }
+
+  private void varint(long value) {
+    long rest = value;
+    for (; (rest & ~0x7fL) != 0; rest >>>= 7) {
+      buffer[length++] = (byte) (rest | 0x80);
+    }
+    buffer[length++] = (byte) rest;
+  }
+
+  private static int varintBytes(int value) {
+    return Math.ceilDiv(Integer.SIZE - Integer.numberOfLeadingZeros(value | 1), 7);
+  }
+}
