@@ -89,13 +89,13 @@ final class UnmodifiedRatis implements AutoCloseable {
   }
 
   /// Starts the follower `n0` of the voters `n0`, `n1` and `n2`.
-  void start() throws IOException {
+  void start() {
     start("n0", "n0", "n1", "n2");
   }
 
   /// @param voters none for a server that waits until it is added to the group
-  void start(String id, String... voters) throws IOException {
-    RaftServer created =
+  void start(String id, String... voters) {
+    RaftServer.Builder builder =
         RaftServer.newBuilder()
             .setServerId(RaftPeerId.valueOf(id))
             .setGroup(RaftGroup.valueOf(Messages.GROUP, Messages.peers(voters)))
@@ -103,18 +103,17 @@ final class UnmodifiedRatis implements AutoCloseable {
             .setStateMachine(machine)
             .setProperties(properties)
             .setParameters(transport.parameters())
-            .setThreadGroup(threads)
-            .build();
-    server = created;
+            .setThreadGroup(threads);
     // Ratis creates its thread pools in the group of the calling thread.
     await(
         CompletableFuture.runAsync(
-            () -> startServer(created), task -> new Thread(threads, task).start()));
+            () -> start(builder), task -> new Thread(threads, task).start()));
   }
 
-  private static void startServer(RaftServer server) {
+  private void start(RaftServer.Builder builder) {
     try {
-      server.start();
+      server = builder.build();
+      server().start();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
