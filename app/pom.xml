@@ -46,6 +46,29 @@
 
   <build>
     <plugins>
+      <!-- Libraries of an earlier build must not get into the archive, whose bill of materials does not list them. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-clean-plugin</artifactId>
+        <version>3.5.0</version>
+        <executions>
+          <execution>
+            <id>dist-clean</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>clean</goal>
+            </goals>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset>
+                  <directory>${dist}/lib</directory>
+                </fileset>
+              </filesets>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- target/dist is the unpacked distribution, which ./consul in the root directory runs. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -109,7 +132,6 @@
             <configuration>
               <includeScope>runtime</includeScope>
               <outputDirectory>${dist}/lib</outputDirectory>
-              <overWriteSnapshots>true</overWriteSnapshots>
             </configuration>
           </execution>
           <!-- Otherwise Netty searches all jars for its native libraries at each start, and copies them to /tmp. -->

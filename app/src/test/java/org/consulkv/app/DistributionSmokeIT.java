@@ -10,22 +10,77 @@ import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.MessageDigest;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import java.util.zip.ZipFile;
+import org.consulkv.cli.json.JsonObject;
+import org.consulkv.cli.json.JsonReader;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.machine.FreePort;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Unpacks the archive that the build has made, and uses it as a new user would.
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class DistributionSmokeIT {
-  @TempDir Path directory;
+  @TempDir static Path directory;
 
   private final int httpPort = FreePort.next();
 
+  @BeforeAll
+  void unpack() throws Exception {
+    run("tar", "xzf", System.getProperty("consul.archive"));
+  }
+
+  @Test
+  void theLibrariesAreThoseOfTheBillOfMaterials() throws Exception {
+    Map<String, String> namesByHash = new HashMap<>();
+    for (Path jar : libraries()) {
+      byte[] hash = MessageDigest.getInstance("SHA-256").digest(Files.readAllBytes(jar));
+      namesByHash.put(HexFormat.of().formatHex(hash), jar.toFile().getName());
+    }
+    Object bill =
+        JsonReader.read(Files.readAllBytes(directory.resolve("consul-kv/share/sbom.cdx.json")));
+    List<JsonObject> components =
+        bill instanceof JsonObject object ? object.objects("components") : List.of();
+
+    assertThat(namesByHash)
+        .isNotEmpty()
+        .containsOnlyKeys(
+            components.stream()
+                .flatMap(component -> component.objects("hashes").stream())
+                .filter(hash -> hash.text("alg").equals("SHA-256"))
+                .map(hash -> hash.text("content"))
+                .toList());
+  }
+
+  /// A signed jar that the launcher does not know would only slow the start (ADR 0415).
+  @Test
+  void theLauncherKnowsEverySignedJar() throws Exception {
+    List<String> signed = new ArrayList<>();
+    for (Path jar : libraries()) {
+      try (ZipFile zip = new ZipFile(jar.toFile())) {
+        if (zip.stream().anyMatch(entry -> entry.getName().matches("META-INF/[^/]+\\.SF"))) {
+          signed.add(jar.toFile().getName());
+        }
+      }
+    }
+
+    assertThat(text(directory.resolve("consul-kv/lib/signed-jars")).strip().split(" "))
+        .containsExactlyInAnyOrderElementsOf(signed);
+    assertThat(run(consul(), "tls", "ca", "create")).contains("consul-agent-ca.pem");
+  }
+
   @Test
   void aServerFromTheArchiveKeepsAKeyAcrossARestart() throws Exception {
-    run("tar", "xzf", System.getProperty("consul.archive"));
     assertThat(run(consul(), "version")).startsWith("Consul v").contains("consul-kv");
     List<String> server = serverCommand();
 
@@ -42,6 +97,15 @@ class DistributionSmokeIT {
           run(consul(), "kv", "delete", "greeting");
           assertThat(run(consul(), "kv", "get", "-recurse")).isEmpty();
         });
+  }
+
+  /// All jars except the program itself, which is the subject of the bill of materials.
+  private static List<Path> libraries() throws IOException {
+    try (Stream<Path> files = Files.list(directory.resolve("consul-kv/lib"))) {
+      return files
+          .filter(file -> file.toString().endsWith(".jar") && !file.endsWith("consul.jar"))
+          .toList();
+    }
   }
 
   private String consul() {
