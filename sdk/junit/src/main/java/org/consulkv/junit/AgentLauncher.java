@@ -77,7 +77,9 @@ final class AgentLauncher {
       for (Path entry : bundle()) {
         urls.add(entry.toUri().toURL());
       }
-      isolated = new AgentClassLoader(urls);
+      isolated =
+          new URLClassLoader(
+              "consul-kv", urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
     }
     return isolated;
   }
@@ -109,26 +111,5 @@ final class AgentLauncher {
       }
     }
     return classPath;
-  }
-
-  /// Sees only the agent's jars and the JDK, without the flight recorder. Netty would initialize
-  /// that at its first allocation, which slows the start. Its only other switch is a system
-  /// property, which would affect the application.
-  static final class AgentClassLoader extends URLClassLoader {
-    static {
-      registerAsParallelCapable();
-    }
-
-    AgentClassLoader(List<URL> classPath) {
-      super("consul-kv", classPath.toArray(URL[]::new), getPlatformClassLoader());
-    }
-
-    @Override
-    protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-      if (name.equals("jdk.jfr.FlightRecorder")) {
-        throw new ClassNotFoundException(name);
-      }
-      return super.loadClass(name, resolve);
-    }
   }
 }
