@@ -50,7 +50,6 @@ final class RatisNode<R> implements RaftState {
   private final LastContact lastContact;
   private final RaftMetadataBackup metadata;
   private final RaftServer.Division division;
-  private final LogWriterThread logWriter;
   private final RaftClientAsynchronousProtocol requests;
 
   /// Outcome of the writes that failed with the log; completed when it is known whether they were
@@ -80,7 +79,6 @@ final class RatisNode<R> implements RaftState {
     this.lastContact = lastContact;
     this.metadata = machine.metadata();
     this.division = server.getDivision(GROUP);
-    this.logWriter = new LogWriterThread(division.getRaftLog());
     this.requests = (RaftClientAsynchronousProtocol) division;
   }
 
@@ -296,8 +294,9 @@ final class RatisNode<R> implements RaftState {
     outcomeOfFailedWrites.complete(reason);
   }
 
+  /// Takes up to a second: Ratis' idle log writer checks only that often whether it should end.
   void close() throws IOException {
-    logWriter.close(server);
+    server.close();
   }
 
   /// Whether Ratis has closed this server and will apply no further entry.

@@ -133,8 +133,12 @@ final class TestServers implements AutoCloseable {
     CompletableFuture<?> start();
   }
 
+  /// Closes the servers in parallel, because each takes up to a second.
   @Override
   public void close() {
-    running.forEach(RestartableLog::close);
+    running.stream()
+        .map(server -> CompletableFuture.runAsync(server::close, Thread.ofPlatform()::start))
+        .toList()
+        .forEach(CompletableFuture::join);
   }
 }

@@ -12,6 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -264,7 +265,13 @@ public final class EmbeddedCluster implements AutoCloseable {
     }
     closed = true;
     try (time) {
-      servers.forEach(EmbeddedAgent::close);
+      // In parallel, because a server with a data directory needs up to a second.
+      CompletableFuture.allOf(
+              servers.stream()
+                  .map(server ->
+                      CompletableFuture.runAsync(server::close, Thread.ofPlatform()::start))
+                  .toArray(CompletableFuture<?>[]::new))
+          .join();
     }
     try (Stream<Path> files = Files.walk(directory)) {
       for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {

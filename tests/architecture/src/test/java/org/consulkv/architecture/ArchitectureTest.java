@@ -2,9 +2,15 @@ package org.consulkv.architecture;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -138,11 +144,48 @@ class ArchitectureTest {
         .check(CLASSES);
   }
 
+  /// Private members of a library can change in any release. The exceptions access our own classes.
+  @Test
+  void nothingOpensPrivateMembersByReflection() {
+    onlyUsedBy(
+        "java\\.lang\\..*\\.(setAccessible|trySetAccessible|privateLookupIn)\\(.*",
+        "state\\.HeapSize|testkit\\..*|.*\\.jmh_generated\\..*");
+  }
+
+  /// Java has no API for what these classes do. Speed is no reason to add one.
+  @Test
+  void onlySignalsAndSystemdNeedNativeCalls() {
+    onlyUsedBy(
+        "(java\\.lang\\.foreign\\.Linker|sun\\.misc)\\..*|java\\.lang\\.(System|Runtime)\\.load(Library)?\\(.*",
+        "checks\\.ProcessGroup|node\\.lifecycle\\.(IgnoredSignals|SystemdNotifier)");
+  }
+
+  @Test
+  void theLauncherHasNoCompilerDirectivesAndOpensNoModules() throws IOException {
+    assertThat(Files.readString(Repository.module("app").resolve("src/dist/bin/consul")))
+        .doesNotContain("CompileCommand", "CompilerDirectives", "--add-opens", "--add-exports");
+  }
+
   @Test
   void packagesHaveMeaningfulNames() {
     Stream.of("util", "utils", "impl", "dto", "helper", "helpers", "handlers", "common", "misc")
         .forEach(name ->
             noClasses().should().resideInAPackage("org.consulkv.." + name + "..").check(CLASSES));
+  }
+
+  /// @param members a pattern for qualified names of fields, and of methods with their parameters
+  /// @param users a pattern for names of classes, without `org.consulkv.`
+  private static void onlyUsedBy(String members, String users) {
+    Pattern pattern = Pattern.compile(members);
+    noClasses()
+        .that()
+        .haveNameNotMatching("org\\.consulkv\\.(" + users + ")(\\$.*)?")
+        .should()
+        .accessTargetWhere(
+            DescribedPredicate.<JavaAccess<?>>describe(
+                "the target matches " + members,
+                access -> pattern.matcher(access.getTarget().getFullName()).matches()))
+        .check(CLASSES);
   }
 
   private static void onlyIn(String library, String... users) {
