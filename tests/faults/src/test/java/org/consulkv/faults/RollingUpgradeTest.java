@@ -37,8 +37,8 @@ class RollingUpgradeTest {
 
   @Test
   void losesNoWriteAndRefusesNewFeaturesUntilAllServersSupportThem() {
-    Distribution old = Distribution.old();
-    Distribution next = Distribution.next(folder);
+    Distribution old = Distribution.supporting(1, folder);
+    Distribution next = Distribution.supporting(2, folder);
     try (Cluster cluster =
             Cluster.start(folder, 3, settings -> settings.running(old).secured(false));
         Load load = Load.startOn(cluster.nodes(), CLIENTS, scale.seed())) {

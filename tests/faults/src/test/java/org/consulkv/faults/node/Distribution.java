@@ -25,29 +25,22 @@ public record Distribution(Path folder, Map<String, String> environment) {
     return new Distribution(folder.toAbsolutePath().normalize(), Map.of());
   }
 
-  /// The release from which a cluster is upgraded: the one in the directory named by the system
-  /// property `faults.old_release`, or else the current one.
-  public static Distribution old() {
-    String given = System.getProperty("faults.old_release", "");
-    return given.isEmpty()
-        ? current()
-        : new Distribution(Path.of(given).toAbsolutePath(), Map.of());
-  }
-
-  /// The current distribution, changed into the [NextRelease].
+  /// The current distribution, changed so that configuration entries need version 2 of the state.
   ///
+  /// @param latest the latest version that it supports: 1 refuses them, 2 is the [NextRelease]
   /// @param scratch an existing directory for the changed class
-  public static Distribution next(Path scratch) {
+  public static Distribution supporting(int latest, Path scratch) {
+    Path classes = scratch.resolve("release-" + latest);
     Distribution current = current();
     Path lib = current.folder().resolve("lib");
     try {
-      Path changed = scratch.resolve("next-release").resolve(NextRelease.CHANGED_FILE);
+      Path changed = classes.resolve(NextRelease.CHANGED_FILE);
       Files.createDirectories(changed.getParent());
-      Files.write(changed, NextRelease.change(read(lib, NextRelease.CHANGED_FILE)));
+      Files.write(changed, NextRelease.change(read(lib, NextRelease.CHANGED_FILE), latest));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    String classpath = scratch.resolve("next-release") + ":" + lib.resolve("consul.jar");
+    String classpath = classes + ":" + lib.resolve("consul.jar");
     return new Distribution(
         current.folder(),
         // The start-up cache contains the unchanged class.

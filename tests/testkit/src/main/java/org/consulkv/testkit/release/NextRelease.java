@@ -28,7 +28,9 @@ public final class NextRelease implements InvocationInterceptor {
   private static final ClassLoader LOADER = new Loader();
 
   /// Returns the next release's content of [#CHANGED_FILE].
-  public static byte[] change(byte[] current) {
+  ///
+  /// @param latest 2, or 1 for a release that refuses those commands, like one from before them
+  public static byte[] change(byte[] current, int latest) {
     ClassFile format = ClassFile.of();
     return format.transformClass(
         format.parse(current),
@@ -36,16 +38,19 @@ public final class NextRelease implements InvocationInterceptor {
           if (element instanceof MethodModel method
               && !method.methodName().equalsString("<init>")) {
             type.withMethodBody(
-                method.methodName(), method.methodType(), method.flags().flagsMask(), body(method));
+                method.methodName(),
+                method.methodType(),
+                method.flags().flagsMask(),
+                body(method, latest));
           } else {
             type.with(element);
           }
         });
   }
 
-  private static Consumer<CodeBuilder> body(MethodModel method) {
+  private static Consumer<CodeBuilder> body(MethodModel method, int latest) {
     return switch (method.methodName().stringValue()) {
-      case "latest" -> code -> code.iconst_2().ireturn();
+      case "latest" -> code -> code.loadConstant(latest).ireturn();
       case "requiredBy" ->
           code -> code.aload(0).instanceOf(NEW_COMMAND).iconst_1().iadd().ireturn();
       default -> throw new IllegalStateException("unknown method " + method.methodName());
@@ -105,7 +110,7 @@ public final class NextRelease implements InvocationInterceptor {
         if (in == null) {
           throw new ClassNotFoundException(name);
         }
-        byte[] bytes = file.equals(CHANGED_FILE) ? change(in.readAllBytes()) : in.readAllBytes();
+        byte[] bytes = file.equals(CHANGED_FILE) ? change(in.readAllBytes(), 2) : in.readAllBytes();
         return defineClass(name, bytes, 0, bytes.length);
       } catch (IOException e) {
         throw new ClassNotFoundException(name, e);
