@@ -139,6 +139,10 @@ final class RatisLogAppender extends LogAppenderBase {
     @Nullable InstallSnapshotReplyProto reply = null;
     while (parts.hasNext() && (reply == null || reply.getServerReply().getSuccess())) {
       InstallSnapshotRequestProto part = onVirtualThread(parts::next);
+      // Ratis puts the server's current term into a part, which may be that of the next leader.
+      if (!isRunning()) {
+        throw new InterruptedIOException("this server is no longer the leader");
+      }
       getFollower().updateLastRpcSendTime(false);
       reply = transport.installSnapshot(part);
       getFollower().updateLastRpcResponseTime();
