@@ -27,4 +27,8 @@ public interface RaftObserver {
 
   /// This server captured its state and wrote it to a snapshot file.
   default void snapshotTaken(long nanos) {}
+
+  /// This server is about to sync entries. The sync waits for this call, so a test can simulate a
+  /// slow disk.
+  default void beforeSync() {}
 }

@@ -11,6 +11,7 @@ import org.consulkv.base.text.AddressFormat;
 import org.consulkv.ports.AddressBook;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.LogStatus.Peer;
+import org.consulkv.ports.rpc.RpcClient;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
 import org.consulkv.ports.rpc.RpcMethods;
@@ -25,8 +26,8 @@ import org.consulkv.rpc.RpcServer;
 final class RaftRpc implements AutoCloseable {
   private final AddressBook addresses;
   private final RpcMethods methods;
-  private final RpcServer server;
-  private final RpcConnections connections;
+  private final Runnable closePort;
+  private final RpcClient connections;
   private final RaftPeerFilter peerFilter;
   private final RaftObserver observer;
 
@@ -36,16 +37,17 @@ final class RaftRpc implements AutoCloseable {
   /// know; they may be outdated.
   private final Map<String, InetSocketAddress> configuredAddresses = new ConcurrentHashMap<>();
 
-  private RaftRpc(
+  /// @param closePort stops the calls of `methods`
+  RaftRpc(
       AddressBook addresses,
       RpcMethods methods,
-      RpcServer server,
-      RpcConnections connections,
+      Runnable closePort,
+      RpcClient connections,
       RaftPeerFilter peerFilter,
       RaftObserver observer) {
     this.addresses = addresses;
     this.methods = methods;
-    this.server = server;
+    this.closePort = closePort;
     this.connections = connections;
     this.peerFilter = peerFilter;
     this.observer = observer;
@@ -67,7 +69,7 @@ final class RaftRpc implements AutoCloseable {
     return new RaftRpc(
         addresses,
         methods,
-        server,
+        server::close,
         RpcConnections.start(
             "raft-rpc", config.tls(), limits.withTimeout(maxWait), addresses::isReachable),
         peerFilter,
@@ -134,6 +136,6 @@ final class RaftRpc implements AutoCloseable {
   @Override
   public void close() {
     connections.close();
-    server.close();
+    closePort.run();
   }
 }

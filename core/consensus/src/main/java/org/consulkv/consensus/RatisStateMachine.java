@@ -48,6 +48,9 @@ final class RatisStateMachine<R> extends BaseStateMachine {
     void logFailed(Throwable cause);
 
     void closed();
+
+    /// Called on the thread that writes the log, before it syncs entries.
+    default void beforeSync() {}
   }
 
   RatisStateMachine(Replica<R> replica, SnapshotFiles snapshots, Events events) {
@@ -101,6 +104,12 @@ final class RatisStateMachine<R> extends BaseStateMachine {
         () ->
             EntryCodec.decode(entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer()));
     return NO_REPLY;
+  }
+
+  @Override
+  public CompletableFuture<Void> flush(long index) {
+    events.beforeSync();
+    return CompletableFuture.completedFuture(null);
   }
 
   @Override

@@ -337,6 +337,11 @@ final class RatisSupervisor<R> {
     }
 
     @Override
+    public void beforeSync() {
+      config.observer().beforeSync();
+    }
+
+    @Override
     public void closed() {
       ready.completeExceptionally(new IOException("Ratis closed the log"));
       var _ = inUse.thenAccept(RatisSupervisor.this::closedByRatis);
