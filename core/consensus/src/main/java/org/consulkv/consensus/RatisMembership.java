@@ -7,6 +7,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.exceptions.LeaderNotReadyException;
@@ -34,6 +35,8 @@ final class RatisMembership<R> implements LogMembership {
   /// tried.
   private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(3);
 
+  private static final String LAST_VOTER = "cannot remove the last voter";
+
   private final Supplier<@Nullable RatisNode<R>> node;
   private final Batcher<R> batcher;
 
@@ -46,44 +49,53 @@ final class RatisMembership<R> implements LogMembership {
 
   @Override
   public CompletableFuture<Void> put(Peer peer) {
-    return change(peers -> {
-      peers.removeIf(known -> known.id().equals(peer.id()));
-      peers.add(peer);
-    });
+    return onLeader(leader -> put(leader, peer));
+  }
+
+  /// A server that changes its role is removed first. Otherwise the joint configuration would list
+  /// it in both roles, and Ratis cannot start a leader in such a configuration (ADR 0159).
+  private CompletableFuture<Void> put(RatisNode<R> leader, Peer peer) {
+    List<Peer> before = leader.status(0, -1).peers();
+    List<Peer> after = without(before, peer.id());
+    if (!peer.voter() && peer.id().equals(leader.id())) { // with Ratis, it would continue to lead
+      return refuse(
+          after.stream().noneMatch(Peer::voter)
+              ? LAST_VOTER
+              : "the leader must be a voter; transfer leadership first");
+    }
+    if (before.stream()
+        .anyMatch(known -> known.id().equals(peer.id()) && known.voter() != peer.voter())) {
+      return change(leader, before, after).thenCompose(_ -> put(peer));
+    }
+    after.add(peer);
+    return change(leader, before, after);
   }
 
   @Override
   public CompletableFuture<Void> remove(String id) {
-    return change(peers -> peers.removeIf(known -> known.id().equals(id)));
+    return onLeader(leader -> {
+      List<Peer> before = leader.status(0, -1).peers();
+      return change(leader, before, without(before, id));
+    });
   }
 
-  private interface Change {
-    void applyTo(List<Peer> peers);
+  private static List<Peer> without(List<Peer> peers, String id) {
+    List<Peer> others = new ArrayList<>(peers);
+    others.removeIf(known -> known.id().equals(id));
+    return others;
   }
 
-  private CompletableFuture<Void> change(Change change) {
-    RatisNode<R> leader;
-    try {
-      leader = leader();
-    } catch (LogException e) {
-      return CompletableFuture.failedFuture(e);
-    }
-    List<Peer> before = leader.status(0, -1).peers();
-    List<Peer> after = new ArrayList<>(before);
-    change.applyTo(after);
+  private CompletableFuture<Void> change(RatisNode<R> leader, List<Peer> before, List<Peer> after) {
     if (after.equals(before)) {
       return CompletableFuture.completedFuture(null);
     }
-    if (after.stream().noneMatch(Peer::voter)) {
-      return CompletableFuture.failedFuture(
-          new LogException(Reason.REFUSED, "cannot remove the last voter"));
-    }
-    if (after.stream().anyMatch(peer -> !peer.voter() && peer.id().equals(leader.id()))) {
-      return CompletableFuture.failedFuture( // with Ratis, it would continue to lead
-          new LogException(
-              Reason.REFUSED, "the leader must be a voter; transfer leadership first"));
-    }
-    return execute(() -> leader.configure(before, after));
+    return after.stream().noneMatch(Peer::voter)
+        ? refuse(LAST_VOTER)
+        : execute(() -> leader.configure(before, after));
+  }
+
+  private static CompletableFuture<Void> refuse(String why) {
+    return CompletableFuture.failedFuture(new LogException(Reason.REFUSED, why));
   }
 
   /// Commands that arrive meanwhile wait, and are then refused because this server is no longer the
@@ -93,17 +105,11 @@ final class RatisMembership<R> implements LogMembership {
     return batcher
         .pause()
         .completeOnTimeout(null, COMMIT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-        .thenCompose(_ -> transfer(id))
+        .thenCompose(_ -> onLeader(leader -> transfer(leader, id)))
         .whenComplete((_, _) -> batcher.resume());
   }
 
-  private CompletableFuture<Void> transfer(String id) {
-    RatisNode<R> leader;
-    try {
-      leader = leader();
-    } catch (LogException e) {
-      return CompletableFuture.failedFuture(e);
-    }
+  private CompletableFuture<Void> transfer(RatisNode<R> leader, String id) {
     LogStatus status = leader.status(0, -1);
     List<String> others =
         status.peers().stream()
@@ -119,15 +125,14 @@ final class RatisMembership<R> implements LogMembership {
     }
     return others.contains(id)
         ? execute(() -> leader.transferLeadership(id, TRANSFER_TIMEOUT))
-        : CompletableFuture.failedFuture(
-            new LogException(Reason.REFUSED, id + " is not another voter of this cluster"));
+        : refuse(id + " is not another voter of this cluster");
   }
 
   /// Tries the targets one after the other until leadership was transferred.
   private CompletableFuture<Void> transfer(
       RatisNode<R> leader, Iterator<String> targets, Duration timeout, String lastFailure) {
     if (!targets.hasNext()) {
-      return CompletableFuture.failedFuture(new LogException(Reason.REFUSED, lastFailure));
+      return refuse(lastFailure);
     }
     String target = targets.next();
     return execute(() -> leader.transferLeadership(target, timeout))
@@ -137,12 +142,12 @@ final class RatisMembership<R> implements LogMembership {
                 : CompletableFuture.failedFuture(failure));
   }
 
-  private RatisNode<R> leader() {
+  private CompletableFuture<Void> onLeader(Function<RatisNode<R>, CompletableFuture<Void>> action) {
     RatisNode<R> current = node.get();
-    if (current == null || !current.leads()) {
-      throw new LogException(Reason.NO_LEADER, "this server is not the leader");
-    }
-    return current;
+    return current != null && current.leads()
+        ? action.apply(current)
+        : CompletableFuture.failedFuture(
+            new LogException(Reason.NO_LEADER, "this server is not the leader"));
   }
 
   private interface Request {

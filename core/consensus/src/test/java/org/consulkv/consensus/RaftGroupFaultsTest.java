@@ -32,10 +32,6 @@ class RaftGroupFaultsTest {
   /// The deadline of each step of healing, which takes seconds even on a busy machine.
   private static final Duration HEALING = Duration.ofMinutes(2);
 
-  /// Whether voters also become non-voters and back. Off by default because the group then rarely
-  /// fails to heal: see the known defect in docs/internals/faults.md.
-  private static final boolean NON_VOTERS = Boolean.getBoolean("faults.non_voters");
-
   private enum Fault {
     ISOLATE_LEADER,
     LEADER_RECEIVES_NOTHING,
@@ -111,7 +107,7 @@ class RaftGroupFaultsTest {
   private static void inject(Fault fault, FaultyGroup group, Gen gen) throws IOException {
     String any = gen.oneOf(group.ids());
     Set<String> side = group.ids().stream().filter(_ -> gen.onceIn(2)).collect(Collectors.toSet());
-    boolean remove = gen.onceIn(2) || !NON_VOTERS;
+    boolean remove = gen.onceIn(2);
     String leader = group.leaders().stream().map(Server::id).findFirst().orElse(any);
     group.note(fault + " leader=" + leader + " any=" + any + " side=" + side + " remove=" + remove);
     FaultyNetwork network = group.network();

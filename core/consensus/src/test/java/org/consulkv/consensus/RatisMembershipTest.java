@@ -236,6 +236,24 @@ class RatisMembershipTest {
   }
 
   @Test
+  void electsALeaderAfterTheLastWasLostWhileAServerChangedItsRole() throws IOException {
+    RestartableLog second = join("n1");
+    RestartableLog third = join("n2");
+    servers.stop(third);
+    servers.stop(second);
+    // Only the log of the first server has the change, so only that server can be elected.
+    long before = first.log().status().lastLogIndex();
+    var _ = first.log().membership().put(new Peer("n2", "", false));
+    Await.until(() -> first.log().status().lastLogIndex() > before);
+    servers.stop(first);
+
+    servers.restart(first);
+    servers.restart(second);
+
+    assertThat(servers.leader().commit("b")).isEqualTo(2);
+  }
+
+  @Test
   void transfersLeadership() throws IOException {
     join("n1");
     RestartableLog third = join("n2");

@@ -10,7 +10,8 @@ import org.consulkv.ports.LogStatus.Peer;
 /// can still happen later.
 public interface LogMembership {
   /// Adds a server, or changes whether it has a vote. A new voter receives all entries before it
-  /// counts towards a majority. Only the leader can do this.
+  /// counts towards a majority. Only the leader can do this. If a change of the vote fails, the
+  /// server may have been removed.
   CompletableFuture<Void> put(Peer peer);
 
   /// Removes a server. If it is the leader, another server takes over.
