@@ -151,7 +151,11 @@ class CallBoundsTest {
               secret ->
                   Message.of(
                       1,
-                      command(70, Message.of(1, new byte[16], 5, Message.of(1, "web"))),
+                      command(
+                          70,
+                          Message.of(
+                              1,
+                              Message.of(1, Message.of(1, Message.of()), 5, Message.of(1, "web")))),
                       4,
                       secret));
       case "auto-encrypt.sign" ->
@@ -212,7 +216,8 @@ class CallBoundsTest {
   }
 
   private static Message registration(String secret) {
-    Message service = Message.of(1, "load-1", 2, "mine", 3, "mine", 20, Message.of());
+    Message service =
+        Message.of(1, "load-1", 2, "mine", 3, "mine", 16, Message.of(2, Message.of()));
     Message check = Message.of(1, "load-1", 2, "mine", 7, "mine", 15, Message.of());
     return Message.of(
         3,
