@@ -332,7 +332,7 @@ final class RaftInvariants {
       at = predecessors.getOrDefault(at, Position.NONE);
     }
     if (found.getFirst().index() != committed.size()) {
-      throw violation("log matching", "nobody sent the entry before " + found.getFirst());
+      throw violation("log matching", "no server sent the entry before " + found.getFirst());
     }
     if (!at.equals(Position.NONE) && !at.equals(committed.getLast().at())) {
       throw violation("committed entries never change", at + " replaces " + committed.getLast());

@@ -37,7 +37,7 @@ public enum CounterMetric implements Metric {
   CACHE_EVICT_EXPIRED(
       "cache.evict_expired",
       "responses",
-      "Responses removed from the agent's cache because nobody read them."),
+      "Responses removed from the agent's cache because they were unread."),
   CACHE_FETCH_ERROR(
       "cache.fetch_error", "fetches", "Failed attempts to fetch a response for the agent's cache."),
   CACHE_FETCH_SUCCESS("cache.fetch_success", "fetches", "Responses fetched for the agent's cache."),
