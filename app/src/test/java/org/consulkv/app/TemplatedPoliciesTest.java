@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
 import org.consulkv.server.Server;
-import org.consulkv.server.acl.Authorizer;
+import org.consulkv.server.access.Authorizer;
 import org.consulkv.server.acl.RuleParser;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.ProcessTier;

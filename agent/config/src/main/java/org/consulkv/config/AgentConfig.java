@@ -7,11 +7,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.consulkv.config.TlsConfig.RpcTlsConfig;
-import org.consulkv.config.definition.ConfigTree;
 import org.consulkv.config.definition.Definitions;
-import org.consulkv.server.ApiException;
 import org.consulkv.server.configentry.ConfigEntries;
+import org.consulkv.server.error.ApiException;
 import org.consulkv.state.configentry.ConfigEntry;
+import org.consulkv.state.configentry.ConfigTree;
 import org.consulkv.state.configentry.ConfigValue;
 
 /// The complete configuration of an agent, validated and with defaults for everything that is not

@@ -1,10 +1,10 @@
 package org.consulkv.config;
 
 import java.util.List;
-import org.consulkv.config.definition.ConfigTree;
 import org.consulkv.pki.KeyEncryption;
-import org.consulkv.server.ApiException;
 import org.consulkv.server.connect.CaSettings;
+import org.consulkv.server.error.ApiException;
+import org.consulkv.state.configentry.ConfigTree;
 import org.consulkv.state.configentry.ConfigValue.Fields;
 
 /// Settings of intentions and of the certificate authority for services. Except for `enabled`, only

@@ -4,8 +4,8 @@ import java.time.Duration;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.Timers.Scheduled;
 import org.consulkv.ports.rpc.RequestGate;
-import org.consulkv.server.Consistency;
 import org.consulkv.server.Server;
+import org.consulkv.server.log.Consistency;
 
 /// Rejects requests of other agents until a server that has just started has caught up with the
 /// leader. Without a leader it accepts requests after a few seconds, because it can answer stale

@@ -11,7 +11,6 @@ import org.consulkv.node.acl.AgentTokens;
 import org.consulkv.node.acl.RemoteTokens;
 import org.consulkv.node.acl.ReplicationRpc;
 import org.consulkv.node.acl.ServerTokens;
-import org.consulkv.node.acl.TokenSource;
 import org.consulkv.node.cache.CacheCounters;
 import org.consulkv.node.cluster.ClusterMembership;
 import org.consulkv.node.cluster.ServerDirectory;
@@ -41,6 +40,7 @@ import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.rpc.RpcConnections;
 import org.consulkv.rpc.RpcLimits;
 import org.consulkv.server.Server;
+import org.consulkv.server.access.TokenSource;
 import org.jspecify.annotations.Nullable;
 
 /// This agent's role in its cluster: a server, or a client agent, which stores no cluster state and

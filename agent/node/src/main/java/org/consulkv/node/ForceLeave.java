@@ -15,10 +15,10 @@ import org.consulkv.ports.Bytes;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
 import org.consulkv.ports.rpc.RpcMethods;
-import org.consulkv.server.ApiException;
 import org.consulkv.server.Server;
-import org.consulkv.server.acl.Access;
-import org.consulkv.server.acl.Resource;
+import org.consulkv.server.access.Access;
+import org.consulkv.server.access.Resource;
+import org.consulkv.server.error.ApiException;
 import org.consulkv.server.membership.AbsentMembers;
 import org.consulkv.state.codec.ProtobufFields;
 

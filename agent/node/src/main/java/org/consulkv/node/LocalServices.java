@@ -19,7 +19,7 @@ import org.consulkv.node.sync.AntiEntropy;
 import org.consulkv.node.sync.CatalogEntryWatch;
 import org.consulkv.node.sync.ProxyDefaultsWatch;
 import org.consulkv.node.sync.SyncIntervals;
-import org.consulkv.server.ApiException;
+import org.consulkv.server.error.ApiException;
 import org.consulkv.state.coordinate.NodeCoordinate;
 
 /// This agent's own services and checks: local state, running checks, saved files and anti-entropy,

@@ -17,9 +17,9 @@ import org.consulkv.dns.lookup.QueryExecutor;
 import org.consulkv.node.Agent;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.RandomSource;
-import org.consulkv.server.ApiException;
 import org.consulkv.server.Server;
-import org.consulkv.server.acl.ResolvedToken;
+import org.consulkv.server.access.ResolvedToken;
+import org.consulkv.server.error.ApiException;
 import org.consulkv.state.Snapshot;
 
 /// The DNS interface of an agent, on the addresses in its configuration.

@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 import org.consulkv.base.text.AddressFormat;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.dns.lookup.QueryExecutor;
-import org.consulkv.server.ApiException;
+import org.consulkv.server.error.ApiException;
 import org.consulkv.server.query.ExecuteOptions;
 import org.consulkv.server.query.PreparedQueries;
 import org.consulkv.server.query.QueryResult;

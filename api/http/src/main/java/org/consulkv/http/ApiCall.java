@@ -13,7 +13,6 @@ import org.consulkv.http.access.Permission;
 import org.consulkv.http.audit.AuditedExchange;
 import org.consulkv.http.forward.RequestOrigin;
 import org.consulkv.http.forward.ResponseSettings;
-import org.consulkv.http.json.Json;
 import org.consulkv.http.listener.Exchange;
 import org.consulkv.http.listener.HttpLimits;
 import org.consulkv.http.listener.RequestHandler;
@@ -22,12 +21,13 @@ import org.consulkv.http.request.QueryString;
 import org.consulkv.http.request.RequestPath;
 import org.consulkv.http.stream.EventStream;
 import org.consulkv.ports.Bytes;
-import org.consulkv.server.ApiException;
-import org.consulkv.server.ErrorKind;
-import org.consulkv.server.acl.Access;
-import org.consulkv.server.acl.Authorizer;
-import org.consulkv.server.acl.ResolvedToken;
-import org.consulkv.server.acl.Resource;
+import org.consulkv.server.access.Access;
+import org.consulkv.server.access.Authorizer;
+import org.consulkv.server.access.ResolvedToken;
+import org.consulkv.server.access.Resource;
+import org.consulkv.server.error.ApiException;
+import org.consulkv.server.error.ErrorKind;
+import org.consulkv.server.json.Json;
 import org.jspecify.annotations.Nullable;
 
 /// One request to a route of the API: its parameters, the caller's permissions, and the methods

@@ -21,9 +21,9 @@ import org.consulkv.http.listener.Response;
 import org.consulkv.http.request.RequestPath;
 import org.consulkv.http.ui.UiFiles;
 import org.consulkv.node.limit.RequestLimiter;
-import org.consulkv.server.ApiException;
-import org.consulkv.server.ErrorKind;
 import org.consulkv.server.acl.AclResolver;
+import org.consulkv.server.error.ApiException;
+import org.consulkv.server.error.ErrorKind;
 
 /// Finds the handler of a request: a route of the API, the web interface, or a redirect.
 ///

@@ -2,8 +2,8 @@ package org.consulkv.http;
 
 import java.util.concurrent.CompletionException;
 import org.consulkv.ports.LogException;
-import org.consulkv.server.ApiException;
-import org.consulkv.server.ErrorKind;
+import org.consulkv.server.error.ApiException;
+import org.consulkv.server.error.ErrorKind;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

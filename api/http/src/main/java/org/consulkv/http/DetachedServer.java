@@ -12,7 +12,7 @@ import org.consulkv.ports.ReplicatedLog;
 import org.consulkv.ports.SystemClock;
 import org.consulkv.ports.SystemRandomSource;
 import org.consulkv.server.Server;
-import org.consulkv.server.ServerConfig;
+import org.consulkv.server.settings.ServerConfig;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.Store;
 

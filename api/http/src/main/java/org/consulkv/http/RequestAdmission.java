@@ -5,8 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.netty.util.AsciiString;
 import org.consulkv.http.listener.Response;
 import org.consulkv.node.limit.RequestLimiter;
-import org.consulkv.server.ApiException;
-import org.consulkv.server.ErrorKind;
+import org.consulkv.server.error.ApiException;
+import org.consulkv.server.error.ErrorKind;
 
 /// Checks that apply to every request before it is routed: blocked endpoints, allowed methods,
 /// networks that may write, rate limits, and parameters of Consul Enterprise. A refused request is

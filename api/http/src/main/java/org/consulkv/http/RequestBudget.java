@@ -5,14 +5,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.consulkv.http.access.AccessControl;
 import org.consulkv.http.access.Permission;
-import org.consulkv.http.json.JsonReader;
 import org.consulkv.http.listener.HttpLimits;
-import org.consulkv.server.ApiException;
-import org.consulkv.server.ErrorKind;
-import org.consulkv.server.acl.Access;
-import org.consulkv.server.acl.Authorizer;
-import org.consulkv.server.acl.ResolvedToken;
-import org.consulkv.server.acl.Resource;
+import org.consulkv.server.access.Access;
+import org.consulkv.server.access.Authorizer;
+import org.consulkv.server.access.ResolvedToken;
+import org.consulkv.server.access.Resource;
+import org.consulkv.server.error.ApiException;
+import org.consulkv.server.error.ErrorKind;
+import org.consulkv.server.json.JsonReader;
 import org.consulkv.state.acl.Token;
 
 /// Decides how much input a request may have. A request of more than

@@ -1,8 +1,8 @@
 package org.consulkv.http;
 
 import org.consulkv.http.forward.RequestForwarder;
-import org.consulkv.server.ApiException;
-import org.consulkv.server.ErrorKind;
+import org.consulkv.server.error.ApiException;
+import org.consulkv.server.error.ErrorKind;
 
 /// Decides where a request is answered: on this agent, by the leader, by any server, or in another
 /// datacenter.

@@ -230,7 +230,7 @@ public final class Route {
   public interface Endpoint {
     /// Called on the connection's event loop: must not block.
     ///
-    /// @throws org.consulkv.server.ApiException if the request is refused
+    /// @throws org.consulkv.server.error.ApiException if the request is refused
     void answer(ApiCall call);
   }
 }

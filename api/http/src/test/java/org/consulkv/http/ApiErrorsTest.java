@@ -2,7 +2,7 @@ package org.consulkv.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.consulkv.server.ErrorKind;
+import org.consulkv.server.error.ErrorKind;
 import org.junit.jupiter.api.Test;
 
 class ApiErrorsTest {

@@ -14,7 +14,7 @@ import java.util.OptionalLong;
 import org.consulkv.http.configentry.ConfigJson;
 import org.consulkv.http.listener.RawClient;
 import org.consulkv.http.listener.RawClient.Answer;
-import org.consulkv.server.acl.Authorizer;
+import org.consulkv.server.access.Authorizer;
 import org.consulkv.state.configentry.ConfigEntry;
 import org.consulkv.testkit.machine.Await;
 import org.junit.jupiter.api.AfterAll;

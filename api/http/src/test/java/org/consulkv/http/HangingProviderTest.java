@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
-import org.consulkv.http.login.AuthMethods;
+import org.consulkv.server.login.AuthMethods;
 import org.consulkv.state.acl.AuthMethod;
 import org.consulkv.state.configentry.ConfigValue;
 import org.consulkv.testkit.machine.Await;

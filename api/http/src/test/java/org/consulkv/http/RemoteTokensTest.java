@@ -9,13 +9,13 @@ import org.consulkv.config.AclConfig;
 import org.consulkv.config.AclTokensConfig;
 import org.consulkv.node.acl.RemoteTokens;
 import org.consulkv.ports.Bytes;
-import org.consulkv.server.ApiException;
-import org.consulkv.server.ErrorKind;
-import org.consulkv.server.acl.Access;
-import org.consulkv.server.acl.Authorizer;
-import org.consulkv.server.acl.AuthorizerCodec;
-import org.consulkv.server.acl.Resource;
+import org.consulkv.server.access.Access;
+import org.consulkv.server.access.Authorizer;
+import org.consulkv.server.access.AuthorizerCodec;
+import org.consulkv.server.access.Resource;
 import org.consulkv.server.acl.RuleParser;
+import org.consulkv.server.error.ApiException;
+import org.consulkv.server.error.ErrorKind;
 import org.junit.jupiter.api.Test;
 
 class RemoteTokensTest {

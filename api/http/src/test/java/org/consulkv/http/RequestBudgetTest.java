@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.consulkv.http.listener.RawClient;
 import org.consulkv.http.listener.RawClient.Answer;
-import org.consulkv.server.acl.AclSettings;
+import org.consulkv.server.settings.AclSettings;
 import org.consulkv.state.acl.Token;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import org.consulkv.http.listener.RawClient;
-import org.consulkv.server.acl.ResolvedToken;
+import org.consulkv.server.access.ResolvedToken;
 import org.consulkv.state.acl.Token;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;

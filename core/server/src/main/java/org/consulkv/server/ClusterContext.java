@@ -3,8 +3,10 @@ package org.consulkv.server;
 import java.time.Duration;
 import java.util.function.Supplier;
 import org.consulkv.ports.LogMembership;
-import org.consulkv.server.autopilot.ServerClient;
-import org.consulkv.server.membership.ClusterMembers;
+import org.consulkv.server.peer.ClusterMembers;
+import org.consulkv.server.peer.ServerClient;
+import org.consulkv.server.settings.ServerConfig;
+import org.consulkv.server.settings.ServerObserver;
 import org.consulkv.state.autopilot.AutopilotConfig;
 
 /// What a server needs to work with the other agents of its cluster.

@@ -7,6 +7,7 @@ import org.consulkv.server.autopilot.Autopilot;
 import org.consulkv.server.autopilot.AutopilotConfigStore;
 import org.consulkv.server.kv.KvMaintenance;
 import org.consulkv.server.kv.TombstoneReaper;
+import org.consulkv.server.log.StateUpgrade;
 import org.consulkv.server.membership.Reconciler;
 import org.consulkv.server.session.Sessions;
 import org.slf4j.Logger;

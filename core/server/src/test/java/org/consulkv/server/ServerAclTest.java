@@ -2,9 +2,10 @@ package org.consulkv.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.consulkv.server.acl.Access;
-import org.consulkv.server.acl.AclSettings;
-import org.consulkv.server.acl.Resource;
+import org.consulkv.server.access.Access;
+import org.consulkv.server.access.Resource;
+import org.consulkv.server.settings.AclSettings;
+import org.consulkv.server.settings.ServerConfig;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.Store;
 import org.consulkv.state.WatchSet;

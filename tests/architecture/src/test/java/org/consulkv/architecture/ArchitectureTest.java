@@ -104,7 +104,7 @@ class ArchitectureTest {
   void onlyJwtKeyUsesNimbus() {
     noClasses()
         .that()
-        .doNotHaveFullyQualifiedName("org.consulkv.http.login.JwtKey")
+        .doNotHaveFullyQualifiedName("org.consulkv.server.login.JwtKey")
         .should()
         .dependOnClassesThat()
         .resideInAPackage("com.nimbusds..")

@@ -18,6 +18,7 @@ import org.consulkv.state.catalog.Proxy;
 import org.consulkv.state.catalog.Proxy.Upstream;
 import org.consulkv.state.catalog.Service;
 import org.consulkv.state.configentry.ConfigEntry;
+import org.consulkv.state.configentry.ConfigTree;
 import org.consulkv.state.configentry.ConfigValue.Fields;
 import org.jspecify.annotations.Nullable;
 

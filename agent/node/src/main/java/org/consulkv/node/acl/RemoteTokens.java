@@ -13,12 +13,13 @@ import java.util.function.LongSupplier;
 import org.consulkv.config.AclConfig;
 import org.consulkv.node.router.RoutedCall;
 import org.consulkv.ports.Bytes;
-import org.consulkv.server.ApiException;
-import org.consulkv.server.ErrorKind;
+import org.consulkv.server.access.Authorizer;
+import org.consulkv.server.access.AuthorizerCodec;
+import org.consulkv.server.access.ResolvedToken;
+import org.consulkv.server.access.TokenSource;
 import org.consulkv.server.acl.AclResolver;
-import org.consulkv.server.acl.Authorizer;
-import org.consulkv.server.acl.AuthorizerCodec;
-import org.consulkv.server.acl.ResolvedToken;
+import org.consulkv.server.error.ApiException;
+import org.consulkv.server.error.ErrorKind;
 import org.jspecify.annotations.Nullable;
 
 /// Asks servers what tokens allow, for an agent that is none, and keeps the answers for

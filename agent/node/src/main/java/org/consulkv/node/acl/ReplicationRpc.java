@@ -14,7 +14,6 @@ import org.consulkv.ports.Timers;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.server.Server;
 import org.consulkv.server.acl.AclReplicator;
-import org.consulkv.server.acl.AclSettings;
 import org.consulkv.server.acl.PrimaryDatacenter;
 import org.consulkv.server.acl.PrimaryDatacenter.Changes;
 import org.consulkv.server.acl.PrimaryDatacenter.ChangesRequest;
@@ -22,6 +21,7 @@ import org.consulkv.server.acl.PrimaryDatacenter.GlobalToken;
 import org.consulkv.server.acl.PrimaryDatacenter.TokenRequest;
 import org.consulkv.server.acl.PrimaryTokenCache;
 import org.consulkv.server.acl.ReplicationSource;
+import org.consulkv.server.settings.AclSettings;
 
 /// Carries the calls of secondary datacenters to the primary one.
 ///

@@ -7,13 +7,14 @@ import org.consulkv.ports.Bytes;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
 import org.consulkv.ports.rpc.RpcMethods;
-import org.consulkv.server.ApiException;
-import org.consulkv.server.Consistency;
-import org.consulkv.server.ErrorKind;
 import org.consulkv.server.Server;
-import org.consulkv.server.acl.Authorizer;
-import org.consulkv.server.acl.AuthorizerCodec;
-import org.consulkv.server.acl.ResolvedToken;
+import org.consulkv.server.access.Authorizer;
+import org.consulkv.server.access.AuthorizerCodec;
+import org.consulkv.server.access.ResolvedToken;
+import org.consulkv.server.access.TokenSource;
+import org.consulkv.server.error.ApiException;
+import org.consulkv.server.error.ErrorKind;
+import org.consulkv.server.log.Consistency;
 import org.jspecify.annotations.Nullable;
 
 /// Resolves tokens with this server's state, which may be behind that of the leader, for its own

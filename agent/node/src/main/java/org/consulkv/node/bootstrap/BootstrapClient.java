@@ -2,7 +2,7 @@ package org.consulkv.node.bootstrap;
 
 import java.net.InetSocketAddress;
 import java.util.concurrent.CompletableFuture;
-import org.consulkv.server.autopilot.ServerReport;
+import org.consulkv.server.peer.ServerReport;
 
 /// Calls to other servers during the bootstrap of a cluster.
 ///

@@ -16,9 +16,9 @@ import org.consulkv.ports.Bytes;
 import org.consulkv.ports.rpc.RpcClient;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcMethods;
-import org.consulkv.server.autopilot.ServerClient;
-import org.consulkv.server.autopilot.ServerReport;
-import org.consulkv.server.membership.ClusterMember;
+import org.consulkv.server.peer.ClusterMember;
+import org.consulkv.server.peer.ServerClient;
+import org.consulkv.server.peer.ServerReport;
 import org.consulkv.state.Checksum;
 import org.consulkv.state.ChecksumHistory;
 

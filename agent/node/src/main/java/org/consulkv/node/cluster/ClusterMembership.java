@@ -23,8 +23,8 @@ import org.consulkv.node.keyring.KeyringOperations.KeyringRequest;
 import org.consulkv.node.metrics.Metrics;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.Timers;
-import org.consulkv.server.ApiException;
-import org.consulkv.server.ErrorKind;
+import org.consulkv.server.error.ApiException;
+import org.consulkv.server.error.ErrorKind;
 import org.consulkv.state.coordinate.Coordinate;
 
 /// This agent's membership in the gossip pools: the LAN pool of its datacenter and, for a server,

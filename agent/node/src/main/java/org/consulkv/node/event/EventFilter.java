@@ -6,8 +6,8 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import org.consulkv.ports.RegexLimits;
-import org.consulkv.server.ApiException;
-import org.consulkv.server.ErrorKind;
+import org.consulkv.server.error.ApiException;
+import org.consulkv.server.error.ErrorKind;
 
 /// Decides whether an event is for this node. The regular expressions have RE2's syntax and match
 /// any part of a name.

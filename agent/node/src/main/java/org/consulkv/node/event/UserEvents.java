@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 import org.consulkv.node.local.LocalService;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.RandomSource;
-import org.consulkv.server.ApiException;
+import org.consulkv.server.error.ApiException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -16,12 +16,12 @@ import org.consulkv.ports.Bytes;
 import org.consulkv.ports.rpc.CallAudit;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.ports.rpc.RpcPeer;
-import org.consulkv.server.ApiException;
-import org.consulkv.server.ErrorKind;
 import org.consulkv.server.Server;
-import org.consulkv.server.acl.Access;
-import org.consulkv.server.acl.Authorizer;
-import org.consulkv.server.acl.Resource;
+import org.consulkv.server.access.Access;
+import org.consulkv.server.access.Authorizer;
+import org.consulkv.server.access.Resource;
+import org.consulkv.server.error.ApiException;
+import org.consulkv.server.error.ErrorKind;
 
 /// Lists and changes the keyrings of this server's pools, and those of other datacenters through
 /// their servers.

@@ -29,7 +29,7 @@ final class DefinitionReload {
     this.registrations = registrations;
   }
 
-  /// @throws org.consulkv.server.ApiException if a definition cannot be registered
+  /// @throws org.consulkv.server.error.ApiException if a definition cannot be registered
   void requireAllowed(Definitions definitions) {
     requireSidecarPorts(definitions);
     Set<String> services = new TreeSet<>(FoldedName.ORDER);

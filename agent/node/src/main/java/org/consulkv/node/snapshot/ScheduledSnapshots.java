@@ -23,7 +23,7 @@ import org.consulkv.config.RaftConfig.SnapshotSchedule;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.Timers.Scheduled;
-import org.consulkv.server.ApiException;
+import org.consulkv.server.error.ApiException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

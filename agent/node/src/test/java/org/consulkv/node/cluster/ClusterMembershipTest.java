@@ -19,7 +19,7 @@ import org.consulkv.node.keyring.KeyringOperations.KeyringRequest;
 import org.consulkv.node.keyring.KeyringOperations.KeyringRequest.KeyringAction;
 import org.consulkv.node.metrics.MetricsDump;
 import org.consulkv.ports.Bytes;
-import org.consulkv.server.ApiException;
+import org.consulkv.server.error.ApiException;
 import org.junit.jupiter.api.Test;
 
 class ClusterMembershipTest {

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import org.consulkv.ports.Bytes;
-import org.consulkv.server.ApiException;
+import org.consulkv.server.error.ApiException;
 import org.consulkv.testkit.time.SeededRandomSource;
 import org.junit.jupiter.api.Test;
 

@@ -23,7 +23,7 @@ import org.consulkv.node.sync.AntiEntropy;
 import org.consulkv.node.sync.LeaderCatalogClient;
 import org.consulkv.node.sync.SyncIntervals;
 import org.consulkv.server.Server;
-import org.consulkv.server.ServerConfig;
+import org.consulkv.server.settings.ServerConfig;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.Store;
 import org.consulkv.state.WatchSet;

@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.consulkv.node.local.SimulatedAgent;
-import org.consulkv.server.acl.Authorizer;
+import org.consulkv.server.access.Authorizer;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.catalog.Service;
 import org.consulkv.state.configentry.ConfigEntry;

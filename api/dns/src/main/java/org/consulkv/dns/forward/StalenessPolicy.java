@@ -2,8 +2,8 @@ package org.consulkv.dns.forward;
 
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.config.DnsConfig;
-import org.consulkv.server.Consistency;
-import org.consulkv.server.ReadBarrier;
+import org.consulkv.server.log.Consistency;
+import org.consulkv.server.log.ReadBarrier;
 
 /// Decides by `allow_stale` and `max_stale` whether a server may answer without a barrier.
 public final class StalenessPolicy {

@@ -7,7 +7,7 @@ import java.util.Map;
 import org.consulkv.dns.DnsLimits;
 import org.consulkv.dns.lookup.Zone;
 import org.consulkv.dns.message.DnsResponse;
-import org.consulkv.server.acl.ResolvedToken;
+import org.consulkv.server.access.ResolvedToken;
 import org.jspecify.annotations.Nullable;
 
 /// Caches responses by the bytes of the query, for one version of the data that they were made

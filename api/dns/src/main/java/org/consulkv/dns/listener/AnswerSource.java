@@ -11,9 +11,9 @@ import org.consulkv.config.DnsConfig;
 import org.consulkv.dns.forward.RemoteServers;
 import org.consulkv.dns.forward.StalenessPolicy;
 import org.consulkv.dns.lookup.QueryExecutor;
-import org.consulkv.server.ReadBarrier;
-import org.consulkv.server.acl.Authorizer;
-import org.consulkv.server.acl.ResolvedToken;
+import org.consulkv.server.access.Authorizer;
+import org.consulkv.server.access.ResolvedToken;
+import org.consulkv.server.log.ReadBarrier;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.catalog.CatalogTables;
 

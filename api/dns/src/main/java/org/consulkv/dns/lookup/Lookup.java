@@ -16,7 +16,7 @@ import org.consulkv.dns.lookup.ParsedName.OfNode;
 import org.consulkv.dns.lookup.ParsedName.OfQuery;
 import org.consulkv.dns.lookup.ParsedName.OfService;
 import org.consulkv.dns.lookup.ParsedName.Unknown;
-import org.consulkv.server.acl.Authorizer;
+import org.consulkv.server.access.Authorizer;
 import org.consulkv.server.blocking.QueryEvaluator;
 import org.consulkv.server.blocking.QueryEvaluator.Place;
 import org.consulkv.state.Indexed;
@@ -61,7 +61,7 @@ public final class Lookup {
   /// Returns the answer; empty if the name is not in the agent's domains.
   ///
   /// @param caller what the agent's token for DNS allows
-  /// @throws org.consulkv.server.ApiException if the answer needs too many rows
+  /// @throws org.consulkv.server.error.ApiException if the answer needs too many rows
   public Optional<Answer> answer(Snapshot snapshot, Authorizer caller, Question question) {
     return QueryEvaluator.bounded(
         snapshot,

@@ -5,9 +5,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.config.AclConfig;
 import org.consulkv.node.acl.AgentTokens;
-import org.consulkv.node.acl.TokenSource;
-import org.consulkv.server.ApiException;
-import org.consulkv.server.acl.ResolvedToken;
+import org.consulkv.server.access.ResolvedToken;
+import org.consulkv.server.access.TokenSource;
+import org.consulkv.server.error.ApiException;
 
 /// Finds out what the tokens of requests to this agent allow.
 ///

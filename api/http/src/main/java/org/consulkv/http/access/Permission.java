@@ -4,10 +4,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.http.ApiCall;
-import org.consulkv.server.ApiException;
-import org.consulkv.server.ErrorKind;
-import org.consulkv.server.acl.Access;
-import org.consulkv.server.acl.Resource;
+import org.consulkv.server.access.Access;
+import org.consulkv.server.access.Resource;
+import org.consulkv.server.error.ApiException;
+import org.consulkv.server.error.ErrorKind;
 
 /// What a method of a route needs. Every method declares it, also if it needs nothing.
 ///

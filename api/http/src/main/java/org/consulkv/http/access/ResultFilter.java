@@ -6,11 +6,11 @@ import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import org.consulkv.http.ApiCall;
-import org.consulkv.server.ApiException;
-import org.consulkv.server.ErrorKind;
-import org.consulkv.server.acl.Access;
-import org.consulkv.server.acl.Authorizer;
-import org.consulkv.server.acl.Resource;
+import org.consulkv.server.access.Access;
+import org.consulkv.server.access.Authorizer;
+import org.consulkv.server.access.Resource;
+import org.consulkv.server.error.ApiException;
+import org.consulkv.server.error.ErrorKind;
 
 /// Removes from a result what the caller may not read.
 ///

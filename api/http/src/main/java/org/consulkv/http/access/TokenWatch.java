@@ -1,9 +1,9 @@
 package org.consulkv.http.access;
 
 import org.consulkv.http.ApiCall;
-import org.consulkv.server.ApiException;
-import org.consulkv.server.acl.Authorizer;
-import org.consulkv.server.acl.ResolvedToken;
+import org.consulkv.server.access.Authorizer;
+import org.consulkv.server.access.ResolvedToken;
+import org.consulkv.server.error.ApiException;
 import org.consulkv.state.radix.Watch;
 import org.jspecify.annotations.Nullable;
 

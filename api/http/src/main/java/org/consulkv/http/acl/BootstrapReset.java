@@ -5,8 +5,8 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Optional;
-import org.consulkv.server.ApiException;
-import org.consulkv.server.ErrorKind;
+import org.consulkv.server.error.ApiException;
+import org.consulkv.server.error.ErrorKind;
 
 /// The file `acl-bootstrap-reset` in the data directory of the leader. An operator who has lost all
 /// management tokens writes into it the reset index that the refusal to bootstrap names; it counts

@@ -8,7 +8,7 @@ import org.consulkv.http.RequestRouting;
 import org.consulkv.http.Route;
 import org.consulkv.server.Server;
 import org.consulkv.server.acl.AclResolver;
-import org.consulkv.server.acl.AclSettings;
+import org.consulkv.server.settings.AclSettings;
 import org.consulkv.state.acl.Token;
 
 /// Forwards requests about data of the primary datacenter from a secondary one. In the primary

@@ -9,7 +9,7 @@ import org.consulkv.http.Routes;
 import org.consulkv.http.access.Permission;
 import org.consulkv.server.Server;
 import org.consulkv.server.acl.AclReplicator;
-import org.consulkv.server.acl.AclSettings;
+import org.consulkv.server.settings.AclSettings;
 import org.jspecify.annotations.Nullable;
 
 /// `/v1/acl/replication`: the status of the replication from the primary datacenter.

@@ -10,10 +10,10 @@ import org.consulkv.base.text.Choices;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.Route;
 import org.consulkv.http.Routes;
-import org.consulkv.http.json.JsonDecodeException;
-import org.consulkv.http.json.JsonObject;
-import org.consulkv.http.json.JsonReader;
 import org.consulkv.server.acl.PolicyTemplate;
+import org.consulkv.server.json.JsonDecodeException;
+import org.consulkv.server.json.JsonObject;
+import org.consulkv.server.json.JsonReader;
 import org.consulkv.state.acl.AclId;
 import org.consulkv.state.acl.Policy;
 

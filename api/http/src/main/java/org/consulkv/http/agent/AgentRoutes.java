@@ -15,21 +15,21 @@ import org.consulkv.http.access.AccessControl;
 import org.consulkv.http.access.Permission;
 import org.consulkv.http.access.ResultFilter;
 import org.consulkv.http.acl.DisabledAclRoutes;
-import org.consulkv.http.filter.Filter;
-import org.consulkv.http.filter.Selectors;
-import org.consulkv.http.json.JsonDecodeException;
-import org.consulkv.http.json.JsonObject;
-import org.consulkv.http.json.JsonReader;
 import org.consulkv.http.listener.Response;
 import org.consulkv.node.Agent;
 import org.consulkv.node.AgentException;
 import org.consulkv.node.AgentSelf;
 import org.consulkv.node.Member;
 import org.consulkv.node.acl.AgentTokens;
-import org.consulkv.server.ApiException;
-import org.consulkv.server.ErrorKind;
-import org.consulkv.server.acl.Access;
-import org.consulkv.server.acl.Resource;
+import org.consulkv.server.access.Access;
+import org.consulkv.server.access.Resource;
+import org.consulkv.server.error.ApiException;
+import org.consulkv.server.error.ErrorKind;
+import org.consulkv.server.filter.Filter;
+import org.consulkv.server.filter.Selectors;
+import org.consulkv.server.json.JsonDecodeException;
+import org.consulkv.server.json.JsonObject;
+import org.consulkv.server.json.JsonReader;
 
 /// The endpoints of `/v1/agent` that concern the agent itself: `self`, `members`, `metrics`,
 /// `host`, `version`, `reload`, `leave` and `token`.

@@ -10,10 +10,10 @@ import org.consulkv.http.listener.PendingResponse;
 import org.consulkv.node.local.LocalChangeNotifier.Subscription;
 import org.consulkv.node.local.LocalService;
 import org.consulkv.node.local.LocalState;
-import org.consulkv.server.ApiException;
-import org.consulkv.server.ErrorKind;
-import org.consulkv.server.acl.Access;
-import org.consulkv.server.acl.Resource;
+import org.consulkv.server.access.Access;
+import org.consulkv.server.access.Resource;
+import org.consulkv.server.error.ApiException;
+import org.consulkv.server.error.ErrorKind;
 import org.consulkv.state.catalog.Service;
 import org.jspecify.annotations.Nullable;
 

@@ -14,15 +14,15 @@ import org.consulkv.http.access.Permission;
 import org.consulkv.http.catalog.CatalogJson;
 import org.consulkv.http.catalog.CatalogSelectors;
 import org.consulkv.http.definition.DefinitionBodyReader;
-import org.consulkv.http.filter.Filter;
-import org.consulkv.http.json.JsonDecodeException;
-import org.consulkv.http.json.JsonObject;
-import org.consulkv.http.json.JsonReader;
 import org.consulkv.node.local.LocalCheck;
 import org.consulkv.node.local.LocalState;
 import org.consulkv.node.local.Registrations;
-import org.consulkv.server.ApiException;
-import org.consulkv.server.ErrorKind;
+import org.consulkv.server.error.ApiException;
+import org.consulkv.server.error.ErrorKind;
+import org.consulkv.server.filter.Filter;
+import org.consulkv.server.json.JsonDecodeException;
+import org.consulkv.server.json.JsonObject;
+import org.consulkv.server.json.JsonReader;
 import org.consulkv.state.catalog.Check;
 
 /// The checks of the local agent: `/v1/agent/checks` and `/v1/agent/check/…`.

@@ -13,10 +13,10 @@ import org.consulkv.http.access.Permission;
 import org.consulkv.http.listener.Response;
 import org.consulkv.node.local.LocalService;
 import org.consulkv.node.local.LocalState;
-import org.consulkv.server.ApiException;
-import org.consulkv.server.ErrorKind;
-import org.consulkv.server.acl.Access;
-import org.consulkv.server.acl.Resource;
+import org.consulkv.server.access.Access;
+import org.consulkv.server.access.Resource;
+import org.consulkv.server.error.ApiException;
+import org.consulkv.server.error.ErrorKind;
 import org.consulkv.state.catalog.Service;
 
 /// The health of local services, which also determines the HTTP status:

@@ -7,12 +7,12 @@ import org.consulkv.config.definition.Sidecar;
 import org.consulkv.http.ApiCall;
 import org.consulkv.node.local.LocalService;
 import org.consulkv.node.local.LocalState;
-import org.consulkv.server.ApiException;
-import org.consulkv.server.ErrorKind;
-import org.consulkv.server.acl.Access;
-import org.consulkv.server.acl.Authorizer;
-import org.consulkv.server.acl.Resource;
+import org.consulkv.server.access.Access;
+import org.consulkv.server.access.Authorizer;
+import org.consulkv.server.access.Resource;
 import org.consulkv.server.catalog.CatalogPermissions;
+import org.consulkv.server.error.ApiException;
+import org.consulkv.server.error.ErrorKind;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Service;
 

@@ -7,8 +7,8 @@ import org.consulkv.http.Routes;
 import org.consulkv.http.access.Permission;
 import org.consulkv.node.Agent;
 import org.consulkv.node.AgentException;
-import org.consulkv.server.ApiException;
-import org.consulkv.server.ErrorKind;
+import org.consulkv.server.error.ApiException;
+import org.consulkv.server.error.ErrorKind;
 
 /// Membership of the gossip pools: `/v1/agent/join` and `/v1/agent/force-leave`.
 public final class MembershipRoutes {

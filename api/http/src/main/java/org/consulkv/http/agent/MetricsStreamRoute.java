@@ -4,10 +4,10 @@ import org.consulkv.http.ApiCall;
 import org.consulkv.http.Headers;
 import org.consulkv.http.Routes;
 import org.consulkv.http.access.Permission;
-import org.consulkv.http.json.Json;
 import org.consulkv.http.listener.ResponseStream;
 import org.consulkv.node.metrics.Metrics;
 import org.consulkv.node.metrics.MetricsDump;
+import org.consulkv.server.json.Json;
 import org.jspecify.annotations.Nullable;
 
 /// `GET /v1/agent/metrics/stream`: sends the metrics of each interval as one line of JSON,

@@ -8,8 +8,8 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import org.consulkv.config.definition.MeshJson;
-import org.consulkv.http.json.Json;
 import org.consulkv.server.catalog.MeshValidator;
+import org.consulkv.server.json.Json;
 import org.consulkv.state.catalog.Service;
 
 /// Writes the JSON of local services.

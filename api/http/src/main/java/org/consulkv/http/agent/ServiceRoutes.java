@@ -10,20 +10,20 @@ import org.consulkv.checks.CheckSettings.Origin;
 import org.consulkv.config.definition.ServiceDefinition;
 import org.consulkv.config.definition.Sidecar;
 import org.consulkv.http.ApiCall;
-import org.consulkv.http.GoNumberParser;
 import org.consulkv.http.Route;
 import org.consulkv.http.Routes;
 import org.consulkv.http.access.Permission;
 import org.consulkv.http.catalog.CatalogSelectors;
 import org.consulkv.http.definition.DefinitionBodyReader;
-import org.consulkv.http.filter.Filter;
 import org.consulkv.http.read.WaitTimes;
 import org.consulkv.node.local.LocalService;
 import org.consulkv.node.local.LocalState;
 import org.consulkv.node.local.Registrations;
-import org.consulkv.server.ApiException;
-import org.consulkv.server.ErrorKind;
 import org.consulkv.server.catalog.CatalogResources;
+import org.consulkv.server.error.ApiException;
+import org.consulkv.server.error.ErrorKind;
+import org.consulkv.server.filter.Filter;
+import org.consulkv.server.text.GoNumberParser;
 import org.consulkv.state.catalog.Service;
 
 /// The services of the local agent, and maintenance mode: `/v1/agent/services`,

@@ -7,8 +7,8 @@ import java.util.function.Supplier;
 import org.consulkv.http.access.AccessControl;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.rpc.CallAudit;
-import org.consulkv.server.ApiException;
-import org.consulkv.server.ErrorKind;
+import org.consulkv.server.error.ApiException;
+import org.consulkv.server.error.ErrorKind;
 import org.jspecify.annotations.Nullable;
 
 /// Records the calls of agents that change something, with the guarantees of HTTP requests.

@@ -16,8 +16,8 @@ import org.consulkv.http.listener.PendingResponse;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.listener.ResponseStream;
 import org.consulkv.ports.rpc.RpcPeer;
-import org.consulkv.server.ApiException;
-import org.consulkv.server.ErrorKind;
+import org.consulkv.server.error.ApiException;
+import org.consulkv.server.error.ErrorKind;
 import org.jspecify.annotations.Nullable;
 
 /// Records a request in the audit log. Every response passes through its exchange, so no endpoint

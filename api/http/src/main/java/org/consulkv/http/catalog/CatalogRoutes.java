@@ -9,14 +9,14 @@ import org.consulkv.http.Route;
 import org.consulkv.http.Routes;
 import org.consulkv.http.access.Permission;
 import org.consulkv.http.access.ResultFilter;
-import org.consulkv.http.filter.Filter;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
 import org.consulkv.http.read.ReadResult;
 import org.consulkv.node.coordinate.DatacenterCoordinates;
 import org.consulkv.node.metrics.Metrics;
-import org.consulkv.server.acl.Authorizer;
+import org.consulkv.server.access.Authorizer;
 import org.consulkv.server.blocking.BlockingQuery;
+import org.consulkv.server.filter.Filter;
 import org.consulkv.state.WatchSet;
 import org.consulkv.state.catalog.CatalogTables;
 

@@ -1,6 +1,6 @@
 package org.consulkv.http.catalog;
 
-import org.consulkv.http.filter.Selectors;
+import org.consulkv.server.filter.Selectors;
 import org.consulkv.state.catalog.CatalogQueries.Health;
 import org.consulkv.state.catalog.CatalogQueries.Instance;
 import org.consulkv.state.catalog.Check;

@@ -5,15 +5,15 @@ import static org.consulkv.http.catalog.CatalogRoutes.required;
 import java.util.List;
 import java.util.Optional;
 import org.consulkv.http.ApiCall;
-import org.consulkv.http.GoNumberParser;
 import org.consulkv.http.Route;
 import org.consulkv.http.Routes;
 import org.consulkv.http.access.Permission;
 import org.consulkv.http.access.ResultFilter;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
-import org.consulkv.server.ApiException;
-import org.consulkv.server.Consistency;
+import org.consulkv.server.error.ApiException;
+import org.consulkv.server.log.Consistency;
+import org.consulkv.server.text.GoNumberParser;
 
 /// The reads of `/v1/health`. [MeshRoutes] has those about the service mesh.
 public final class HealthRoutes {

@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import org.consulkv.http.ApiCall;
-import org.consulkv.http.filter.Filter;
-import org.consulkv.http.filter.Selectors;
 import org.consulkv.http.request.QueryString;
+import org.consulkv.server.filter.Filter;
+import org.consulkv.server.filter.Selectors;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.WatchSet;
 import org.consulkv.state.catalog.CatalogTables;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 record ListOptions<T>(Map<String, String> nodeMeta, Filter<T> filter, String near) {
   private static final String THIS_AGENT = "_agent";
 
-  /// @throws org.consulkv.server.ApiException if the filter is malformed
+  /// @throws org.consulkv.server.error.ApiException if the filter is malformed
   static <T> ListOptions<T> of(ApiCall call, Selectors<T> selectors) {
     QueryString query = call.query();
     if (query.isEmpty()) {

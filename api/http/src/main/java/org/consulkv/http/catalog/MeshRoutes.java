@@ -12,8 +12,8 @@ import org.consulkv.http.access.ResultFilter;
 import org.consulkv.http.catalog.HealthReads.Target;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
-import org.consulkv.server.acl.Access;
-import org.consulkv.server.acl.Resource;
+import org.consulkv.server.access.Access;
+import org.consulkv.server.access.Resource;
 
 /// The reads of `/v1/catalog` and `/v1/health` about the service mesh: proxies, and gateways and
 /// the services behind them.

@@ -5,9 +5,9 @@ import org.consulkv.http.RequestRouting;
 import org.consulkv.http.Route;
 import org.consulkv.http.Routes;
 import org.consulkv.http.access.Permission;
-import org.consulkv.http.json.JsonDecodeException;
 import org.consulkv.server.catalog.CatalogResources;
 import org.consulkv.server.catalog.CatalogWrites;
+import org.consulkv.server.json.JsonDecodeException;
 import org.consulkv.state.catalog.CatalogCommand;
 
 /// The writes of `/v1/catalog`.

@@ -19,11 +19,11 @@ import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
 import org.consulkv.node.connect.Leaf;
 import org.consulkv.node.connect.LeafCache;
-import org.consulkv.server.ApiException;
-import org.consulkv.server.ErrorKind;
-import org.consulkv.server.acl.Access;
-import org.consulkv.server.acl.Resource;
+import org.consulkv.server.access.Access;
+import org.consulkv.server.access.Resource;
 import org.consulkv.server.connect.SpiffeIds;
+import org.consulkv.server.error.ApiException;
+import org.consulkv.server.error.ErrorKind;
 
 /// `/v1/agent/connect/ca/leaf/:service`.
 public final class LeafRoutes {

@@ -9,8 +9,8 @@ import java.util.Map;
 import org.consulkv.config.definition.DefinitionFields;
 import org.consulkv.config.definition.JsonDocument;
 import org.consulkv.hcl.SyntaxException;
-import org.consulkv.http.json.JsonDecodeException;
-import org.consulkv.http.json.JsonObject;
+import org.consulkv.server.json.JsonDecodeException;
+import org.consulkv.server.json.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /// The fields of a definition in a request body, in any spelling that [DefinitionFieldNames]

@@ -6,15 +6,15 @@ import org.consulkv.config.definition.CheckDefinitionReader;
 import org.consulkv.config.definition.ServiceDefinition;
 import org.consulkv.config.definition.ServiceDefinitionReader;
 import org.consulkv.http.ApiCall;
-import org.consulkv.http.json.JsonDecodeException;
-import org.consulkv.http.json.JsonObject;
-import org.consulkv.http.json.JsonReader;
+import org.consulkv.server.json.JsonDecodeException;
+import org.consulkv.server.json.JsonObject;
+import org.consulkv.server.json.JsonReader;
 
 /// Reads and validates the definitions of services and checks in request bodies.
 public final class DefinitionBodyReader {
   private DefinitionBodyReader() {}
 
-  /// @throws org.consulkv.server.ApiException if the definition is malformed or invalid
+  /// @throws org.consulkv.server.error.ApiException if the definition is malformed or invalid
   public static ServiceDefinition service(ApiCall call) {
     ServiceDefinition read;
     try {
@@ -28,7 +28,7 @@ public final class DefinitionBodyReader {
     return read.withDefaultToken(call.token());
   }
 
-  /// @throws org.consulkv.server.ApiException if the definition is malformed or invalid
+  /// @throws org.consulkv.server.error.ApiException if the definition is malformed or invalid
   public static CheckDefinition check(ApiCall call) {
     CheckDefinition read;
     boolean badStatus;

@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.http.ApiCall;
-import org.consulkv.http.GoNumberParser;
 import org.consulkv.http.Headers;
 import org.consulkv.http.RequestRouting;
 import org.consulkv.http.Route.Scope;
@@ -18,8 +17,9 @@ import org.consulkv.http.read.ReadOptions;
 import org.consulkv.node.event.UserEvent;
 import org.consulkv.node.event.UserEvents;
 import org.consulkv.ports.Bytes;
-import org.consulkv.server.acl.Access;
-import org.consulkv.server.acl.Resource;
+import org.consulkv.server.access.Access;
+import org.consulkv.server.access.Resource;
+import org.consulkv.server.text.GoNumberParser;
 
 /// `/v1/event`.
 public final class EventRoutes {

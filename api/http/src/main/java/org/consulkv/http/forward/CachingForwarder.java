@@ -27,8 +27,8 @@ import org.consulkv.node.router.RoutedCall;
 import org.consulkv.node.router.Router;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Bytes;
-import org.consulkv.server.ApiException;
-import org.consulkv.server.ErrorKind;
+import org.consulkv.server.error.ApiException;
+import org.consulkv.server.error.ErrorKind;
 
 /// Caches responses of other agents for requests with `?cached`.
 ///

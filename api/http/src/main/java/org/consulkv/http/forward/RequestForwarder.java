@@ -14,9 +14,9 @@ import org.consulkv.node.router.Router;
 import org.consulkv.node.router.Router.Destination;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.HeapShare;
-import org.consulkv.server.ApiException;
-import org.consulkv.server.ErrorKind;
 import org.consulkv.server.Server;
+import org.consulkv.server.error.ApiException;
+import org.consulkv.server.error.ErrorKind;
 import org.jspecify.annotations.Nullable;
 
 /// Forwards requests to other agents and relays their responses.

@@ -13,8 +13,8 @@ import org.consulkv.http.listener.Response;
 import org.consulkv.node.router.Router;
 import org.consulkv.node.router.Router.Destination;
 import org.consulkv.ports.Bytes;
-import org.consulkv.server.ApiException;
-import org.consulkv.server.ErrorKind;
+import org.consulkv.server.error.ApiException;
+import org.consulkv.server.error.ErrorKind;
 
 /// Forwards requests with a long body or response as streams. Each uses its own connection to the
 /// other agent, so their number is limited; further requests wait.

@@ -7,21 +7,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.consulkv.http.ApiCall;
-import org.consulkv.http.GoNumberParser;
 import org.consulkv.http.Route;
 import org.consulkv.http.Routes;
 import org.consulkv.http.access.Permission;
-import org.consulkv.http.json.JsonDecodeException;
-import org.consulkv.http.json.JsonObject;
-import org.consulkv.http.json.JsonReader;
 import org.consulkv.node.keyring.KeyringOperations;
 import org.consulkv.node.keyring.KeyringOperations.KeyringReport;
 import org.consulkv.node.keyring.KeyringOperations.KeyringRequest;
 import org.consulkv.node.keyring.KeyringOperations.KeyringRequest.KeyringAction;
-import org.consulkv.server.ApiException;
-import org.consulkv.server.ErrorKind;
-import org.consulkv.server.acl.Access;
-import org.consulkv.server.acl.Resource;
+import org.consulkv.server.access.Access;
+import org.consulkv.server.access.Resource;
+import org.consulkv.server.error.ApiException;
+import org.consulkv.server.error.ErrorKind;
+import org.consulkv.server.json.JsonDecodeException;
+import org.consulkv.server.json.JsonObject;
+import org.consulkv.server.json.JsonReader;
+import org.consulkv.server.text.GoNumberParser;
 
 /// The gossip encryption keys: `/v1/operator/keyring`.
 public final class KeyringRoutes {

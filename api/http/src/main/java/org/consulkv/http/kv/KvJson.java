@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import org.consulkv.base.text.GoDuration;
-import org.consulkv.http.json.Json;
+import org.consulkv.server.json.Json;
 import org.consulkv.state.history.HistoryQueries;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvDetails;

@@ -6,9 +6,9 @@ import java.time.format.DateTimeParseException;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.http.ApiCall;
-import org.consulkv.http.GoNumberParser;
 import org.consulkv.http.request.QueryString;
-import org.consulkv.server.ApiException;
+import org.consulkv.server.error.ApiException;
+import org.consulkv.server.text.GoNumberParser;
 import org.consulkv.state.history.HistoryPoint;
 
 /// Parses the parameters that Consul's key-value API does not have. Errors have status 400.

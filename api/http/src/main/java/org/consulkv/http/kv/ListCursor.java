@@ -3,7 +3,7 @@ package org.consulkv.http.kv;
 import java.nio.ByteBuffer;
 import java.util.Base64;
 import org.consulkv.ports.Bytes;
-import org.consulkv.server.ApiException;
+import org.consulkv.server.error.ApiException;
 import org.consulkv.state.Index;
 import org.consulkv.state.kv.Key;
 

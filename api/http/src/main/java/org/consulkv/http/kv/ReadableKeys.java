@@ -1,9 +1,9 @@
 package org.consulkv.http.kv;
 
 import java.util.function.Predicate;
-import org.consulkv.server.acl.Access;
-import org.consulkv.server.acl.Authorizer;
-import org.consulkv.server.acl.Resource;
+import org.consulkv.server.access.Access;
+import org.consulkv.server.access.Authorizer;
+import org.consulkv.server.access.Resource;
 import org.consulkv.state.kv.Key;
 
 /// Selects the keys that a caller may read, and records whether there were others.

@@ -3,9 +3,9 @@ package org.consulkv.http.operator;
 import java.time.Duration;
 import java.util.List;
 import org.consulkv.base.text.GoDuration;
-import org.consulkv.http.json.JsonDecodeException;
-import org.consulkv.http.json.JsonObject;
-import org.consulkv.http.json.JsonReader;
+import org.consulkv.server.json.JsonDecodeException;
+import org.consulkv.server.json.JsonObject;
+import org.consulkv.server.json.JsonReader;
 import org.consulkv.state.autopilot.AutopilotConfig;
 
 /// Reads the body of `PUT /v1/operator/autopilot/configuration`. A missing field has its zero

@@ -10,9 +10,9 @@ import java.util.function.Function;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.http.catalog.CatalogJson;
-import org.consulkv.http.json.Json;
 import org.consulkv.server.autopilot.ClusterHealth;
 import org.consulkv.server.autopilot.ClusterHealth.ServerHealth;
+import org.consulkv.server.json.Json;
 import org.consulkv.state.autopilot.AutopilotConfig;
 
 /// Writes the responses of `/v1/operator/autopilot` as JSON.

@@ -8,8 +8,8 @@ import org.consulkv.http.Routes;
 import org.consulkv.http.access.Permission;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.read.ReadOptions;
-import org.consulkv.server.Consistency;
-import org.consulkv.server.ReadBarrier;
+import org.consulkv.server.log.Consistency;
+import org.consulkv.server.log.ReadBarrier;
 import org.consulkv.server.operator.RaftConfiguration;
 import org.consulkv.server.operator.RaftOperations;
 

@@ -2,9 +2,9 @@ package org.consulkv.http.query;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.consulkv.http.json.JsonDecodeException;
-import org.consulkv.http.json.JsonObject;
-import org.consulkv.http.json.JsonReader;
+import org.consulkv.server.json.JsonDecodeException;
+import org.consulkv.server.json.JsonObject;
+import org.consulkv.server.json.JsonReader;
 import org.consulkv.state.query.PreparedQuery;
 import org.consulkv.state.query.PreparedQuery.Failover;
 import org.consulkv.state.query.PreparedQuery.FailoverTarget;

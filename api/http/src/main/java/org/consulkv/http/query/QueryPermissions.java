@@ -4,11 +4,11 @@ import java.util.List;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.access.ResultFilter;
 import org.consulkv.ports.Bytes;
-import org.consulkv.server.ApiException;
-import org.consulkv.server.ErrorKind;
-import org.consulkv.server.acl.Access;
-import org.consulkv.server.acl.Authorizer;
-import org.consulkv.server.acl.Resource;
+import org.consulkv.server.access.Access;
+import org.consulkv.server.access.Authorizer;
+import org.consulkv.server.access.Resource;
+import org.consulkv.server.error.ApiException;
+import org.consulkv.server.error.ErrorKind;
 import org.consulkv.state.query.PreparedQuery;
 
 /// Permissions for prepared queries. A query without a name may be used by anyone who knows its id,

@@ -3,8 +3,8 @@ package org.consulkv.http.read;
 import java.time.Duration;
 import java.util.Optional;
 import org.consulkv.http.ApiCall;
-import org.consulkv.http.GoNumberParser;
-import org.consulkv.server.ApiException;
+import org.consulkv.server.error.ApiException;
+import org.consulkv.server.text.GoNumberParser;
 
 /// The directives of a request's `Cache-Control` header.
 ///

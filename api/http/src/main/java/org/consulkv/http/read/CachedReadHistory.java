@@ -25,7 +25,7 @@ final class CachedReadHistory {
   /// Adds to the options whether the response counts as cached, and for how long it may be returned
   /// while there is no leader. Queries that Consul refreshes in the background may be of any age.
   ///
-  /// @throws org.consulkv.server.ApiException if `Cache-Control` is malformed
+  /// @throws org.consulkv.server.error.ApiException if `Cache-Control` is malformed
   ReadOptions cached(ApiCall call, ReadOptions options, Object query) {
     QueryString parameters = call.query();
     if (parameters.isEmpty()

@@ -2,7 +2,7 @@ package org.consulkv.http.read;
 
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.access.ResultFilter;
-import org.consulkv.server.acl.Authorizer;
+import org.consulkv.server.access.Authorizer;
 import org.consulkv.server.blocking.BlockingQuery;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;

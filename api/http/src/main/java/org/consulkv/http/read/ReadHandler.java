@@ -16,14 +16,14 @@ import org.consulkv.http.listener.Response;
 import org.consulkv.node.metrics.Metrics.Counter;
 import org.consulkv.ports.HeapShare;
 import org.consulkv.ports.RandomSource;
-import org.consulkv.server.Consistency;
-import org.consulkv.server.ErrorKind;
-import org.consulkv.server.ReadBarrier;
-import org.consulkv.server.acl.Authorizer;
+import org.consulkv.server.access.Authorizer;
 import org.consulkv.server.blocking.BlockingQueries;
 import org.consulkv.server.blocking.BlockingQuery;
 import org.consulkv.server.blocking.QueryEvaluator;
 import org.consulkv.server.blocking.QueryEvaluator.Place;
+import org.consulkv.server.error.ErrorKind;
+import org.consulkv.server.log.Consistency;
+import org.consulkv.server.log.ReadBarrier;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.WatchSet;
@@ -69,8 +69,8 @@ public final class ReadHandler {
   /// than `max_stale`, the leader is asked instead. Reads about services may be stale by default,
   /// up to `discovery_max_stale`.
   ///
-  /// @throws org.consulkv.server.ApiException if a parameter is malformed, or two contradict each
-  ///   other
+  /// @throws org.consulkv.server.error.ApiException if a parameter is malformed, or two contradict
+  ///   each other
   public ReadOptions options(ApiCall call) {
     ReadOptions requested = ReadOptions.of(call);
     Duration maxStale = requested.maxStale().orElse(null);
@@ -136,7 +136,7 @@ public final class ReadHandler {
 
   /// Adds to the options whether the response counts as cached, if the client sent `?cached`.
   ///
-  /// @throws org.consulkv.server.ApiException if `Cache-Control` is malformed
+  /// @throws org.consulkv.server.error.ApiException if `Cache-Control` is malformed
   public ReadOptions cached(ApiCall call, ReadOptions options, Object query) {
     return cachedReads.cached(call, options, query);
   }
@@ -253,7 +253,7 @@ public final class ReadHandler {
 
   /// Evaluates a query on another thread, unless its client has disconnected by then.
   ///
-  /// @throws org.consulkv.server.ApiException if too many are waiting for that
+  /// @throws org.consulkv.server.error.ApiException if too many are waiting for that
   <T> void evaluateLater(
       ApiCall call,
       BlockingQuery<ReadResult<T>> query,

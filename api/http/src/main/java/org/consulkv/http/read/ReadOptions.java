@@ -6,10 +6,10 @@ import java.util.Optional;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.http.ApiCall;
-import org.consulkv.http.GoNumberParser;
 import org.consulkv.http.request.QueryString;
-import org.consulkv.server.ApiException;
-import org.consulkv.server.Consistency;
+import org.consulkv.server.error.ApiException;
+import org.consulkv.server.log.Consistency;
+import org.consulkv.server.text.GoNumberParser;
 
 /// How a client wants a read to be answered: consistency, blocking and caching.
 ///

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.consulkv.http.Headers;
-import org.consulkv.http.json.Json;
+import org.consulkv.server.json.Json;
 
 /// Encodes one type of result as a response body.
 public interface ResponseFormat<T> {

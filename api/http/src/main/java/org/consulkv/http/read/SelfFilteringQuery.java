@@ -1,6 +1,6 @@
 package org.consulkv.http.read;
 
-import org.consulkv.server.acl.Authorizer;
+import org.consulkv.server.access.Authorizer;
 import org.consulkv.server.blocking.BlockingQuery;
 
 /// A query that applies the caller's permissions while it reads, because its result cannot be

@@ -3,9 +3,9 @@ package org.consulkv.http.session;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.consulkv.http.json.JsonDecodeException;
-import org.consulkv.http.json.JsonObject;
-import org.consulkv.http.json.JsonReader;
+import org.consulkv.server.json.JsonDecodeException;
+import org.consulkv.server.json.JsonObject;
+import org.consulkv.server.json.JsonReader;
 import org.consulkv.server.session.NewSession;
 import org.jspecify.annotations.Nullable;
 

@@ -20,7 +20,7 @@ import org.consulkv.http.listener.Response;
 import org.consulkv.http.listener.Response.HeaderName;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
-import org.consulkv.server.Consistency;
+import org.consulkv.server.log.Consistency;
 import org.consulkv.server.operator.SnapshotArchive;
 import org.consulkv.server.operator.SnapshotOperations;
 

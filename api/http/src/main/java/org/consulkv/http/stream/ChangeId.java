@@ -4,7 +4,7 @@ import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.consulkv.http.ApiCall;
-import org.consulkv.http.GoNumberParser;
+import org.consulkv.server.text.GoNumberParser;
 import org.consulkv.state.kv.KvChange;
 
 /// The id of an event in a stream of changes: `INDEX[.POSITION]-SCOPE`, or the index of an ordinary
@@ -20,7 +20,7 @@ record ChangeId(long index, int position, String scope) {
       Pattern.compile("(\\d{1,20})(?:(?:\\.(\\d{1,9}))?-([0-9a-f]{16}))?");
 
   /// @param source the parameter or header, for the error message
-  /// @throws org.consulkv.server.ApiException if the text is malformed
+  /// @throws org.consulkv.server.error.ApiException if the text is malformed
   static ChangeId parse(String text, String source) {
     Matcher parts = SYNTAX.matcher(text);
     if (!parts.matches() || !GoNumberParser.isUnsigned(parts.group(1))) {

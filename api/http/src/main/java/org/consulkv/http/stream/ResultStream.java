@@ -12,10 +12,10 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.consulkv.http.ApiCall;
-import org.consulkv.http.GoNumberParser;
 import org.consulkv.http.Headers;
 import org.consulkv.http.Route;
 import org.consulkv.http.listener.Response;
+import org.consulkv.server.text.GoNumberParser;
 import org.jspecify.annotations.Nullable;
 
 /// A stream of whole results. Its polls are the ordinary blocking queries of the endpoint.

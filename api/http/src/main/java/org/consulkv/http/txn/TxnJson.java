@@ -7,7 +7,7 @@ import org.consulkv.http.catalog.CatalogJson;
 import org.consulkv.http.kv.KvJson;
 import org.consulkv.http.listener.HttpLimits;
 import org.consulkv.ports.Bytes;
-import org.consulkv.server.acl.Authorizer;
+import org.consulkv.server.access.Authorizer;
 import org.consulkv.server.txn.TxnPermissions;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvEntry;

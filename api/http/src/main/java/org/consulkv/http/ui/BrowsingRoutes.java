@@ -7,8 +7,8 @@ import org.consulkv.http.access.Permission;
 import org.consulkv.http.access.ResultFilter;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.request.QueryString;
-import org.consulkv.server.acl.Access;
-import org.consulkv.server.acl.Resource;
+import org.consulkv.server.access.Access;
+import org.consulkv.server.access.Resource;
 import org.consulkv.server.catalog.FailureTimes;
 import org.consulkv.state.kv.Key;
 

@@ -1,14 +1,14 @@
 package org.consulkv.http.ui;
 
 import java.util.List;
-import org.consulkv.http.json.Json;
 import org.consulkv.http.read.ReadResult;
 import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.http.read.SelfFilteringQuery;
-import org.consulkv.server.acl.Access;
-import org.consulkv.server.acl.Authorizer;
-import org.consulkv.server.acl.Resource;
+import org.consulkv.server.access.Access;
+import org.consulkv.server.access.Authorizer;
+import org.consulkv.server.access.Resource;
 import org.consulkv.server.blocking.BlockingQuery;
+import org.consulkv.server.json.Json;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.WatchSet;

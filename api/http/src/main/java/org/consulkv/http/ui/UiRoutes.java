@@ -7,10 +7,10 @@ import org.consulkv.http.Routes;
 import org.consulkv.http.access.Permission;
 import org.consulkv.http.access.ResultFilter;
 import org.consulkv.http.catalog.CatalogSelectors;
-import org.consulkv.http.filter.Filter;
-import org.consulkv.http.filter.Selectors;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
+import org.consulkv.server.filter.Filter;
+import org.consulkv.server.filter.Selectors;
 
 /// `/v1/internal/ui`.
 public final class UiRoutes {

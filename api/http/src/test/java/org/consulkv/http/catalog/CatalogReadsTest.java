@@ -6,9 +6,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.consulkv.http.filter.Filter;
 import org.consulkv.http.read.ReadResult;
 import org.consulkv.server.blocking.BlockingQuery;
+import org.consulkv.server.filter.Filter;
 import org.consulkv.state.Command;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
@@ -91,7 +91,7 @@ class CatalogReadsTest {
             new HealthReads.CheckSelection.OnNode("n1"), all(CatalogSelectors.CHECK), false));
   }
 
-  private static <T> ListOptions<T> all(org.consulkv.http.filter.Selectors<T> selectors) {
+  private static <T> ListOptions<T> all(org.consulkv.server.filter.Selectors<T> selectors) {
     return new ListOptions<>(Map.of(), Filter.parse("", selectors), "");
   }
 

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import org.consulkv.http.json.Json;
-import org.consulkv.http.json.JsonDecodeException;
-import org.consulkv.http.json.JsonObject;
+import org.consulkv.server.json.Json;
+import org.consulkv.server.json.JsonDecodeException;
+import org.consulkv.server.json.JsonObject;
 import org.consulkv.state.catalog.Service;
 import org.junit.jupiter.api.Test;
 

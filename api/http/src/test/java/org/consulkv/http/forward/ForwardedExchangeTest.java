@@ -9,7 +9,7 @@ import java.util.Optional;
 import org.consulkv.http.listener.Response;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.rpc.RequestGate;
-import org.consulkv.server.ApiException;
+import org.consulkv.server.error.ApiException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 

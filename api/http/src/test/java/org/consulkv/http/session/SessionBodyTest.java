@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.consulkv.http.json.JsonDecodeException;
+import org.consulkv.server.json.JsonDecodeException;
 import org.consulkv.server.session.NewSession;
 import org.junit.jupiter.api.Test;
 

@@ -1,9 +1,12 @@
 package org.consulkv.server.acl;
 
-import static org.consulkv.server.acl.Rule.exact;
-import static org.consulkv.server.acl.Rule.prefix;
+import static org.consulkv.server.access.Rule.exact;
+import static org.consulkv.server.access.Rule.prefix;
 
 import java.util.List;
+import org.consulkv.server.access.Access;
+import org.consulkv.server.access.Resource;
+import org.consulkv.server.access.Rule;
 import org.consulkv.state.acl.Grants.TemplatedPolicy;
 
 /// The rules that identities and templated policies stand for, as Consul documents them.

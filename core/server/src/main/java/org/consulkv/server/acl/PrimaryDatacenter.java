@@ -2,6 +2,7 @@ package org.consulkv.server.acl;
 
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.consulkv.server.access.Authorizer;
 import org.consulkv.state.acl.AclCommand;
 import org.consulkv.state.acl.Token;
 

@@ -3,7 +3,7 @@ package org.consulkv.server.autopilot;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import org.consulkv.server.membership.ClusterMember;
+import org.consulkv.server.peer.ClusterMember;
 
 /// The health of all servers.
 ///

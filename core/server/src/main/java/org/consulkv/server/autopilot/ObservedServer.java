@@ -4,8 +4,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.OptionalLong;
 import org.consulkv.server.autopilot.ClusterHealth.ServerHealth;
-import org.consulkv.server.membership.ClusterMember;
-import org.consulkv.server.membership.ClusterMember.ServerPart;
+import org.consulkv.server.peer.ClusterMember;
+import org.consulkv.server.peer.ClusterMember.ServerPart;
+import org.consulkv.server.peer.ServerReport;
 import org.jspecify.annotations.Nullable;
 
 /// What the leader knows of a server.

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.consulkv.ports.LogStatus.Peer;
-import org.consulkv.server.membership.ClusterMember.Status;
+import org.consulkv.server.peer.ClusterMember.Status;
 import org.consulkv.state.autopilot.AutopilotConfig;
 
 /// Decides the next change of the Raft group. There is one change at a time, and each is based on

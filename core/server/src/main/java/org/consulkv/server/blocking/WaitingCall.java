@@ -1,8 +1,8 @@
 package org.consulkv.server.blocking;
 
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
-import org.consulkv.server.ApiException;
 import org.consulkv.server.blocking.QueryEvaluator.Place;
+import org.consulkv.server.error.ApiException;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.radix.RowMeter;
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,9 @@
 package org.consulkv.server.catalog;
 
 import java.util.Optional;
-import org.consulkv.server.acl.Access;
-import org.consulkv.server.acl.Authorizer;
-import org.consulkv.server.acl.Resource;
+import org.consulkv.server.access.Access;
+import org.consulkv.server.access.Authorizer;
+import org.consulkv.server.access.Resource;
 import org.consulkv.state.catalog.CatalogQueries.Health;
 import org.consulkv.state.catalog.CatalogQueries.Instance;
 import org.consulkv.state.catalog.Check;

@@ -2,10 +2,10 @@ package org.consulkv.server.catalog;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import org.consulkv.server.ApiException;
-import org.consulkv.server.CommandProposer;
-import org.consulkv.server.ErrorKind;
-import org.consulkv.server.acl.Authorizer;
+import org.consulkv.server.access.Authorizer;
+import org.consulkv.server.error.ApiException;
+import org.consulkv.server.error.ErrorKind;
+import org.consulkv.server.log.CommandProposer;
 import org.consulkv.state.Command;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.Snapshot;

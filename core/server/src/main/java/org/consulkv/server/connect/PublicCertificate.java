@@ -7,8 +7,8 @@ import java.time.Instant;
 import java.util.HexFormat;
 import org.consulkv.pki.Issuer;
 import org.consulkv.pki.KeyPairs;
-import org.consulkv.server.ApiException;
-import org.consulkv.server.ErrorKind;
+import org.consulkv.server.error.ApiException;
+import org.consulkv.server.error.ErrorKind;
 
 /// A certificate with the identifiers that the API reports.
 ///

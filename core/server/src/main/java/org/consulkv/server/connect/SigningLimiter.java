@@ -1,8 +1,8 @@
 package org.consulkv.server.connect;
 
 import org.consulkv.ports.TokenBucket;
-import org.consulkv.server.ApiException;
-import org.consulkv.server.ErrorKind;
+import org.consulkv.server.error.ApiException;
+import org.consulkv.server.error.ErrorKind;
 import org.jspecify.annotations.Nullable;
 
 /// Enforces `CSRMaxPerSecond` and `CSRMaxConcurrent`.

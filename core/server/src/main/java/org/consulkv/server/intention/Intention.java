@@ -1,8 +1,8 @@
 package org.consulkv.server.intention;
 
-import org.consulkv.server.acl.Access;
-import org.consulkv.server.acl.Authorizer;
-import org.consulkv.server.acl.Resource;
+import org.consulkv.server.access.Access;
+import org.consulkv.server.access.Authorizer;
+import org.consulkv.server.access.Resource;
 import org.consulkv.state.configentry.ConfigValue.Fields;
 
 /// One source of a `service-intentions` entry.

@@ -1,7 +1,7 @@
 package org.consulkv.server.kv;
 
-import org.consulkv.server.ApiException;
-import org.consulkv.server.ErrorKind;
+import org.consulkv.server.error.ApiException;
+import org.consulkv.server.error.ErrorKind;
 import org.consulkv.state.history.HistoryUnavailableException;
 
 /// The API's errors for states that the history does not have.

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.consulkv.base.text.FoldedName;
+import org.consulkv.server.peer.ClusterMember;
 import org.consulkv.state.StateView;
 import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.Node;

@@ -2,8 +2,8 @@ package org.consulkv.server.memory;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.consulkv.server.ApiException;
-import org.consulkv.server.ErrorKind;
+import org.consulkv.server.error.ApiException;
+import org.consulkv.server.error.ErrorKind;
 import org.consulkv.state.Command;
 import org.consulkv.state.HeapSize;
 import org.consulkv.state.StateView;

@@ -108,8 +108,8 @@ final class ConfigRecords {
 
   /// Returns the entry in the form in which it is stored.
   ///
-  /// @throws org.consulkv.server.ApiException if this release does not support its kind or one of
-  ///   its settings
+  /// @throws org.consulkv.server.error.ApiException if this release does not support its kind or
+  ///   one of its settings
   static ConfigEntry normalize(ConfigEntry given) {
     Map<String, Fields> originals = new HashMap<>();
     given.data().objects("Sources").forEach(source -> originals.put(source.text("Name"), source));

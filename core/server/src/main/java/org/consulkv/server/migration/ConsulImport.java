@@ -16,7 +16,7 @@ import org.consulkv.base.text.FoldedName;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.msgpack.MalformedException;
 import org.consulkv.ports.msgpack.MsgMap;
-import org.consulkv.server.ApiException;
+import org.consulkv.server.error.ApiException;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.StateImage;
 import org.consulkv.state.Store;

@@ -11,11 +11,11 @@ import java.util.stream.Collectors;
 import org.consulkv.ports.LogMembership;
 import org.consulkv.ports.LogStatus;
 import org.consulkv.ports.LogStatus.Peer;
-import org.consulkv.server.ApiException;
-import org.consulkv.server.ErrorKind;
-import org.consulkv.server.LogErrors;
-import org.consulkv.server.membership.ClusterMember;
-import org.consulkv.server.membership.ClusterMembers;
+import org.consulkv.server.error.ApiException;
+import org.consulkv.server.error.ErrorKind;
+import org.consulkv.server.error.LogErrors;
+import org.consulkv.server.peer.ClusterMember;
+import org.consulkv.server.peer.ClusterMembers;
 
 /// Shows and changes the Raft group for operators. Changes require that this server is the leader.
 ///

@@ -3,9 +3,9 @@ package org.consulkv.server.query;
 import java.time.Duration;
 import java.util.Map;
 import org.consulkv.base.text.GoDuration;
-import org.consulkv.server.ApiException;
-import org.consulkv.server.ErrorKind;
 import org.consulkv.server.catalog.MetaValidator;
+import org.consulkv.server.error.ApiException;
+import org.consulkv.server.error.ErrorKind;
 import org.consulkv.state.query.PreparedQuery;
 import org.jspecify.annotations.Nullable;
 

@@ -8,7 +8,7 @@ import java.util.function.Function;
 import org.consulkv.base.time.Durations;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.Timers.Scheduled;
-import org.consulkv.server.LogErrors;
+import org.consulkv.server.error.LogErrors;
 import org.consulkv.state.session.SessionId;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

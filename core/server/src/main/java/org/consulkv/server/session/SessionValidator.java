@@ -2,8 +2,8 @@ package org.consulkv.server.session;
 
 import java.time.Duration;
 import org.consulkv.base.text.GoDuration;
-import org.consulkv.server.ApiException;
-import org.consulkv.server.ErrorKind;
+import org.consulkv.server.error.ApiException;
+import org.consulkv.server.error.ErrorKind;
 import org.consulkv.state.session.Session;
 import org.consulkv.state.session.SessionId;
 

@@ -1,8 +1,8 @@
 package org.consulkv.server.txn;
 
 import java.util.Optional;
-import org.consulkv.server.ApiException;
 import org.consulkv.server.catalog.RegistrationValidator;
+import org.consulkv.server.error.ApiException;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
 import org.consulkv.state.kv.Key;

@@ -12,6 +12,8 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.server.TestServer;
+import org.consulkv.server.access.Access;
+import org.consulkv.server.access.Resource;
 import org.consulkv.server.acl.NewGrants.Link;
 import org.consulkv.state.acl.AclId;
 import org.consulkv.state.acl.AuthMethod;

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
 import org.consulkv.server.Server;
+import org.consulkv.server.access.Authorizer;
 import org.consulkv.server.configentry.ConfigReplicationSource;
 import org.consulkv.server.configentry.ConfigReplicator;
 import org.consulkv.state.WatchSet;

@@ -4,7 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
-import org.consulkv.server.ApiException;
+import org.consulkv.server.access.Access;
+import org.consulkv.server.access.Authorizer;
+import org.consulkv.server.access.Resource;
+import org.consulkv.server.access.Rule;
+import org.consulkv.server.error.ApiException;
 import org.consulkv.state.acl.Policy;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -14,7 +14,9 @@ import java.util.concurrent.CompletableFuture;
 import org.consulkv.ports.LogMembership;
 import org.consulkv.ports.LogStatus;
 import org.consulkv.ports.LogStatus.Peer;
-import org.consulkv.server.membership.ClusterMember;
+import org.consulkv.server.peer.ClusterMember;
+import org.consulkv.server.peer.ServerClient;
+import org.consulkv.server.peer.ServerReport;
 import org.consulkv.state.Checksum;
 import org.consulkv.state.StateVersion;
 

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import org.consulkv.ports.Bytes;
-import org.consulkv.server.membership.ClusterMember.Status;
 import org.consulkv.server.membership.FakeClusterMembers;
+import org.consulkv.server.peer.ClusterMember.Status;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.Store;
 import org.consulkv.state.codec.CommandCodec;

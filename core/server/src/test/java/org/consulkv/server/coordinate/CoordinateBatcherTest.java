@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
-import org.consulkv.server.ApiException;
 import org.consulkv.server.TestServer;
+import org.consulkv.server.error.ApiException;
 import org.consulkv.state.WatchSet;
 import org.consulkv.state.coordinate.Coordinate;
 import org.consulkv.state.coordinate.CoordinateQueries;

@@ -7,8 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
-import org.consulkv.server.membership.ClusterMember.ServerPart;
-import org.consulkv.server.membership.ClusterMember.Status;
+import org.consulkv.server.peer.ClusterMember;
+import org.consulkv.server.peer.ClusterMember.ServerPart;
+import org.consulkv.server.peer.ClusterMember.Status;
+import org.consulkv.server.peer.ClusterMembers;
 
 /// A pool that says what the test wants.
 public final class FakeClusterMembers implements ClusterMembers {

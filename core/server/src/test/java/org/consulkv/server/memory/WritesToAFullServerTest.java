@@ -3,8 +3,8 @@ package org.consulkv.server.memory;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import org.consulkv.server.ApiException;
 import org.consulkv.server.TestServer;
+import org.consulkv.server.error.ApiException;
 import org.consulkv.server.membership.FakeClusterMembers;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -8,7 +8,7 @@ import java.util.Optional;
 import org.consulkv.ports.LogMembership;
 import org.consulkv.ports.LogStatus;
 import org.consulkv.server.ClusterContext;
-import org.consulkv.server.ServerConfig;
+import org.consulkv.server.settings.ServerConfig;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 

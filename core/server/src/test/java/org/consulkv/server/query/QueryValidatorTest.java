@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.Map;
 import org.consulkv.base.text.GoDuration;
-import org.consulkv.server.ApiException;
 import org.consulkv.server.TestServer;
+import org.consulkv.server.error.ApiException;
 import org.consulkv.state.query.PreparedQuery;
 import org.consulkv.state.query.PreparedQuery.Failover;
 import org.consulkv.state.query.PreparedQuery.ServiceQuery;

@@ -2,9 +2,9 @@ package org.consulkv.server.query;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import org.consulkv.server.ApiException;
-import org.consulkv.server.ErrorKind;
 import org.consulkv.server.TestServer;
+import org.consulkv.server.error.ApiException;
+import org.consulkv.server.error.ErrorKind;
 import org.consulkv.state.query.PreparedQuery;
 import org.consulkv.state.query.PreparedQuery.ServiceQuery;
 import org.consulkv.state.query.PreparedQuery.Template;

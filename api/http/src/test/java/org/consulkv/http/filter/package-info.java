@@ -1,4 +1,0 @@
-@NullMarked
-package org.consulkv.http.filter;
-
-import org.jspecify.annotations.NullMarked;

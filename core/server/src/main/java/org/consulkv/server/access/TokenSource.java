@@ -1,0 +1,22 @@
+package org.consulkv.server.access;
+
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.consulkv.server.error.ApiException;
+
+/// Resolves tokens locally on servers, and through a server on client agents.
+public interface TokenSource {
+  /// Returns the permissions of a token as far as they are known here. Does not block.
+  ///
+  /// @param secret empty for none
+  /// @throws ApiException if there is no such token
+  ResolvedToken resolve(String secret);
+
+  /// Completes when newer data may be available here, also after a failure; empty if there is no
+  /// other source.
+  Optional<CompletableFuture<Void>> refresh(String secret);
+
+  /// Completes with whether a server has reported within the time to live that the token exists.
+  /// Asks a server if necessary, and never fails.
+  CompletableFuture<Boolean> confirm(String secret);
+}

@@ -1,0 +1,20 @@
+package org.consulkv.server.error;
+
+/// A request that cannot be fulfilled, with the message for the client.
+public final class ApiException extends RuntimeException {
+  private final ErrorKind kind;
+
+  public ApiException(ErrorKind kind, String message) {
+    super(message);
+    this.kind = kind;
+  }
+
+  public ApiException(ErrorKind kind, String message, Throwable cause) {
+    super(message, cause);
+    this.kind = kind;
+  }
+
+  public ErrorKind kind() {
+    return kind;
+  }
+}

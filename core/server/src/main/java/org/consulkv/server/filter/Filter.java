@@ -1,0 +1,138 @@
+package org.consulkv.server.filter;
+
+import java.util.List;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import org.consulkv.ports.RegexLimits;
+import org.consulkv.server.error.ApiException;
+import org.consulkv.server.error.ErrorKind;
+import org.consulkv.server.filter.Expression.And;
+import org.consulkv.server.filter.Expression.Match;
+import org.consulkv.server.filter.Expression.Not;
+import org.consulkv.server.filter.Expression.Or;
+
+/// A compiled filter for one type of value. Filters with the same text and selectors are equal, so
+/// that blocking queries with equal filters are coalesced.
+///
+/// Threading: immutable, so thread-safe.
+public final class Filter<T> implements Predicate<T> {
+  private final String text;
+  private final Selectors<T> selectors;
+  private final Predicate<T> predicate;
+
+  private Filter(String text, Selectors<T> selectors, Predicate<T> predicate) {
+    this.text = text;
+    this.selectors = selectors;
+    this.predicate = predicate;
+  }
+
+  /// @param text the value of `?filter=`; an empty filter accepts all values
+  /// @throws ApiException if the filter is malformed, or selects an unknown field
+  public static <T> Filter<T> parse(String text, Selectors<T> selectors) {
+    return parse(text, selectors, "Failed to create boolean expression evaluator: ");
+  }
+
+  /// Parses a filter for an endpoint whose errors begin differently.
+  public static <T> Filter<T> parse(String text, Selectors<T> selectors, String errorPrefix) {
+    if (text.isEmpty()) {
+      return new Filter<>("", selectors, value -> true);
+    }
+    try {
+      Expression expression = FilterParser.parse(text, selectors.hasOrder());
+      requireAffordable(regexCost(expression));
+      return new Filter<>(text, selectors, compile(expression, selectors));
+    } catch (FilterException e) {
+      throw new ApiException(ErrorKind.REFUSED, errorPrefix + e.getMessage(), e);
+    }
+  }
+
+  private static <T> Predicate<T> compile(Expression expression, Selectors<T> selectors) {
+    return switch (expression) {
+      case And(var operands) -> {
+        List<Predicate<T>> all = compileAll(operands, selectors);
+        yield value -> all.stream().allMatch(one -> one.test(value));
+      }
+      case Or(var operands) -> {
+        List<Predicate<T>> all = compileAll(operands, selectors);
+        yield value -> all.stream().anyMatch(one -> one.test(value));
+      }
+      case Not(var negated) -> compile(negated, selectors).negate();
+      case Match match -> TimeLimit.step(selectors.matching(match, 0));
+    };
+  }
+
+  private static <T> List<Predicate<T>> compileAll(
+      List<Expression> operands, Selectors<T> selectors) {
+    return operands.stream().map(operand -> compile(operand, selectors)).toList();
+  }
+
+  /// The total cost of the regular expressions.
+  private static long regexCost(Expression expression) {
+    return switch (expression) {
+      case And(var operands) -> operands.stream().mapToLong(Filter::regexCost).sum();
+      case Or(var operands) -> operands.stream().mapToLong(Filter::regexCost).sum();
+      case Not(var negated) -> regexCost(negated);
+      case Match match -> match.operator().takesRegex() ? Field.TextField.cost(match.value()) : 0;
+    };
+  }
+
+  private static void requireAffordable(long regexCost) {
+    if (regexCost > RegexLimits.MAX_COST) {
+      throw tooLarge("its regular expressions are too large together");
+    }
+  }
+
+  /// The error for a filter that needs too much memory, stack or time.
+  public static ApiException tooLarge(String reason) {
+    return new ApiException(ErrorKind.BAD_REQUEST, "The filter is too large: " + reason);
+  }
+
+  /// Whether the filter accepts all values.
+  public boolean isEmpty() {
+    return text.isEmpty();
+  }
+
+  @Override
+  public boolean test(T value) {
+    return withTimeLimit().test(value);
+  }
+
+  /// Returns this filter for one evaluation over many values. It throws an [ApiException] when its
+  /// comparisons have taken too long together.
+  public Predicate<T> withTimeLimit() {
+    if (isEmpty()) {
+      return predicate;
+    }
+    var limit = new TimeLimit(System::nanoTime);
+    return value -> limit.test(predicate, value);
+  }
+
+  /// Returns the accepted values in their order.
+  ///
+  /// @throws ApiException if the evaluation takes too long
+  public List<T> of(List<T> values) {
+    return isEmpty() ? values : of(values, System::nanoTime);
+  }
+
+  List<T> of(List<T> values, LongSupplier nanoTime) {
+    var limit = new TimeLimit(nanoTime);
+    return values.stream().filter(value -> limit.test(predicate, value)).toList();
+  }
+
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof Filter<?> filter
+        && text.equals(filter.text)
+        && selectors.equals(filter.selectors);
+  }
+
+  @Override
+  public int hashCode() {
+    return text.hashCode();
+  }
+
+  @Override
+  public String toString() {
+    return text;
+  }
+}

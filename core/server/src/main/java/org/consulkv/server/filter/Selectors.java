@@ -1,0 +1,122 @@
+package org.consulkv.server.filter;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
+import org.consulkv.server.filter.Expression.Match;
+import org.consulkv.server.filter.Field.FlagField;
+import org.consulkv.server.filter.Field.ListField;
+import org.consulkv.server.filter.Field.MapField;
+import org.consulkv.server.filter.Field.NumberField;
+import org.consulkv.server.filter.Field.ObjectField;
+import org.consulkv.server.filter.Field.TextField;
+import org.consulkv.server.filter.Field.TextListField;
+import org.jspecify.annotations.Nullable;
+
+/// The fields that filters can select in one type of value, by their names in JSON, which are
+/// case-sensitive.
+///
+/// Threading: immutable, so thread-safe.
+public final class Selectors<T> {
+  private final Map<String, Field<T>> fields;
+
+  private Selectors(Map<String, Field<T>> fields) {
+    this.fields = fields;
+  }
+
+  public static <T> Builder<T> builder() {
+    return new Builder<>();
+  }
+
+  /// Whether filters may use `<`, `<=`, `>` and `>=`. Elsewhere they are syntax errors, as in
+  /// Consul.
+  boolean hasOrder() {
+    return fields.values().stream().anyMatch(field -> field instanceof Field.OrderedField);
+  }
+
+  /// Compiles one comparison.
+  ///
+  /// @param depth number of the selector's parts that were resolved
+  Predicate<T> matching(Match match, int depth) {
+    Field<T> field =
+        depth < match.selector().size() ? fields.get(match.selector().get(depth)) : null;
+    if (field == null) {
+      throw Field.unknown(match);
+    }
+    return field.matching(match, depth + 1);
+  }
+
+  public static final class Builder<T> {
+    private final Map<String, Field<T>> fields = new LinkedHashMap<>();
+
+    private Builder() {}
+
+    public Builder<T> text(String name, Function<T, String> value) {
+      return field(name, new TextField<>(value));
+    }
+
+    public Builder<T> number(String name, ToLongFunction<T> value) {
+      return field(name, new NumberField<>(value));
+    }
+
+    /// An unsigned number that also supports `<`, `<=`, `>` and `>=`.
+    public Builder<T> ordered(String name, ToLongFunction<T> value) {
+      return field(name, new Field.OrderedField<>(value));
+    }
+
+    /// A document of any structure.
+    public Builder<T> json(String name, Function<T, JsonNode> value) {
+      return field(name, new JsonField<>(value));
+    }
+
+    public Builder<T> flag(String name, Predicate<T> value) {
+      return field(name, new FlagField<>(value));
+    }
+
+    /// A list of strings; null is an empty list.
+    public Builder<T> texts(String name, Function<T, @Nullable List<String>> value) {
+      return field(name, new TextListField<>(value));
+    }
+
+    /// A map of strings with arbitrary keys; null is an empty map.
+    public Builder<T> textMap(String name, Function<T, @Nullable Map<String, String>> value) {
+      return field(name, new MapField<>(value, new TextField<>(text -> text)));
+    }
+
+    /// A map of lists with arbitrary keys; null is an empty map.
+    public Builder<T> textListMap(
+        String name, Function<T, @Nullable Map<String, List<String>>> value) {
+      return field(name, new MapField<>(value, new TextListField<>(texts -> texts)));
+    }
+
+    /// A map of objects with arbitrary keys; null is an empty map.
+    public <V> Builder<T> map(
+        String name, Function<T, @Nullable Map<String, V>> value, Selectors<V> inner) {
+      return field(name, new MapField<>(value, inner::matching));
+    }
+
+    /// A nested object; null if it is missing.
+    public <V> Builder<T> object(String name, Function<T, @Nullable V> value, Selectors<V> inner) {
+      return field(name, new ObjectField<>(value, inner));
+    }
+
+    /// A list of objects. A comparison is true if it is true for any element.
+    public <V> Builder<T> list(
+        String name, Function<T, @Nullable List<V>> value, Selectors<V> inner) {
+      return field(name, new ListField<>(value, inner));
+    }
+
+    private Builder<T> field(String name, Field<T> field) {
+      fields.put(name, field);
+      return this;
+    }
+
+    public Selectors<T> build() {
+      return new Selectors<>(Map.copyOf(fields));
+    }
+  }
+}

@@ -1,0 +1,139 @@
+package org.consulkv.server.login;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.security.GeneralSecurityException;
+import java.security.cert.CertificateFactory;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
+import org.consulkv.base.pem.PemStores;
+import org.consulkv.base.text.FormEncoding;
+import org.consulkv.server.json.JsonDecodeException;
+import org.consulkv.server.json.JsonReader;
+
+/// Asks the systems behind auth methods. Every request blocks, for a bounded time, and reads
+/// answers of a bounded length. Callers limit the number of requests.
+///
+/// @param certificates PEM of the authorities to trust; empty for those that Java trusts
+record JsonClient(String certificates) {
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final int MAX_BYTES = 1 << 20;
+
+  /// A response with a status other than success.
+  static final class StatusException extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    final int status;
+
+    StatusException(URI uri, int status) {
+      super(uri + " answered with status " + status);
+      this.status = status;
+    }
+  }
+
+  /// @throws IOException if there is no answer, or none with a status of success
+  JsonNode get(String url, String bearer) throws IOException {
+    return send(request(url, bearer).GET());
+  }
+
+  /// @throws IOException if there is no answer, or none with a status of success
+  JsonNode post(String url, String bearer, String json) throws IOException {
+    return send(
+        request(url, bearer)
+            .header("Content-Type", "application/json")
+            .POST(BodyPublishers.ofString(json)));
+  }
+
+  /// @param authorization value of the header `Authorization`; empty for none
+  /// @throws IOException if there is no answer, or none with a status of success
+  JsonNode postForm(String url, String authorization, Map<String, String> form) throws IOException {
+    HttpRequest.Builder request =
+        request(url, "")
+            .header("Content-Type", "application/x-www-form-urlencoded")
+            .POST(BodyPublishers.ofString(FormEncoding.encode(form)));
+    return send(authorization.isEmpty() ? request : request.header("Authorization", authorization));
+  }
+
+  private static HttpRequest.Builder request(String url, String bearer) throws IOException {
+    try {
+      HttpRequest.Builder request =
+          HttpRequest.newBuilder(URI.create(url))
+              .timeout(TIMEOUT)
+              .header("Accept", "application/json");
+      return bearer.isEmpty() ? request : request.header("Authorization", "Bearer " + bearer);
+    } catch (IllegalArgumentException e) {
+      throw new IOException("malformed URL or token for " + url, e);
+    }
+  }
+
+  private JsonNode send(HttpRequest.Builder builder) throws IOException {
+    HttpRequest request = builder.build();
+    try {
+      return JsonReader.read(body(request));
+    } catch (JsonDecodeException e) {
+      throw new IOException("the answer of " + request.uri() + " is not JSON", e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IOException("interrupted while asking " + request.uri(), e);
+    }
+  }
+
+  /// The timeout includes the body, which the timeout of a request does not.
+  private byte[] body(HttpRequest request) throws IOException, InterruptedException {
+    HttpClient client = client();
+    try {
+      HttpResponse<byte[]> response =
+          client
+              .sendAsync(request, BodyHandlers.limiting(BodyHandlers.ofByteArray(), MAX_BYTES))
+              .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+      if (response.statusCode() / 100 != 2) {
+        throw new StatusException(request.uri(), response.statusCode());
+      }
+      return response.body();
+    } catch (TimeoutException e) {
+      throw new IOException("timed out waiting for " + request.uri(), e);
+    } catch (ExecutionException e) {
+      String reason =
+          Optional.ofNullable(e.getCause()).map(Throwable::getMessage).orElse("cannot connect");
+      throw new IOException("request to " + request.uri() + " failed: " + reason, e);
+    } finally {
+      client.shutdownNow();
+    }
+  }
+
+  private HttpClient client() throws IOException {
+    HttpClient.Builder client = HttpClient.newBuilder().connectTimeout(CONNECT_TIMEOUT);
+    return (certificates.isEmpty() ? client : client.sslContext(trust())).build();
+  }
+
+  private SSLContext trust() throws IOException {
+    try {
+      var in = new ByteArrayInputStream(certificates.getBytes(UTF_8));
+      TrustManagerFactory trusted =
+          PemStores.trust(
+              List.copyOf(CertificateFactory.getInstance("X.509").generateCertificates(in)));
+      SSLContext context = SSLContext.getInstance("TLS");
+      context.init(null, trusted.getTrustManagers(), null);
+      return context;
+    } catch (GeneralSecurityException e) {
+      throw new IOException("unusable CA certificate: " + e.getMessage(), e);
+    }
+  }
+}

@@ -1,0 +1,27 @@
+package org.consulkv.server.settings;
+
+/// Receives the infrequent operations of a server, for metrics.
+///
+/// Threading: called on any thread, also under locks; must not block.
+@FunctionalInterface
+public interface ServerObserver {
+  ServerObserver NONE = _ -> () -> {};
+
+  /// Called when an operation starts.
+  ///
+  /// @return to run when it has ended
+  Runnable started(Operation operation);
+
+  /// The operations that are observed.
+  enum Operation {
+    /// A comparison of the catalog with all members, and the resulting writes.
+    RECONCILE,
+    /// The write for one member.
+    RECONCILE_MEMBER,
+    EXPIRE_SESSION,
+    /// Computing the permissions of a token that is not cached.
+    RESOLVE_TOKEN,
+    /// Restoring an uploaded snapshot. Its end is only reported if it succeeds.
+    RESTORE
+  }
+}
