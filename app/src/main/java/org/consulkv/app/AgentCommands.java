@@ -19,7 +19,7 @@ import org.consulkv.config.ConfigInput;
 import org.consulkv.config.ConfigInput.FlagValue;
 import org.consulkv.config.ConfigLoader;
 import org.consulkv.consensus.LogRecovery;
-import org.consulkv.node.AgentException;
+import org.consulkv.node.lifecycle.AgentException;
 import org.consulkv.node.secure.SecureMode;
 import org.consulkv.node.tls.TlsFiles;
 import org.consulkv.server.acl.RuleParser;
@@ -28,6 +28,7 @@ import org.consulkv.server.migration.ConsulImport;
 import org.consulkv.server.migration.ConversionReport;
 import org.consulkv.state.StateImage;
 import org.consulkv.state.kv.KvEntry;
+import org.consulkv.state.store.Tables;
 
 /// Runs the commands that need classes of the agent: `consul agent`, `consul validate`, and those
 /// that read HCL, snapshots or the data directory of a stopped server.
@@ -112,6 +113,7 @@ final class AgentCommands implements AgentRuntime {
         return;
       }
       StateImage.scan(
+          Tables.SCHEMA,
           state,
           (table, row, bytes) -> {
             String key = row instanceof KvEntry entry ? entry.key().encoded().toUtf8() : "";

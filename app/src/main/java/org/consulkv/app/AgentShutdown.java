@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.consulkv.config.AgentConfig.LeaveConfig;
 import org.consulkv.node.Agent;
-import org.consulkv.node.AgentException;
+import org.consulkv.node.lifecycle.AgentException;
 import org.consulkv.node.lifecycle.Signals;
 import org.consulkv.node.lifecycle.SystemdNotifier;
 import org.jspecify.annotations.Nullable;

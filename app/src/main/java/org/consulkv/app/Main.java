@@ -7,8 +7,8 @@ import java.util.Set;
 import org.consulkv.base.release.Release;
 import org.consulkv.cli.Cli;
 import org.consulkv.cli.command.ProgramVersion;
-import org.consulkv.node.Version;
 import org.consulkv.node.lifecycle.Signals;
+import org.consulkv.node.lifecycle.Version;
 
 /// Entry point of the `consul` program. Classes of the agent are loaded only for commands that need
 /// them.

@@ -10,7 +10,7 @@ import java.security.GeneralSecurityException;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientConfig;
 import org.consulkv.cli.client.ClientError;
-import org.consulkv.node.AgentException;
+import org.consulkv.node.lifecycle.AgentException;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.BeforeEach;

@@ -2,6 +2,7 @@ package org.consulkv.node;
 
 import java.util.Map;
 import java.util.SortedMap;
+import org.consulkv.node.cluster.Member;
 
 /// The answer of `/v1/agent/self`. The maps contain strings, numbers, booleans, lists and maps, in
 /// the order of the answer.

@@ -14,6 +14,7 @@ import org.consulkv.base.text.GoDuration;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.config.ConfigLoader.LoadedConfig;
 import org.consulkv.node.cluster.ClusterMembership;
+import org.consulkv.node.lifecycle.Version;
 import org.consulkv.node.local.LocalCheck;
 import org.consulkv.node.local.LocalState;
 import org.consulkv.ports.LogStatus;

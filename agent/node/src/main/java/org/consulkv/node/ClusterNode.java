@@ -15,6 +15,7 @@ import org.consulkv.node.cache.CacheCounters;
 import org.consulkv.node.cluster.ClusterMembership;
 import org.consulkv.node.cluster.ServerDirectory;
 import org.consulkv.node.cluster.VerifiedServers;
+import org.consulkv.node.lifecycle.AgentDependencies;
 import org.consulkv.node.limit.RequestLimiter;
 import org.consulkv.node.local.CatalogCheckSource;
 import org.consulkv.node.metrics.CounterMetric;

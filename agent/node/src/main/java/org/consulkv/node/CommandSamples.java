@@ -6,7 +6,7 @@ import org.consulkv.node.metrics.Metrics;
 import org.consulkv.node.metrics.Metrics.Sample;
 import org.consulkv.node.metrics.SampleMetric;
 import org.consulkv.ports.Bytes;
-import org.consulkv.state.codec.CommandCodec;
+import org.consulkv.state.store.CommandCodec;
 
 /// Timing metrics of commands under Consul's names, by kind of command.
 ///

@@ -9,6 +9,7 @@ import org.consulkv.config.AgentConfig;
 import org.consulkv.config.ConfigException;
 import org.consulkv.config.ConfigLoader.LoadedConfig;
 import org.consulkv.config.SourceSettings;
+import org.consulkv.node.lifecycle.AgentException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

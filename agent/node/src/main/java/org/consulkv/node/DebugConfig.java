@@ -11,6 +11,7 @@ import org.consulkv.config.AgentConfig;
 import org.consulkv.config.ConfigLoader.LoadedConfig;
 import org.consulkv.config.DnsConfig;
 import org.consulkv.config.ListenAddress;
+import org.consulkv.node.lifecycle.Version;
 
 /// The configuration in effect, as `DebugConfig` of `/v1/agent/self` shows it, without secrets.
 /// Keys that appear as they are set declare `debug:` in `keys.txt`; this class adds derived values.

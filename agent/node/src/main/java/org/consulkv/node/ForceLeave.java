@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.consulkv.node.cluster.ClusterMembership;
 import org.consulkv.node.cluster.ServerInfo;
+import org.consulkv.node.lifecycle.AgentException;
 import org.consulkv.node.router.RoutedCall;
 import org.consulkv.node.router.Router;
 import org.consulkv.ports.AsyncErrors;

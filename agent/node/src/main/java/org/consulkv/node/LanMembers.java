@@ -13,6 +13,7 @@ import org.consulkv.base.text.AddressFormat;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.node.cluster.ClusterMembership;
+import org.consulkv.node.cluster.Member;
 import org.consulkv.node.cluster.MemberEvent;
 import org.consulkv.node.cluster.MemberTags;
 import org.consulkv.node.cluster.ServerDirectory;

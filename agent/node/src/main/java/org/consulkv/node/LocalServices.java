@@ -8,6 +8,8 @@ import org.consulkv.checks.CheckRunners;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.node.cluster.ClusterMembership;
 import org.consulkv.node.coordinate.CoordinateReporter;
+import org.consulkv.node.lifecycle.AgentDependencies;
+import org.consulkv.node.lifecycle.AgentException;
 import org.consulkv.node.lifecycle.DataDirectory;
 import org.consulkv.node.local.CriticalServiceReaper;
 import org.consulkv.node.local.DeferredOutputs;

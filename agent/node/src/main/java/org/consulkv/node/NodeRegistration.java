@@ -3,6 +3,7 @@ package org.consulkv.node;
 import java.util.Map;
 import java.util.TreeMap;
 import org.consulkv.config.AgentConfig;
+import org.consulkv.node.lifecycle.Version;
 import org.consulkv.state.catalog.Node;
 
 /// The entries of this agent's node and its `consul` service in the catalog.

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.node.bootstrap.ClusterRpc;
+import org.consulkv.node.lifecycle.AgentException;
 import org.consulkv.ports.AddressBook;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.LogStatus;

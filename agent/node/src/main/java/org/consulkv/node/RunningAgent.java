@@ -13,13 +13,18 @@ import org.consulkv.config.AgentConfig;
 import org.consulkv.config.ConfigLoader.LoadedConfig;
 import org.consulkv.node.acl.AgentTokens;
 import org.consulkv.node.cluster.ClusterMembership;
+import org.consulkv.node.cluster.KeyringOperations;
+import org.consulkv.node.cluster.Member;
 import org.consulkv.node.connect.ServiceIdentities;
 import org.consulkv.node.coordinate.DatacenterCoordinates;
 import org.consulkv.node.event.UserEvents;
 import org.consulkv.node.keyring.DatacenterKeyrings;
-import org.consulkv.node.keyring.KeyringOperations;
+import org.consulkv.node.lifecycle.AgentDependencies;
+import org.consulkv.node.lifecycle.AgentException;
 import org.consulkv.node.lifecycle.FileDescriptorLimit;
+import org.consulkv.node.lifecycle.Version;
 import org.consulkv.node.limit.RequestLimiter;
+import org.consulkv.node.local.LocalService;
 import org.consulkv.node.local.LocalState;
 import org.consulkv.node.local.Registrations;
 import org.consulkv.node.log.LogStream;
@@ -73,7 +78,7 @@ public final class RunningAgent implements Agent {
     events =
         new UserEvents(
             config.node().name(),
-            () -> UserEvents.tagsByService(local.state().services()),
+            () -> LocalService.tagsByName(local.state().services()),
             dependencies.randomSource(),
             cluster::fire);
     cluster.onEvent(events::receive);

@@ -23,6 +23,8 @@ import org.consulkv.node.bootstrap.PeersFile;
 import org.consulkv.node.bootstrap.RecoveryDetector;
 import org.consulkv.node.cluster.ServerInfo;
 import org.consulkv.node.cluster.VerifiedServers;
+import org.consulkv.node.lifecycle.AgentDependencies;
+import org.consulkv.node.lifecycle.AgentException;
 import org.consulkv.node.lifecycle.DataDirectory;
 import org.consulkv.ports.LogMembership;
 import org.consulkv.ports.LogStatus;

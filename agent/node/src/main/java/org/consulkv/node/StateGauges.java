@@ -8,7 +8,6 @@ import org.consulkv.node.metrics.GaugeMetric;
 import org.consulkv.node.metrics.Metrics;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.Table;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.catalog.CatalogQueries;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.Service;
@@ -16,6 +15,7 @@ import org.consulkv.state.configentry.ConfigEntry;
 import org.consulkv.state.configentry.ConfigQueries;
 import org.consulkv.state.configentry.ConfigTable;
 import org.consulkv.state.radix.TreeScan;
+import org.consulkv.state.radix.WatchSet;
 import org.jspecify.annotations.Nullable;
 
 /// The numbers of nodes, services and configuration entries, under Consul's names. They are only

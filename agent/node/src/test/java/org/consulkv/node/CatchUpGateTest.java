@@ -12,7 +12,7 @@ import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.server.Server;
 import org.consulkv.server.settings.ServerConfig;
 import org.consulkv.state.Outcome;
-import org.consulkv.state.Store;
+import org.consulkv.state.store.Store;
 import org.consulkv.testkit.log.DirectLog;
 import org.consulkv.testkit.time.SeededRandomSource;
 import org.consulkv.testkit.time.VirtualTime;

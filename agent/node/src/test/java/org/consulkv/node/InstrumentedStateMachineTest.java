@@ -15,9 +15,9 @@ import org.consulkv.node.metrics.AgentMetrics;
 import org.consulkv.node.metrics.MetricsDump;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.StateMachine;
-import org.consulkv.state.codec.CommandCodec;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvCommand;
+import org.consulkv.state.store.CommandCodec;
 import org.consulkv.testkit.time.VirtualTime;
 import org.junit.jupiter.api.Test;
 

@@ -14,7 +14,7 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.config.TlsConfig;
-import org.consulkv.node.AgentException;
+import org.consulkv.node.lifecycle.AgentException;
 import org.consulkv.node.tls.AgentTrustManager;
 import org.consulkv.node.tls.TlsFiles;
 

@@ -14,7 +14,7 @@ import org.consulkv.ports.SystemRandomSource;
 import org.consulkv.server.Server;
 import org.consulkv.server.settings.ServerConfig;
 import org.consulkv.state.Outcome;
-import org.consulkv.state.Store;
+import org.consulkv.state.store.Store;
 
 /// The server behind the routes of a client agent: it has no log and an empty state, and refuses
 /// every call. All agents have the same routes, but [RequestRouting] forwards those that need a

@@ -156,7 +156,7 @@ public final class HttpServer implements AutoCloseable {
   /// Reads the certificates of HTTPS again.
   ///
   /// @return applies the certificates and the limit of connections per client to new connections
-  /// @throws org.consulkv.node.AgentException if the certificates cannot be used
+  /// @throws org.consulkv.node.lifecycle.AgentException if the certificates cannot be used
   public Runnable prepare(AgentConfig config) {
     Optional<SslContext> certificates =
         config.addresses().https().isEmpty()

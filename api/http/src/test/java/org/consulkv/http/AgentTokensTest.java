@@ -12,9 +12,9 @@ import org.consulkv.config.AclConfig;
 import org.consulkv.config.AclTokensConfig;
 import org.consulkv.http.listener.RawClient;
 import org.consulkv.http.listener.RawClient.Answer;
-import org.consulkv.node.AgentException;
 import org.consulkv.node.acl.AgentTokens;
 import org.consulkv.node.acl.AgentTokens.Kind;
+import org.consulkv.node.lifecycle.AgentException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

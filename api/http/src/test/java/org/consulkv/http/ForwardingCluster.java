@@ -14,7 +14,7 @@ import org.consulkv.server.Server;
 import org.consulkv.server.settings.AclSettings;
 import org.consulkv.server.settings.ServerConfig;
 import org.consulkv.state.Outcome;
-import org.consulkv.state.Store;
+import org.consulkv.state.store.Store;
 import org.consulkv.testkit.log.DirectLog;
 
 /// A leader with its API, a follower, a client agent, and a server of another datacenter.

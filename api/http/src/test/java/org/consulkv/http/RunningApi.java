@@ -31,8 +31,6 @@ import org.consulkv.server.settings.AclSettings;
 import org.consulkv.server.settings.ServerConfig;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.Store;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.acl.AclCommand;
 import org.consulkv.state.acl.AclId;
 import org.consulkv.state.acl.AclQueries;
@@ -41,6 +39,8 @@ import org.consulkv.state.acl.Policy;
 import org.consulkv.state.acl.Token;
 import org.consulkv.state.autopilot.AutopilotTable;
 import org.consulkv.state.catalog.CatalogTables;
+import org.consulkv.state.radix.WatchSet;
+import org.consulkv.state.store.Store;
 import org.consulkv.testkit.machine.Await;
 
 /// The HTTP API of one agent on a free port of the loopback interface, with a log in memory.

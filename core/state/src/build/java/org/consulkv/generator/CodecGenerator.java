@@ -323,7 +323,7 @@ public final class CodecGenerator {
       String key = "org.consulkv.state.kv.Key";
       return new Type(
           key,
-          "MessageReader.NO_KEY",
+          key + ".EMPTY",
           "!%s.encoded().isEmpty()",
           "bytes(%d, %s.encoded())",
           "new " + key + "(in.bytes())");

@@ -1,8 +1,5 @@
 package org.consulkv.state;
 
-import java.util.List;
-import org.consulkv.state.catalog.Ownership;
-
 /// A change to the replicated state, as it is written to the log. Each capability has a sealed
 /// interface of commands that extends this one. (This interface cannot be sealed, because they are
 /// in other packages.)
@@ -22,12 +19,4 @@ public interface Command {
 
   /// A command of any other kind with its [Stamp].
   record Stamped(Command command, Stamp stamp) implements Command {}
-
-  /// A command that was authorized for these owners of stored entries. If one has changed, the
-  /// outcome is [Outcome.OwnerChanged].
-  record Authorized(Command command, List<Ownership> owners) implements Command {
-    public Authorized {
-      owners = List.copyOf(owners);
-    }
-  }
 }

@@ -15,6 +15,7 @@ public interface Outcome {
   /// The state has the requested version or a later one.
   record VersionRaised() implements Outcome {}
 
-  /// A [Command.Authorized] changed nothing, and has to be authorized again.
+  /// The owner of an entry has changed since the command was authorized. The command changed
+  /// nothing, and has to be authorized again.
   record OwnerChanged() implements Outcome {}
 }

@@ -30,13 +30,20 @@ public final class Snapshot extends StateView {
   }
 
   /// @param hash the sum of the hashes of all rows and of the last indexes of the tables
-  Snapshot(int version, long index, long restoreIndex, long hash, TableState[] tables) {
-    this(version, index, restoreIndex, hash, tables, RowMeter.NONE);
+  Snapshot(
+      Schema schema, int version, long index, long restoreIndex, long hash, TableState[] tables) {
+    this(schema, version, index, restoreIndex, hash, tables, RowMeter.NONE);
   }
 
   private Snapshot(
-      int version, long index, long restoreIndex, long hash, TableState[] tables, RowMeter meter) {
-    super(meter);
+      Schema schema,
+      int version,
+      long index,
+      long restoreIndex,
+      long hash,
+      TableState[] tables,
+      RowMeter meter) {
+    super(schema, meter);
     this.version = version;
     this.index = index;
     this.restoreIndex = restoreIndex;
@@ -45,12 +52,12 @@ public final class Snapshot extends StateView {
   }
 
   /// The state before the first command.
-  static Snapshot empty() {
-    TableState[] tables = new TableState[Schema.TABLES.size()];
+  static Snapshot empty(Schema schema) {
+    TableState[] tables = new TableState[schema.tables().size()];
     for (int t = 0; t < tables.length; t++) {
-      tables[t] = new TableState(0, emptyTrees(Schema.TABLES.get(t)));
+      tables[t] = new TableState(0, emptyTrees(schema.tables().get(t)));
     }
-    return new Snapshot(StateVersion.FIRST, FIRST_INDEX, FIRST_INDEX, 0, tables);
+    return new Snapshot(schema, StateVersion.FIRST, FIRST_INDEX, FIRST_INDEX, 0, tables);
   }
 
   private static <T> RadixTree<?>[] emptyTrees(Table<T> table) {
@@ -93,7 +100,7 @@ public final class Snapshot extends StateView {
 
   /// The same state, which counts the rows that are read from it.
   public Snapshot metered(RowMeter meter) {
-    return new Snapshot(version, index, restoreIndex, hash, tables, meter);
+    return new Snapshot(schema(), version, index, restoreIndex, hash, tables, meter);
   }
 
   /// Checksum of everything that queries can return. Equal on all servers at the same index.

@@ -9,8 +9,6 @@ import org.consulkv.state.codec.BlockInput;
 import org.consulkv.state.codec.BlockOutput;
 import org.consulkv.state.codec.MessageReader;
 import org.consulkv.state.codec.MessageWriter;
-import org.consulkv.state.history.HistoryTables;
-import org.consulkv.state.kv.KvTable;
 import org.consulkv.state.radix.TreeScan;
 import org.jspecify.annotations.Nullable;
 
@@ -90,9 +88,9 @@ public final class StateImage {
     tables.forEach(rows -> rows.load(txn));
   }
 
-  static void write(Snapshot snapshot, OutputStream target) throws IOException {
+  public static void write(Snapshot snapshot, OutputStream target) throws IOException {
     var writer = new Writer(target, snapshot.version(), snapshot.index(), snapshot.restoreIndex());
-    for (Table<?> table : Schema.TABLES) {
+    for (Table<?> table : snapshot.schema().tables()) {
       writer.copy(snapshot, table);
     }
     writer.finish();
@@ -159,7 +157,7 @@ public final class StateImage {
   ///
   /// @throws IOException if it is damaged, incomplete, or of a version that this release does not
   ///   know
-  public static StateImage read(InputStream source) throws IOException {
+  public static StateImage read(Schema schema, InputStream source) throws IOException {
     StateImage image = new StateImage();
     BlockInput blocks = new BlockInput(source);
     Rows<?> rows = null;
@@ -167,7 +165,7 @@ public final class StateImage {
     while (blocks.next()) {
       switch (blocks.number()) {
         case HEADER -> image.readHeader(blocks.field());
-        case TABLE -> rows = image.readTable(blocks.field());
+        case TABLE -> rows = image.readTable(schema, blocks.field());
         case ROW -> {
           if (rows != null) {
             rows.add(blocks.field(), image.index);
@@ -204,9 +202,9 @@ public final class StateImage {
     }
   }
 
-  private @Nullable Rows<?> readTable(byte[] encoded) throws IOException {
+  private @Nullable Rows<?> readTable(Schema schema, byte[] encoded) throws IOException {
     TableHeader header = SnapshotCodec.readTableHeader(new MessageReader(encoded));
-    Table<?> table = Schema.BY_NAME.get(header.name());
+    Table<?> table = schema.named(header.name());
     if (table == null) {
       return null;
     }
@@ -227,13 +225,15 @@ public final class StateImage {
   ///
   /// @param heapBytes of this server
   /// @throws IOException if it is damaged or incomplete, or a row is too large to decode
-  public static long restoreBytes(InputStream source, long heapBytes) throws IOException {
+  public static long restoreBytes(Schema schema, InputStream source, long heapBytes)
+      throws IOException {
     long[] total = {0};
     scan(
+        schema,
         new BlockInput(source, heapBytes / BLOCKS_PER_HEAP),
         Math.max(MAX_STRUCTURED_ROW_BYTES, heapBytes / STRUCTURED_ROWS_PER_HEAP),
         (name, row, bytes) -> {
-          Table<?> table = Schema.BY_NAME.get(name);
+          Table<?> table = schema.named(name);
           total[0] += bytes + (table == null || row == null ? 0L : Change.rowBytes(table, row));
         });
     return total[0];
@@ -242,11 +242,13 @@ public final class StateImage {
   /// Reads and checks a whole file row by row, without keeping it in memory.
   ///
   /// @throws IOException if it is damaged or incomplete
-  public static void scan(InputStream source, RowVisitor visitor) throws IOException {
-    scan(new BlockInput(source), Long.MAX_VALUE, visitor);
+  public static void scan(Schema schema, InputStream source, RowVisitor visitor)
+      throws IOException {
+    scan(schema, new BlockInput(source), Long.MAX_VALUE, visitor);
   }
 
-  private static void scan(BlockInput blocks, long maxStructuredBytes, RowVisitor visitor)
+  private static void scan(
+      Schema schema, BlockInput blocks, long maxStructuredBytes, RowVisitor visitor)
       throws IOException {
     String name = "";
     while (blocks.next()) {
@@ -254,17 +256,13 @@ public final class StateImage {
         name = SnapshotCodec.readTableHeader(new MessageReader(blocks.field())).name();
       } else if (blocks.number() == ROW) {
         byte[] encoded = blocks.field();
-        Table<?> table = Schema.BY_NAME.get(name);
-        if (encoded.length > maxStructuredBytes && table != null && !holdsValues(table)) {
+        Table<?> table = schema.named(name);
+        if (encoded.length > maxStructuredBytes && table != null && !table.holdsValues()) {
           throw new IOException("a row of table " + name + " is too large for this server's heap");
         }
         Object row = table == null ? null : table.codec().decode(encoded);
         visitor.row(name, row, encoded.length);
       }
     }
-  }
-
-  private static boolean holdsValues(Table<?> table) {
-    return table == KvTable.TABLE || table == HistoryTables.CHANGES;
   }
 }

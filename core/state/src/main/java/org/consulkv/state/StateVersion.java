@@ -19,7 +19,7 @@ public final class StateVersion {
   }
 
   /// The version that the state must have before a command is proposed: the one that introduced its
-  /// kind, or the newest field that it uses. The command may be a [Command.Authorized].
+  /// kind, or the newest field that it uses. The command may be wrapped in an `AuthorizedCommand`.
   public static int requiredBy(Command command) {
     return FIRST;
   }

@@ -5,13 +5,20 @@ import org.consulkv.ports.Bytes;
 import org.consulkv.state.radix.RadixTree;
 import org.consulkv.state.radix.RowMeter;
 import org.consulkv.state.radix.TreeScan;
+import org.consulkv.state.radix.WatchSet;
 
 /// What queries run on: a snapshot, or the state as a transaction has changed it so far.
 public abstract sealed class StateView permits Snapshot, Transaction {
+  private final Schema schema;
   private final RowMeter meter;
 
-  StateView(RowMeter meter) {
+  StateView(Schema schema, RowMeter meter) {
+    this.schema = schema;
     this.meter = meter;
+  }
+
+  public final Schema schema() {
+    return schema;
   }
 
   /// Counts work that is worth so many rows, for queries that multiply what they read.

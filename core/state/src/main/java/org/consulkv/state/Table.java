@@ -22,6 +22,7 @@ public final class Table<T> {
   private final List<Index<T, ?>> indexes;
   private ToIntFunction<T> rowBytes = this::estimate;
   private ToLongBiFunction<T, RowHasher> hash = this::hashEncoded;
+  private boolean holdsValues;
 
   private Table(
       int number, MessageCodec<T> codec, ToLongFunction<T> indexOf, List<Index<T, ?>> indexes) {
@@ -32,7 +33,7 @@ public final class Table<T> {
     this.indexes = indexes;
   }
 
-  /// @param number its position in [Schema#TABLES]
+  /// @param number its position in the [Schema]
   /// @param codec also supplies the name
   /// @param indexOf returns the index at which a row last changed
   @SafeVarargs
@@ -82,9 +83,14 @@ public final class Table<T> {
     return hash.applyAsLong(row, hasher);
   }
 
-  /// All tables of the state.
-  public static List<Table<?>> all() {
-    return Schema.TABLES;
+  /// Marks a table whose rows consist mostly of one value, which does not grow when it is decoded.
+  public Table<T> withValues() {
+    holdsValues = true;
+    return this;
+  }
+
+  boolean holdsValues() {
+    return holdsValues;
   }
 
   public String name() {

@@ -7,9 +7,9 @@ import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.Invariant;
-import org.consulkv.state.history.HistoryUsage;
 import org.consulkv.state.radix.RadixTree;
 import org.consulkv.state.radix.RowMeter;
+import org.consulkv.state.radix.WatchSet;
 import org.jspecify.annotations.Nullable;
 
 /// The changes of all commands in one log entry, which become visible together. Each command has
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class Transaction extends StateView {
   private final Snapshot base;
   private final RowHasher hasher;
-  private final HistoryUsage historyUsage;
+
   private final @Nullable TableEdit<?>[] tables;
   private final ChangeList changes = new ChangeList();
 
@@ -37,12 +37,11 @@ public final class Transaction extends StateView {
   /// Like the hash of [Snapshot], without the contribution of `changes` and `tables`.
   private long hash;
 
-  Transaction(Snapshot base, RowHasher hasher, HistoryUsage historyUsage) {
-    super(RowMeter.NONE);
-    this.historyUsage = historyUsage;
+  Transaction(Snapshot base, RowHasher hasher) {
+    super(base.schema(), RowMeter.NONE);
     this.base = base;
     this.hasher = hasher;
-    tables = new TableEdit<?>[Schema.TABLES.size()];
+    tables = new TableEdit<?>[schema().tables().size()];
     version = base.version();
     index = base.index();
     restoreIndex = base.restoreIndex();
@@ -55,7 +54,7 @@ public final class Transaction extends StateView {
   }
 
   /// Takes the next index for the next command.
-  void beginCommand() {
+  public void beginCommand() {
     index++;
     commandStart = changes.size();
     scratch = null;
@@ -71,7 +70,7 @@ public final class Transaction extends StateView {
   }
 
   /// Raises the state's version, whose rules apply to all later commands.
-  void raiseVersion(int to) {
+  public void raiseVersion(int to) {
     Invariant.check(
         to <= StateVersion.latest(),
         "the state has version %s of a later release, this release supports versions up to %s:"
@@ -106,11 +105,6 @@ public final class Transaction extends StateView {
   <T> RadixTree<T> tree(Index<T, ?> index) {
     TableEdit<T> edit = existingEdit(index.table());
     return edit == null ? base.tree(index) : edit.current(index.position());
-  }
-
-  /// Derived from the rows of the history, and changed with them. [#rollback] does not undo that.
-  public HistoryUsage historyUsage() {
-    return historyUsage;
   }
 
   /// The row with this key in a unique index.
@@ -158,13 +152,13 @@ public final class Transaction extends StateView {
   }
 
   /// The number of single changes that are kept until the commit.
-  int pendingChanges() {
+  public int pendingChanges() {
     return changes.size();
   }
 
   @Override
   public Snapshot frozen() {
-    return new Snapshot(version, index, restoreIndex, 0, tableStates());
+    return new Snapshot(schema(), version, index, restoreIndex, 0, tableStates());
   }
 
   private Snapshot.TableState[] tableStates() {
@@ -213,10 +207,10 @@ public final class Transaction extends StateView {
   }
 
   private void replaceBy(StateImage image) {
-    for (Table<?> table : Schema.TABLES) {
+    for (Table<?> table : schema().tables()) {
       editOf(table).clear();
     }
-    historyUsage.clear();
+
     hash = 0;
     loadedBytes = 0;
     image.load(this);
@@ -237,7 +231,7 @@ public final class Transaction extends StateView {
   }
 
   /// Whether the whole state was replaced, so that the list of changes is not complete.
-  boolean replaced() {
+  public boolean replaced() {
     return replaced;
   }
 
@@ -251,7 +245,7 @@ public final class Transaction extends StateView {
   }
 
   /// Passes each change and its [Change#retainedBytes] to the consumer, in order.
-  void eachChange(ObjLongConsumer<Change> consumer) {
+  public void eachChange(ObjLongConsumer<Change> consumer) {
     changes.forEach(change -> consumer.accept(change, change.retainedBytes()));
   }
 
@@ -265,11 +259,11 @@ public final class Transaction extends StateView {
       }
     }
     changes.forEach(change -> sum[0] += change.hashDifference(hasher));
-    return new Snapshot(version, index, restoreIndex, sum[0], tableStates());
+    return new Snapshot(schema(), version, index, restoreIndex, sum[0], tableStates());
   }
 
-  private static long hash(int table, long lastIndex) {
-    int name = Schema.TABLES.get(table).name().hashCode();
+  private long hash(int table, long lastIndex) {
+    int name = schema().tables().get(table).name().hashCode();
     return lastIndex == 0 ? 0 : RowHasher.mix(name, lastIndex);
   }
 

@@ -1,5 +1,6 @@
-/// The replicated state of a server: tables over persistent radix trees, read through snapshots and
-/// changed only by commands from the log. Pure: no clock, randomness, IO or threads.
+/// The database under the replicated state: tables over persistent radix trees, read through
+/// snapshots and changed by transactions. Each capability has a package with its tables and
+/// commands, and `store` assembles them. All are pure: no clock, randomness, IO or threads.
 @NullMarked
 package org.consulkv.state;
 

@@ -23,6 +23,7 @@ import org.consulkv.state.configentry.ConfigValue.Text;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvCommand;
 import org.consulkv.state.kv.KvQueries;
+import org.consulkv.state.store.Tables;
 import org.junit.jupiter.api.Test;
 
 /// Commands whose work is the product of their own size and that of the state.
@@ -105,7 +106,7 @@ class BoundedApplyTest {
     driver.register("n", tagged(10_000));
     byte[] image = driver.image();
 
-    assertThat(StateImage.restoreBytes(new ByteArrayInputStream(image), 256 << 20))
+    assertThat(StateImage.restoreBytes(Tables.SCHEMA, new ByteArrayInputStream(image), 256 << 20))
         .isGreaterThan(10L * image.length)
         .isBetween(driver.store.bytes(), driver.store.bytes() + image.length);
   }
@@ -142,6 +143,7 @@ class BoundedApplyTest {
   }
 
   private static long restoreBytes(ByteArrayOutputStream image, long heapBytes) throws IOException {
-    return StateImage.restoreBytes(new ByteArrayInputStream(image.toByteArray()), heapBytes);
+    return StateImage.restoreBytes(
+        Tables.SCHEMA, new ByteArrayInputStream(image.toByteArray()), heapBytes);
   }
 }

@@ -15,6 +15,7 @@ import org.consulkv.state.catalog.Service;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvCommand;
 import org.consulkv.state.kv.KvEntry;
+import org.consulkv.state.radix.WatchSet;
 import org.consulkv.state.session.Session;
 import org.consulkv.state.session.Session.Behavior;
 import org.consulkv.state.session.SessionCommand;

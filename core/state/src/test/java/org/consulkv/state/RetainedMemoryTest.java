@@ -10,6 +10,7 @@ import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.radix.RadixTree;
 import org.consulkv.state.radix.RadixTxn;
+import org.consulkv.state.radix.WatchSet;
 import org.junit.jupiter.api.Test;
 
 /// Only stored rows count towards the capacity, so nothing else may keep removed ones in memory.

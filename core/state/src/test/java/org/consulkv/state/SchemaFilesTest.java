@@ -25,10 +25,11 @@ import java.util.Map;
 import java.util.Objects;
 import org.consulkv.ports.Bytes;
 import org.consulkv.state.catalog.Ownership;
-import org.consulkv.state.codec.CommandCodec;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvCommand;
 import org.consulkv.state.kv.KvTable;
+import org.consulkv.state.store.AuthorizedCommand;
+import org.consulkv.state.store.CommandCodec;
 import org.consulkv.state.txn.TxnCodec;
 import org.consulkv.testkit.records.RecordExtremes;
 import org.junit.jupiter.api.BeforeAll;
@@ -94,7 +95,7 @@ class SchemaFilesTest {
   @Test
   void describeWhatSurroundsACommand() throws IOException {
     var owner = new Ownership(Ownership.Kind.CHECK, "n", "c", null);
-    var command = new Command.Authorized(new KvCommand.Delete(Key.of("a")), List.of(owner));
+    var command = new AuthorizedCommand(new KvCommand.Delete(Key.of("a")), List.of(owner));
     Bytes encoded = CommandCodec.automatic(CommandCodec.encode(command, new Stamp(7, "me", null)));
 
     assertThat(parse("LogCommand", encoded.shared()))

@@ -18,9 +18,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.consulkv.state.catalog.Ownership;
-import org.consulkv.state.codec.CommandCodec;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvCommand;
+import org.consulkv.state.store.AuthorizedCommand;
+import org.consulkv.state.store.CommandCodec;
+import org.consulkv.state.store.Tables;
 import org.consulkv.testkit.records.RecordExtremes;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -35,7 +37,7 @@ class StoredFormatsTest {
 
   /// They are parts of the envelope of other commands.
   private static final Set<Class<?>> NO_KINDS =
-      Set.of(Command.Ignored.class, Command.Stamped.class, Command.Authorized.class);
+      Set.of(Command.Ignored.class, Command.Stamped.class, AuthorizedCommand.class);
 
   static Stream<Class<?>> commands() throws Exception {
     return classes().stream()
@@ -54,7 +56,7 @@ class StoredFormatsTest {
     RecordExtremes.of(Stamp.class)
         .forEach((path, stamp) -> assertKept(path, new Command.Stamped(ANY, stamp)));
     RecordExtremes.of(Ownership.class)
-        .forEach((path, owner) -> assertKept(path, new Command.Authorized(ANY, List.of(owner))));
+        .forEach((path, owner) -> assertKept(path, new AuthorizedCommand(ANY, List.of(owner))));
   }
 
   private static void assertKept(String path, Command command) {
@@ -80,7 +82,7 @@ class StoredFormatsTest {
   @Test
   void snapshotsHaveEveryTable() throws Exception {
     assertThat(tables().stream().map(arguments -> arguments.get()[0]))
-        .containsExactlyInAnyOrderElementsOf(Table.all());
+        .containsExactlyInAnyOrderElementsOf(Tables.SCHEMA.tables());
   }
 
   @ParameterizedTest
@@ -93,7 +95,10 @@ class StoredFormatsTest {
       writer.finish();
 
       List<@Nullable Object> read = new ArrayList<>();
-      StateImage.scan(new ByteArrayInputStream(file.toByteArray()), (_, each, _) -> read.add(each));
+      StateImage.scan(
+          Tables.SCHEMA,
+          new ByteArrayInputStream(file.toByteArray()),
+          (_, each, _) -> read.add(each));
 
       assertThat(read).as(row.getKey()).containsExactly(row.getValue());
     }

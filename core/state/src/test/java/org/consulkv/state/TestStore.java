@@ -13,15 +13,17 @@ import org.consulkv.state.catalog.CatalogCommand.Register;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
-import org.consulkv.state.codec.CommandCodec;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvCommand;
 import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.kv.KvQueries;
+import org.consulkv.state.radix.WatchSet;
 import org.consulkv.state.session.Session;
 import org.consulkv.state.session.SessionCommand;
 import org.consulkv.state.session.SessionId;
 import org.consulkv.state.session.SessionQueries;
+import org.consulkv.state.store.CommandCodec;
+import org.consulkv.state.store.Store;
 
 /// A store with the words tests use.
 public final class TestStore {

@@ -21,9 +21,9 @@ import java.util.stream.Stream;
 import org.consulkv.server.Server;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.state.Command;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.kv.ExtendedKvCommand;
 import org.consulkv.state.kv.KvQueries;
+import org.consulkv.state.radix.WatchSet;
 
 /// Servers in this JVM for tests: you can move their clock, cut the links between them, and reset
 /// their data. Servers are numbered from 0.

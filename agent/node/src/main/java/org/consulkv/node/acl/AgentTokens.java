@@ -19,7 +19,7 @@ import org.consulkv.config.AgentConfig;
 import org.consulkv.hcl.JsonSyntaxParser;
 import org.consulkv.hcl.SyntaxException;
 import org.consulkv.hcl.SyntaxNode;
-import org.consulkv.node.AgentException;
+import org.consulkv.node.lifecycle.AgentException;
 
 /// The secrets of the agent's own tokens: those of the configuration, until others are set while it
 /// runs. If asked for (`acl.enable_token_persistence`), the latter are kept in a file that only the

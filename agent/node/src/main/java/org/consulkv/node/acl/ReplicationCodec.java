@@ -24,8 +24,8 @@ import org.consulkv.state.Command;
 import org.consulkv.state.acl.AclCommand;
 import org.consulkv.state.acl.AclId;
 import org.consulkv.state.acl.Token;
-import org.consulkv.state.codec.CommandCodec;
 import org.consulkv.state.codec.ProtobufFields;
+import org.consulkv.state.store.CommandCodec;
 
 /// Encodes the messages of [PrimaryDatacenter] in protobuf's wire format. Decoding a malformed
 /// message throws an [RpcException].

@@ -8,7 +8,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.consulkv.base.file.DurableFiles;
-import org.consulkv.node.AgentException;
+import org.consulkv.node.lifecycle.AgentException;
 import org.consulkv.ports.LogStatus.Peer;
 
 /// The file `cluster` next to the log, with the identity of this server's cluster. A server belongs

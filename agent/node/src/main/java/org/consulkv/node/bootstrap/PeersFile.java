@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.consulkv.base.file.DurableFiles;
-import org.consulkv.node.AgentException;
+import org.consulkv.node.lifecycle.AgentException;
 import org.consulkv.ports.LogStatus.Peer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -9,7 +9,7 @@ import java.util.concurrent.CompletionException;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.gossip.net.GossipPool;
 import org.consulkv.gossip.swim.Address;
-import org.consulkv.node.AgentException;
+import org.consulkv.node.lifecycle.AgentException;
 
 /// One attempt to join a list of agents.
 ///

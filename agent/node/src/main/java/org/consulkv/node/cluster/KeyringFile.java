@@ -16,7 +16,7 @@ import java.util.Optional;
 import org.consulkv.base.file.DurableFiles;
 import org.consulkv.config.GossipConfig;
 import org.consulkv.gossip.serf.Keyring;
-import org.consulkv.node.AgentException;
+import org.consulkv.node.lifecycle.AgentException;
 import org.consulkv.ports.Bytes;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

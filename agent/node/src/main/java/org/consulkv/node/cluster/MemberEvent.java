@@ -1,7 +1,5 @@
 package org.consulkv.node.cluster;
 
-import org.consulkv.node.Member;
-
 /// A change of a member in the LAN pool.
 public record MemberEvent(Kind kind, Member member) {
   /// What happened.

@@ -105,7 +105,7 @@ final class MemberEventPublisher {
       agent.atInfo().addKeyValue("payload", name).log("New leader elected");
     }
 
-    void foreignServer(org.consulkv.node.Member member, boolean inWan) {
+    void foreignServer(org.consulkv.node.cluster.Member member, boolean inWan) {
       agent
           .atWarn()
           .addKeyValue("server", member.name())

@@ -11,7 +11,7 @@ import org.consulkv.base.text.GoDuration;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.gossip.serf.Member;
 import org.consulkv.gossip.serf.MemberStatus;
-import org.consulkv.node.Version;
+import org.consulkv.node.lifecycle.Version;
 import org.jspecify.annotations.Nullable;
 
 /// The tags of members in a gossip pool, under Consul's names.

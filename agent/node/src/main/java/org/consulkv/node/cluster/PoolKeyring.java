@@ -6,9 +6,9 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.gossip.net.GossipPool;
 import org.consulkv.gossip.serf.KeyOperation;
-import org.consulkv.node.keyring.KeyringOperations.KeyringReport;
-import org.consulkv.node.keyring.KeyringOperations.KeyringRequest;
-import org.consulkv.node.keyring.KeyringOperations.KeyringRequest.KeyringAction;
+import org.consulkv.node.cluster.KeyringOperations.KeyringReport;
+import org.consulkv.node.cluster.KeyringOperations.KeyringRequest;
+import org.consulkv.node.cluster.KeyringOperations.KeyringRequest.KeyringAction;
 import org.consulkv.ports.Bytes;
 
 /// Lists or changes the keyrings of all members of a pool.

@@ -8,7 +8,7 @@ import java.util.function.Function;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.base.time.Durations;
 import org.consulkv.config.JoinConfig;
-import org.consulkv.node.AgentException;
+import org.consulkv.node.lifecycle.AgentException;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.Timers.Scheduled;
 import org.jspecify.annotations.Nullable;

@@ -16,7 +16,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.consulkv.base.text.AddressFormat;
-import org.consulkv.node.AgentDependencies;
+import org.consulkv.node.lifecycle.AgentDependencies;
 import org.consulkv.ports.AddressBook;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.Timers;

@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.consulkv.base.text.AddressFormat;
 import org.consulkv.gossip.swim.Address;
-import org.consulkv.node.AgentException;
+import org.consulkv.node.lifecycle.AgentException;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.Timers.Scheduled;

@@ -28,9 +28,9 @@ import org.consulkv.server.error.ErrorKind;
 import org.consulkv.server.log.Consistency;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.connect.ServiceCa;
 import org.consulkv.state.connect.ServiceCaTable;
+import org.consulkv.state.radix.WatchSet;
 
 /// Answers the calls to the certificate authority on a server, and checks their tokens.
 ///

@@ -14,10 +14,10 @@ import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.server.configentry.ConfigReplicationSource;
 import org.consulkv.server.configentry.ConfigReplicator;
 import org.consulkv.state.Indexed;
-import org.consulkv.state.codec.CommandCodec;
 import org.consulkv.state.codec.DecodedFields;
 import org.consulkv.state.codec.ProtobufFields;
 import org.consulkv.state.configentry.ConfigCommand.Replicate;
+import org.consulkv.state.store.CommandCodec;
 
 /// Carries the calls of a [ConfigReplicator] to the primary datacenter.
 record ConfigReplicationRpc(Router router, String primary) implements ConfigReplicator.Primary {

@@ -7,12 +7,9 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.consulkv.node.local.LocalService;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.server.error.ApiException;
@@ -140,17 +137,5 @@ public final class UserEvents {
   /// Removes all received events.
   public synchronized void clear() {
     received.clear();
-  }
-
-  /// An agent's own services by name, with their tags, for the filters of events.
-  public static Map<String, Set<String>> tagsByService(Collection<LocalService> own) {
-    Map<String, Set<String>> services = new TreeMap<>();
-    for (LocalService one : own) {
-      Set<String> tags = services.computeIfAbsent(one.service().name(), name -> new TreeSet<>());
-      if (one.service().tags() != null) {
-        tags.addAll(one.service().tags());
-      }
-    }
-    return services;
   }
 }

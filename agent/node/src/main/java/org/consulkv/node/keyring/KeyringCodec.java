@@ -9,9 +9,9 @@ import java.io.UncheckedIOException;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.consulkv.node.keyring.KeyringOperations.KeyringReport;
-import org.consulkv.node.keyring.KeyringOperations.KeyringRequest;
-import org.consulkv.node.keyring.KeyringOperations.KeyringRequest.KeyringAction;
+import org.consulkv.node.cluster.KeyringOperations.KeyringReport;
+import org.consulkv.node.cluster.KeyringOperations.KeyringRequest;
+import org.consulkv.node.cluster.KeyringOperations.KeyringRequest.KeyringAction;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.rpc.RpcException;
 

@@ -12,7 +12,7 @@ public record AgentIdentity(String nodeId, Optional<DataDirectory> directory)
     implements AutoCloseable {
   /// Locks the data directory and determines the node's id.
   ///
-  /// @throws org.consulkv.node.AgentException if the directory cannot be used
+  /// @throws org.consulkv.node.lifecycle.AgentException if the directory cannot be used
   public static AgentIdentity acquire(AgentConfig config, RandomSource randomSource) {
     Optional<DataDirectory> directory = config.process().dataDir().map(DataDirectory::open);
     try {

@@ -12,7 +12,6 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import org.consulkv.base.file.DurableFiles;
 import org.consulkv.base.file.FileErrors;
-import org.consulkv.node.AgentException;
 import org.jspecify.annotations.Nullable;
 
 /// The data directory, which one agent at a time can lock.

@@ -6,7 +6,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.OptionalLong;
-import org.consulkv.node.AgentException;
 
 /// The operating system's limit for open files, which include connections.
 public final class FileDescriptorLimit {

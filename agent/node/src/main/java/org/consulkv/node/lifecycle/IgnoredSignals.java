@@ -9,7 +9,6 @@ import java.lang.invoke.MethodHandle;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.consulkv.node.AgentException;
 
 /// Restores signals that this process inherited as ignored. A shell without job control starts
 /// background processes with SIGINT ignored, and the virtual machine then refuses to handle it. An

@@ -4,7 +4,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.consulkv.consensus.LogRecovery;
-import org.consulkv.node.AgentException;
 
 /// Refuses to start a server with an empty store if the data directory contains, or should contain,
 /// the state of a server.

@@ -11,7 +11,6 @@ import java.util.regex.Pattern;
 import org.consulkv.base.file.DurableFiles;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.config.NodeConfig;
-import org.consulkv.node.AgentException;
 import org.consulkv.ports.RandomSource;
 
 /// The id of this node: the configured one, else the one in the data directory, else one derived

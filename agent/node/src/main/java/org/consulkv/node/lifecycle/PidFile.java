@@ -3,7 +3,6 @@ package org.consulkv.node.lifecycle;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.consulkv.node.AgentException;
 
 /// The file with this process's id, for supervisors. It is deleted when the agent stops.
 public final class PidFile implements AutoCloseable {

@@ -13,7 +13,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.consulkv.base.file.DurableFiles;
 import org.consulkv.base.text.GoDuration;
-import org.consulkv.node.AgentException;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.Timers.Scheduled;

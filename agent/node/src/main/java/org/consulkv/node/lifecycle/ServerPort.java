@@ -7,7 +7,6 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.util.Locale;
 import org.consulkv.base.text.Ascii;
-import org.consulkv.node.AgentException;
 
 /// The port for calls from other agents.
 public final class ServerPort {

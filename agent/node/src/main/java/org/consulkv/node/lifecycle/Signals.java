@@ -5,7 +5,6 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
-import org.consulkv.node.AgentException;
 
 /// Handles the operating system's signals. The JDK has no public API for this. `sun.misc.Signal` is
 /// called by reflection, because using it directly causes a warning that cannot be disabled.

@@ -1,5 +1,5 @@
-/// The environment of an agent: data directory, node id, PID file, server port, signals and
-/// systemd.
+/// The environment of an agent, and the failure to start in it: data directory, node id, PID file,
+/// server port, signals, systemd and the version of the program.
 @NullMarked
 package org.consulkv.node.lifecycle;
 

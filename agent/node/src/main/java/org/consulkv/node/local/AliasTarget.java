@@ -13,12 +13,12 @@ import org.consulkv.server.catalog.CatalogPermissions;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.catalog.CatalogQueries;
 import org.consulkv.state.catalog.CatalogQueries.NodeServices;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.CatalogTables.NodeScopedId;
 import org.consulkv.state.catalog.Check;
+import org.consulkv.state.radix.WatchSet;
 
 /// Queries the checks of a node, or of a service on it; the result is empty if it does not exist.
 /// It has only the worst check, which decides the alias, so its size does not grow with the target.

@@ -1,6 +1,11 @@
 package org.consulkv.node.local;
 
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import org.consulkv.checks.CheckSettings.Origin;
 import org.consulkv.config.definition.ProxyDefaults;
 import org.consulkv.state.catalog.MeshSettings;
@@ -18,6 +23,18 @@ public record LocalService(
     Service service, String token, Origin origin, boolean isSidecar, MeshSettings registered) {
   LocalService(Service service, String token, Origin origin, boolean isSidecar) {
     this(service, token, origin, isSidecar, service.mesh());
+  }
+
+  /// Returns the names of services with the tags of all their instances.
+  public static Map<String, Set<String>> tagsByName(Collection<LocalService> services) {
+    Map<String, Set<String>> byName = new TreeMap<>();
+    for (LocalService one : services) {
+      Set<String> tags = byName.computeIfAbsent(one.service().name(), _ -> new TreeSet<>());
+      if (one.service().tags() != null) {
+        tags.addAll(one.service().tags());
+      }
+    }
+    return byName;
   }
 
   public String id() {

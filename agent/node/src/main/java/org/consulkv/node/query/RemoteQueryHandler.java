@@ -20,10 +20,10 @@ import org.consulkv.state.catalog.CatalogCommand.Register;
 import org.consulkv.state.catalog.CatalogQueries.Health;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Service;
-import org.consulkv.state.codec.CommandCodec;
 import org.consulkv.state.codec.ProtobufFields;
 import org.consulkv.state.query.PreparedQuery;
 import org.consulkv.state.query.QueryCommand;
+import org.consulkv.state.store.CommandCodec;
 
 /// Executes prepared queries of other datacenters on this server, with its current state.
 ///

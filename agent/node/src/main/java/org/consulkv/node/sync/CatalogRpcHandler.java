@@ -34,9 +34,9 @@ import org.consulkv.server.log.Consistency;
 import org.consulkv.state.Command;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.catalog.CatalogCommand;
-import org.consulkv.state.codec.CommandCodec;
 import org.consulkv.state.configentry.ConfigEntry;
 import org.consulkv.state.coordinate.CoordinateCommand;
+import org.consulkv.state.store.CommandCodec;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

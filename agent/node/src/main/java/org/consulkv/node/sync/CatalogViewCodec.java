@@ -13,8 +13,8 @@ import org.consulkv.state.catalog.CatalogCommand.Register;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
-import org.consulkv.state.codec.CommandCodec;
 import org.consulkv.state.codec.ProtobufFields;
+import org.consulkv.state.store.CommandCodec;
 
 /// Encodes a node with its services and checks as the registrations that create them. A node that
 /// does not exist has none.

@@ -17,7 +17,6 @@ import org.consulkv.server.error.ApiException;
 import org.consulkv.server.log.Consistency;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.CatalogQueries;
 import org.consulkv.state.catalog.CatalogQueries.NodeServices;
@@ -28,6 +27,7 @@ import org.consulkv.state.catalog.Node;
 import org.consulkv.state.configentry.ConfigEntry;
 import org.consulkv.state.coordinate.CoordinateQueries;
 import org.consulkv.state.coordinate.NodeCoordinate;
+import org.consulkv.state.radix.WatchSet;
 
 /// Accesses the catalog of this server. Changes succeed only while it is the leader.
 public final class LeaderCatalogClient implements CatalogClient {

@@ -13,12 +13,12 @@ import org.consulkv.ports.rpc.RpcException.Reason;
 import org.consulkv.server.blocking.BlockingQuery;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.WatchSet;
-import org.consulkv.state.codec.CommandCodec;
 import org.consulkv.state.codec.ProtobufFields;
 import org.consulkv.state.configentry.ConfigCommand;
 import org.consulkv.state.configentry.ConfigEntry;
 import org.consulkv.state.configentry.ConfigQueries;
+import org.consulkv.state.radix.WatchSet;
+import org.consulkv.state.store.CommandCodec;
 
 /// Queries the configuration entries that contain defaults for proxies. The encoded answer consists
 /// of the commands that write them.

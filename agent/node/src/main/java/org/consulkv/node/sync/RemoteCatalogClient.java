@@ -13,10 +13,10 @@ import org.consulkv.ports.Bytes;
 import org.consulkv.state.Command;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.catalog.CatalogCommand;
-import org.consulkv.state.codec.CommandCodec;
 import org.consulkv.state.configentry.ConfigEntry;
 import org.consulkv.state.coordinate.CoordinateCommand;
 import org.consulkv.state.coordinate.NodeCoordinate;
+import org.consulkv.state.store.CommandCodec;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -12,10 +12,10 @@ import org.consulkv.server.catalog.CatalogResources;
 import org.consulkv.state.Command;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.catalog.CatalogCommand;
-import org.consulkv.state.codec.CommandCodec;
 import org.consulkv.state.configentry.ConfigEntry;
 import org.consulkv.state.coordinate.CoordinateCommand;
 import org.consulkv.state.coordinate.NodeCoordinate;
+import org.consulkv.state.store.CommandCodec;
 
 /// Accesses the catalog of a cluster from one of its servers: reads are local, changes go to the
 /// leader.

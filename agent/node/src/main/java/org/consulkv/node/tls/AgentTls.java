@@ -11,7 +11,7 @@ import org.consulkv.checks.CheckTls;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.config.AutoEncryptConfig;
 import org.consulkv.config.TlsConfig.RpcTlsConfig;
-import org.consulkv.node.AgentException;
+import org.consulkv.node.lifecycle.AgentException;
 import org.consulkv.rpc.RpcTls;
 import org.consulkv.server.ca.CertificateAuthority;
 

@@ -14,7 +14,7 @@ import org.consulkv.checks.CheckTls;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.config.TlsConfig;
 import org.consulkv.config.TlsConfig.RpcTlsConfig;
-import org.consulkv.node.AgentException;
+import org.consulkv.node.lifecycle.AgentException;
 import org.consulkv.ports.rpc.CallerRole;
 import org.consulkv.rpc.RpcTls;
 import org.jspecify.annotations.Nullable;

@@ -13,7 +13,7 @@ import javax.net.ssl.TrustManagerFactory;
 import org.consulkv.base.file.FileErrors;
 import org.consulkv.base.pem.PemKey;
 import org.consulkv.base.pem.PemStores;
-import org.consulkv.node.AgentException;
+import org.consulkv.node.lifecycle.AgentException;
 
 /// Reads the agent's certificates and private keys. Errors have Consul's wording.
 public final class TlsFiles {

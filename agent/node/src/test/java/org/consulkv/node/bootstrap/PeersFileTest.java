@@ -8,7 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.consulkv.node.AgentException;
+import org.consulkv.node.lifecycle.AgentException;
 import org.consulkv.ports.LogStatus.Peer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

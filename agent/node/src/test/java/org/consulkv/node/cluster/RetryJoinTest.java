@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.consulkv.config.JoinConfig;
-import org.consulkv.node.AgentException;
+import org.consulkv.node.lifecycle.AgentException;
 import org.consulkv.testkit.seed.Gen;
 import org.consulkv.testkit.seed.SeededTest;
 import org.consulkv.testkit.time.VirtualTime;

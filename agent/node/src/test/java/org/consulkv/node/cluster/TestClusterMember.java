@@ -16,7 +16,7 @@ import org.consulkv.config.ConfigInput;
 import org.consulkv.config.ConfigLoader;
 import org.consulkv.config.ConfigLoader.LoadedConfig;
 import org.consulkv.config.TelemetryConfig;
-import org.consulkv.node.AgentDependencies;
+import org.consulkv.node.lifecycle.AgentDependencies;
 import org.consulkv.node.lifecycle.AgentIdentity;
 import org.consulkv.node.log.AgentLog;
 import org.consulkv.node.metrics.AgentMetrics;

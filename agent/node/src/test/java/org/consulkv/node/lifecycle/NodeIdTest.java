@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import org.consulkv.config.NodeConfig;
-import org.consulkv.node.AgentException;
 import org.consulkv.ports.SystemRandomSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

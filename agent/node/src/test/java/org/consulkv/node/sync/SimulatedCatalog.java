@@ -9,10 +9,10 @@ import org.consulkv.node.sync.LeaderCatalogClient.NodeEntryQuery;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
 import org.consulkv.state.Indexed;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.configentry.ConfigEntry;
 import org.consulkv.state.coordinate.NodeCoordinate;
+import org.consulkv.state.radix.WatchSet;
 
 /// Connects a simulated agent to the leader. Requests that were sent arrive even if the agent has
 /// ended; without a leader they wait for a while.

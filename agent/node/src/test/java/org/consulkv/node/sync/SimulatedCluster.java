@@ -17,7 +17,7 @@ import org.consulkv.ports.Bytes;
 import org.consulkv.ports.StateMachine;
 import org.consulkv.server.Server;
 import org.consulkv.state.Outcome;
-import org.consulkv.state.Store;
+import org.consulkv.state.store.Store;
 import org.consulkv.testkit.seed.Gen;
 import org.consulkv.testkit.time.SeededRandomSource;
 import org.consulkv.testkit.time.VirtualTime;

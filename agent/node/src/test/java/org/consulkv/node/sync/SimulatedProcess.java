@@ -40,8 +40,8 @@ import org.consulkv.server.peer.ClusterMember.Status;
 import org.consulkv.server.peer.ClusterMembers;
 import org.consulkv.server.settings.ServerConfig;
 import org.consulkv.state.Outcome;
-import org.consulkv.state.Store;
 import org.consulkv.state.catalog.Node;
+import org.consulkv.state.store.Store;
 import org.consulkv.testkit.log.DirectLog;
 import org.jspecify.annotations.Nullable;
 

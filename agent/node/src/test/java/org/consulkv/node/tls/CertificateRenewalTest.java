@@ -3,7 +3,7 @@ package org.consulkv.node.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
-import org.consulkv.node.AgentException;
+import org.consulkv.node.lifecycle.AgentException;
 import org.consulkv.testkit.time.SeededRandomSource;
 import org.consulkv.testkit.time.VirtualTime;
 import org.junit.jupiter.api.Test;

@@ -25,7 +25,7 @@ import org.consulkv.server.access.Authorizer;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.log.ReadBarrier;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.WatchSet;
+import org.consulkv.state.radix.WatchSet;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.Record;
 

@@ -17,7 +17,7 @@ import org.consulkv.server.access.Authorizer;
 import org.consulkv.server.blocking.BlockingQuery;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.WatchSet;
+import org.consulkv.state.radix.WatchSet;
 import org.xbill.DNS.Record;
 
 /// A blocking query for the encoded response to a question about a service, which other agents

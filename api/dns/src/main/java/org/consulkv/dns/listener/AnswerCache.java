@@ -4,7 +4,7 @@ import io.netty.buffer.ByteBuf;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
-import org.consulkv.dns.DnsLimits;
+import org.consulkv.dns.limit.DnsLimits;
 import org.consulkv.dns.lookup.Zone;
 import org.consulkv.dns.message.DnsResponse;
 import org.consulkv.server.access.ResolvedToken;

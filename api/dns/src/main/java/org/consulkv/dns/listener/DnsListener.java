@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 import org.consulkv.config.ListenAddress;
-import org.consulkv.dns.DnsLimits;
+import org.consulkv.dns.limit.DnsLimits;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.ConnectionSlots;
 import org.consulkv.ports.MemoryBudget;

@@ -8,7 +8,7 @@ import io.netty.handler.timeout.IdleStateEvent;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.random.RandomGenerator;
-import org.consulkv.dns.DnsLimits;
+import org.consulkv.dns.limit.DnsLimits;
 import org.consulkv.dns.listener.QuestionHandler.Responder;
 import org.consulkv.dns.listener.QuestionHandler.Timer;
 import org.consulkv.dns.message.DnsResponse;

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.consulkv.dns.DnsLimits;
+import org.consulkv.dns.limit.DnsLimits;
 
 /// Limits the questions that wait for other servers. Each destination has its own limit, so that
 /// questions about a datacenter that hangs do not displace the others.

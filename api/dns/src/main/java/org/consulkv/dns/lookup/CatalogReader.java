@@ -8,12 +8,12 @@ import org.consulkv.server.access.Resource;
 import org.consulkv.server.catalog.CatalogPermissions;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.catalog.CatalogQueries;
 import org.consulkv.state.catalog.CatalogQueries.Health;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
+import org.consulkv.state.radix.WatchSet;
 
 /// Reads the catalog for one question, and records the index of what was read. What the caller may
 /// not read does not exist for it.

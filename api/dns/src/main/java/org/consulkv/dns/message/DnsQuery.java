@@ -3,7 +3,7 @@ package org.consulkv.dns.message;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.Optional;
-import org.consulkv.dns.DnsLimits;
+import org.consulkv.dns.limit.DnsLimits;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.ClientSubnetOption;
 import org.xbill.DNS.EDNSOption;

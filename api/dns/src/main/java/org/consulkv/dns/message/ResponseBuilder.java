@@ -1,7 +1,7 @@
 package org.consulkv.dns.message;
 
 import org.consulkv.config.DnsConfig;
-import org.consulkv.dns.DnsLimits;
+import org.consulkv.dns.limit.DnsLimits;
 import org.consulkv.dns.lookup.Answer;
 import org.consulkv.dns.lookup.Answer.Order;
 import org.xbill.DNS.ClientSubnetOption;

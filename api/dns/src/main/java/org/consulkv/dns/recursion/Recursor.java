@@ -17,7 +17,7 @@ import java.util.random.RandomGenerator;
 import org.consulkv.base.text.HostPort;
 import org.consulkv.config.DnsConfig;
 import org.consulkv.config.address.IpAddresses;
-import org.consulkv.dns.DnsLimits;
+import org.consulkv.dns.limit.DnsLimits;
 import org.consulkv.ports.Bytes;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

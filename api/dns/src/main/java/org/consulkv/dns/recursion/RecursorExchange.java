@@ -19,7 +19,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.consulkv.dns.DnsLimits;
+import org.consulkv.dns.limit.DnsLimits;
 import org.jspecify.annotations.Nullable;
 
 /// One query to one recursor. It has a socket of its own, because a random port makes it hard to

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Optional;
 import org.consulkv.dns.TestCatalog;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.catalog.CatalogQueries;
+import org.consulkv.state.radix.WatchSet;
 import org.junit.jupiter.api.Test;
 import org.xbill.DNS.Type;
 

@@ -13,13 +13,13 @@ import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.server.blocking.BlockingQuery;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.acl.AclId;
 import org.consulkv.state.acl.AclQueries;
 import org.consulkv.state.acl.AuthMethod;
 import org.consulkv.state.acl.BindingRule;
 import org.consulkv.state.acl.Policy;
 import org.consulkv.state.acl.Role;
+import org.consulkv.state.radix.WatchSet;
 
 /// The questions about policies, roles, auth methods and binding rules. Answers about one entry
 /// hold a list of at most one.

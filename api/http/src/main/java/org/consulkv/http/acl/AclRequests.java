@@ -28,11 +28,11 @@ import org.consulkv.server.error.ErrorKind;
 import org.consulkv.server.json.JsonDecodeException;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.acl.AclEntry;
 import org.consulkv.state.acl.AclId;
 import org.consulkv.state.acl.AclQueries;
 import org.consulkv.state.acl.Token;
+import org.consulkv.state.radix.WatchSet;
 
 /// What the endpoints of access control do alike: they check the caller, and read or write.
 ///

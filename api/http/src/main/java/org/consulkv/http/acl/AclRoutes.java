@@ -27,10 +27,10 @@ import org.consulkv.server.json.JsonDecodeException;
 import org.consulkv.server.json.JsonObject;
 import org.consulkv.server.json.JsonReader;
 import org.consulkv.server.login.AuthMethods;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.acl.AclId;
 import org.consulkv.state.acl.AclQueries;
 import org.consulkv.state.acl.Token;
+import org.consulkv.state.radix.WatchSet;
 
 /// `/v1/acl`: all endpoints of access control.
 public final class AclRoutes {

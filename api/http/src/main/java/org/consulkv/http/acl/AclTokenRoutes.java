@@ -10,11 +10,11 @@ import org.consulkv.http.Routes;
 import org.consulkv.http.access.Permission;
 import org.consulkv.server.acl.AclWrites;
 import org.consulkv.server.acl.NewToken;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.acl.AclId;
 import org.consulkv.state.acl.AclQueries;
 import org.consulkv.state.acl.AclQueries.TokenFilter;
 import org.consulkv.state.acl.Token;
+import org.consulkv.state.radix.WatchSet;
 
 /// `/v1/acl/token` and `/v1/acl/tokens`. Who may only read sees no secrets.
 final class AclTokenRoutes {

@@ -9,11 +9,11 @@ import org.consulkv.http.Routes;
 import org.consulkv.http.access.Permission;
 import org.consulkv.server.acl.AclWrites;
 import org.consulkv.server.login.AuthMethods;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.acl.AclId;
 import org.consulkv.state.acl.AclQueries;
 import org.consulkv.state.acl.AuthMethod;
 import org.consulkv.state.acl.BindingRule;
+import org.consulkv.state.radix.WatchSet;
 
 /// `/v1/acl/auth-method`, `/v1/acl/auth-methods`, `/v1/acl/binding-rule` and
 /// `/v1/acl/binding-rules`.

@@ -20,11 +20,11 @@ import org.consulkv.server.json.JsonDecodeException;
 import org.consulkv.server.json.JsonObject;
 import org.consulkv.server.json.JsonReader;
 import org.consulkv.server.login.AuthMethods;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.acl.AclQueries;
 import org.consulkv.state.acl.AuthMethod;
 import org.consulkv.state.acl.BindingRule;
 import org.consulkv.state.acl.Token;
+import org.consulkv.state.radix.WatchSet;
 import org.jspecify.annotations.Nullable;
 
 /// `/v1/acl/login` and `/v1/acl/logout`. They need no permission but the credentials themselves.

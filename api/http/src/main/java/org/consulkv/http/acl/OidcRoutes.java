@@ -13,9 +13,9 @@ import org.consulkv.server.json.JsonObject;
 import org.consulkv.server.json.JsonReader;
 import org.consulkv.server.login.AuthMethods;
 import org.consulkv.server.login.OidcRequest;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.acl.AclQueries;
 import org.consulkv.state.acl.AuthMethod;
+import org.consulkv.state.radix.WatchSet;
 
 /// Login in the browser: `/v1/acl/oidc/auth-url`, `/v1/acl/oidc/callback`, and the auth methods
 /// that a login page offers. The leader answers both steps, because it keeps the pending logins.

@@ -2,10 +2,10 @@ package org.consulkv.http.acl;
 
 import java.util.List;
 import org.consulkv.state.StateView;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.acl.AclQueries;
 import org.consulkv.state.acl.Policy;
 import org.consulkv.state.acl.Role;
+import org.consulkv.state.radix.WatchSet;
 
 /// A role with the policies behind its links, as far as they still exist.
 record RoleView(Role role, List<Policy> policies) {

@@ -14,12 +14,12 @@ import org.consulkv.ports.Clock;
 import org.consulkv.server.blocking.BlockingQuery;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.acl.AclId;
 import org.consulkv.state.acl.AclQueries;
 import org.consulkv.state.acl.AclQueries.TokenFilter;
 import org.consulkv.state.acl.Policy;
 import org.consulkv.state.acl.Token;
+import org.consulkv.state.radix.WatchSet;
 
 /// The questions about tokens.
 final class TokenReads {

@@ -2,11 +2,11 @@ package org.consulkv.http.acl;
 
 import java.util.List;
 import org.consulkv.state.StateView;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.acl.AclQueries;
 import org.consulkv.state.acl.Policy;
 import org.consulkv.state.acl.Role;
 import org.consulkv.state.acl.Token;
+import org.consulkv.state.radix.WatchSet;
 
 /// A token with the policies and roles behind its links, as far as they still exist.
 ///

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
 import java.util.List;
 import org.consulkv.node.AgentSelf;
-import org.consulkv.node.Member;
+import org.consulkv.node.cluster.Member;
 import org.consulkv.node.metrics.MetricsDump;
 
 /// Writes the JSON of `/v1/agent/self`, `/members` and `/metrics`.

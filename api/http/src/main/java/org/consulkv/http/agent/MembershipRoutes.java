@@ -6,7 +6,7 @@ import org.consulkv.http.ApiCall;
 import org.consulkv.http.Routes;
 import org.consulkv.http.access.Permission;
 import org.consulkv.node.Agent;
-import org.consulkv.node.AgentException;
+import org.consulkv.node.lifecycle.AgentException;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
 

@@ -16,13 +16,13 @@ import org.consulkv.server.catalog.CatalogPermissions;
 import org.consulkv.server.filter.Filter;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.catalog.CatalogQueries;
 import org.consulkv.state.catalog.CatalogQueries.Instance;
 import org.consulkv.state.catalog.CatalogQueries.NodeServices;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
+import org.consulkv.state.radix.WatchSet;
 import org.jspecify.annotations.Nullable;
 
 /// The queries of `GET /v1/catalog`.

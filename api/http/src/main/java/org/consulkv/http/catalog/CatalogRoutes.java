@@ -17,8 +17,8 @@ import org.consulkv.node.metrics.Metrics;
 import org.consulkv.server.access.Authorizer;
 import org.consulkv.server.blocking.BlockingQuery;
 import org.consulkv.server.filter.Filter;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.catalog.CatalogTables;
+import org.consulkv.state.radix.WatchSet;
 
 /// The reads of `/v1/catalog`. [RegisterRoutes] has the writes, and [MeshRoutes] the reads about
 /// the service mesh.

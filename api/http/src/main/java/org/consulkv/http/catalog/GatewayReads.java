@@ -9,9 +9,9 @@ import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.server.blocking.BlockingQuery;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.configentry.GatewayQueries;
 import org.consulkv.state.configentry.GatewayService;
+import org.consulkv.state.radix.WatchSet;
 
 /// The query of `GET /v1/catalog/gateway-services`.
 final class GatewayReads {

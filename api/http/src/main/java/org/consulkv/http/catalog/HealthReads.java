@@ -14,12 +14,12 @@ import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.server.blocking.BlockingQuery;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.catalog.CatalogQueries;
 import org.consulkv.state.catalog.CatalogQueries.Health;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.configentry.GatewayQueries;
+import org.consulkv.state.radix.WatchSet;
 import org.jspecify.annotations.Nullable;
 
 /// The queries of `GET /v1/health`.

@@ -9,10 +9,10 @@ import org.consulkv.http.request.QueryString;
 import org.consulkv.server.filter.Filter;
 import org.consulkv.server.filter.Selectors;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.coordinate.Distances;
+import org.consulkv.state.radix.WatchSet;
 import org.jspecify.annotations.Nullable;
 
 /// The parameters of requests for lists: `node-meta`, `filter` and `near`.

@@ -8,9 +8,9 @@ import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.server.blocking.BlockingQuery;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.configentry.ConfigEntry;
 import org.consulkv.state.configentry.ConfigQueries;
+import org.consulkv.state.radix.WatchSet;
 
 /// The queries of `GET /v1/config`.
 final class ConfigReads {

@@ -24,7 +24,7 @@ import org.consulkv.server.intention.IntentionQueries;
 import org.consulkv.server.json.JsonDecodeException;
 import org.consulkv.server.json.JsonObject;
 import org.consulkv.server.json.JsonReader;
-import org.consulkv.state.WatchSet;
+import org.consulkv.state.radix.WatchSet;
 
 /// The two endpoints that decide whether one service may connect to another.
 public final class AuthorizeRoutes {

@@ -10,9 +10,9 @@ import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.connect.ServiceCa;
 import org.consulkv.state.connect.ServiceCaTable;
+import org.consulkv.state.radix.WatchSet;
 
 /// Gives endpoints on servers the certificate authority, and creates it if there is none yet.
 public record CaAccess(ServiceIdentities identities, RequestRouting routing, Executor mayBlock) {

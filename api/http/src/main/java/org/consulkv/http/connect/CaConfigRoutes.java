@@ -23,9 +23,9 @@ import org.consulkv.server.json.JsonObject;
 import org.consulkv.server.json.JsonReader;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.configentry.ConfigValue.Fields;
 import org.consulkv.state.connect.ServiceCa;
+import org.consulkv.state.radix.WatchSet;
 
 /// `/v1/connect/ca/configuration`.
 public final class CaConfigRoutes {

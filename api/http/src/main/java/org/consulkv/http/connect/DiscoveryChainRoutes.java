@@ -27,13 +27,13 @@ import org.consulkv.server.error.ApiException;
 import org.consulkv.server.json.JsonDecodeException;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.configentry.ConfigTable;
 import org.consulkv.state.configentry.ConfigValue;
 import org.consulkv.state.configentry.ConfigValue.Absent;
 import org.consulkv.state.configentry.ConfigValue.Fields;
 import org.consulkv.state.configentry.ConfigValue.Numeric;
 import org.consulkv.state.configentry.ConfigValue.Text;
+import org.consulkv.state.radix.WatchSet;
 
 /// `/v1/discovery-chain/:service`.
 public final class DiscoveryChainRoutes {

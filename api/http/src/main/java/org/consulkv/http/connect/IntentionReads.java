@@ -20,10 +20,10 @@ import org.consulkv.server.intention.IntentionQueries;
 import org.consulkv.server.intention.IntentionWrites;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.configentry.ConfigTable;
 import org.consulkv.state.configentry.ConfigValue;
 import org.consulkv.state.configentry.ConfigValue.Fields;
+import org.consulkv.state.radix.WatchSet;
 
 /// The blocking queries on intentions, and their JSON.
 public final class IntentionReads {

@@ -26,9 +26,9 @@ import org.consulkv.server.filter.Filter;
 import org.consulkv.server.intention.Intention;
 import org.consulkv.server.intention.IntentionQueries;
 import org.consulkv.server.intention.IntentionWrites;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.configentry.ConfigEntry;
 import org.consulkv.state.configentry.ConfigValue.Text;
+import org.consulkv.state.radix.WatchSet;
 
 /// `/v1/connect/intentions`, except `check`.
 public final class IntentionRoutes {

@@ -24,8 +24,8 @@ import org.consulkv.server.json.Json;
 import org.consulkv.server.text.GoNumberParser;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.connect.ServiceCa;
+import org.consulkv.state.radix.WatchSet;
 
 /// The roots of the certificate authority for services.
 public final class RootRoutes {

@@ -6,9 +6,9 @@ import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.server.blocking.BlockingQuery;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.coordinate.CoordinateQueries;
 import org.consulkv.state.coordinate.NodeCoordinate;
+import org.consulkv.state.radix.WatchSet;
 
 /// The queries of `GET /v1/coordinate`.
 final class CoordinateReads {

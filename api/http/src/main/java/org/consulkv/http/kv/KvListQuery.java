@@ -16,7 +16,6 @@ import org.consulkv.server.kv.HistoryErrors;
 import org.consulkv.server.log.Timeline;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.history.HistoryPoint;
 import org.consulkv.state.history.HistoryQueries;
 import org.consulkv.state.history.HistoryUnavailableException;
@@ -24,6 +23,7 @@ import org.consulkv.state.history.VersionedScan;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.kv.KvQueries;
+import org.consulkv.state.radix.WatchSet;
 import org.jspecify.annotations.Nullable;
 
 /// A page or a count of the keys with a prefix. It does not visit keys before the cursor, after the

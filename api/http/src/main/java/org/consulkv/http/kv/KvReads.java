@@ -12,13 +12,13 @@ import org.consulkv.server.blocking.BlockingQuery;
 import org.consulkv.server.kv.HistoryErrors;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.history.HistoryPoint;
 import org.consulkv.state.history.HistoryQueries;
 import org.consulkv.state.history.HistoryUnavailableException;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.kv.KvQueries;
+import org.consulkv.state.radix.WatchSet;
 
 /// The queries of `GET /v1/kv`: one key, `?recurse` and `?keys`; and the past of one key.
 final class KvReads {

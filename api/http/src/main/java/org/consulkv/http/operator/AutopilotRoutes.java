@@ -18,9 +18,9 @@ import org.consulkv.server.json.JsonDecodeException;
 import org.consulkv.server.log.Consistency;
 import org.consulkv.server.log.ReadBarrier;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.autopilot.AutopilotConfig;
 import org.consulkv.state.catalog.CatalogQueries;
+import org.consulkv.state.radix.WatchSet;
 
 /// `/v1/operator/autopilot`.
 public final class AutopilotRoutes {

@@ -7,10 +7,10 @@ import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.server.blocking.BlockingQuery;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.query.PreparedQuery;
 import org.consulkv.state.query.QueryId;
 import org.consulkv.state.query.QueryQueries;
+import org.consulkv.state.radix.WatchSet;
 
 /// The queries of `GET /v1/query`.
 final class QueryReads {

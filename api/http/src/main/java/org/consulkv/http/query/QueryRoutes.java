@@ -31,10 +31,10 @@ import org.consulkv.server.query.ExecuteOptions;
 import org.consulkv.server.query.PreparedQueries;
 import org.consulkv.server.query.QueryResult;
 import org.consulkv.server.text.GoNumberParser;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.query.PreparedQuery;
 import org.consulkv.state.query.QueryId;
 import org.consulkv.state.query.QueryQueries;
+import org.consulkv.state.radix.WatchSet;
 
 /// `/v1/query`: prepared queries.
 public final class QueryRoutes {

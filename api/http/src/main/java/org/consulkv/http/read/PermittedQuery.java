@@ -6,7 +6,7 @@ import org.consulkv.server.access.Authorizer;
 import org.consulkv.server.blocking.BlockingQuery;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.WatchSet;
+import org.consulkv.state.radix.WatchSet;
 import org.jspecify.annotations.Nullable;
 
 /// A query whose result is filtered by the caller's permissions. Callers with equal permissions

@@ -26,8 +26,8 @@ import org.consulkv.server.log.Consistency;
 import org.consulkv.server.log.ReadBarrier;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.radix.RowMeter;
+import org.consulkv.state.radix.WatchSet;
 import org.jspecify.annotations.Nullable;
 
 /// Answers reads: immediately, or as blocking queries. Handles consistency, access control, caching

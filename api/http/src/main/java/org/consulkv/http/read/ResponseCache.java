@@ -9,7 +9,7 @@ import org.consulkv.server.blocking.BlockingQuery;
 import org.consulkv.server.blocking.QueryEvaluator;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.WatchSet;
+import org.consulkv.state.radix.WatchSet;
 import org.jspecify.annotations.Nullable;
 
 /// Caches encoded responses to recent queries. A response is valid while the part of the state that

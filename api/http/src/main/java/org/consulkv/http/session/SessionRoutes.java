@@ -18,7 +18,7 @@ import org.consulkv.server.error.ErrorKind;
 import org.consulkv.server.json.JsonDecodeException;
 import org.consulkv.server.session.NewSession;
 import org.consulkv.server.session.Sessions;
-import org.consulkv.state.WatchSet;
+import org.consulkv.state.radix.WatchSet;
 import org.consulkv.state.session.Session;
 import org.consulkv.state.session.SessionId;
 import org.consulkv.state.session.SessionQueries;

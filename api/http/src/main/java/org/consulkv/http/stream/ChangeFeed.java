@@ -11,9 +11,9 @@ import org.consulkv.ports.Bytes;
 import org.consulkv.ports.HeapShare;
 import org.consulkv.server.json.Json;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.Store;
 import org.consulkv.state.kv.KvChange;
 import org.consulkv.state.kv.PrefixWatch;
+import org.consulkv.state.store.Store;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -21,11 +21,11 @@ import org.consulkv.server.error.ApiException;
 import org.consulkv.server.json.Json;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.history.HistoryQueries;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvChange;
 import org.consulkv.state.radix.Watch;
+import org.consulkv.state.radix.WatchSet;
 import org.jspecify.annotations.Nullable;
 
 /// One poll of a stream of changes, on the server that answers it. The response has the events

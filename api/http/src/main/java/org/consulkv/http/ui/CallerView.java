@@ -11,7 +11,7 @@ import org.consulkv.server.blocking.BlockingQuery;
 import org.consulkv.server.json.Json;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.WatchSet;
+import org.consulkv.state.radix.WatchSet;
 
 /// A state snapshot and the permissions to read it with. Summaries and pages cannot be filtered
 /// after they were computed, so they are computed from this.

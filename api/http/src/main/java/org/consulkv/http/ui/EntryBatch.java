@@ -10,12 +10,12 @@ import org.consulkv.server.access.Resource;
 import org.consulkv.server.json.Json;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.kv.KvQueries;
 import org.consulkv.state.kv.KvTable;
 import org.consulkv.state.radix.TreeScan;
+import org.consulkv.state.radix.WatchSet;
 
 /// `GET /v1/internal/ui/entries`: the next entries below a prefix with their values, so that a
 /// browser can copy or export a folder of any size in parts. An empty list is the end.

@@ -10,12 +10,12 @@ import org.consulkv.ports.Bytes;
 import org.consulkv.server.access.Resource;
 import org.consulkv.server.json.Json;
 import org.consulkv.state.Indexed;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.kv.KvQueries;
 import org.consulkv.state.kv.KvTable;
 import org.consulkv.state.radix.TreeScan;
+import org.consulkv.state.radix.WatchSet;
 import org.jspecify.annotations.Nullable;
 
 /// `GET /v1/internal/ui/folder`: one page of the keys and subfolders of a folder, or of the keys

@@ -18,11 +18,11 @@ import org.consulkv.server.catalog.FailureTimes;
 import org.consulkv.server.json.Json;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
+import org.consulkv.state.radix.WatchSet;
 
 /// `GET /v1/internal/ui/health`: all nodes, all services and the failing checks, in one pass over
 /// each table.

@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.consulkv.state.StateView;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.catalog.CatalogQueries;
 import org.consulkv.state.catalog.CatalogQueries.Health;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Node;
+import org.consulkv.state.radix.WatchSet;
 
 /// The number of nodes, service instances and checks, by status.
 record Overview(Collection<Count> nodes, Collection<Count> services, Collection<Count> checks) {

@@ -22,10 +22,10 @@ import org.consulkv.server.acl.RuleParser;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.acl.AclId;
 import org.consulkv.state.acl.AclQueries;
 import org.consulkv.state.acl.Token;
+import org.consulkv.state.radix.WatchSet;
 
 /// The endpoints with which the built-in web interface explains ACL rules. Consul does not have
 /// them.

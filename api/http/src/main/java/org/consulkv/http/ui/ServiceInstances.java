@@ -6,11 +6,11 @@ import org.consulkv.server.access.Authorizer;
 import org.consulkv.server.access.Resource;
 import org.consulkv.server.catalog.CatalogPermissions;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.catalog.CatalogQueries;
 import org.consulkv.state.catalog.CatalogQueries.Health;
 import org.consulkv.state.catalog.CatalogQueries.Instance;
 import org.consulkv.state.catalog.Service;
+import org.consulkv.state.radix.WatchSet;
 
 /// The instances of a service, from which its summary is computed.
 ///

@@ -20,13 +20,13 @@ import org.consulkv.server.intention.Intention;
 import org.consulkv.server.intention.IntentionQueries;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.Proxy;
 import org.consulkv.state.catalog.Service;
 import org.consulkv.state.configentry.ConfigEntry;
 import org.consulkv.state.configentry.ConfigQueries;
 import org.consulkv.state.configentry.ConfigTable;
+import org.consulkv.state.radix.WatchSet;
 
 /// The registered services that a service calls and is called by, according to the upstreams of
 /// proxies and the entries of ingress gateways.

@@ -20,11 +20,11 @@ import org.consulkv.server.intention.Intention;
 import org.consulkv.server.intention.IntentionQueries;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.catalog.Service;
 import org.consulkv.state.configentry.ConfigTable;
 import org.consulkv.state.configentry.GatewayQueries;
 import org.consulkv.state.configentry.GatewayService;
+import org.consulkv.state.radix.WatchSet;
 
 /// The summaries of `/v1/internal/ui` about connections between services, and about gateways.
 public final class TopologyRoutes {

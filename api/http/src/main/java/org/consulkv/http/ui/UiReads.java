@@ -11,7 +11,6 @@ import org.consulkv.server.blocking.BlockingQuery;
 import org.consulkv.server.filter.Filter;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.catalog.CatalogQueries;
 import org.consulkv.state.catalog.CatalogQueries.Health;
 import org.consulkv.state.catalog.CatalogQueries.Instance;
@@ -19,6 +18,7 @@ import org.consulkv.state.catalog.CatalogQueries.NodeServices;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Node;
+import org.consulkv.state.radix.WatchSet;
 
 /// The queries of `GET /v1/internal/ui`.
 final class UiReads {

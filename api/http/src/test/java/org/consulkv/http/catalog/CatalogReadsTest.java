@@ -12,14 +12,14 @@ import org.consulkv.server.filter.Filter;
 import org.consulkv.state.Command;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.Store;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.catalog.CatalogCommand.Deregister;
 import org.consulkv.state.catalog.CatalogCommand.Register;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
-import org.consulkv.state.codec.CommandCodec;
+import org.consulkv.state.radix.WatchSet;
+import org.consulkv.state.store.CommandCodec;
+import org.consulkv.state.store.Store;
 import org.consulkv.testkit.seed.Gen;
 import org.consulkv.testkit.seed.SeededTest;
 

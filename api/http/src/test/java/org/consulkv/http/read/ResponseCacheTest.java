@@ -8,8 +8,8 @@ import org.consulkv.server.blocking.BlockingQuery;
 import org.consulkv.server.blocking.QueryEvaluator;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.Store;
-import org.consulkv.state.WatchSet;
+import org.consulkv.state.radix.WatchSet;
+import org.consulkv.state.store.Store;
 import org.junit.jupiter.api.Test;
 
 class ResponseCacheTest {

@@ -6,14 +6,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.consulkv.server.catalog.FailureTimes;
-import org.consulkv.state.Store;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.catalog.CatalogCommand.Register;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
-import org.consulkv.state.codec.CommandCodec;
 import org.consulkv.state.radix.RowMeter;
+import org.consulkv.state.radix.WatchSet;
+import org.consulkv.state.store.CommandCodec;
+import org.consulkv.state.store.Store;
 import org.consulkv.testkit.time.VirtualTime;
 import org.junit.jupiter.api.Test;
 

@@ -4,9 +4,9 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.consulkv.ports.Clock;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.acl.Token;
 import org.consulkv.state.radix.Watch;
+import org.consulkv.state.radix.WatchSet;
 import org.jspecify.annotations.Nullable;
 
 /// A caller's token and what it allows, as of the state in which it was looked up.

@@ -19,13 +19,13 @@ import org.consulkv.server.settings.AclSettings;
 import org.consulkv.server.settings.ServerObserver;
 import org.consulkv.server.settings.ServerObserver.Operation;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.acl.AclId;
 import org.consulkv.state.acl.AclQueries;
 import org.consulkv.state.acl.AclTables;
 import org.consulkv.state.acl.Grants;
 import org.consulkv.state.acl.Policy;
 import org.consulkv.state.acl.Token;
+import org.consulkv.state.radix.WatchSet;
 import org.jspecify.annotations.Nullable;
 
 /// Finds what the token of a request allows. The result is a function of a snapshot of the state,

@@ -11,7 +11,6 @@ import org.consulkv.server.log.CommandProposer;
 import org.consulkv.server.settings.AclSettings;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.acl.AclCommand;
 import org.consulkv.state.acl.AclEntry;
 import org.consulkv.state.acl.AclId;
@@ -23,6 +22,7 @@ import org.consulkv.state.acl.Grants;
 import org.consulkv.state.acl.Policy;
 import org.consulkv.state.acl.Role;
 import org.consulkv.state.acl.Token;
+import org.consulkv.state.radix.WatchSet;
 
 /// Writes tokens, policies, roles, auth methods and binding rules. Everything that a client sent is
 /// checked here, and ids, secrets and times are settled, before anything is logged. Whether the

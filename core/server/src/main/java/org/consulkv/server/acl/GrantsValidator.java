@@ -12,7 +12,6 @@ import org.consulkv.server.acl.NewGrants.Link;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.acl.AclId;
 import org.consulkv.state.acl.AclQueries;
 import org.consulkv.state.acl.Grants;
@@ -21,6 +20,7 @@ import org.consulkv.state.acl.Grants.ServiceIdentity;
 import org.consulkv.state.acl.Grants.TemplatedPolicy;
 import org.consulkv.state.acl.Policy;
 import org.consulkv.state.acl.Role;
+import org.consulkv.state.radix.WatchSet;
 
 /// Checks what a client wants a token or role to be allowed, and turns names into ids. Errors have
 /// Consul's texts.

@@ -11,7 +11,6 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.consulkv.ports.Bytes;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.acl.AclCommand;
 import org.consulkv.state.acl.AclEntry;
 import org.consulkv.state.acl.AclId;
@@ -20,7 +19,8 @@ import org.consulkv.state.acl.AclTables;
 import org.consulkv.state.acl.Policy;
 import org.consulkv.state.acl.Role;
 import org.consulkv.state.acl.Token;
-import org.consulkv.state.codec.CommandCodec;
+import org.consulkv.state.radix.WatchSet;
+import org.consulkv.state.store.CommandCodec;
 
 /// The hashes of the policies, roles and global tokens that a datacenter stores, by id.
 public record ReplicaDigest(

@@ -24,8 +24,8 @@ import org.consulkv.server.log.Consistency;
 import org.consulkv.server.settings.AclSettings;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.acl.AclQueries;
+import org.consulkv.state.radix.WatchSet;
 
 /// Answers the calls of secondary datacenters on a server of the primary one. Every call passes the
 /// read barrier, so a replica never returns to an older state.

@@ -5,13 +5,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.acl.AclCommand;
 import org.consulkv.state.acl.AclEntry;
 import org.consulkv.state.acl.AclId;
 import org.consulkv.state.acl.AclQueries;
 import org.consulkv.state.acl.Policy;
 import org.consulkv.state.acl.Role;
+import org.consulkv.state.radix.WatchSet;
 
 /// Keeps the policies and roles of a replica whose names a batch of replication gives to others.
 ///

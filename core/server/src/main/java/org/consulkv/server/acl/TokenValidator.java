@@ -10,7 +10,6 @@ import org.consulkv.server.acl.NewGrants.Link;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.acl.AclId;
 import org.consulkv.state.acl.AclQueries;
 import org.consulkv.state.acl.AuthMethod;
@@ -19,6 +18,7 @@ import org.consulkv.state.acl.Grants;
 import org.consulkv.state.acl.Grants.NodeIdentity;
 import org.consulkv.state.acl.Grants.ServiceIdentity;
 import org.consulkv.state.acl.Token;
+import org.consulkv.state.radix.WatchSet;
 import org.jspecify.annotations.Nullable;
 
 /// Checks tokens that clients ask for, and settles ids and times. Errors have Consul's texts.

@@ -2,7 +2,7 @@ package org.consulkv.server.blocking;
 
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.WatchSet;
+import org.consulkv.state.radix.WatchSet;
 import org.jspecify.annotations.Nullable;
 
 /// A query that can be evaluated repeatedly. Implement it as a record: equal queries are evaluated

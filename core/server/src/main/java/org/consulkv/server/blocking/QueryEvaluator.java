@@ -10,8 +10,8 @@ import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.radix.RowMeter;
+import org.consulkv.state.radix.WatchSet;
 
 /// Bounds the evaluation of queries by the rows that they visit. A query is first tried on its
 /// event loop. If it is too long for that, it is evaluated again on another thread, a few at a

@@ -5,9 +5,9 @@ import java.util.concurrent.Executor;
 import org.consulkv.server.blocking.QueryEvaluator.Place;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.radix.RowMeter;
 import org.consulkv.state.radix.Watch;
+import org.consulkv.state.radix.WatchSet;
 import org.jspecify.annotations.Nullable;
 
 /// All waiters with equal queries: they share one evaluation and one registration of watches.

@@ -11,7 +11,6 @@ import org.consulkv.server.access.Resource;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
 import org.consulkv.state.StateView;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.catalog.CatalogCommand.Deregister;
 import org.consulkv.state.catalog.CatalogCommand.Register;
 import org.consulkv.state.catalog.CatalogTables;
@@ -19,6 +18,7 @@ import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Ownership;
 import org.consulkv.state.catalog.Service;
+import org.consulkv.state.radix.WatchSet;
 
 /// Decides which changes of the catalog a caller may make, and collects the stored data that the
 /// decisions depend on. It reads the state only through [#owner], so none can be forgotten.

@@ -12,12 +12,12 @@ import org.consulkv.ports.Bytes;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.codec.ProtobufFields;
 import org.consulkv.state.configentry.ConfigCommand;
 import org.consulkv.state.configentry.ConfigCommand.Replicate;
 import org.consulkv.state.configentry.ConfigEntry;
 import org.consulkv.state.configentry.ConfigQueries;
+import org.consulkv.state.radix.WatchSet;
 
 /// The hash of each configuration entry that a datacenter stores.
 record ConfigDigest(Map<ConfigEntry.Key, Bytes> hashes) {

@@ -17,11 +17,11 @@ import org.consulkv.server.error.ErrorKind;
 import org.consulkv.server.log.Consistency;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.configentry.ConfigCommand.Replicate;
 import org.consulkv.state.configentry.ConfigEntry;
 import org.consulkv.state.configentry.ConfigQueries;
 import org.consulkv.state.configentry.ConfigTable;
+import org.consulkv.state.radix.WatchSet;
 
 /// Answers a [ConfigReplicator] on a server of the primary datacenter. Every call passes the read
 /// barrier, so a replica never returns to an older state.

@@ -7,10 +7,10 @@ import java.util.Optional;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.state.StateView;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.configentry.ConfigEntry;
 import org.consulkv.state.configentry.ConfigQueries;
 import org.consulkv.state.configentry.ConfigValue.Fields;
+import org.consulkv.state.radix.WatchSet;
 
 /// Checks the resolvers of services with `ExternalSNI`. Such a service has a single destination, so
 /// it cannot have subsets, failover or a redirect to another datacenter.

@@ -17,7 +17,6 @@ import org.consulkv.base.text.Quoting;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
 import org.consulkv.state.StateView;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.configentry.ConfigEntry;
 import org.consulkv.state.configentry.ConfigQueries;
 import org.consulkv.state.configentry.ConfigValue;
@@ -26,6 +25,7 @@ import org.consulkv.state.configentry.ConfigValue.Flag;
 import org.consulkv.state.configentry.ConfigValue.Items;
 import org.consulkv.state.configentry.ConfigValue.Numeric;
 import org.consulkv.state.configentry.ConfigValue.Text;
+import org.consulkv.state.radix.WatchSet;
 
 /// Compiles the discovery chain of a service into the form that the API returns.
 ///

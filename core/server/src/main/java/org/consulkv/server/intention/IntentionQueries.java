@@ -8,9 +8,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.configentry.ConfigEntry;
 import org.consulkv.state.configentry.ConfigQueries;
+import org.consulkv.state.radix.WatchSet;
 
 /// Queries on intentions. Lists have the highest precedence first. Names are compared by their
 /// [FoldedName].

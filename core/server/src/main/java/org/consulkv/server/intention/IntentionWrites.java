@@ -21,13 +21,13 @@ import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
 import org.consulkv.server.log.Consistency;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.configentry.ConfigEntry;
 import org.consulkv.state.configentry.ConfigQueries;
 import org.consulkv.state.configentry.ConfigValue;
 import org.consulkv.state.configentry.ConfigValue.Fields;
 import org.consulkv.state.configentry.ConfigValue.Items;
 import org.consulkv.state.configentry.ConfigValue.Text;
+import org.consulkv.state.radix.WatchSet;
 
 /// Changes single sources of `service-intentions` entries. Each change is a compare-and-set of the
 /// entry, repeated on a conflict, so that concurrent changes do not overwrite each other.

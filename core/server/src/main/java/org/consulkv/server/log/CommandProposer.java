@@ -16,7 +16,8 @@ import org.consulkv.state.Outcome;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.StateVersion;
 import org.consulkv.state.catalog.Ownership;
-import org.consulkv.state.codec.CommandCodec;
+import org.consulkv.state.store.AuthorizedCommand;
+import org.consulkv.state.store.CommandCodec;
 
 /// Proposes commands to the replicated log. Everything that depends on time or randomness has been
 /// decided before.
@@ -95,7 +96,7 @@ public final class CommandProposer {
   /// outcome is [Outcome.OwnerChanged]; see [#untilOwnersHold].
   public CompletableFuture<Outcome> propose(
       Command command, Supplier<String> author, List<Ownership> owners) {
-    Command logged = owners.isEmpty() ? command : new Command.Authorized(command, owners);
+    Command logged = owners.isEmpty() ? command : new AuthorizedCommand(command, owners);
 
     Bytes encoded;
     long bytes;

@@ -5,7 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import org.consulkv.ports.ReplicatedLog;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.Store;
+import org.consulkv.state.store.Store;
 
 /// Prepares reads: first wait for [#barrier], then run the query on [#snapshot].
 ///

@@ -17,7 +17,7 @@ import org.consulkv.state.Command;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.StateVersion;
-import org.consulkv.state.codec.CommandCodec;
+import org.consulkv.state.store.CommandCodec;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

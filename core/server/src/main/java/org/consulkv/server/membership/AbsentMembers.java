@@ -21,9 +21,9 @@ import org.consulkv.server.peer.ClusterMember.Status;
 import org.consulkv.server.peer.ClusterMembers;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.StateView;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.Node;
+import org.consulkv.state.radix.WatchSet;
 
 /// The members of the pool, and the agents of the catalog that are missing in it. Gossip does not
 /// report members that failed before this server started. A missing agent gets some time to appear.

@@ -9,13 +9,13 @@ import org.consulkv.base.text.Ascii;
 import org.consulkv.server.peer.ClusterMember;
 import org.consulkv.server.peer.ClusterMember.ServerPart;
 import org.consulkv.state.StateView;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.CatalogTables.NodeScopedId;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
+import org.consulkv.state.radix.WatchSet;
 import org.jspecify.annotations.Nullable;
 
 /// The catalog entries of a member: its node, the check `serfHealth` and, for a server, the service

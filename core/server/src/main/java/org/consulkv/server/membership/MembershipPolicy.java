@@ -12,10 +12,10 @@ import org.consulkv.base.text.FoldedName;
 import org.consulkv.server.peer.ClusterMember;
 import org.consulkv.server.peer.ClusterMember.Status;
 import org.consulkv.state.StateView;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.Node;
+import org.consulkv.state.radix.WatchSet;
 
 /// Decides how the catalog has to change to match the pool:
 ///

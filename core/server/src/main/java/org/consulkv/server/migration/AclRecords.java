@@ -8,7 +8,6 @@ import org.consulkv.server.acl.ConsulHash;
 import org.consulkv.server.acl.RuleParser;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.state.StateView;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.acl.AclEntry;
 import org.consulkv.state.acl.AclId;
 import org.consulkv.state.acl.AclQueries;
@@ -18,6 +17,7 @@ import org.consulkv.state.acl.Grants;
 import org.consulkv.state.acl.Policy;
 import org.consulkv.state.acl.Role;
 import org.consulkv.state.acl.Token;
+import org.consulkv.state.radix.WatchSet;
 
 /// Converts tokens, policies, roles, auth methods and binding rules.
 final class AclRecords {

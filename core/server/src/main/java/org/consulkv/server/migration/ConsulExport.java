@@ -15,7 +15,6 @@ import org.consulkv.ports.Bytes;
 import org.consulkv.state.Index;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.Table;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.acl.AclQueries;
 import org.consulkv.state.acl.AclTables;
 import org.consulkv.state.acl.BindingRule;
@@ -34,9 +33,11 @@ import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.kv.KvTable;
 import org.consulkv.state.query.QueryTable;
 import org.consulkv.state.radix.TreeScan;
+import org.consulkv.state.radix.WatchSet;
 import org.consulkv.state.restore.CopyGuard;
 import org.consulkv.state.restore.UploadTable;
 import org.consulkv.state.session.SessionTable;
+import org.consulkv.state.store.Tables;
 
 /// Writes a state as the `state.bin` of Consul 1.10, with the records in Consul's order.
 ///
@@ -76,7 +77,7 @@ public final class ConsulExport {
   /// Reports what [#write] omits. That includes any table that this class does not know.
   public static ConversionReport omissions(Snapshot state) {
     var report = new ConversionReport();
-    for (Table<?> table : Table.all()) {
+    for (Table<?> table : Tables.SCHEMA.tables()) {
       long rows =
           IndexNames.TABLES.contains(table) || OTHER_TABLES.contains(table)
               ? 0

@@ -19,7 +19,6 @@ import org.consulkv.ports.msgpack.MsgMap;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.StateImage;
-import org.consulkv.state.Store;
 import org.consulkv.state.Table;
 import org.consulkv.state.acl.AclTables;
 import org.consulkv.state.acl.AuthMethod;
@@ -43,6 +42,8 @@ import org.consulkv.state.query.QueryTable;
 import org.consulkv.state.session.Session;
 import org.consulkv.state.session.SessionId;
 import org.consulkv.state.session.SessionTable;
+import org.consulkv.state.store.Store;
+import org.consulkv.state.store.Tables;
 
 /// Converts the `state.bin` of Consul to a state image, in one pass and without keeping the rows in
 /// memory.
@@ -414,7 +415,7 @@ public final class ConsulImport {
       keepMembers();
     }
     writeIndexes();
-    for (Table<?> table : Table.all()) {
+    for (Table<?> table : Tables.SCHEMA.tables()) {
       // Without tokens, a cluster with access control is unusable, and any caller could bootstrap
       // it.
       boolean keep =

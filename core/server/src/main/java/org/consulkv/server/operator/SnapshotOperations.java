@@ -32,10 +32,11 @@ import org.consulkv.state.Command;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.StateImage;
-import org.consulkv.state.Store;
 import org.consulkv.state.restore.CopyGuard;
 import org.consulkv.state.restore.RestoreCommand;
 import org.consulkv.state.restore.RestoreOutcome;
+import org.consulkv.state.store.Store;
+import org.consulkv.state.store.Tables;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -202,7 +203,7 @@ public final class SnapshotOperations {
   private void requireMemory(UploadedSnapshot received) {
     try (InputStream state = received.open()) {
       writes.requireMemoryForRestore(
-          StateImage.restoreBytes(state, Runtime.getRuntime().maxMemory()));
+          StateImage.restoreBytes(Tables.SCHEMA, state, Runtime.getRuntime().maxMemory()));
     } catch (IOException e) {
       throw new ApiException(
           ErrorKind.REFUSED, "failed to restore the snapshot: " + e.getMessage(), e);

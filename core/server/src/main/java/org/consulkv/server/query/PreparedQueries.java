@@ -21,7 +21,6 @@ import org.consulkv.server.log.CommandProposer;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.catalog.CatalogQueries;
 import org.consulkv.state.catalog.CatalogQueries.Health;
 import org.consulkv.state.catalog.Node;
@@ -32,6 +31,7 @@ import org.consulkv.state.query.QueryCommand;
 import org.consulkv.state.query.QueryId;
 import org.consulkv.state.query.QueryQueries;
 import org.consulkv.state.radix.RowMeter;
+import org.consulkv.state.radix.WatchSet;
 
 /// Creates, updates, deletes and executes prepared queries.
 ///

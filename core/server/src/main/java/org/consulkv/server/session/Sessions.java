@@ -15,7 +15,7 @@ import org.consulkv.server.settings.ServerObserver;
 import org.consulkv.server.settings.ServerObserver.Operation;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.WatchSet;
+import org.consulkv.state.radix.WatchSet;
 import org.consulkv.state.session.Session;
 import org.consulkv.state.session.SessionCommand;
 import org.consulkv.state.session.SessionId;

@@ -6,12 +6,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.consulkv.ports.LogException.Reason;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.acl.AclCommand;
 import org.consulkv.state.acl.AclQueries;
 import org.consulkv.state.acl.AclQueries.TokenFilter;
 import org.consulkv.state.acl.Policy;
 import org.consulkv.state.acl.Token;
+import org.consulkv.state.radix.WatchSet;
 import org.junit.jupiter.api.Test;
 
 class AclMaintenanceTest {

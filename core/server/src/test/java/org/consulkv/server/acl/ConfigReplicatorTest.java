@@ -9,11 +9,11 @@ import org.consulkv.server.Server;
 import org.consulkv.server.access.Authorizer;
 import org.consulkv.server.configentry.ConfigReplicationSource;
 import org.consulkv.server.configentry.ConfigReplicator;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.configentry.ConfigEntry;
 import org.consulkv.state.configentry.ConfigQueries;
 import org.consulkv.state.configentry.ConfigValue.Fields;
 import org.consulkv.state.configentry.ConfigValue.Text;
+import org.consulkv.state.radix.WatchSet;
 import org.junit.jupiter.api.Test;
 
 /// In this package because it shares [ReplicatedServers] with the replication of ACLs.

@@ -13,11 +13,11 @@ import org.consulkv.server.blocking.BlockingQuery;
 import org.consulkv.server.blocking.Waiter;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.acl.Token;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.kv.KvQueries;
+import org.consulkv.state.radix.WatchSet;
 import org.junit.jupiter.api.Test;
 
 /// How a blocking read uses access control: its question has the authorizer as a component.

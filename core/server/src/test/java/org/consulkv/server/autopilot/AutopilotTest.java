@@ -13,8 +13,8 @@ import org.consulkv.server.peer.ClusterMember;
 import org.consulkv.server.peer.ClusterMember.Status;
 import org.consulkv.state.Checksum;
 import org.consulkv.state.Outcome;
-import org.consulkv.state.Store;
 import org.consulkv.state.autopilot.AutopilotConfig;
+import org.consulkv.state.store.Store;
 import org.consulkv.testkit.time.VirtualTime;
 import org.junit.jupiter.api.Test;
 

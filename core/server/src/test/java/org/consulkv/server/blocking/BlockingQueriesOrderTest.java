@@ -9,8 +9,8 @@ import org.consulkv.server.TestServer;
 import org.consulkv.server.blocking.TestQueries.Get;
 import org.consulkv.server.blocking.TestQueries.ListUnder;
 import org.consulkv.state.Indexed;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.kv.KvEntry;
+import org.consulkv.state.radix.WatchSet;
 import org.consulkv.testkit.seed.Gen;
 import org.consulkv.testkit.seed.SeededTest;
 

@@ -9,13 +9,13 @@ import org.consulkv.ports.Bytes;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.Store;
-import org.consulkv.state.WatchSet;
-import org.consulkv.state.codec.CommandCodec;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvCommand;
 import org.consulkv.state.kv.KvQueries;
 import org.consulkv.state.radix.RowMeter;
+import org.consulkv.state.radix.WatchSet;
+import org.consulkv.state.store.CommandCodec;
+import org.consulkv.state.store.Store;
 import org.junit.jupiter.api.Test;
 
 class QueryEvaluatorTest {

@@ -4,10 +4,10 @@ import java.util.List;
 import java.util.Optional;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.kv.KvQueries;
+import org.consulkv.state.radix.WatchSet;
 
 /// Questions as a listener asks them.
 final class TestQueries {

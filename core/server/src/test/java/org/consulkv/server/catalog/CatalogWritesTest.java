@@ -10,13 +10,13 @@ import java.util.Optional;
 import org.consulkv.server.TestServer;
 import org.consulkv.server.access.Authorizer;
 import org.consulkv.server.error.ApiException;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.catalog.CatalogCommand.Deregister;
 import org.consulkv.state.catalog.CatalogCommand.Register;
 import org.consulkv.state.catalog.CatalogQueries;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
+import org.consulkv.state.radix.WatchSet;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 

@@ -7,10 +7,10 @@ import java.util.List;
 import org.consulkv.ports.LogException.Reason;
 import org.consulkv.server.TestServer;
 import org.consulkv.server.session.NewSession;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.CatalogQueries;
 import org.consulkv.state.catalog.Check;
+import org.consulkv.state.radix.WatchSet;
 import org.junit.jupiter.api.Test;
 
 class LeaderRegistrationTest {

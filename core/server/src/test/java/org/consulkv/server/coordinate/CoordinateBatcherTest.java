@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.List;
 import org.consulkv.server.TestServer;
 import org.consulkv.server.error.ApiException;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.coordinate.Coordinate;
 import org.consulkv.state.coordinate.CoordinateQueries;
 import org.consulkv.state.coordinate.NodeCoordinate;
+import org.consulkv.state.radix.WatchSet;
 import org.junit.jupiter.api.Test;
 
 class CoordinateBatcherTest {

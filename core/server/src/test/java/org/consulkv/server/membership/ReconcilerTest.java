@@ -11,12 +11,12 @@ import org.consulkv.server.TestServer;
 import org.consulkv.server.peer.ClusterMember;
 import org.consulkv.server.peer.ClusterMember.Status;
 import org.consulkv.server.session.NewSession;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.CatalogQueries;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
+import org.consulkv.state.radix.WatchSet;
 import org.junit.jupiter.api.Test;
 
 class ReconcilerTest {

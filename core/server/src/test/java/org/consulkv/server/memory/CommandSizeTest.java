@@ -7,12 +7,12 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.consulkv.server.error.ApiException;
-import org.consulkv.state.Store;
 import org.consulkv.state.catalog.CatalogCommand.Register;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
-import org.consulkv.state.codec.CommandCodec;
+import org.consulkv.state.store.CommandCodec;
+import org.consulkv.state.store.Store;
 import org.junit.jupiter.api.Test;
 
 class CommandSizeTest {

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.OutputBudget;
-import org.consulkv.state.Store;
-import org.consulkv.state.codec.CommandCodec;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvCommand;
+import org.consulkv.state.store.CommandCodec;
+import org.consulkv.state.store.Store;
 import org.consulkv.testkit.time.VirtualTime;
 import org.junit.jupiter.api.Test;
 

@@ -23,8 +23,6 @@ import org.consulkv.base.tar.Tar;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.msgpack.MsgMap;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.Store;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.acl.AclQueries;
 import org.consulkv.state.acl.AclTables;
 import org.consulkv.state.catalog.CatalogTables;
@@ -35,7 +33,9 @@ import org.consulkv.state.configentry.ConfigValue.Fields;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.kv.KvQueries;
+import org.consulkv.state.radix.WatchSet;
 import org.consulkv.state.session.SessionTable;
+import org.consulkv.state.store.Store;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 

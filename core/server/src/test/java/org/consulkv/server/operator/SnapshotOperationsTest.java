@@ -20,10 +20,10 @@ import org.consulkv.server.blocking.Waiter;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.kv.KvQueries;
+import org.consulkv.state.radix.WatchSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

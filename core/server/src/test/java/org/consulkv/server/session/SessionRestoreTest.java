@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import org.consulkv.server.TestServer;
-import org.consulkv.state.WatchSet;
+import org.consulkv.state.radix.WatchSet;
 import org.consulkv.state.session.SessionQueries;
 import org.junit.jupiter.api.Test;
 

@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import org.consulkv.ports.LogException.Reason;
 import org.consulkv.server.TestServer;
 import org.consulkv.server.error.ApiException;
-import org.consulkv.state.WatchSet;
+import org.consulkv.state.radix.WatchSet;
 import org.consulkv.state.session.Session;
 import org.consulkv.state.session.SessionQueries;
 import org.junit.jupiter.api.Test;

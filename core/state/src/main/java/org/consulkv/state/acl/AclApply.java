@@ -9,7 +9,6 @@ import org.consulkv.state.Index;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.Table;
 import org.consulkv.state.Transaction;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.acl.AclCommand.Bootstrap;
 import org.consulkv.state.acl.AclCommand.Create;
 import org.consulkv.state.acl.AclCommand.DeleteAuthMethod;
@@ -23,6 +22,7 @@ import org.consulkv.state.acl.AclOutcome.Deleted;
 import org.consulkv.state.acl.AclOutcome.Stored;
 import org.consulkv.state.acl.AclTables.Bootstrapped;
 import org.consulkv.state.radix.TreeScan;
+import org.consulkv.state.radix.WatchSet;
 
 /// Applies commands of access control: the only code that changes its tables.
 ///

@@ -8,8 +8,8 @@ import org.consulkv.base.text.FoldedName;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.StateView;
 import org.consulkv.state.Table;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.radix.TreeScan;
+import org.consulkv.state.radix.WatchSet;
 
 /// Queries of access control. All report the index of their table.
 public final class AclQueries {

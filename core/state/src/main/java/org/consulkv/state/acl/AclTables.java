@@ -7,7 +7,7 @@ import org.consulkv.ports.Bytes;
 import org.consulkv.state.Index;
 import org.consulkv.state.StateView;
 import org.consulkv.state.Table;
-import org.consulkv.state.WatchSet;
+import org.consulkv.state.radix.WatchSet;
 
 /// The tables of access control. Names are compared without case, secrets as they are.
 public final class AclTables {

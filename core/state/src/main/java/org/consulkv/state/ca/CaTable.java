@@ -5,7 +5,7 @@ import org.consulkv.ports.Bytes;
 import org.consulkv.state.Index;
 import org.consulkv.state.StateView;
 import org.consulkv.state.Table;
-import org.consulkv.state.WatchSet;
+import org.consulkv.state.radix.WatchSet;
 
 /// The table with the root of the built-in certificate authority, which has at most one row.
 public final class CaTable {

@@ -13,10 +13,10 @@ import org.consulkv.ports.Invariant;
 import org.consulkv.state.Index;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.StateView;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.catalog.CatalogTables.NodeScopedId;
 import org.consulkv.state.catalog.CatalogTables.ServiceChange;
 import org.consulkv.state.radix.TreeScan;
+import org.consulkv.state.radix.WatchSet;
 import org.jspecify.annotations.Nullable;
 
 /// Queries on the catalog and on health. Names are compared without case.
@@ -239,7 +239,7 @@ public final class CatalogQueries {
     if (change.isEmpty()) {
       change =
           view.first(
-              CatalogTables.CHANGE_SERVICE, ServiceApply.LAST_INSTANCE_REMOVED, WatchSet.NONE);
+              CatalogTables.CHANGE_SERVICE, CatalogTables.LAST_INSTANCE_REMOVED, WatchSet.NONE);
     }
     return change.map(ServiceChange::index).orElseGet(() -> nodesAndServicesIndex(view));
   }

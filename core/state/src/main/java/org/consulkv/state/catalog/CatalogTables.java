@@ -78,7 +78,10 @@ public final class CatalogTables {
           CHECK_NODE_SERVICE,
           CHECK_STATUS);
 
-  static final Index<ServiceChange, String> CHANGE_SERVICE =
+  /// Name of the row with the index at which any service last lost its last instance.
+  public static final String LAST_INSTANCE_REMOVED = "";
+
+  public static final Index<ServiceChange, String> CHANGE_SERVICE =
       Index.unique("service", ServiceChange::service, Index::nameKey);
 
   public static final Table<ServiceChange> SERVICE_CHANGES =

@@ -2,10 +2,10 @@ package org.consulkv.state.catalog;
 
 import java.util.Optional;
 import org.consulkv.state.StateView;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.catalog.CatalogTables.NodeScopedId;
 import org.consulkv.state.query.QueryId;
 import org.consulkv.state.query.QueryQueries;
+import org.consulkv.state.radix.WatchSet;
 import org.jspecify.annotations.Nullable;
 
 /// The owner of a catalog entry or prepared query, which decides the permission that a change of

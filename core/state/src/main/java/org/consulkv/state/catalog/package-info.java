@@ -1,4 +1,4 @@
-/// The catalog: nodes, services and checks.
+/// The catalog: nodes, services and checks. `cascade` applies its commands.
 @NullMarked
 package org.consulkv.state.catalog;
 

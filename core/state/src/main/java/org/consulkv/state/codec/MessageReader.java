@@ -3,14 +3,11 @@ package org.consulkv.state.codec;
 import com.google.protobuf.CodedInputStream;
 import java.io.IOException;
 import org.consulkv.ports.Bytes;
-import org.consulkv.state.kv.Key;
 
 /// Reads a protobuf message and those within it from an array, and limits their nesting.
 ///
 /// Threading: confined to one thread.
 public final class MessageReader {
-  /// The value of an absent key.
-  public static final Key NO_KEY = new Key(Bytes.EMPTY);
 
   private final CodedInputStream in;
   private int depth;
@@ -19,7 +16,7 @@ public final class MessageReader {
     this(CodedInputStream.newInstance(encoded));
   }
 
-  MessageReader(CodedInputStream in) {
+  public MessageReader(CodedInputStream in) {
     this.in = in;
   }
 

@@ -1,4 +1,4 @@
-/// Binary encoding of commands, rows and snapshots.
+/// Writes and reads the binary format of messages and files. The generated codecs build on it.
 @NullMarked
 package org.consulkv.state.codec;
 

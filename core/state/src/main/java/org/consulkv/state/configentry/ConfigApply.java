@@ -12,12 +12,12 @@ import java.util.Optional;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.StateView;
 import org.consulkv.state.Transaction;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.configentry.ConfigCommand.CompareAndSet;
 import org.consulkv.state.configentry.ConfigCommand.Delete;
 import org.consulkv.state.configentry.ConfigCommand.Set;
 import org.consulkv.state.configentry.ConfigOutcome.Conflict;
 import org.consulkv.state.radix.RowMeter;
+import org.consulkv.state.radix.WatchSet;
 import org.jspecify.annotations.Nullable;
 
 /// Applies commands on configuration entries: the only code that changes them.

@@ -9,9 +9,9 @@ import java.util.List;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.state.Index;
 import org.consulkv.state.StateView;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.configentry.ConfigValue.Fields;
 import org.consulkv.state.radix.TreeScan;
+import org.consulkv.state.radix.WatchSet;
 import org.jspecify.annotations.Nullable;
 
 /// The configuration entries as they are, or as they would be after a change.

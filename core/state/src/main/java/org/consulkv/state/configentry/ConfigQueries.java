@@ -5,7 +5,7 @@ import java.util.Optional;
 import org.consulkv.state.Index;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.StateView;
-import org.consulkv.state.WatchSet;
+import org.consulkv.state.radix.WatchSet;
 
 /// Queries on configuration entries. All report the table's index.
 public final class ConfigQueries {

@@ -13,7 +13,6 @@ import java.util.stream.Stream;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.StateView;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.catalog.CatalogQueries;
 import org.consulkv.state.catalog.CatalogQueries.Health;
 import org.consulkv.state.catalog.CatalogTables;
@@ -22,6 +21,7 @@ import org.consulkv.state.configentry.ConfigValue.Fields;
 import org.consulkv.state.configentry.ConfigValue.Items;
 import org.consulkv.state.configentry.ConfigValue.Text;
 import org.consulkv.state.radix.TreeScan;
+import org.consulkv.state.radix.WatchSet;
 
 /// Queries on the services behind gateways, which the entries of ingress and terminating gateways
 /// list. The name `*` stands for all services in the catalog that are neither proxies nor gateways;

@@ -3,7 +3,7 @@ package org.consulkv.state.connect;
 import java.util.Optional;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.Transaction;
-import org.consulkv.state.WatchSet;
+import org.consulkv.state.radix.WatchSet;
 
 /// Applies changes to the certificate authority for services.
 public final class ServiceCaApply {

@@ -6,7 +6,7 @@ import org.consulkv.state.Index;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.StateView;
 import org.consulkv.state.Table;
-import org.consulkv.state.WatchSet;
+import org.consulkv.state.radix.WatchSet;
 
 /// The table with the certificate authority for services, which has at most one row.
 public final class ServiceCaTable {

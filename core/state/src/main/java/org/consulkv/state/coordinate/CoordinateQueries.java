@@ -4,7 +4,7 @@ import java.util.List;
 import org.consulkv.state.Index;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.StateView;
-import org.consulkv.state.WatchSet;
+import org.consulkv.state.radix.WatchSet;
 
 /// Queries on network coordinates.
 public final class CoordinateQueries {

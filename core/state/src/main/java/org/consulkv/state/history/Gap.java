@@ -4,9 +4,9 @@ import org.consulkv.ports.Bytes;
 import org.consulkv.state.Index;
 import org.consulkv.state.StateView;
 import org.consulkv.state.Table;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.radix.TreeScan;
+import org.consulkv.state.radix.WatchSet;
 
 /// Marks where the history has dropped all changes of a deleted key. Without it, reads of the past
 /// would report that the key did not exist. A key that exists needs none: its `ModifyIndex` shows

@@ -13,7 +13,6 @@ import org.consulkv.state.Outcome;
 import org.consulkv.state.Stamp;
 import org.consulkv.state.StateView;
 import org.consulkv.state.Transaction;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.history.HistoryTables.Status;
 import org.consulkv.state.kv.ExtendedKvCommand;
 import org.consulkv.state.kv.Key;
@@ -22,22 +21,23 @@ import org.consulkv.state.kv.KvCommand;
 import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.kv.KvTable;
 import org.consulkv.state.radix.TreeScan;
+import org.consulkv.state.radix.WatchSet;
 
 /// Records the changes of keys, and applies the commands of the history.
 public final class HistoryApply {
   private HistoryApply() {}
 
-  public static Outcome apply(Transaction txn, HistoryCommand command) {
+  public static Outcome apply(Transaction txn, HistoryUsage usage, HistoryCommand command) {
     return switch (command) {
-      case HistoryCommand.Configure configure -> configure(txn, configure);
-      case HistoryCommand.Prune prune -> prune(txn, prune);
-      case HistoryCommand.Purge purge -> purge(txn, purge.key());
+      case HistoryCommand.Configure configure -> configure(txn, usage, configure);
+      case HistoryCommand.Prune prune -> prune(txn, usage, prune);
+      case HistoryCommand.Purge purge -> purge(txn, usage, purge.key());
       case HistoryCommand.Rollback rollback -> rollback(txn, rollback);
     };
   }
 
   /// Records what the current command did to keys. Called after every command.
-  public static void record(Transaction txn, Stamp stamp) {
+  public static void record(Transaction txn, HistoryUsage usage, Stamp stamp) {
     if (txn.lastIndex(HistoryTables.STATUS) == 0 || txn.lastIndex(KvTable.TABLE) != txn.index()) {
       return;
     }
@@ -45,7 +45,7 @@ public final class HistoryApply {
     if (status.isEmpty()) {
       return;
     }
-    var edit = new HistoryEdit(txn, status.get());
+    var edit = new HistoryEdit(txn, usage, status.get());
     // A transaction may create and delete a key several times. Only its first change counts, and a
     // key that existed neither before nor afterwards was never visible.
     Set<Key> created = new HashSet<>();
@@ -66,36 +66,38 @@ public final class HistoryApply {
     edit.finish();
   }
 
-  private static Outcome configure(Transaction txn, HistoryCommand.Configure command) {
+  private static Outcome configure(
+      Transaction txn, HistoryUsage usage, HistoryCommand.Configure command) {
     if (command.retention().isEnabled()) {
       long millis = command.timeMillis();
       var empty = new Status(command.retention(), 0, txn.index(), millis, millis, 0, txn.index());
-      var edit = new HistoryEdit(txn, HistoryQueries.status(txn, WatchSet.NONE).orElse(empty));
+      var edit =
+          new HistoryEdit(txn, usage, HistoryQueries.status(txn, WatchSet.NONE).orElse(empty));
       edit.setRetention(command.retention());
       edit.finish();
     } else {
       txn.removePrefix(HistoryTables.CHANGES, Bytes.EMPTY);
       txn.removePrefix(Gap.TABLE, Bytes.EMPTY);
       txn.removePrefix(HistoryTables.STATUS, Bytes.EMPTY);
-      txn.historyUsage().clear();
+      usage.clear();
     }
     return new HistoryOutcome.Done();
   }
 
-  private static Outcome prune(Transaction txn, HistoryCommand.Prune command) {
+  private static Outcome prune(Transaction txn, HistoryUsage usage, HistoryCommand.Prune command) {
     HistoryQueries.status(txn, WatchSet.NONE)
         .ifPresent(status -> {
-          var edit = new HistoryEdit(txn, status);
+          var edit = new HistoryEdit(txn, usage, status);
           edit.prune(command.upToMillis(), command.limit());
           edit.finish();
         });
     return new HistoryOutcome.Done();
   }
 
-  private static Outcome purge(Transaction txn, Key key) {
+  private static Outcome purge(Transaction txn, HistoryUsage usage, Key key) {
     HistoryQueries.status(txn, WatchSet.NONE)
         .ifPresent(status -> {
-          var edit = new HistoryEdit(txn, status);
+          var edit = new HistoryEdit(txn, usage, status);
           edit.purge(key);
           edit.finish();
         });

@@ -11,7 +11,6 @@ import org.consulkv.ports.Bytes;
 import org.consulkv.state.Change;
 import org.consulkv.state.Stamp;
 import org.consulkv.state.Transaction;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.history.HistoryUsage.Eviction;
 import org.consulkv.state.kv.ExpiryTables;
 import org.consulkv.state.kv.Key;
@@ -20,6 +19,7 @@ import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.kv.KvQueries;
 import org.consulkv.state.kv.KvTable;
 import org.consulkv.state.radix.TreeScan;
+import org.consulkv.state.radix.WatchSet;
 import org.jspecify.annotations.Nullable;
 
 /// Adds and drops changes for one command, and keeps the totals. The changes of a key are always
@@ -55,7 +55,7 @@ final class HistoryEdit {
   /// The TTLs that the current command has replaced; null until they are needed.
   private @Nullable Map<Key, Long> replacedTtls;
 
-  HistoryEdit(Transaction txn, HistoryTables.Status status) {
+  HistoryEdit(Transaction txn, HistoryUsage usage, HistoryTables.Status status) {
     this.txn = txn;
     retention = status.retention();
     bytes = status.bytes();
@@ -63,7 +63,7 @@ final class HistoryEdit {
     startMillis = status.startMillis();
     lastMillis = status.lastMillis();
     evictableIndex = status.evictableIndex();
-    usage = txn.historyUsage();
+    this.usage = usage;
     usage.load(txn, evictableIndex);
   }
 

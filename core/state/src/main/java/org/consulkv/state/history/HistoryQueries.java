@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Optional;
 import org.consulkv.ports.Bytes;
 import org.consulkv.state.StateView;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.history.HistoryTables.Status;
 import org.consulkv.state.history.HistoryUnavailableException.Reason;
 import org.consulkv.state.kv.Key;
@@ -14,6 +13,7 @@ import org.consulkv.state.kv.KvApply;
 import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.kv.KvTable;
 import org.consulkv.state.radix.TreeScan;
+import org.consulkv.state.radix.WatchSet;
 import org.jspecify.annotations.Nullable;
 
 /// Queries on the history. Those about the past throw [HistoryUnavailableException] unless they

@@ -50,6 +50,7 @@ public final class HistoryTables {
   public static final Table<UndoRecord> CHANGES =
       Table.of(24, HistoryCodec.UNDO_RECORD, UndoRecord::index, LOG, BY_KEY)
           .withHash(HistoryTables::hashChange)
+          .withValues()
           .withRowBytes(row ->
               256
                   + 3 * row.key().encoded().length()

@@ -8,9 +8,9 @@ import java.util.Objects;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.Invariant;
 import org.consulkv.state.StateView;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.radix.TreeScan;
+import org.consulkv.state.radix.WatchSet;
 import org.jspecify.annotations.Nullable;
 
 /// The memory of the evictable changes and of the gaps under each prefix, from which the history
@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// It is not stored. Its shape and its choices depend only on the rows, not on the order in which
 /// they were added, so a server that has loaded a snapshot drops the same rows as all others.
+///
+/// [org.consulkv.state.Transaction#rollback] does not undo changes to it.
 ///
 /// Threading: confined to the apply thread.
 public final class HistoryUsage {

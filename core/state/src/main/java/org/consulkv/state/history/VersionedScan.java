@@ -3,11 +3,11 @@ package org.consulkv.state.history;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.consulkv.state.StateView;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.kv.KvTable;
 import org.consulkv.state.radix.TreeScan;
+import org.consulkv.state.radix.WatchSet;
 import org.jspecify.annotations.Nullable;
 
 /// Iterates in order over the keys with a prefix, as they are or as they were at an index.

@@ -8,10 +8,10 @@ import org.consulkv.ports.Bytes;
 import org.consulkv.state.Stamp;
 import org.consulkv.state.StateView;
 import org.consulkv.state.Transaction;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.kv.ExpiryTables.Deadline;
 import org.consulkv.state.kv.ExpiryTables.LoggedClock;
 import org.consulkv.state.radix.TreeScan;
+import org.consulkv.state.radix.WatchSet;
 import org.jspecify.annotations.Nullable;
 
 /// Changes the deadlines of keys and the logged clock.

@@ -5,7 +5,7 @@ import org.consulkv.ports.Bytes;
 import org.consulkv.state.Index;
 import org.consulkv.state.StateView;
 import org.consulkv.state.Table;
-import org.consulkv.state.WatchSet;
+import org.consulkv.state.radix.WatchSet;
 
 /// The deadlines of expiring keys, and the clock that they refer to. They are not part of the
 /// entries, so that other keys need no memory for them and a renewal fires no watch of the key.

@@ -7,6 +7,9 @@ import org.consulkv.ports.Bytes;
 /// The key of an entry: any bytes, usually UTF-8 text with slashes. Only a prefix may be empty.
 public record Key(Bytes encoded) implements Comparable<Key> {
 
+  /// The prefix of all keys.
+  public static final Key EMPTY = new Key(Bytes.EMPTY);
+
   public static Key of(String text) {
     return new Key(Bytes.utf8(text));
   }

@@ -6,9 +6,9 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import org.consulkv.ports.Bytes;
 import org.consulkv.state.Change;
-import org.consulkv.state.ChangeLog;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.WatchSet;
+import org.consulkv.state.radix.WatchSet;
+import org.consulkv.state.store.ChangeLog;
 import org.jspecify.annotations.Nullable;
 
 /// A change of one key, as streams report it.

@@ -9,8 +9,8 @@ import java.util.function.Predicate;
 import org.consulkv.ports.Bytes;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.StateView;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.radix.TreeScan;
+import org.consulkv.state.radix.WatchSet;
 
 /// Queries on the key-value table.
 public final class KvQueries {

@@ -29,7 +29,8 @@ public final class KvTable {
   public static final Table<KvEntry> TABLE =
       Table.of(0, KvCodec.KV_ENTRY, KvEntry::modifyIndex, ID, SESSION)
           .withRowBytes(KvTable::bytes)
-          .withHash(KvTable::hash);
+          .withHash(KvTable::hash)
+          .withValues();
 
   static final Index<Tombstone, Key> TOMBSTONE_ID =
       Index.unique("id", Tombstone::start, Key::encoded);

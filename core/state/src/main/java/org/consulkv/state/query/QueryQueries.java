@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.StateView;
-import org.consulkv.state.WatchSet;
+import org.consulkv.state.radix.WatchSet;
 
 /// Queries on the prepared queries themselves. All report the table's index.
 public final class QueryQueries {

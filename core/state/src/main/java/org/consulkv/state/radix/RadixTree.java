@@ -3,7 +3,6 @@ package org.consulkv.state.radix;
 import java.util.Arrays;
 import java.util.function.ToLongFunction;
 import org.consulkv.ports.Bytes;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.radix.InnerNode.LeafNode;
 import org.jspecify.annotations.Nullable;
 

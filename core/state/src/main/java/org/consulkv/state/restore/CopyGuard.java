@@ -8,8 +8,7 @@ import org.consulkv.state.Index;
 import org.consulkv.state.StateView;
 import org.consulkv.state.Table;
 import org.consulkv.state.Transaction;
-import org.consulkv.state.WatchSet;
-import org.consulkv.state.codec.CommandCodec;
+import org.consulkv.state.radix.WatchSet;
 
 /// Records which tables clients have changed since the state was copied from a cluster that it
 /// follows, so that the next copy does not undo their changes unnoticed (ADR 0351). Its table is
@@ -28,24 +27,19 @@ public final class CopyGuard {
 
   private CopyGuard() {}
 
-  /// Records what the current command has changed. Called after every command that takes an index,
-  /// unless it has replaced the state.
-  ///
-  /// @param command as it is in the log
-  public static void record(Transaction txn, Bytes command) {
-    Changes before = txn.lastIndex(TABLE) == 0 ? null : row(txn).orElse(null);
-    if (before == null) {
-      return;
-    }
+  /// Records the tables that the current command has changed. Called after every command of a
+  /// client that takes an index, unless it has replaced the state. Requires [#hasCopy].
+  public static void record(Transaction txn) {
+    Changes before = row(txn).orElseThrow();
     List<String> changed = new ArrayList<>(before.changed());
-    for (Table<?> table : Table.all()) {
+    for (Table<?> table : txn.schema().tables()) {
       if (txn.lastIndex(table) == txn.index()
           && table != UploadTable.TABLE
           && !changed.contains(table.name())) {
         changed.add(table.name());
       }
     }
-    if (changed.size() > before.changed().size() && !CommandCodec.isAutomatic(command)) {
+    if (changed.size() > before.changed().size()) {
       reset(txn, changed);
     }
   }
@@ -78,8 +72,9 @@ public final class CopyGuard {
     };
   }
 
-  static boolean hasCopy(StateView view) {
-    return row(view).isPresent();
+  /// Whether the state was ever copied from another cluster.
+  public static boolean hasCopy(StateView view) {
+    return view.lastIndex(TABLE) != 0 && row(view).isPresent();
   }
 
   static void reset(Transaction txn, List<String> changed) {

@@ -10,7 +10,6 @@ import java.util.Optional;
 import org.consulkv.ports.Bytes;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.StateImage;
-import org.consulkv.state.Table;
 import org.consulkv.state.Transaction;
 import org.consulkv.state.restore.RestoreCommand.Begin;
 import org.consulkv.state.restore.RestoreCommand.Chunk;
@@ -64,7 +63,8 @@ public final class RestoreApply {
       parts.add(new java.io.ByteArrayInputStream(part.get().data().shared()));
     }
     try {
-      StateImage image = StateImage.read(new SequenceInputStream(Collections.enumeration(parts)));
+      StateImage image =
+          StateImage.read(txn.schema(), new SequenceInputStream(Collections.enumeration(parts)));
       boolean replacesCopy = CopyGuard.hasCopy(txn);
       txn.restore(image);
       if (copy != null || replacesCopy) {
@@ -83,7 +83,7 @@ public final class RestoreApply {
     if (!lost.isEmpty() && !copy.overwrite()) {
       return Optional.of(new RestoreOutcome.Conflict(lost));
     }
-    return Table.all().stream()
+    return txn.schema().tables().stream()
         .filter(table ->
             copy.kept().contains(table.name()) && txn.lastIndex(table) > copy.keptAtIndex())
         .findFirst()

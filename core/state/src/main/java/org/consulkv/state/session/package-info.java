@@ -1,4 +1,4 @@
-/// Sessions, which own locks.
+/// Sessions, which own locks. `cascade` applies their commands.
 @NullMarked
 package org.consulkv.state.session;
 

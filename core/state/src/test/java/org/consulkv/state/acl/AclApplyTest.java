@@ -12,7 +12,6 @@ import java.util.UUID;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.TestStore;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.acl.AclCommand.Bootstrap;
 import org.consulkv.state.acl.AclCommand.Create;
 import org.consulkv.state.acl.AclCommand.DeleteAuthMethod;
@@ -25,6 +24,7 @@ import org.consulkv.state.acl.AclOutcome.Stored;
 import org.consulkv.state.acl.AclQueries.TokenFilter;
 import org.consulkv.state.configentry.ConfigValue.Fields;
 import org.consulkv.state.radix.Watch;
+import org.consulkv.state.radix.WatchSet;
 import org.junit.jupiter.api.Test;
 
 class AclApplyTest {

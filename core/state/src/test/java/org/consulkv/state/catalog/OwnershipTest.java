@@ -10,7 +10,8 @@ import org.consulkv.state.Outcome;
 import org.consulkv.state.TestStore;
 import org.consulkv.state.catalog.CatalogCommand.Deregister;
 import org.consulkv.state.catalog.Ownership.Kind;
-import org.consulkv.state.codec.CommandCodec;
+import org.consulkv.state.store.AuthorizedCommand;
+import org.consulkv.state.store.CommandCodec;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -51,7 +52,7 @@ class OwnershipTest {
     Ownership found = Ownership.of(driver.store.snapshot(), kind, node, id);
 
     assertThat(found).isEqualTo(new Ownership(kind, node, id, owner));
-    var command = new Command.Authorized(new Deregister(node, "", ""), List.of(found));
+    var command = new AuthorizedCommand(new Deregister(node, "", ""), List.of(found));
     assertThat(CommandCodec.read(CommandCodec.encode(command))).isEqualTo(command);
   }
 
@@ -81,7 +82,7 @@ class OwnershipTest {
   }
 
   private static Command removeCheckAs(String service) {
-    return new Command.Authorized(
+    return new AuthorizedCommand(
         new Deregister("n1", "", "of-service"),
         List.of(
             new Ownership(Kind.NODE, "n1", "", ""),

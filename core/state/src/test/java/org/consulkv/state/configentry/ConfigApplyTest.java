@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.Optional;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.TestStore;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.configentry.ConfigCommand.CompareAndSet;
 import org.consulkv.state.configentry.ConfigCommand.Delete;
 import org.consulkv.state.configentry.ConfigValue.Absent;
@@ -18,6 +17,7 @@ import org.consulkv.state.configentry.ConfigValue.Flag;
 import org.consulkv.state.configentry.ConfigValue.Items;
 import org.consulkv.state.configentry.ConfigValue.Numeric;
 import org.consulkv.state.configentry.ConfigValue.Text;
+import org.consulkv.state.radix.WatchSet;
 import org.junit.jupiter.api.Test;
 
 class ConfigApplyTest {

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.consulkv.ports.Bytes;
 import org.consulkv.state.TestStore;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.configentry.ConfigValue;
+import org.consulkv.state.radix.WatchSet;
 import org.junit.jupiter.api.Test;
 
 class ServiceCaApplyTest {

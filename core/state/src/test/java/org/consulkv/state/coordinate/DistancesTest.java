@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.within;
 
 import java.util.List;
 import java.util.Optional;
-import org.consulkv.state.Store;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.catalog.CatalogCommand.Deregister;
 import org.consulkv.state.catalog.CatalogCommand.Register;
 import org.consulkv.state.catalog.Node;
-import org.consulkv.state.codec.CommandCodec;
+import org.consulkv.state.radix.WatchSet;
+import org.consulkv.state.store.CommandCodec;
+import org.consulkv.state.store.Store;
 import org.junit.jupiter.api.Test;
 
 class DistancesTest {

@@ -19,7 +19,7 @@ import org.consulkv.state.Outcome;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.Stamp;
 import org.consulkv.state.TestStore;
-import org.consulkv.state.WatchSet;
+import org.consulkv.state.radix.WatchSet;
 import org.consulkv.state.restore.RestoreCommand;
 import org.consulkv.state.session.Session;
 import org.consulkv.testkit.seed.Gen;

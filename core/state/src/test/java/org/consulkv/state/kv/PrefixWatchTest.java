@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.consulkv.ports.Bytes;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.Store;
-import org.consulkv.state.codec.CommandCodec;
+import org.consulkv.state.store.CommandCodec;
+import org.consulkv.state.store.Store;
 import org.junit.jupiter.api.Test;
 
 class PrefixWatchTest {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.TreeSet;
 import org.consulkv.ports.Bytes;
-import org.consulkv.state.WatchSet;
 import org.consulkv.testkit.seed.Gen;
 import org.consulkv.testkit.seed.SeededTest;
 

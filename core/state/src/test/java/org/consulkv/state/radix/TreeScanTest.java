@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import org.consulkv.ports.Bytes;
-import org.consulkv.state.WatchSet;
 import org.junit.jupiter.api.Test;
 
 class TreeScanTest {

@@ -3,7 +3,6 @@ package org.consulkv.state.radix;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.consulkv.ports.Bytes;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.radix.InnerNode.LeafNode;
 import org.junit.jupiter.api.Test;
 

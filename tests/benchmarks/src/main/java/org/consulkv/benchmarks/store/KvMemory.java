@@ -11,13 +11,13 @@ import org.consulkv.ports.Bytes;
 import org.consulkv.state.Command;
 import org.consulkv.state.Stamp;
 import org.consulkv.state.StateVersion;
-import org.consulkv.state.Store;
-import org.consulkv.state.codec.CommandCodec;
 import org.consulkv.state.history.HistoryCommand;
 import org.consulkv.state.history.HistoryRetention;
 import org.consulkv.state.kv.ExtendedKvCommand;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvCommand;
+import org.consulkv.state.store.CommandCodec;
+import org.consulkv.state.store.Store;
 
 /// Measures the live heap of the history and of expiring keys. Exits with status 1 if the history
 /// needs more than its limit.

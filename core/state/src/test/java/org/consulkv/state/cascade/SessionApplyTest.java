@@ -1,4 +1,4 @@
-package org.consulkv.state.session;
+package org.consulkv.state.cascade;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.consulkv.state.TestStore.ALICE;
@@ -7,10 +7,12 @@ import static org.consulkv.state.TestStore.BOB;
 import java.util.List;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.TestStore;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.catalog.CatalogCommand.Deregister;
 import org.consulkv.state.catalog.Check;
+import org.consulkv.state.radix.WatchSet;
 import org.consulkv.state.session.Session.Behavior;
+import org.consulkv.state.session.SessionCommand;
+import org.consulkv.state.session.SessionQueries;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 

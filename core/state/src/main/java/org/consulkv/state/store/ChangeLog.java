@@ -1,10 +1,11 @@
-package org.consulkv.state;
+package org.consulkv.state.store;
 
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import org.consulkv.ports.Bytes;
+import org.consulkv.state.Change;
 import org.jspecify.annotations.Nullable;
 
 /// The most recent changes of the key-value table, in order, from which streams are served. When a

@@ -1,4 +1,4 @@
-package org.consulkv.state;
+package org.consulkv.state.store;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -7,14 +7,24 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.StateMachine;
-import org.consulkv.state.codec.CommandCodec;
+import org.consulkv.state.Change;
+import org.consulkv.state.ChecksumHistory;
+import org.consulkv.state.Command;
+import org.consulkv.state.Database;
+import org.consulkv.state.Outcome;
+import org.consulkv.state.Snapshot;
+import org.consulkv.state.Stamp;
+import org.consulkv.state.StateImage;
+import org.consulkv.state.Transaction;
 import org.consulkv.state.history.HistoryApply;
 import org.consulkv.state.history.HistoryOutcome;
 import org.consulkv.state.history.HistoryUsage;
 import org.consulkv.state.kv.ExpiryApply;
 import org.consulkv.state.kv.ExpiryTables;
 import org.consulkv.state.kv.KvTable;
+import org.consulkv.state.radix.WatchSet;
 import org.consulkv.state.restore.CopyGuard;
+import org.consulkv.state.restore.RestoreOutcome;
 
 /// The state of a server: applies commands and provides snapshots. Its index counts commands: each
 /// applied command takes the next index, except [Command.RaiseVersion].
@@ -31,13 +41,10 @@ public final class Store implements StateMachine<Outcome> {
   private static final int MAX_PENDING_CHANGES = 16_384;
 
   private final ChangeLog changes;
-  private final ChecksumHistory checksums = new ChecksumHistory();
-  private final RowHasher hasher = new RowHasher();
+  private final Database database = new Database(Tables.SCHEMA);
   private final HistoryUsage historyUsage = new HistoryUsage();
-  private volatile Snapshot current = Snapshot.empty();
-  private volatile long bytes;
+
   private volatile long keys;
-  private volatile long notifiedIndex;
 
   /// The next value of `keys`; confined to the apply thread.
   private long pendingKeys;
@@ -63,18 +70,18 @@ public final class Store implements StateMachine<Outcome> {
 
   /// The latest snapshot. It contains the effect of every acknowledged command.
   public Snapshot snapshot() {
-    return current;
+    return database.snapshot();
   }
 
   /// The index up to which all watches have fired. An armed watch that has not fired yet is not
   /// affected by any change up to this index.
   public long notifiedIndex() {
-    return notifiedIndex;
+    return database.notifiedIndex();
   }
 
   /// Approximate memory of all rows.
   public long bytes() {
-    return bytes;
+    return database.bytes();
   }
 
   /// The number of entries in the key-value table.
@@ -89,7 +96,7 @@ public final class Store implements StateMachine<Outcome> {
   }
 
   public ChecksumHistory checksums() {
-    return checksums;
+    return database.checksums();
   }
 
   /// Sets the observer of changes. It is called for each change, in order, on the apply thread,
@@ -112,16 +119,19 @@ public final class Store implements StateMachine<Outcome> {
   @Override
   public List<Outcome> apply(List<Bytes> commands) {
     List<Outcome> outcomes = new ArrayList<>(commands.size());
-    Transaction txn = new Transaction(current, hasher, historyUsage);
+    Transaction txn = database.begin();
     for (Bytes encoded : commands) {
       if (txn.pendingChanges() > MAX_PENDING_CHANGES) {
         publish(txn);
-        txn = new Transaction(current, hasher, historyUsage);
+        txn = database.begin();
       }
       long before = txn.index();
       Outcome outcome = apply(txn, CommandCodec.decode(encoded));
-      if (txn.index() > before && txn.index() != txn.restoreIndex()) {
-        CopyGuard.record(txn, encoded);
+      if (txn.index() > before
+          && txn.index() != txn.restoreIndex()
+          && CopyGuard.hasCopy(txn)
+          && !CommandCodec.isAutomatic(encoded)) {
+        CopyGuard.record(txn);
       }
       outcomes.add(outcome);
     }
@@ -134,7 +144,7 @@ public final class Store implements StateMachine<Outcome> {
     return outcomes;
   }
 
-  private static Outcome apply(Transaction txn, Command command) {
+  private Outcome apply(Transaction txn, Command command) {
     if (command instanceof Command.RaiseVersion raise) {
       txn.raiseVersion(raise.version());
       return new Outcome.VersionRaised();
@@ -145,42 +155,44 @@ public final class Store implements StateMachine<Outcome> {
         : apply(txn, command, Stamp.NONE);
   }
 
-  private static Outcome apply(Transaction txn, Command command, Stamp stamp) {
+  private Outcome apply(Transaction txn, Command command, Stamp stamp) {
     Stamp.ClockReading clock = stamp.clock();
     if (clock != null) {
       ExpiryApply.advanceClock(txn, clock);
     }
-    Outcome outcome = CommandDispatcher.apply(txn, command);
-    HistoryApply.record(txn, stamp);
+    Outcome outcome = CommandDispatcher.apply(txn, historyUsage, command);
+    if (outcome instanceof RestoreOutcome.Restored) {
+      historyUsage.clear();
+    }
+    HistoryApply.record(txn, historyUsage, stamp);
     return outcome;
   }
 
   @Override
   public SnapshotImage capture() {
-    Snapshot captured = current;
+    Snapshot captured = snapshot();
     return out -> StateImage.write(captured, out);
   }
 
   @Override
   public void restore(InputStream in) throws IOException {
-    StateImage image = StateImage.read(in);
-    Transaction txn = new Transaction(current, hasher, historyUsage);
-    txn.replaceState(image);
-    publish(txn);
+    StateImage image = StateImage.read(Tables.SCHEMA, in);
+    historyUsage.clear();
+    publish(database.begin(image));
   }
 
   private void publish(Transaction txn) {
-    Snapshot next = txn.commit();
+    database.publish(txn, next -> notifyObservers(txn, next));
+  }
+
+  private void notifyObservers(Transaction txn, Snapshot next) {
     if (txn.replaced()) {
       changes.restart(next.index());
-      checksums.clear();
       restoreObserver.run();
     }
-    if (next.lastIndex(ExpiryTables.CLOCK) != current.lastIndex(ExpiryTables.CLOCK)) {
+    if (next.lastIndex(ExpiryTables.CLOCK) != snapshot().lastIndex(ExpiryTables.CLOCK)) {
       ExpiryTables.clock(next).ifPresent(clockObserver);
     }
-    checksums.add(next.index(), next.checksum());
-    bytes = txn.bytes(bytes);
     Consumer<Change> currentObserver = observer;
     txn.eachChange((change, retainedBytes) -> {
       currentObserver.accept(change);
@@ -193,8 +205,5 @@ public final class Store implements StateMachine<Outcome> {
       pendingKeys = next.everything(KvTable.ID, WatchSet.NONE).count();
     }
     keys = pendingKeys;
-    current = next;
-    txn.fireWatches();
-    notifiedIndex = next.index();
   }
 }

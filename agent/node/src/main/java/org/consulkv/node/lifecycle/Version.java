@@ -1,4 +1,4 @@
-package org.consulkv.node;
+package org.consulkv.node.lifecycle;
 
 /// The version that clients see. Clients branch on it, so it names the release of Consul whose
 /// behaviour this program has, 1.10. The patch number is outside of Consul's range and counts this

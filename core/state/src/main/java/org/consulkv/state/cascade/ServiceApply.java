@@ -1,19 +1,19 @@
-package org.consulkv.state.catalog;
+package org.consulkv.state.cascade;
 
 import java.util.List;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.state.Index;
 import org.consulkv.state.StateView;
 import org.consulkv.state.Transaction;
-import org.consulkv.state.WatchSet;
+import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.CatalogTables.NodeScopedId;
 import org.consulkv.state.catalog.CatalogTables.ServiceChange;
+import org.consulkv.state.catalog.Check;
+import org.consulkv.state.catalog.Service;
+import org.consulkv.state.radix.WatchSet;
 
 /// Applies changes to services and maintains an index for each service name.
 final class ServiceApply {
-  /// Name of the row with the index at which any service last lost its last instance.
-  static final String LAST_INSTANCE_REMOVED = "";
-
   private ServiceApply() {}
 
   /// Adds or updates a service instance. An identical update changes nothing.
@@ -79,6 +79,8 @@ final class ServiceApply {
     }
     txn.first(CatalogTables.CHANGE_SERVICE, name)
         .ifPresent(gone -> txn.remove(CatalogTables.SERVICE_CHANGES, gone));
-    txn.put(CatalogTables.SERVICE_CHANGES, new ServiceChange(LAST_INSTANCE_REMOVED, index));
+    txn.put(
+        CatalogTables.SERVICE_CHANGES,
+        new ServiceChange(CatalogTables.LAST_INSTANCE_REMOVED, index));
   }
 }

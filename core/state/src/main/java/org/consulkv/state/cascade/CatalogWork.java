@@ -1,4 +1,4 @@
-package org.consulkv.state.catalog;
+package org.consulkv.state.cascade;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -8,7 +8,9 @@ import java.util.Map;
 import java.util.Set;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.state.Transaction;
-import org.consulkv.state.WatchSet;
+import org.consulkv.state.catalog.Check;
+import org.consulkv.state.catalog.Service;
+import org.consulkv.state.radix.WatchSet;
 import org.consulkv.state.session.Session;
 import org.consulkv.state.session.SessionTable;
 

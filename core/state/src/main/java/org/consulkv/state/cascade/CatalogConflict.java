@@ -1,4 +1,4 @@
-package org.consulkv.state.catalog;
+package org.consulkv.state.cascade;
 
 /// A change that the catalog refuses, with Consul's error message. Whoever catches it rolls back
 /// what was changed before.

@@ -1,4 +1,4 @@
-package org.consulkv.state.catalog;
+package org.consulkv.state.cascade;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,12 +11,18 @@ import org.consulkv.state.Indexed;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.TestStore;
-import org.consulkv.state.WatchSet;
 import org.consulkv.state.catalog.CatalogCommand.Deregister;
 import org.consulkv.state.catalog.CatalogCommand.Register;
+import org.consulkv.state.catalog.CatalogOutcome;
+import org.consulkv.state.catalog.CatalogQueries;
 import org.consulkv.state.catalog.CatalogQueries.Health;
 import org.consulkv.state.catalog.CatalogQueries.NodeServices;
+import org.consulkv.state.catalog.CatalogTables;
+import org.consulkv.state.catalog.Check;
+import org.consulkv.state.catalog.Node;
+import org.consulkv.state.catalog.Service;
 import org.consulkv.state.radix.Watch;
+import org.consulkv.state.radix.WatchSet;
 import org.consulkv.testkit.seed.Gen;
 import org.consulkv.testkit.seed.SeededTest;
 import org.junit.jupiter.api.Test;

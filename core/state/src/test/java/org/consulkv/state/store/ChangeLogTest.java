@@ -1,11 +1,12 @@
-package org.consulkv.state;
+package org.consulkv.state.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Optional;
 import org.consulkv.ports.Bytes;
-import org.consulkv.state.codec.CommandCodec;
+import org.consulkv.state.Change;
+import org.consulkv.state.Command;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvCommand;
 import org.consulkv.state.kv.KvEntry;

@@ -1,13 +1,17 @@
-package org.consulkv.state;
+package org.consulkv.state.store;
 
 import org.consulkv.ports.Invariant;
+import org.consulkv.state.Command;
+import org.consulkv.state.Outcome;
+import org.consulkv.state.Transaction;
 import org.consulkv.state.acl.AclApply;
 import org.consulkv.state.acl.AclCommand;
 import org.consulkv.state.autopilot.AutopilotApply;
 import org.consulkv.state.autopilot.AutopilotCommand;
 import org.consulkv.state.ca.CaApply;
 import org.consulkv.state.ca.CaCommand;
-import org.consulkv.state.catalog.CatalogApply;
+import org.consulkv.state.cascade.CatalogApply;
+import org.consulkv.state.cascade.SessionApply;
 import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.configentry.ConfigApply;
 import org.consulkv.state.configentry.ConfigCommand;
@@ -17,6 +21,7 @@ import org.consulkv.state.coordinate.CoordinateApply;
 import org.consulkv.state.coordinate.CoordinateCommand;
 import org.consulkv.state.history.HistoryApply;
 import org.consulkv.state.history.HistoryCommand;
+import org.consulkv.state.history.HistoryUsage;
 import org.consulkv.state.kv.ExtendedKvCommand;
 import org.consulkv.state.kv.KvApply;
 import org.consulkv.state.kv.KvCommand;
@@ -24,7 +29,6 @@ import org.consulkv.state.query.QueryApply;
 import org.consulkv.state.query.QueryCommand;
 import org.consulkv.state.restore.RestoreApply;
 import org.consulkv.state.restore.RestoreCommand;
-import org.consulkv.state.session.SessionApply;
 import org.consulkv.state.session.SessionCommand;
 import org.consulkv.state.txn.TxnApply;
 import org.consulkv.state.txn.TxnCommand;
@@ -33,11 +37,11 @@ import org.consulkv.state.txn.TxnCommand;
 final class CommandDispatcher {
   private CommandDispatcher() {}
 
-  static Outcome apply(Transaction txn, Command command) {
+  static Outcome apply(Transaction txn, HistoryUsage usage, Command command) {
     return switch (command) {
       case KvCommand kv -> KvApply.apply(txn, kv);
       case ExtendedKvCommand kv -> KvApply.apply(txn, kv);
-      case HistoryCommand history -> HistoryApply.apply(txn, history);
+      case HistoryCommand history -> HistoryApply.apply(txn, usage, history);
       case SessionCommand session -> SessionApply.apply(txn, session);
       case CatalogCommand catalog -> CatalogApply.apply(txn, catalog);
       case CoordinateCommand coordinate -> CoordinateApply.apply(txn, coordinate);
@@ -49,9 +53,9 @@ final class CommandDispatcher {
       case AclCommand acl -> AclApply.apply(txn, acl);
       case CaCommand ca -> CaApply.apply(txn, ca);
       case ServiceCaCommand ca -> ServiceCaApply.apply(txn, ca);
-      case Command.Authorized authorized ->
+      case AuthorizedCommand authorized ->
           authorized.owners().stream().allMatch(owner -> owner.holdsIn(txn))
-              ? apply(txn, authorized.command())
+              ? apply(txn, usage, authorized.command())
               : new Outcome.OwnerChanged();
       case Command.Ignored ignored -> new Outcome.Ignored(ignored.kind());
       default -> throw new Invariant.Broken("no capability applies " + command.getClass());

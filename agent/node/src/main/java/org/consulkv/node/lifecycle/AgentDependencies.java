@@ -1,4 +1,4 @@
-package org.consulkv.node;
+package org.consulkv.node.lifecycle;
 
 import java.net.InetSocketAddress;
 import java.util.concurrent.CompletableFuture;
@@ -6,7 +6,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.consulkv.config.ConfigLoader.LoadedConfig;
-import org.consulkv.node.lifecycle.AgentIdentity;
 import org.consulkv.node.log.LogControl;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.RandomSource;

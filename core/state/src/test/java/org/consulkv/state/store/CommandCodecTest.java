@@ -1,4 +1,4 @@
-package org.consulkv.state.codec;
+package org.consulkv.state.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -15,6 +15,8 @@ import org.consulkv.state.Outcome;
 import org.consulkv.state.Stamp;
 import org.consulkv.state.TestStore;
 import org.consulkv.state.catalog.Ownership;
+import org.consulkv.state.codec.CommandGen;
+import org.consulkv.state.codec.ProtobufFields;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvCommand;
 import org.consulkv.testkit.records.RecordVariants;
@@ -128,7 +130,7 @@ class CommandCodecTest {
     for (Bytes forged :
         List.of(
             CommandCodec.encode(delete, new Stamp(1, "somebody else", null)),
-            CommandCodec.encode(new Command.Authorized(delete, List.of(owner))),
+            CommandCodec.encode(new AuthorizedCommand(delete, List.of(owner))),
             CommandCodec.automatic(CommandCodec.encode(delete)))) {
       assertThatThrownBy(() -> CommandCodec.readRequest(forged, Set.of(KvCommand.Delete.class)))
           .hasMessageContaining("other fields");

@@ -1,9 +1,7 @@
-package org.consulkv.state;
+package org.consulkv.state.radix;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.consulkv.state.radix.Watch;
-import org.consulkv.state.radix.WatchPoint;
 
 /// The parts of the state that a query read. A change to one of them may change the query's result.
 ///

@@ -1,14 +1,16 @@
-package org.consulkv.state.catalog;
+package org.consulkv.state.cascade;
 
 import java.util.List;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.state.Index;
 import org.consulkv.state.StateView;
 import org.consulkv.state.Transaction;
-import org.consulkv.state.WatchSet;
+import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.CatalogTables.NodeScopedId;
+import org.consulkv.state.catalog.Check;
+import org.consulkv.state.catalog.Service;
+import org.consulkv.state.radix.WatchSet;
 import org.consulkv.state.session.Session;
-import org.consulkv.state.session.SessionApply;
 import org.consulkv.state.session.SessionTable;
 
 /// Applies changes to checks and invalidates the sessions that depend on them.

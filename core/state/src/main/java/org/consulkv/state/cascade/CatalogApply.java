@@ -1,11 +1,18 @@
-package org.consulkv.state.catalog;
+package org.consulkv.state.cascade;
 
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.Transaction;
+import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.CatalogCommand.Deregister;
 import org.consulkv.state.catalog.CatalogCommand.Register;
+import org.consulkv.state.catalog.CatalogOutcome;
+import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.CatalogTables.NodeScopedId;
+import org.consulkv.state.catalog.Check;
+import org.consulkv.state.catalog.Node;
+import org.consulkv.state.catalog.Ownership;
+import org.consulkv.state.catalog.Service;
 
 /// Applies catalog commands, and the operations on the catalog within transactions.
 public final class CatalogApply {

@@ -1,4 +1,4 @@
-package org.consulkv.state.codec;
+package org.consulkv.state.store;
 
 import com.google.protobuf.CodedInputStream;
 import java.io.IOException;
@@ -19,6 +19,10 @@ import org.consulkv.state.autopilot.AutopilotCodec;
 import org.consulkv.state.ca.CaCodec;
 import org.consulkv.state.catalog.CatalogCodec;
 import org.consulkv.state.catalog.Ownership;
+import org.consulkv.state.codec.MessageCodec;
+import org.consulkv.state.codec.MessageReader;
+import org.consulkv.state.codec.MessageWriter;
+import org.consulkv.state.codec.ProtobufFields;
 import org.consulkv.state.configentry.ConfigEntryCodec;
 import org.consulkv.state.connect.ServiceCaCodec;
 import org.consulkv.state.coordinate.CoordinateCodec;
@@ -82,7 +86,7 @@ public final class CommandCodec {
 
   /// @param stamp null for none
   public static Bytes encode(Command command, @Nullable Stamp stamp) {
-    return command instanceof Command.Authorized authorized
+    return command instanceof AuthorizedCommand authorized
         ? encode(authorized.command(), stamp, authorized.owners())
         : encode(command, stamp, List.of());
   }
@@ -207,7 +211,7 @@ public final class CommandCodec {
     if (kind != null) {
       Command content =
           kind.read(new MessageReader(CodedInputStream.newInstance(array, start, length)));
-      Command command = owners.isEmpty() ? content : new Command.Authorized(content, owners);
+      Command command = owners.isEmpty() ? content : new AuthorizedCommand(content, owners);
       return stamp == null ? command : new Command.Stamped(command, stamp);
     }
     if (!ignorable) {

@@ -1,4 +1,4 @@
-package org.consulkv.node;
+package org.consulkv.node.lifecycle;
 
 /// An error that prevents an agent from starting or reloading, with a message for the operator.
 public final class AgentException extends RuntimeException {

@@ -1,4 +1,4 @@
-package org.consulkv.dns;
+package org.consulkv.dns.limit;
 
 import java.time.Duration;
 import org.consulkv.ports.HeapShare;

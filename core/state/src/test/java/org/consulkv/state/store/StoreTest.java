@@ -1,10 +1,11 @@
-package org.consulkv.state;
+package org.consulkv.state.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.consulkv.state.TestStore;
 import org.consulkv.state.history.HistoryCommand;
 import org.consulkv.state.kv.Key;
 import org.junit.jupiter.api.Test;

@@ -1,13 +1,16 @@
-package org.consulkv.state.catalog;
+package org.consulkv.state.cascade;
 
 import java.util.Optional;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.state.Transaction;
-import org.consulkv.state.WatchSet;
+import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.CatalogTables.NodeScopedId;
+import org.consulkv.state.catalog.Check;
+import org.consulkv.state.catalog.Node;
+import org.consulkv.state.catalog.Service;
 import org.consulkv.state.coordinate.CoordinateApply;
+import org.consulkv.state.radix.WatchSet;
 import org.consulkv.state.session.Session;
-import org.consulkv.state.session.SessionApply;
 import org.consulkv.state.session.SessionTable;
 import org.jspecify.annotations.Nullable;
 

@@ -1,4 +1,4 @@
-package org.consulkv.node.keyring;
+package org.consulkv.node.cluster;
 
 import java.util.Collections;
 import java.util.List;

@@ -1,4 +1,4 @@
-package org.consulkv.state.session;
+package org.consulkv.state.cascade;
 
 import java.util.Optional;
 import org.consulkv.state.Outcome;
@@ -8,8 +8,12 @@ import org.consulkv.state.catalog.CatalogTables.NodeScopedId;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.kv.KvApply;
 import org.consulkv.state.query.QueryApply;
+import org.consulkv.state.session.Session;
+import org.consulkv.state.session.SessionCommand;
 import org.consulkv.state.session.SessionCommand.Create;
 import org.consulkv.state.session.SessionCommand.Destroy;
+import org.consulkv.state.session.SessionOutcome;
+import org.consulkv.state.session.SessionTable;
 
 /// Applies session commands: the only code that changes sessions.
 public final class SessionApply {

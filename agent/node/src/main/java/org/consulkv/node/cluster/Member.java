@@ -1,4 +1,4 @@
-package org.consulkv.node;
+package org.consulkv.node.cluster;
 
 import java.util.SortedMap;
 

@@ -1,0 +1,5 @@
+/// The limits on messages, connections, waiting questions and caches.
+@NullMarked
+package org.consulkv.dns.limit;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,57 @@
+package org.consulkv.state.store;
+
+import java.util.List;
+import org.consulkv.state.Schema;
+import org.consulkv.state.acl.AclTables;
+import org.consulkv.state.autopilot.AutopilotTable;
+import org.consulkv.state.ca.CaTable;
+import org.consulkv.state.catalog.CatalogTables;
+import org.consulkv.state.configentry.ConfigTable;
+import org.consulkv.state.connect.ServiceCaTable;
+import org.consulkv.state.coordinate.CoordinateTable;
+import org.consulkv.state.history.Gap;
+import org.consulkv.state.history.HistoryTables;
+import org.consulkv.state.kv.ExpiryTables;
+import org.consulkv.state.kv.FenceTable;
+import org.consulkv.state.kv.KvTable;
+import org.consulkv.state.query.QueryTable;
+import org.consulkv.state.restore.CopyGuard;
+import org.consulkv.state.restore.UploadTable;
+import org.consulkv.state.session.SessionTable;
+
+/// Lists the tables of all capabilities.
+public final class Tables {
+  public static final Schema SCHEMA =
+      new Schema(
+          List.of(
+              KvTable.TABLE,
+              KvTable.TOMBSTONES,
+              KvTable.REAPED,
+              SessionTable.TABLE,
+              UploadTable.TABLE,
+              CatalogTables.NODES,
+              CatalogTables.SERVICES,
+              CatalogTables.CHECKS,
+              CatalogTables.SERVICE_CHANGES,
+              CoordinateTable.TABLE,
+              QueryTable.TABLE,
+              AutopilotTable.TABLE,
+              ConfigTable.TABLE,
+              AclTables.TOKENS,
+              AclTables.POLICIES,
+              AclTables.ROLES,
+              AclTables.AUTH_METHODS,
+              AclTables.BINDING_RULES,
+              AclTables.BOOTSTRAP,
+              CaTable.TABLE,
+              ServiceCaTable.TABLE,
+              ExpiryTables.DEADLINES,
+              ExpiryTables.CLOCK,
+              FenceTable.TABLE,
+              HistoryTables.CHANGES,
+              HistoryTables.STATUS,
+              Gap.TABLE,
+              CopyGuard.TABLE));
+
+  private Tables() {}
+}
