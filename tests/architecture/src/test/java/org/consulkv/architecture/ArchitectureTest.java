@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /// Dependencies that the poms of the modules cannot forbid.
 class ArchitectureTest {
-  private static final JavaClasses CLASSES =
+  static final JavaClasses CLASSES =
       new ClassFileImporter()
           .importPaths(Repository.modules().stream().map(Repository::classes).toList());
 

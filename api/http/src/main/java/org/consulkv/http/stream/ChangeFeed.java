@@ -12,7 +12,7 @@ import org.consulkv.ports.HeapShare;
 import org.consulkv.server.json.Json;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.kv.KvChange;
-import org.consulkv.state.kv.PrefixWatch;
+import org.consulkv.state.store.PrefixWatch;
 import org.consulkv.state.store.Store;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

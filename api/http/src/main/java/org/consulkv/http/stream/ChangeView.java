@@ -13,13 +13,13 @@ import org.consulkv.server.access.Resource;
 import org.consulkv.server.json.Json;
 import org.consulkv.server.log.Timeline;
 import org.consulkv.state.Snapshot;
+import org.consulkv.state.kv.ChangeLog;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvChange;
 import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.kv.KvTable;
 import org.consulkv.state.radix.TreeScan;
 import org.consulkv.state.radix.WatchSet;
-import org.consulkv.state.store.ChangeLog;
 import org.jspecify.annotations.Nullable;
 
 /// What a stream of changes shows, and how. Streams with equal views get the same bytes.

@@ -8,7 +8,6 @@ import org.consulkv.ports.Bytes;
 import org.consulkv.state.Change;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.radix.WatchSet;
-import org.consulkv.state.store.ChangeLog;
 import org.jspecify.annotations.Nullable;
 
 /// A change of one key, as streams report it.

@@ -19,6 +19,7 @@ import org.consulkv.state.Transaction;
 import org.consulkv.state.history.HistoryApply;
 import org.consulkv.state.history.HistoryOutcome;
 import org.consulkv.state.history.HistoryUsage;
+import org.consulkv.state.kv.ChangeLog;
 import org.consulkv.state.kv.ExpiryApply;
 import org.consulkv.state.kv.ExpiryTables;
 import org.consulkv.state.kv.KvTable;

@@ -1,9 +1,10 @@
-package org.consulkv.state.kv;
+package org.consulkv.state.store;
 
 import org.consulkv.state.Snapshot;
+import org.consulkv.state.kv.Key;
+import org.consulkv.state.kv.KvTable;
 import org.consulkv.state.radix.Watch;
 import org.consulkv.state.radix.WatchSet;
-import org.consulkv.state.store.Store;
 
 /// Waits for the first change below a prefix, and knows up to which index there was none. So a
 /// reader of a quiet prefix can continue although other writes have filled the change log.

@@ -1,4 +1,4 @@
-package org.consulkv.state.store;
+package org.consulkv.state.kv;
 
 import java.util.Arrays;
 import java.util.List;
@@ -28,7 +28,7 @@ public final class ChangeLog {
 
   /// @param limit maximum number of changes
   /// @param limitBytes maximum memory for the previous rows of these changes, approximately
-  ChangeLog(int limit, long limitBytes) {
+  public ChangeLog(int limit, long limitBytes) {
     this.limit = limit;
     this.limitBytes = limitBytes;
     ring = new Change[Math.min(limit, UNREAD_LIMIT)];
@@ -70,7 +70,7 @@ public final class ChangeLog {
     return copied;
   }
 
-  synchronized void append(Change change, long retainedBytes) {
+  public synchronized void append(Change change, long retainedBytes) {
     if (size == ring.length) {
       dropOldest();
     }
@@ -92,7 +92,7 @@ public final class ChangeLog {
 
   /// Drops the changes of a key up to an index, and all earlier changes, because the log has no
   /// gaps.
-  synchronized void purge(Bytes key, long index) {
+  public synchronized void purge(Bytes key, long index) {
     int end = size;
     while (end > 0 && (at(end - 1).index() > index || !at(end - 1).key().equals(key))) {
       end--;
@@ -103,7 +103,7 @@ public final class ChangeLog {
   }
 
   /// Drops all changes after the whole state was replaced. The log begins at this index.
-  synchronized void restart(long index) {
+  public synchronized void restart(long index) {
     Arrays.fill(ring, null);
     size = 0;
     bytes = 0;

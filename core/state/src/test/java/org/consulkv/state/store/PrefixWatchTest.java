@@ -1,12 +1,12 @@
-package org.consulkv.state.kv;
+package org.consulkv.state.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import org.consulkv.ports.Bytes;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.store.CommandCodec;
-import org.consulkv.state.store.Store;
+import org.consulkv.state.kv.Key;
+import org.consulkv.state.kv.KvCommand;
 import org.junit.jupiter.api.Test;
 
 class PrefixWatchTest {

@@ -1,4 +1,4 @@
-package org.consulkv.state.store;
+package org.consulkv.state.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,10 +7,8 @@ import java.util.Optional;
 import org.consulkv.ports.Bytes;
 import org.consulkv.state.Change;
 import org.consulkv.state.Command;
-import org.consulkv.state.kv.Key;
-import org.consulkv.state.kv.KvCommand;
-import org.consulkv.state.kv.KvEntry;
-import org.consulkv.state.kv.KvTable;
+import org.consulkv.state.store.CommandCodec;
+import org.consulkv.state.store.Store;
 import org.consulkv.state.txn.KvVerb;
 import org.consulkv.state.txn.TxnCommand;
 import org.consulkv.state.txn.TxnOp;
