@@ -339,6 +339,7 @@ final class ServerNode implements AutoCloseable {
         acl.defaultPolicy().equals("allow"),
         config.node().datacenter(),
         acl.tokens().initialManagement(),
+        acl.keyListPolicy(),
         acl.enabled() && !primary.equals(config.node().datacenter())
             ? Optional.of(
                 new AclSettings.Secondary(

@@ -9,7 +9,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.consulkv.base.text.AddressFormat;
-import org.consulkv.http.access.Permission;
+import org.consulkv.http.access.Guard;
 import org.consulkv.http.audit.AuditedExchange;
 import org.consulkv.http.forward.RequestOrigin;
 import org.consulkv.http.forward.ResponseSettings;
@@ -22,12 +22,16 @@ import org.consulkv.http.request.RequestPath;
 import org.consulkv.http.stream.EventStream;
 import org.consulkv.ports.Bytes;
 import org.consulkv.server.access.Access;
+import org.consulkv.server.access.AuditTrail;
 import org.consulkv.server.access.Authorizer;
+import org.consulkv.server.access.Caller;
+import org.consulkv.server.access.Permission;
 import org.consulkv.server.access.ResolvedToken;
 import org.consulkv.server.access.Resource;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
 import org.consulkv.server.json.Json;
+import org.consulkv.server.operation.Action;
 import org.jspecify.annotations.Nullable;
 
 /// One request to a route of the API: its parameters, the caller's permissions, and the methods
@@ -35,7 +39,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threading: the connection's event loop, except the methods that send.
 public final class ApiCall implements RequestHandler {
-  public static final String PERMISSION_DENIED = "Permission denied";
 
   private final ApiDispatcher api;
   private final Route route;
@@ -51,8 +54,8 @@ public final class ApiCall implements RequestHandler {
   private long startNanos;
   private @Nullable CompletableFuture<Void> largeAdmitted;
 
-  /// The caller's token; null while access control is disabled, and until the token is resolved.
-  private @Nullable ResolvedToken caller;
+  /// Null until the request is authenticated.
+  private @Nullable Caller caller;
 
   /// The client's request if this call is one of the reads that its stream consists of.
   private @Nullable ApiCall streamRequest;
@@ -198,59 +201,73 @@ public final class ApiCall implements RequestHandler {
               : Optional.empty();
       if (refreshed.isEmpty()) {
         if (ApiErrors.isDenial(e)) {
-          auditDenial();
+          audit().denied();
         }
         denied.accept(this, e);
       } else {
+        audit().retried();
         follow(refreshed.get().handle((_, _) -> true), _ -> attempt(action, denied, false));
       }
     }
   }
 
-  /// Resolves the token with the latest state and checks the permission of the route. Does nothing
-  /// while access control is disabled.
+  /// Authenticates the caller with the latest state, and applies the route's [Guard].
   ///
   /// @throws ApiException if the token does not exist or does not permit the request
   public void authorize() {
-    Permission permission = required().permission();
-    if (api.access().isEnabled() && permission.kind() != Permission.Kind.OPEN) {
-      caller = api.access().resolve(effectiveToken());
-      RequestBudget.authorize(this, caller);
-      permission.check().accept(this);
+    Guard guard = required().permission();
+    if (!api.access().isEnabled()) {
+      caller = Caller.unrestricted(audit());
+    } else if (guard.kind() == Guard.Kind.OPEN) {
+      caller = Caller.unauthenticated(audit());
+    } else {
+      caller = api.access().authenticate(effectiveToken(), audit());
+      RequestBudget.authorize(this, caller.token());
+      caller.require(guard.permission().apply(this));
     }
   }
 
-  /// The caller's permissions.
-  public Authorizer caller() {
-    if (caller != null) {
-      return caller.authorizer();
+  /// The caller as of the last [#authorize].
+  public Caller caller() {
+    if (caller == null) {
+      throw new IllegalStateException("the request is not authenticated yet");
     }
-    if (api.access().isEnabled()) {
-      throw new IllegalStateException(route.path() + " does not resolve tokens");
-    }
-    return Authorizer.UNRESTRICTED;
+    return caller;
   }
 
-  /// The caller's token; empty while access control is disabled.
-  public Optional<ResolvedToken> resolvedToken() {
-    return Optional.ofNullable(caller);
-  }
-
-  /// The accessor of the caller's token; empty while access control is disabled.
-  public String accessor() {
-    return caller == null ? "" : caller.accessor();
+  /// Whether [#caller] has the permissions of a token, which may change.
+  public boolean isAuthenticated() {
+    return caller != null
+        && api.access().isEnabled()
+        && required().permission().kind() != Guard.Kind.OPEN;
   }
 
   /// Whether the caller sent a token, or the agent's default token applies, and it was resolved.
   public boolean hasToken() {
-    return caller != null && !effectiveToken().isEmpty();
+    return isAuthenticated() && !effectiveToken().isEmpty();
   }
 
-  /// @throws ApiException if the caller may not access the resource of this name
+  /// Runs an operation on this server, and passes its result to `then` on the event loop.
+  public <R extends @Nullable Object> void run(Action<R> action, Consumer<R> then) {
+    api.routing().require(this);
+    follow(api.operations().run(caller(), action), then);
+  }
+
+  // TRANSITIONAL: these four go when the last route uses operations.
+  public Authorizer authorizer() {
+    return caller().authorizer();
+  }
+
+  public Optional<ResolvedToken> resolvedToken() {
+    return isAuthenticated() ? Optional.of(caller().token()) : Optional.empty();
+  }
+
   public void require(Resource resource, Access access, String name) {
-    if (!caller().allows(resource, access, name)) {
-      throw new ApiException(ErrorKind.FORBIDDEN, PERMISSION_DENIED);
-    }
+    caller().require(Permission.of(resource, access, name));
+  }
+
+  public void auditResources(Supplier<List<String>> names) {
+    audit().concerns(names);
   }
 
   private Route.Method required() {
@@ -276,20 +293,12 @@ public final class ApiCall implements RequestHandler {
     return exchange;
   }
 
-  /// Names for the audit log what the request's body concerns.
-  public void auditResources(Supplier<List<String>> names) {
-    if (exchange instanceof AuditedExchange audited) {
-      audited.setResources(names.get());
+  /// The reads of a stream belong to the event of its request.
+  private AuditTrail audit() {
+    if (streamRequest != null) {
+      return streamRequest.audit();
     }
-  }
-
-  /// Reports a denial to the audit log. Responses with status 403 need no report.
-  public void auditDenial() {
-    if (exchange instanceof AuditedExchange audited) {
-      audited.markDenied();
-    } else if (streamRequest != null) {
-      streamRequest.auditDenial();
-    }
+    return exchange instanceof AuditTrail audited ? audited : AuditTrail.NONE;
   }
 
   /// Whether the request's method is one that changes something.

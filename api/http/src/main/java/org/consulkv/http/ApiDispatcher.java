@@ -9,7 +9,6 @@ import io.netty.handler.codec.http.HttpRequest;
 import java.net.SocketAddress;
 import java.util.Optional;
 import org.consulkv.base.text.Quoting;
-import org.consulkv.http.access.AccessControl;
 import org.consulkv.http.audit.AuditLog;
 import org.consulkv.http.forward.RequestOrigin;
 import org.consulkv.http.forward.ResponseSettings;
@@ -20,10 +19,12 @@ import org.consulkv.http.listener.RequestHandlers;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.request.RequestPath;
 import org.consulkv.http.ui.UiFiles;
+import org.consulkv.node.acl.AccessControl;
 import org.consulkv.node.limit.RequestLimiter;
 import org.consulkv.server.acl.AclResolver;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
+import org.consulkv.server.operation.OperationExecutor;
 
 /// Finds the handler of a request: a route of the API, the web interface, or a redirect.
 ///
@@ -35,6 +36,7 @@ public final class ApiDispatcher implements RequestHandlers {
   private final AccessControl access;
   private final AuditLog audit;
   private final RequestLimiter limiter;
+  private final Optional<OperationExecutor> operations;
   private final AllowedNetworks writers;
   private final BrowserGuard browsers;
   private final UiFiles uiFiles;
@@ -46,7 +48,9 @@ public final class ApiDispatcher implements RequestHandlers {
       RequestRouting routing,
       AccessControl access,
       AuditLog audit,
-      RequestLimiter limiter) {
+      RequestLimiter limiter,
+      Optional<OperationExecutor> operations) {
+    this.operations = operations;
     this.config = config;
     this.routes = routes;
     this.routing = routing;
@@ -66,6 +70,15 @@ public final class ApiDispatcher implements RequestHandlers {
 
   public AccessControl access() {
     return access;
+  }
+
+  /// The executor of this server. Client agents forward the requests that need it.
+  public OperationExecutor operations() {
+    return operations.orElseThrow(() -> new IllegalStateException("a client agent has no state"));
+  }
+
+  public boolean isServer() {
+    return operations.isPresent();
   }
 
   AuditLog audit() {

@@ -2,6 +2,8 @@ package org.consulkv.http;
 
 import java.util.concurrent.CompletionException;
 import org.consulkv.ports.LogException;
+import org.consulkv.server.access.Denial;
+import org.consulkv.server.access.PermissionDeniedException;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
 import org.slf4j.Logger;
@@ -61,8 +63,8 @@ public final class ApiErrors {
   /// As in Consul, some endpoints report a denial with status 500.
   static boolean isDenial(ApiException error) {
     String message = String.valueOf(error.getMessage());
-    return error.kind() == ErrorKind.FORBIDDEN
-        || message.startsWith(ApiCall.PERMISSION_DENIED)
+    return PermissionDeniedException.isDenial(error)
+        || message.startsWith(Denial.PHRASE)
         || message.matches("\\w+ keyring denied.*");
   }
 }

@@ -12,7 +12,6 @@ import java.util.function.Supplier;
 import javax.net.ssl.KeyManager;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.config.ListenAddress;
-import org.consulkv.http.access.AccessControl;
 import org.consulkv.http.acl.AclRoutes;
 import org.consulkv.http.acl.AgentPolicy;
 import org.consulkv.http.acl.DisabledAclRoutes;
@@ -67,6 +66,7 @@ import org.consulkv.http.ui.RuleRoutes;
 import org.consulkv.http.ui.TopologyRoutes;
 import org.consulkv.http.ui.UiRoutes;
 import org.consulkv.node.Agent;
+import org.consulkv.node.acl.AccessControl;
 import org.consulkv.node.acl.RemoteTokens;
 import org.consulkv.node.acl.ServerTokens;
 import org.consulkv.node.metrics.CounterMetric;
@@ -205,7 +205,8 @@ public final class HttpServer implements AutoCloseable {
         routing,
         access,
         audit,
-        agent.requestLimiter());
+        agent.requestLimiter(),
+        agent.server().map(Server::operations));
   }
 
   private static LazyRoutes routes(
@@ -213,7 +214,6 @@ public final class HttpServer implements AutoCloseable {
     ReadHandler reading =
         new ReadHandler(
             server.reads(),
-            server.blockingQueries(),
             routing,
             new SystemRandomSource(),
             config.defaultWait(),
@@ -259,7 +259,7 @@ public final class HttpServer implements AutoCloseable {
             config.maxValueBytes(),
             agent.metrics().sample(SampleMetric.TXN_READ))
         .addTo(routes, config.maxTxnBytes());
-    new SessionRoutes(reading, server.sessions(), routing).addTo(routes);
+    new SessionRoutes(reading).addTo(routes);
     new QueryRoutes(reading, server.queries(), routing).addTo(routes);
     new ConfigRoutes(reading, server.configEntries(), routing).addTo(routes);
     addConnect(agent, reading, routing, server, mayBlock, routes);

@@ -3,11 +3,12 @@ package org.consulkv.http;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
-import org.consulkv.http.access.AccessControl;
-import org.consulkv.http.access.Permission;
+import org.consulkv.http.access.Guard;
 import org.consulkv.http.listener.HttpLimits;
+import org.consulkv.node.acl.AccessControl;
 import org.consulkv.server.access.Access;
 import org.consulkv.server.access.Authorizer;
+import org.consulkv.server.access.Denial;
 import org.consulkv.server.access.ResolvedToken;
 import org.consulkv.server.access.Resource;
 import org.consulkv.server.error.ApiException;
@@ -40,11 +41,11 @@ final class RequestBudget {
   /// [#authorize].
   ///
   /// @return fails with an [ApiException] if the caller is known to have no permission
-  static CompletableFuture<Void> admitLarge(ApiCall call, Permission permission) {
+  static CompletableFuture<Void> admitLarge(ApiCall call, Guard permission) {
     AccessControl access = call.api().access();
     String secret = call.effectiveToken();
     if (!access.isEnabled()
-        || permission.kind() == Permission.Kind.OPEN
+        || permission.kind() == Guard.Kind.OPEN
         || (!secret.isEmpty() && call.api().routing().leavesDatacenter(call))
         || isKnownToHavePermission(access, secret)) {
       return GRANTED;
@@ -83,7 +84,7 @@ final class RequestBudget {
     if (exceeded) {
       throw new ApiException(
           ErrorKind.FORBIDDEN,
-          ApiCall.PERMISSION_DENIED
+          Denial.PHRASE
               + ": a request of more than "
               + HttpLimits.SMALL_REQUEST_BYTES
               + " bytes or "

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
-import org.consulkv.http.access.Permission;
+import org.consulkv.http.access.Guard;
 import org.consulkv.http.listener.HttpLimits;
 import org.consulkv.node.metrics.Metrics;
 import org.consulkv.node.metrics.Metrics.Sample;
@@ -62,7 +62,7 @@ public final class Route {
   /// @param bodyLimit largest request body in bytes
   public record Method(
       String name,
-      Permission permission,
+      Guard permission,
       Endpoint endpoint,
       long bodyLimit,
       Scope scope,
@@ -96,15 +96,15 @@ public final class Route {
   /// Adds a method. The header `Allow` lists methods in the order in which they were added.
   ///
   /// @param permission what the caller needs
-  public Route on(String method, Permission permission, Endpoint endpoint) {
-    boolean isOpen = permission.kind() == Permission.Kind.OPEN;
+  public Route on(String method, Guard permission, Endpoint endpoint) {
+    boolean isOpen = permission.kind() == Guard.Kind.OPEN;
     long bodyLimit = isOpen ? HttpLimits.SMALL_REQUEST_BYTES : HttpLimits.BODY_BYTES;
     return on(method, permission, endpoint, bodyLimit);
   }
 
   /// Adds a method. Any server answers a GET and the leader everything else, unless [#answeredBy]
   /// changes this.
-  public Route on(String method, Permission permission, Endpoint endpoint, long bodyLimit) {
+  public Route on(String method, Guard permission, Endpoint endpoint, long bodyLimit) {
     Scope scope =
         concernsOneAgent() ? Scope.AGENT : method.equals("GET") ? Scope.SERVER : Scope.LEADER;
     methods.add(new Method(method, permission, endpoint, bodyLimit, scope, (_, _) -> {}));
@@ -113,7 +113,7 @@ public final class Route {
   }
 
   /// Adds a GET that supports blocking queries, and therefore streams.
-  public Route onBlockingGet(Permission permission, Endpoint endpoint) {
+  public Route onBlockingGet(Guard permission, Endpoint endpoint) {
     return on("GET", permission, endpoint).with(Trait.BLOCKING);
   }
 

@@ -2,7 +2,7 @@ package org.consulkv.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import org.consulkv.http.access.Permission;
+import org.consulkv.http.access.Guard;
 import org.consulkv.http.listener.Response;
 
 /// Endpoints of Consul that this release does not implement. They are routes, so that Consul's
@@ -16,7 +16,7 @@ final class UnsupportedEndpoints {
   static void addTo(Routes routes, RequestRouting routing) {
     routes
         .at("/v1/internal/federation-states")
-        .on("GET", Permission.OPERATOR_READ, call -> answer(call, routing))
+        .on("GET", Guard.OPERATOR_READ, call -> answer(call, routing))
         .answeredBy(Route.Scope.AGENT)
         .with(Route.Trait.ERRORS_CARRY_META);
   }

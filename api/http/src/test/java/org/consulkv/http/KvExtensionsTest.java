@@ -15,11 +15,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.consulkv.http.listener.RawClient.Answer;
 import org.consulkv.ports.Bytes;
+import org.consulkv.server.access.Caller;
 import org.consulkv.server.json.JsonDecodeException;
 import org.consulkv.server.json.JsonReader;
+import org.consulkv.server.kv.KvWrites;
 import org.consulkv.state.history.HistoryCommand;
 import org.consulkv.state.history.HistoryRetention;
 import org.consulkv.state.kv.Key;
+import org.consulkv.state.kv.KvCommand;
 import org.consulkv.state.kv.KvTable;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.seed.Gen;
@@ -47,7 +50,7 @@ class KvExtensionsTest {
 
   @BeforeEach
   void reset() {
-    api.server.kv().deleteTree(Key.of("")).join();
+    api.server.operations().run(Caller.SYSTEM, new KvWrites.Delete(Key.of(""), true)).join();
     configure(HistoryRetention.OFF);
     configure(new HistoryRetention(Duration.ofHours(1), 100, 1 << 20));
   }
@@ -62,7 +65,10 @@ class KvExtensionsTest {
   }
 
   private void set(String key, String value) {
-    api.server.kv().set(Key.of(key), Bytes.utf8(value), 0).join();
+    api.server
+        .operations()
+        .run(Caller.SYSTEM, new KvWrites.Put(new KvCommand.Set(Key.of(key), Bytes.utf8(value), 0)))
+        .join();
   }
 
   private Answer get(String target) {
@@ -121,7 +127,10 @@ class KvExtensionsTest {
           set(anyKey.get(), "w");
           String key = anyKey.get();
           deleted.add(key);
-          api.server.kv().delete(Key.of(key)).join();
+          api.server
+              .operations()
+              .run(Caller.SYSTEM, new KvWrites.Delete(Key.of(key), false))
+              .join();
         };
     for (String list : List.of("/v1/kv/p/?recurse", "/v1/kv/p/?keys&separator=/")) {
       List<String> plain = keys(getLimited(list));
@@ -202,7 +211,7 @@ class KvExtensionsTest {
   void hidesDeletedKeysThatTheCallerMayNotRead() {
     List.of("p/a/b", "p/b", "p/c").forEach(key -> set(key, "v"));
     String past = "/v1/kv/p/?at=" + api.index();
-    api.server.kv().deleteTree(Key.of("")).join();
+    api.server.operations().run(Caller.SYSTEM, new KvWrites.Delete(Key.of(""), true)).join();
     assertThat(keys(get(past + "&keys"))).hasSize(3);
     for (String list : List.of("&keys", "&recurse", "&recurse&depth=1", "&keys&filter=Value==v")) {
       assertThat(pages(past + list, 1, () -> {})).as(list).containsExactly("p/c");

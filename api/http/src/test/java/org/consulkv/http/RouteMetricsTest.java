@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Map;
 import java.util.Objects;
 import org.consulkv.config.TelemetryConfig;
-import org.consulkv.http.access.Permission;
+import org.consulkv.http.access.Guard;
 import org.consulkv.node.metrics.AgentMetrics;
 import org.consulkv.node.metrics.MetricsDump;
 import org.consulkv.node.metrics.SampleMetric;
@@ -101,7 +101,7 @@ class RouteMetricsTest {
   }
 
   private void answer(Route route, String method, int status) {
-    route.on(method, Permission.NONE, call -> {});
+    route.on(method, Guard.NONE, call -> {});
     route.measure(meters, "web1");
     Objects.requireNonNull(route.method(method)).recorder().record(1_000_000, status);
   }

@@ -9,8 +9,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.consulkv.http.access.Guard;
+import org.consulkv.http.access.Guard.Kind;
 import org.consulkv.http.access.Permission;
-import org.consulkv.http.access.Permission.Kind;
 import org.consulkv.http.listener.RawClient;
 import org.consulkv.http.listener.RawClient.Answer;
 import org.consulkv.node.local.LocalState;
@@ -212,7 +213,7 @@ class RoutePermissionsTest {
 
   /// One method of one route.
   private record Case(Route route, Route.Method method) {
-    Permission permission() {
+    Guard permission() {
       return method.permission();
     }
 

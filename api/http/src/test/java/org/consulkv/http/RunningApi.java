@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.config.ConfigInput;
 import org.consulkv.config.ConfigLoader;
@@ -69,7 +70,13 @@ final class RunningApi implements AutoCloseable {
         new TestNetwork(),
         "node1",
         "dc1",
-        new AclSettings(true, false, "dc1", MANAGEMENT),
+        new AclSettings(
+            true,
+            false,
+            "dc1",
+            MANAGEMENT,
+            Stream.of(settings).anyMatch(setting -> setting.contains("enable_key_list_policy")),
+            Optional.empty()),
         settings);
   }
 

@@ -26,7 +26,6 @@ import org.consulkv.server.configentry.ConfigEntries;
 import org.consulkv.server.coordinate.CoordinateBatcher;
 import org.consulkv.server.error.LogErrors;
 import org.consulkv.server.kv.KvMaintenance;
-import org.consulkv.server.kv.KvWrites;
 import org.consulkv.server.kv.LockDelays;
 import org.consulkv.server.kv.TombstoneReaper;
 import org.consulkv.server.log.CommandProposer;
@@ -35,16 +34,20 @@ import org.consulkv.server.log.LeaderRetry;
 import org.consulkv.server.log.ReadBarrier;
 import org.consulkv.server.log.StateUpgrade;
 import org.consulkv.server.log.Timeline;
+import org.consulkv.server.log.Timelines;
 import org.consulkv.server.membership.AbsentMembers;
 import org.consulkv.server.membership.Reconciler;
 import org.consulkv.server.memory.MemoryGuard;
 import org.consulkv.server.memory.PinnedRows;
 import org.consulkv.server.memory.StoreCapacity;
+import org.consulkv.server.operation.Components;
+import org.consulkv.server.operation.OperationExecutor;
 import org.consulkv.server.operator.RaftOperations;
 import org.consulkv.server.operator.SnapshotOperations;
 import org.consulkv.server.query.PreparedQueries;
 import org.consulkv.server.session.EndedSessions;
 import org.consulkv.server.session.Sessions;
+import org.consulkv.server.settings.AclSettings;
 import org.consulkv.server.settings.ServerConfig;
 import org.consulkv.server.txn.Transactions;
 import org.consulkv.state.Outcome;
@@ -69,7 +72,8 @@ public final class Server implements AutoCloseable {
   private final MemoryGuard memory;
   private final CommandProposer writes;
   private final BlockingQueries blockingQueries;
-  private final KvWrites kv;
+  private final Components components = new Components();
+  private final OperationExecutor operations;
   private final CatalogWrites catalog;
   private final FailureTimes failureTimes;
   private final LockDelays lockDelays;
@@ -115,7 +119,7 @@ public final class Server implements AutoCloseable {
     writes = new CommandProposer(log, store::snapshot, memory, upgrade, stamper, leaderWait);
     blockingQueries =
         new BlockingQueries(store::snapshot, Thread::startVirtualThread, config.limits().parked());
-    kv = new KvWrites(writes, lockDelays);
+    operations = new OperationExecutor(reads, blockingQueries, components);
     catalog = new CatalogWrites(writes, store::snapshot);
     coordinates = new CoordinateBatcher(writes.automatic(), timers);
     transactions =
@@ -214,6 +218,31 @@ public final class Server implements AutoCloseable {
             reconciler,
             autopilotConfig,
             autopilot);
+
+    components.install(CommandProposer.class, writes);
+    components.install(Store.class, store);
+    components.install(Timelines.class, new Timelines(cluster));
+    components.install(LockDelays.class, lockDelays);
+    components.install(Sessions.class, sessions);
+    components.install(Transactions.class, transactions);
+
+    components.install(CatalogWrites.class, catalog);
+    components.install(FailureTimes.class, failureTimes);
+    components.install(CoordinateBatcher.class, coordinates);
+
+    components.install(AclSettings.class, config.acl());
+    components.install(AclResolver.class, aclResolver);
+    components.install(AclWrites.class, acl);
+    components.install(AclReplicator.class, aclReplicator);
+    components.install(SnapshotOperations.class, snapshots);
+    components.install(RaftOperations.class, raft);
+    components.install(Autopilot.class, autopilot);
+    components.install(AutopilotConfigStore.class, autopilotConfig);
+
+    components.install(PreparedQueries.class, queries);
+    components.install(ConfigEntries.class, configEntries);
+
+    components.install(Clock.class, clock);
   }
 
   /// Starts a server without other agents.
@@ -275,8 +304,14 @@ public final class Server implements AutoCloseable {
     return blockingQueries;
   }
 
-  public KvWrites kv() {
-    return kv;
+  /// The only way to the state for callers.
+  public OperationExecutor operations() {
+    return operations;
+  }
+
+  /// For parts that the agent adds after the start.
+  public Components components() {
+    return components;
   }
 
   public CatalogWrites catalog() {

@@ -2,14 +2,20 @@ package org.consulkv.server;
 
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.Heap;
 import org.consulkv.ports.SystemHeap;
+import org.consulkv.server.access.Caller;
+import org.consulkv.server.kv.KvWrites;
+import org.consulkv.server.operation.Action;
 import org.consulkv.server.peer.ClusterMembers;
 import org.consulkv.server.settings.ServerConfig;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.kv.Key;
+import org.consulkv.state.kv.KvCommand;
 import org.consulkv.state.kv.KvEntry;
+import org.consulkv.state.kv.KvOutcome;
 import org.consulkv.state.kv.KvQueries;
 import org.consulkv.state.radix.WatchSet;
 import org.consulkv.state.store.Store;
@@ -74,19 +80,29 @@ public final class TestServer {
   }
 
   public boolean put(String key, String value) {
-    return server.kv().set(Key.of(key), Bytes.utf8(value), 0).join();
+    return write(new KvCommand.Set(Key.of(key), Bytes.utf8(value), 0)).join();
   }
 
   public boolean delete(String key) {
-    return server.kv().delete(Key.of(key)).join();
+    return run(new KvWrites.Delete(Key.of(key), false)).join();
+  }
+
+  /// Runs an operation with all permissions.
+  public <R> CompletableFuture<R> run(Action<R> action) {
+    return server.operations().run(Caller.SYSTEM, action);
+  }
+
+  public CompletableFuture<Boolean> write(KvCommand.ValueWrite write) {
+    return run(new KvWrites.Put(write))
+        .thenApply(outcome -> !(outcome instanceof KvOutcome.Refused));
   }
 
   public boolean lock(String key, String session) {
-    return server.kv().lock(Key.of(key), Bytes.utf8("locked"), 0, session).join();
+    return write(new KvCommand.Lock(Key.of(key), Bytes.utf8("locked"), 0, session)).join();
   }
 
   public boolean unlock(String key, String session) {
-    return server.kv().unlock(Key.of(key), Bytes.utf8("unlocked"), 0, session).join();
+    return write(new KvCommand.Unlock(Key.of(key), Bytes.utf8("unlocked"), 0, session)).join();
   }
 
   public Optional<KvEntry> get(String key) {

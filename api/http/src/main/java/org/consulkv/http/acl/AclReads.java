@@ -48,7 +48,7 @@ final class AclReads {
     }
 
     @Override
-    public byte[] headers() {
+    public byte[] headers(T value) {
       return Headers.PLAIN_TEXT;
     }
 

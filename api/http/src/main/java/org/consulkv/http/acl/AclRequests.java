@@ -11,8 +11,7 @@ import org.consulkv.http.ApiCall;
 import org.consulkv.http.Headers;
 import org.consulkv.http.RequestRouting;
 import org.consulkv.http.Route;
-import org.consulkv.http.access.Permission;
-import org.consulkv.http.access.ResultFilter;
+import org.consulkv.http.access.Guard;
 import org.consulkv.http.audit.AuditResources;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.read.ReadHandler;
@@ -21,7 +20,9 @@ import org.consulkv.http.read.ReadResult;
 import org.consulkv.ports.Clock;
 import org.consulkv.server.access.Access;
 import org.consulkv.server.access.Authorizer;
+import org.consulkv.server.access.Denial;
 import org.consulkv.server.access.Resource;
+import org.consulkv.server.access.ResultFilter;
 import org.consulkv.server.blocking.BlockingQuery;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
@@ -40,12 +41,12 @@ import org.consulkv.state.radix.WatchSet;
 final class AclRequests {
   static final String NOT_FOUND = "ACL not found";
 
-  static final Permission READ =
-      Permission.rule(
+  static final Guard READ =
+      Guard.rule(
           "acl:read",
           call -> {
-            if (!call.caller().allows(Resource.ACL, Access.READ)) {
-              throw new ApiException(ErrorKind.FORBIDDEN, ApiCall.PERMISSION_DENIED);
+            if (!call.authorizer().allows(Resource.ACL, Access.READ)) {
+              throw new ApiException(ErrorKind.FORBIDDEN, Denial.PHRASE);
             }
           });
 

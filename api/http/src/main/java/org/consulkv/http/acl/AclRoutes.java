@@ -13,7 +13,7 @@ import org.consulkv.http.ApiCall;
 import org.consulkv.http.RequestRouting;
 import org.consulkv.http.Route;
 import org.consulkv.http.Routes;
-import org.consulkv.http.access.Permission;
+import org.consulkv.http.access.Guard;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.ports.Clock;
@@ -87,12 +87,12 @@ public final class AclRoutes {
     new AuthMethodRoutes(requests, writes).addTo(routes);
     new LoginRoutes(requests, writes, new AuthMethods(clock), datacenter, mayBlock)
         .addTo(routes, primary);
-    routes.at("/v1/acl/bootstrap").on("PUT", Permission.NONE, primary.always(this::bootstrap));
+    routes.at("/v1/acl/bootstrap").on("PUT", Guard.NONE, primary.always(this::bootstrap));
     replication.addTo(routes);
     TemplatedPolicyRoutes.addTo(routes);
     routes
         .at("/v1/internal/acl/authorize")
-        .on("POST", Permission.FILTERED, this::authorize)
+        .on("POST", Guard.FILTERED, this::authorize)
         .answeredBy(Route.Scope.SERVER);
     routes
         .at("/v1/acl/rules/translate")
@@ -104,7 +104,7 @@ public final class AclRoutes {
     for (String[] removed : REMOVED) {
       routes
           .at(removed[0])
-          .on(removed[1], Permission.NONE, AclRoutes::refuse)
+          .on(removed[1], Guard.NONE, AclRoutes::refuse)
           .answeredBy(Route.Scope.AGENT);
     }
   }
@@ -156,7 +156,7 @@ public final class AclRoutes {
       throw AclRequests.badRequest(
           "Refusing to process more than " + MOST_QUESTIONS + " authorizations at once");
     }
-    Authorizer authorizer = call.caller();
+    Authorizer authorizer = call.authorizer();
     call.json(json -> {
       json.writeStartArray();
       for (Question question : questions) {

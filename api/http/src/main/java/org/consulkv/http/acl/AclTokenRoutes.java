@@ -7,7 +7,7 @@ import org.consulkv.base.text.Ascii;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.Route;
 import org.consulkv.http.Routes;
-import org.consulkv.http.access.Permission;
+import org.consulkv.http.access.Guard;
 import org.consulkv.server.acl.AclWrites;
 import org.consulkv.server.acl.NewToken;
 import org.consulkv.state.acl.AclId;
@@ -34,16 +34,16 @@ final class AclTokenRoutes {
   void addTo(Routes routes, PrimaryRouting primary) {
     Route.Endpoint create = primary.when(call -> !token(call).local(), this::create);
     Route.Endpoint update = primary.unlessLocal(this::named, this::update);
-    routes.at("/v1/acl/token").on("PUT", Permission.ACL_WRITE, create);
+    routes.at("/v1/acl/token").on("PUT", Guard.ACL_WRITE, create);
     routes
         .at("/v1/acl/token/")
         .onBlockingGet(AclRequests.READ, primary.unlessReplicated(this::read))
-        .on("PUT", Permission.ACL_WRITE, AclRequests.createOrUpdate(create, update))
-        .on("DELETE", Permission.ACL_WRITE, primary.unlessLocal(this::named, this::delete))
+        .on("PUT", Guard.ACL_WRITE, AclRequests.createOrUpdate(create, update))
+        .on("DELETE", Guard.ACL_WRITE, primary.unlessLocal(this::named, this::delete))
         .with(ERRORS_CARRY_META);
     routes
         .at("/v1/acl/token/self")
-        .onBlockingGet(Permission.NONE, primary.unlessReplicated(requests::readOwnToken))
+        .onBlockingGet(Guard.NONE, primary.unlessReplicated(requests::readOwnToken))
         .with(ERRORS_CARRY_META);
     routes
         .at("/v1/acl/tokens")

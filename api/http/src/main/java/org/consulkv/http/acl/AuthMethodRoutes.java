@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.Routes;
-import org.consulkv.http.access.Permission;
+import org.consulkv.http.access.Guard;
 import org.consulkv.server.acl.AclWrites;
 import org.consulkv.server.login.AuthMethods;
 import org.consulkv.state.acl.AclId;
@@ -29,30 +29,27 @@ final class AuthMethodRoutes {
   }
 
   void addTo(Routes routes) {
-    routes.at("/v1/acl/auth-method").on("PUT", Permission.ACL_WRITE, this::createMethod);
+    routes.at("/v1/acl/auth-method").on("PUT", Guard.ACL_WRITE, this::createMethod);
     routes
         .at("/v1/acl/auth-method/")
         .onBlockingGet(AclRequests.READ, this::readMethod)
         .on(
             "PUT",
-            Permission.ACL_WRITE,
+            Guard.ACL_WRITE,
             AclRequests.createOrUpdate(this::createMethod, this::updateMethod))
-        .on("DELETE", Permission.ACL_WRITE, this::deleteMethod)
+        .on("DELETE", Guard.ACL_WRITE, this::deleteMethod)
         .with(ERRORS_CARRY_META);
     routes
         .at("/v1/acl/auth-methods")
         .onBlockingGet(
             AclRequests.READ, call -> requests.read(call, new AclReads.AuthMethods(call.pretty())))
         .with(ERRORS_CARRY_META);
-    routes.at("/v1/acl/binding-rule").on("PUT", Permission.ACL_WRITE, this::createRule);
+    routes.at("/v1/acl/binding-rule").on("PUT", Guard.ACL_WRITE, this::createRule);
     routes
         .at("/v1/acl/binding-rule/")
         .onBlockingGet(AclRequests.READ, this::readRule)
-        .on(
-            "PUT",
-            Permission.ACL_WRITE,
-            AclRequests.createOrUpdate(this::createRule, this::updateRule))
-        .on("DELETE", Permission.ACL_WRITE, this::deleteRule)
+        .on("PUT", Guard.ACL_WRITE, AclRequests.createOrUpdate(this::createRule, this::updateRule))
+        .on("DELETE", Guard.ACL_WRITE, this::deleteRule)
         .with(ERRORS_CARRY_META);
     routes
         .at("/v1/acl/binding-rules")

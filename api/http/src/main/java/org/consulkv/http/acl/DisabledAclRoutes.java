@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.Route;
 import org.consulkv.http.Routes;
-import org.consulkv.http.access.Permission;
+import org.consulkv.http.access.Guard;
 import org.consulkv.http.listener.Response;
 
 /// The endpoints of access control while it is disabled: every request is refused.
@@ -60,13 +60,13 @@ public final class DisabledAclRoutes {
     if (!debug) {
       routes
           .at("/debug/pprof/")
-          .on("GET", Permission.NONE, DisabledAclRoutes::refuse)
+          .on("GET", Guard.NONE, DisabledAclRoutes::refuse)
           .answeredBy(Route.Scope.AGENT);
     }
     for (String[] entry : ROUTES) {
       Route route = routes.at(entry[0]);
       for (int i = 1; i < entry.length; i++) {
-        route.on(entry[i], Permission.NONE, DisabledAclRoutes::refuse);
+        route.on(entry[i], Guard.NONE, DisabledAclRoutes::refuse);
       }
       route.answeredBy(Route.Scope.AGENT);
     }

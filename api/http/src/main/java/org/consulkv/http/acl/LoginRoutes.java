@@ -11,6 +11,7 @@ import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.Routes;
+import org.consulkv.http.access.Guard;
 import org.consulkv.http.access.Permission;
 import org.consulkv.http.audit.AuditResources;
 import org.consulkv.server.acl.AclWrites;
@@ -49,10 +50,10 @@ final class LoginRoutes {
   }
 
   void addTo(Routes routes, PrimaryRouting primary) {
-    routes.at("/v1/acl/login").on("POST", Permission.NONE, this::login);
+    routes.at("/v1/acl/login").on("POST", Guard.NONE, this::login);
     routes
         .at("/v1/acl/logout")
-        .on("POST", Permission.NONE, primary.unlessLocal(this::ownToken, this::logout));
+        .on("POST", Guard.NONE, primary.unlessLocal(this::ownToken, this::logout));
     new OidcRoutes(requests, this, methods, mayBlock).addTo(routes);
   }
 

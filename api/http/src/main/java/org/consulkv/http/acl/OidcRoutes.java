@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.Routes;
-import org.consulkv.http.access.Permission;
+import org.consulkv.http.access.Guard;
 import org.consulkv.server.json.JsonDecodeException;
 import org.consulkv.server.json.JsonObject;
 import org.consulkv.server.json.JsonReader;
@@ -41,11 +41,9 @@ final class OidcRoutes {
   }
 
   void addTo(Routes routes) {
-    routes.at("/v1/acl/oidc/auth-url").on("POST", Permission.NONE, this::begin, MAX_BEGIN_BYTES);
-    routes
-        .at("/v1/acl/oidc/callback")
-        .on("POST", Permission.NONE, this::complete, MAX_CALLBACK_BYTES);
-    routes.at("/v1/internal/ui/oidc-auth-methods").on("GET", Permission.NONE, this::list);
+    routes.at("/v1/acl/oidc/auth-url").on("POST", Guard.NONE, this::begin, MAX_BEGIN_BYTES);
+    routes.at("/v1/acl/oidc/callback").on("POST", Guard.NONE, this::complete, MAX_CALLBACK_BYTES);
+    routes.at("/v1/internal/ui/oidc-auth-methods").on("GET", Guard.NONE, this::list);
   }
 
   private record Begin(String authMethod, OidcRequest request) {

@@ -6,7 +6,7 @@ import java.util.Optional;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.Routes;
-import org.consulkv.http.access.Permission;
+import org.consulkv.http.access.Guard;
 import org.consulkv.http.acl.AclBody.NewPolicy;
 import org.consulkv.http.acl.AclBody.NewRole;
 import org.consulkv.http.listener.Response;
@@ -35,15 +35,15 @@ final class PolicyRoutes {
   }
 
   void addTo(Routes routes, PrimaryRouting primary) {
-    routes.at("/v1/acl/policy").on("PUT", Permission.ACL_WRITE, primary.always(this::createPolicy));
+    routes.at("/v1/acl/policy").on("PUT", Guard.ACL_WRITE, primary.always(this::createPolicy));
     routes
         .at("/v1/acl/policy/")
         .onBlockingGet(AclRequests.READ, this::readPolicy)
         .on(
             "PUT",
-            Permission.ACL_WRITE,
+            Guard.ACL_WRITE,
             primary.always(AclRequests.createOrUpdate(this::createPolicy, this::updatePolicy)))
-        .on("DELETE", Permission.ACL_WRITE, primary.always(this::deletePolicy))
+        .on("DELETE", Guard.ACL_WRITE, primary.always(this::deletePolicy))
         .with(ERRORS_CARRY_META);
     routes
         .at("/v1/acl/policy/name/")
@@ -54,15 +54,15 @@ final class PolicyRoutes {
         .onBlockingGet(
             AclRequests.READ, call -> requests.read(call, new AclReads.Policies(call.pretty())))
         .with(ERRORS_CARRY_META);
-    routes.at("/v1/acl/role").on("PUT", Permission.ACL_WRITE, primary.always(this::createRole));
+    routes.at("/v1/acl/role").on("PUT", Guard.ACL_WRITE, primary.always(this::createRole));
     routes
         .at("/v1/acl/role/")
         .onBlockingGet(AclRequests.READ, this::readRole)
         .on(
             "PUT",
-            Permission.ACL_WRITE,
+            Guard.ACL_WRITE,
             primary.always(AclRequests.createOrUpdate(this::createRole, this::updateRole)))
-        .on("DELETE", Permission.ACL_WRITE, primary.always(this::deleteRole))
+        .on("DELETE", Guard.ACL_WRITE, primary.always(this::deleteRole))
         .with(ERRORS_CARRY_META);
     routes
         .at("/v1/acl/role/name/")

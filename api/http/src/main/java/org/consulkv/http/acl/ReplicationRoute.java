@@ -6,7 +6,7 @@ import org.consulkv.http.ApiCall;
 import org.consulkv.http.RequestRouting;
 import org.consulkv.http.Route;
 import org.consulkv.http.Routes;
-import org.consulkv.http.access.Permission;
+import org.consulkv.http.access.Guard;
 import org.consulkv.server.Server;
 import org.consulkv.server.acl.AclReplicator;
 import org.consulkv.server.settings.AclSettings;
@@ -27,7 +27,7 @@ final class ReplicationRoute {
   void addTo(Routes routes) {
     routes
         .at("/v1/acl/replication")
-        .on("GET", Permission.NONE, this::status)
+        .on("GET", Guard.NONE, this::status)
         .answeredBy(Route.Scope.LEADER);
   }
 

@@ -11,18 +11,18 @@ import java.util.regex.Pattern;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.Routes;
-import org.consulkv.http.access.AccessControl;
-import org.consulkv.http.access.Permission;
-import org.consulkv.http.access.ResultFilter;
+import org.consulkv.http.access.Guard;
 import org.consulkv.http.acl.DisabledAclRoutes;
 import org.consulkv.http.listener.Response;
 import org.consulkv.node.Agent;
 import org.consulkv.node.AgentSelf;
+import org.consulkv.node.acl.AccessControl;
 import org.consulkv.node.acl.AgentTokens;
 import org.consulkv.node.cluster.Member;
 import org.consulkv.node.lifecycle.AgentException;
 import org.consulkv.server.access.Access;
 import org.consulkv.server.access.Resource;
+import org.consulkv.server.access.ResultFilter;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
 import org.consulkv.server.filter.Filter;
@@ -63,14 +63,14 @@ public final class AgentRoutes {
   }
 
   public void addTo(Routes routes) {
-    routes.at("/v1/agent/self").on("GET", Permission.AGENT_READ, this::self);
-    routes.at("/v1/agent/members").on("GET", Permission.FILTERED, this::members);
-    routes.at("/v1/agent/metrics").on("GET", Permission.AGENT_READ, this::metrics);
-    routes.at("/v1/agent/host").on("GET", Permission.OPERATOR_READ, this::host);
-    routes.at("/v1/agent/version").on("GET", Permission.NONE, this::version);
-    routes.at("/v1/agent/reload").on("PUT", Permission.AGENT_WRITE, this::reload);
-    routes.at("/v1/agent/leave").on("PUT", Permission.AGENT_WRITE, this::leave);
-    routes.at("/v1/agent/token/").on("PUT", Permission.AGENT_WRITE, this::setToken);
+    routes.at("/v1/agent/self").on("GET", Guard.AGENT_READ, this::self);
+    routes.at("/v1/agent/members").on("GET", Guard.FILTERED, this::members);
+    routes.at("/v1/agent/metrics").on("GET", Guard.AGENT_READ, this::metrics);
+    routes.at("/v1/agent/host").on("GET", Guard.OPERATOR_READ, this::host);
+    routes.at("/v1/agent/version").on("GET", Guard.NONE, this::version);
+    routes.at("/v1/agent/reload").on("PUT", Guard.AGENT_WRITE, this::reload);
+    routes.at("/v1/agent/leave").on("PUT", Guard.AGENT_WRITE, this::leave);
+    routes.at("/v1/agent/token/").on("PUT", Guard.AGENT_WRITE, this::setToken);
   }
 
   private void self(ApiCall call) {
@@ -87,7 +87,7 @@ public final class AgentRoutes {
     }
     List<Member> members =
         ResultFilter.readable(
-            call.caller(),
+            call.authorizer(),
             agent.members(MembershipRoutes.namesWan(call)),
             (caller, member) -> caller.allows(Resource.NODE, Access.READ, member.name()));
     call.follow(

@@ -10,7 +10,7 @@ import org.consulkv.checks.CheckStatus;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.Route;
 import org.consulkv.http.Routes;
-import org.consulkv.http.access.Permission;
+import org.consulkv.http.access.Guard;
 import org.consulkv.http.catalog.CatalogJson;
 import org.consulkv.http.catalog.CatalogSelectors;
 import org.consulkv.http.definition.DefinitionBodyReader;
@@ -46,34 +46,23 @@ public final class CheckRoutes {
 
   public void addTo(Routes routes) {
     List.of(
-            routes.at("/v1/agent/checks").on("GET", Permission.FILTERED, this::checks),
+            routes.at("/v1/agent/checks").on("GET", Guard.FILTERED, this::checks),
             routes
                 .at("/v1/agent/check/register")
-                .on("PUT", Permission.DECIDED_BY_ENDPOINT, this::register),
+                .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::register),
             routes
                 .at("/v1/agent/check/deregister/")
-                .on("PUT", Permission.DECIDED_BY_ENDPOINT, this::deregister),
+                .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::deregister),
             routes
                 .at("/v1/agent/check/pass/")
-                .on(
-                    "PUT",
-                    Permission.DECIDED_BY_ENDPOINT,
-                    call -> report(call, CheckStatus.PASSING)),
+                .on("PUT", Guard.DECIDED_BY_ENDPOINT, call -> report(call, CheckStatus.PASSING)),
             routes
                 .at("/v1/agent/check/warn/")
-                .on(
-                    "PUT",
-                    Permission.DECIDED_BY_ENDPOINT,
-                    call -> report(call, CheckStatus.WARNING)),
+                .on("PUT", Guard.DECIDED_BY_ENDPOINT, call -> report(call, CheckStatus.WARNING)),
             routes
                 .at("/v1/agent/check/fail/")
-                .on(
-                    "PUT",
-                    Permission.DECIDED_BY_ENDPOINT,
-                    call -> report(call, CheckStatus.CRITICAL)),
-            routes
-                .at("/v1/agent/check/update/")
-                .on("PUT", Permission.DECIDED_BY_ENDPOINT, this::update))
+                .on("PUT", Guard.DECIDED_BY_ENDPOINT, call -> report(call, CheckStatus.CRITICAL)),
+            routes.at("/v1/agent/check/update/").on("PUT", Guard.DECIDED_BY_ENDPOINT, this::update))
         .forEach(route -> route.with(Route.Trait.REFUSES_NAMESPACES));
   }
 
@@ -81,7 +70,7 @@ public final class CheckRoutes {
     List<Check> readable =
         state.checks().stream()
             .map(LocalCheck::check)
-            .filter(check -> LocalPermissions.mayRead(call.caller(), check))
+            .filter(check -> LocalPermissions.mayRead(call.authorizer(), check))
             .toList();
     String filter = call.query().first("filter");
     call.follow(

@@ -9,7 +9,7 @@ import org.consulkv.base.text.FoldedName;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.Headers;
 import org.consulkv.http.Routes;
-import org.consulkv.http.access.Permission;
+import org.consulkv.http.access.Guard;
 import org.consulkv.http.listener.Response;
 import org.consulkv.node.local.LocalService;
 import org.consulkv.node.local.LocalState;
@@ -31,10 +31,10 @@ public final class LocalHealthRoutes {
   }
 
   public void addTo(Routes routes) {
-    routes.at("/v1/agent/health/service/id/").on("GET", Permission.DECIDED_BY_ENDPOINT, this::byId);
+    routes.at("/v1/agent/health/service/id/").on("GET", Guard.DECIDED_BY_ENDPOINT, this::byId);
     routes
         .at("/v1/agent/health/service/name/")
-        .on("GET", Permission.on(Resource.SERVICE, Access.READ), this::byName);
+        .on("GET", Guard.on(Resource.SERVICE, Access.READ), this::byName);
   }
 
   private void byId(ApiCall call) {

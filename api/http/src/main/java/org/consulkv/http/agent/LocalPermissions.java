@@ -109,7 +109,7 @@ final class LocalPermissions {
   }
 
   private static void require(ApiCall call, Resource resource, String name) {
-    if (!call.caller().allows(resource, Access.WRITE, name)) {
+    if (!call.authorizer().allows(resource, Access.WRITE, name)) {
       throw new ApiException(
           ErrorKind.FORBIDDEN,
           "Permission denied: Missing " + resource.word() + ":write on " + name);

@@ -4,7 +4,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.Routes;
-import org.consulkv.http.access.Permission;
+import org.consulkv.http.access.Guard;
 import org.consulkv.node.Agent;
 import org.consulkv.node.lifecycle.AgentException;
 import org.consulkv.server.error.ApiException;
@@ -22,8 +22,8 @@ public final class MembershipRoutes {
   }
 
   public void addTo(Routes routes) {
-    routes.at("/v1/agent/join/").on("PUT", Permission.AGENT_WRITE, this::join);
-    routes.at("/v1/agent/force-leave/").on("PUT", Permission.OPERATOR_WRITE, this::forceLeave);
+    routes.at("/v1/agent/join/").on("PUT", Guard.AGENT_WRITE, this::join);
+    routes.at("/v1/agent/force-leave/").on("PUT", Guard.OPERATOR_WRITE, this::forceLeave);
   }
 
   /// Whether the request concerns the WAN pool: `?wan` with any value, as in Consul. Without a

@@ -6,7 +6,7 @@ import java.time.Instant;
 import java.util.List;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.Routes;
-import org.consulkv.http.access.Permission;
+import org.consulkv.http.access.Guard;
 import org.consulkv.node.metrics.Metrics;
 import org.consulkv.node.metrics.MetricsHistory;
 
@@ -19,7 +19,7 @@ public final class MetricsHistoryRoute {
   }
 
   public void addTo(Routes routes) {
-    routes.at("/v1/agent/metrics/history").on("GET", Permission.AGENT_READ, this::history);
+    routes.at("/v1/agent/metrics/history").on("GET", Guard.AGENT_READ, this::history);
   }
 
   private void history(ApiCall call) {

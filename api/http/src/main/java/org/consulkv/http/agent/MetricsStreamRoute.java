@@ -3,7 +3,7 @@ package org.consulkv.http.agent;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.Headers;
 import org.consulkv.http.Routes;
-import org.consulkv.http.access.Permission;
+import org.consulkv.http.access.Guard;
 import org.consulkv.http.listener.ResponseStream;
 import org.consulkv.node.metrics.Metrics;
 import org.consulkv.node.metrics.MetricsDump;
@@ -20,7 +20,7 @@ public final class MetricsStreamRoute {
   }
 
   public void addTo(Routes routes) {
-    routes.at("/v1/agent/metrics/stream").on("GET", Permission.AGENT_READ, this::stream);
+    routes.at("/v1/agent/metrics/stream").on("GET", Guard.AGENT_READ, this::stream);
   }
 
   private void stream(ApiCall call) {

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import org.consulkv.config.LogLevel;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.Routes;
-import org.consulkv.http.access.Permission;
+import org.consulkv.http.access.Guard;
 import org.consulkv.http.listener.ResponseStream;
 import org.consulkv.node.log.LogStream;
 
@@ -18,7 +18,7 @@ public final class MonitorRoute {
   }
 
   public void addTo(Routes routes) {
-    routes.at("/v1/agent/monitor").on("GET", Permission.AGENT_READ, this::monitor);
+    routes.at("/v1/agent/monitor").on("GET", Guard.AGENT_READ, this::monitor);
   }
 
   private void monitor(ApiCall call) {

@@ -12,7 +12,7 @@ import org.consulkv.config.definition.Sidecar;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.Route;
 import org.consulkv.http.Routes;
-import org.consulkv.http.access.Permission;
+import org.consulkv.http.access.Guard;
 import org.consulkv.http.catalog.CatalogSelectors;
 import org.consulkv.http.definition.DefinitionBodyReader;
 import org.consulkv.http.read.WaitTimes;
@@ -55,29 +55,29 @@ public final class ServiceRoutes {
 
   public void addTo(Routes routes) {
     List.of(
-            routes.at("/v1/agent/services").on("GET", Permission.FILTERED, this::services),
+            routes.at("/v1/agent/services").on("GET", Guard.FILTERED, this::services),
             routes
                 .at("/v1/agent/service/")
-                .onBlockingGet(Permission.DECIDED_BY_ENDPOINT, this::service)
+                .onBlockingGet(Guard.DECIDED_BY_ENDPOINT, this::service)
                 .with(Route.Trait.BLOCKS_ON_HASH),
             routes
                 .at("/v1/agent/service/register")
-                .on("PUT", Permission.DECIDED_BY_ENDPOINT, this::register),
+                .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::register),
             routes
                 .at("/v1/agent/service/deregister/")
-                .on("PUT", Permission.DECIDED_BY_ENDPOINT, this::deregister),
+                .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::deregister),
             routes
                 .at("/v1/agent/service/maintenance/")
-                .on("PUT", Permission.DECIDED_BY_ENDPOINT, this::maintainService))
+                .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::maintainService))
         .forEach(route -> route.with(Route.Trait.REFUSES_NAMESPACES));
-    routes.at("/v1/agent/maintenance").on("PUT", Permission.NODE_WRITE, this::maintainNode);
+    routes.at("/v1/agent/maintenance").on("PUT", Guard.NODE_WRITE, this::maintainNode);
   }
 
   private void services(ApiCall call) {
     List<Service> readable =
         state.services().stream()
             .map(LocalService::service)
-            .filter(service -> LocalPermissions.mayRead(call.caller(), service))
+            .filter(service -> LocalPermissions.mayRead(call.authorizer(), service))
             .toList();
     String filter = call.query().first("filter");
     call.follow(

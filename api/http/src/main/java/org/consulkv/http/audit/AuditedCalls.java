@@ -4,7 +4,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import org.consulkv.http.access.AccessControl;
+import org.consulkv.node.acl.AccessControl;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.rpc.CallAudit;
 import org.consulkv.server.error.ApiException;

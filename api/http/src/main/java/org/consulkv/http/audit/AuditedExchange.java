@@ -9,6 +9,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.listener.Exchange;
 import org.consulkv.http.listener.PacedResponse;
@@ -16,6 +17,7 @@ import org.consulkv.http.listener.PendingResponse;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.listener.ResponseStream;
 import org.consulkv.ports.rpc.RpcPeer;
+import org.consulkv.server.access.AuditTrail;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// can bypass the log.
 ///
 /// Threading: as [Exchange]; the fields are thread-safe because any thread may send.
-public final class AuditedExchange implements Exchange {
+public final class AuditedExchange implements Exchange, AuditTrail {
   private final Exchange delegate;
   private final ApiCall call;
   private final AuditLog log;
@@ -80,14 +82,22 @@ public final class AuditedExchange implements Exchange {
     }
   }
 
-  /// Names what the request concerns, if the path does not.
-  public void setResources(List<String> names) {
-    resources = List.copyOf(names);
+  @Override
+  public void concerns(Supplier<List<String>> names) {
+    List<String> found = names.get();
+    if (!found.isEmpty()) {
+      resources = List.copyOf(found);
+    }
   }
 
-  /// Records a denial whose status is not 403.
-  public void markDenied() {
+  @Override
+  public void denied() {
     denied = true;
+  }
+
+  @Override
+  public void retried() {
+    denied = false;
   }
 
   private CompletableFuture<AuditEvent> event() {
@@ -102,7 +112,7 @@ public final class AuditedExchange implements Exchange {
 
   private void complete(Response reply) {
     if (reply.status() == 403) {
-      markDenied();
+      denied();
     }
     complete(reply.status(), denied ? "denied" : reply.status() < 400 ? "success" : "error");
   }

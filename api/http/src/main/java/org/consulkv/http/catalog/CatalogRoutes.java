@@ -7,14 +7,14 @@ import java.util.function.Supplier;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.Route;
 import org.consulkv.http.Routes;
-import org.consulkv.http.access.Permission;
-import org.consulkv.http.access.ResultFilter;
+import org.consulkv.http.access.Guard;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
 import org.consulkv.http.read.ReadResult;
 import org.consulkv.node.coordinate.DatacenterCoordinates;
 import org.consulkv.node.metrics.Metrics;
 import org.consulkv.server.access.Authorizer;
+import org.consulkv.server.access.ResultFilter;
 import org.consulkv.server.blocking.BlockingQuery;
 import org.consulkv.server.filter.Filter;
 import org.consulkv.state.catalog.CatalogTables;
@@ -40,22 +40,19 @@ public final class CatalogRoutes {
   public void addTo(Routes routes) {
     routes
         .at("/v1/catalog/datacenters")
-        .on("GET", Permission.NONE, this::datacenters)
+        .on("GET", Guard.NONE, this::datacenters)
         .with(Route.Trait.CACHED);
     Route services =
-        routes.at("/v1/catalog/services").onBlockingGet(Permission.FILTERED, this::services);
-    Route service =
-        routes.at("/v1/catalog/service/").onBlockingGet(Permission.FILTERED, this::service);
+        routes.at("/v1/catalog/services").onBlockingGet(Guard.FILTERED, this::services);
+    Route service = routes.at("/v1/catalog/service/").onBlockingGet(Guard.FILTERED, this::service);
     List.of(
-            routes.at("/v1/catalog/nodes").onBlockingGet(Permission.FILTERED, this::nodes),
+            routes.at("/v1/catalog/nodes").onBlockingGet(Guard.FILTERED, this::nodes),
             services.with(Route.Trait.CACHED_AND_REFRESHED, Route.Trait.REFUSES_NAMESPACES),
             service.with(Route.Trait.CACHED_AND_REFRESHED, Route.Trait.REFUSES_NAMESPACES),
-            routes
-                .at("/v1/catalog/node/")
-                .onBlockingGet(Permission.FILTERED, call -> node(call, false)),
+            routes.at("/v1/catalog/node/").onBlockingGet(Guard.FILTERED, call -> node(call, false)),
             routes
                 .at("/v1/catalog/node-services/")
-                .onBlockingGet(Permission.FILTERED, call -> node(call, true)))
+                .onBlockingGet(Guard.FILTERED, call -> node(call, true)))
         .forEach(
             route -> route.with(Route.Trait.ERRORS_CARRY_META, Route.Trait.REPORTS_CONSISTENCY));
   }

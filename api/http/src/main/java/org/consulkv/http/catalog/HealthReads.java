@@ -175,7 +175,7 @@ final class HealthReads {
         }
 
         @Override
-        public byte[] headers() {
+        public byte[] headers(String message) {
           return Headers.PLAIN_TEXT;
         }
 

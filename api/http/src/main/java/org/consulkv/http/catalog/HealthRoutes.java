@@ -7,10 +7,10 @@ import java.util.Optional;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.Route;
 import org.consulkv.http.Routes;
-import org.consulkv.http.access.Permission;
-import org.consulkv.http.access.ResultFilter;
+import org.consulkv.http.access.Guard;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
+import org.consulkv.server.access.ResultFilter;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.log.Consistency;
 import org.consulkv.server.text.GoNumberParser;
@@ -29,9 +29,9 @@ public final class HealthRoutes {
 
   public void addTo(Routes routes) {
     List.of(
-            routes.at("/v1/health/node/").onBlockingGet(Permission.FILTERED, this::nodeChecks),
-            routes.at("/v1/health/checks/").onBlockingGet(Permission.FILTERED, this::serviceChecks),
-            routes.at("/v1/health/state/").onBlockingGet(Permission.FILTERED, this::checksInState))
+            routes.at("/v1/health/node/").onBlockingGet(Guard.FILTERED, this::nodeChecks),
+            routes.at("/v1/health/checks/").onBlockingGet(Guard.FILTERED, this::serviceChecks),
+            routes.at("/v1/health/state/").onBlockingGet(Guard.FILTERED, this::checksInState))
         .forEach(route ->
             route.with(
                 Route.Trait.ERRORS_CARRY_META,
@@ -39,7 +39,7 @@ public final class HealthRoutes {
                 Route.Trait.REFUSES_NAMESPACES));
     routes
         .at("/v1/health/service/")
-        .onBlockingGet(Permission.FILTERED, this::health)
+        .onBlockingGet(Guard.FILTERED, this::health)
         .with(
             Route.Trait.REPORTS_CONSISTENCY,
             Route.Trait.REFUSES_NAMESPACES,

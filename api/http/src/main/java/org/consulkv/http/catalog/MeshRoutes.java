@@ -7,13 +7,13 @@ import java.util.Optional;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.Route;
 import org.consulkv.http.Routes;
-import org.consulkv.http.access.Permission;
-import org.consulkv.http.access.ResultFilter;
+import org.consulkv.http.access.Guard;
 import org.consulkv.http.catalog.HealthReads.Target;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
 import org.consulkv.server.access.Access;
 import org.consulkv.server.access.Resource;
+import org.consulkv.server.access.ResultFilter;
 
 /// The reads of `/v1/catalog` and `/v1/health` about the service mesh: proxies, and gateways and
 /// the services behind them.
@@ -28,10 +28,10 @@ public final class MeshRoutes {
     List.of(
             routes
                 .at("/v1/health/connect/")
-                .onBlockingGet(Permission.FILTERED, call -> health(call, Target.CONNECT)),
+                .onBlockingGet(Guard.FILTERED, call -> health(call, Target.CONNECT)),
             routes
                 .at("/v1/health/ingress/")
-                .onBlockingGet(Permission.FILTERED, call -> health(call, Target.INGRESS)))
+                .onBlockingGet(Guard.FILTERED, call -> health(call, Target.INGRESS)))
         .forEach(route ->
             route.with(
                 Route.Trait.REPORTS_CONSISTENCY,
@@ -40,11 +40,11 @@ public final class MeshRoutes {
     List.of(
             routes
                 .at("/v1/catalog/connect/")
-                .onBlockingGet(Permission.FILTERED, this::instances)
+                .onBlockingGet(Guard.FILTERED, this::instances)
                 .with(Route.Trait.CACHED_AND_REFRESHED),
             routes
                 .at("/v1/catalog/gateway-services/")
-                .onBlockingGet(Permission.on(Resource.SERVICE, Access.READ), this::gatewayServices))
+                .onBlockingGet(Guard.on(Resource.SERVICE, Access.READ), this::gatewayServices))
         .forEach(
             route -> route.with(Route.Trait.ERRORS_CARRY_META, Route.Trait.REPORTS_CONSISTENCY));
   }

@@ -4,7 +4,7 @@ import org.consulkv.http.ApiCall;
 import org.consulkv.http.RequestRouting;
 import org.consulkv.http.Route;
 import org.consulkv.http.Routes;
-import org.consulkv.http.access.Permission;
+import org.consulkv.http.access.Guard;
 import org.consulkv.server.catalog.CatalogResources;
 import org.consulkv.server.catalog.CatalogWrites;
 import org.consulkv.server.json.JsonDecodeException;
@@ -25,11 +25,11 @@ public final class RegisterRoutes {
   public void addTo(Routes routes) {
     routes
         .at("/v1/catalog/register")
-        .on("PUT", Permission.DECIDED_BY_ENDPOINT, this::register)
+        .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::register)
         .with(Route.Trait.REFUSES_NAMESPACES);
     routes
         .at("/v1/catalog/deregister")
-        .on("PUT", Permission.DECIDED_BY_ENDPOINT, this::deregister)
+        .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::deregister)
         .with(Route.Trait.REFUSES_NAMESPACES);
   }
 
@@ -57,7 +57,7 @@ public final class RegisterRoutes {
     routing.require(call);
 
     call.follow(
-        writes.change(call.caller(), body.command()),
+        writes.change(call.authorizer(), body.command()),
         done -> call.json(json -> json.writeBoolean(true)));
   }
 }

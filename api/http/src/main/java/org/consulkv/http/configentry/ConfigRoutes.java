@@ -5,10 +5,11 @@ import java.util.OptionalLong;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.RequestRouting;
 import org.consulkv.http.Routes;
-import org.consulkv.http.access.Permission;
-import org.consulkv.http.access.ResultFilter;
+import org.consulkv.http.access.Guard;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
+import org.consulkv.server.access.Denial;
+import org.consulkv.server.access.ResultFilter;
 import org.consulkv.server.configentry.ConfigEntries;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
@@ -31,11 +32,11 @@ public final class ConfigRoutes {
   }
 
   public void addTo(Routes routes) {
-    routes.at("/v1/config").on("PUT", Permission.DECIDED_BY_ENDPOINT, routing.inPrimary(this::put));
+    routes.at("/v1/config").on("PUT", Guard.DECIDED_BY_ENDPOINT, routing.inPrimary(this::put));
     routes
         .at("/v1/config/")
-        .onBlockingGet(Permission.rule("service:read", ConfigRoutes::requireRead), this::get)
-        .on("DELETE", Permission.DECIDED_BY_ENDPOINT, routing.inPrimary(this::delete));
+        .onBlockingGet(Guard.rule("service:read", ConfigRoutes::requireRead), this::get)
+        .on("DELETE", Guard.DECIDED_BY_ENDPOINT, routing.inPrimary(this::delete));
   }
 
   private void put(ApiCall call) {
@@ -49,15 +50,15 @@ public final class ConfigRoutes {
     routing.require(call);
     ConfigEntry entry = ConfigEntries.parse(body);
     call.auditResources(() -> List.of(entry.kind() + ":" + entry.name()));
-    require(ConfigPermissions.mayWrite(call.caller(), entry.kind(), entry.name()));
-    require(ConfigPermissions.mayReadTargets(call.caller(), entry));
+    require(ConfigPermissions.mayWrite(call.authorizer(), entry.kind(), entry.name()));
+    require(ConfigPermissions.mayReadTargets(call.authorizer(), entry));
     reading.afterBarrier(
         call,
         ReadOptions.PLAIN,
         () -> {
           IntentionWrites.requireMatchingProtocol(reading.snapshot(), entry);
           call.follow(
-              entries.put(entry, expectedIndex, call.caller()),
+              entries.put(entry, expectedIndex, call.authorizer()),
               written -> call.json(json -> json.writeBoolean(written)));
         });
   }
@@ -76,12 +77,12 @@ public final class ConfigRoutes {
         slash < 0
             || slash == path.length() - 1
             || ConfigPermissions.mayRead(
-                call.caller(), path.substring(0, slash), path.substring(slash + 1)));
+                call.authorizer(), path.substring(0, slash), path.substring(slash + 1)));
   }
 
   private static void require(boolean allowed) {
     if (!allowed) {
-      throw new ApiException(ErrorKind.FORBIDDEN, ApiCall.PERMISSION_DENIED);
+      throw new ApiException(ErrorKind.FORBIDDEN, Denial.PHRASE);
     }
   }
 
@@ -113,9 +114,9 @@ public final class ConfigRoutes {
     ConfigEntries.requireKind(kind, ErrorKind.BAD_REQUEST);
     routing.require(call);
     String name = path.substring(slash + 1);
-    require(ConfigPermissions.mayWrite(call.caller(), kind, name));
+    require(ConfigPermissions.mayWrite(call.authorizer(), kind, name));
     call.follow(
-        entries.delete(kind, name, call.caller()),
+        entries.delete(kind, name, call.authorizer()),
         _ -> call.json(json -> ConfigJson.write(json, Fields.NONE)));
   }
 }

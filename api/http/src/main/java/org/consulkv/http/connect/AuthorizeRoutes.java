@@ -13,7 +13,7 @@ import org.consulkv.http.ApiCall;
 import org.consulkv.http.RequestRouting;
 import org.consulkv.http.Route;
 import org.consulkv.http.Routes;
-import org.consulkv.http.access.Permission;
+import org.consulkv.http.access.Guard;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.server.access.Access;
 import org.consulkv.server.access.Resource;
@@ -46,13 +46,13 @@ public final class AuthorizeRoutes {
         .at("/v1/connect/intentions/check")
         .on(
             "GET",
-            Permission.on(Resource.SERVICE, Access.READ, ConnectRequests::destination),
+            Guard.on(Resource.SERVICE, Access.READ, ConnectRequests::destination),
             guarded(routing, this::check));
     routes
         .at("/v1/agent/connect/authorize")
         .on(
             "POST",
-            Permission.on(Resource.SERVICE, Access.WRITE, call -> field(call, "Target")),
+            Guard.on(Resource.SERVICE, Access.WRITE, call -> field(call, "Target")),
             guarded(routing, this::authorize))
         .answeredBy(Route.Scope.SERVER)
         .with(Route.Trait.CACHED_AND_REFRESHED);

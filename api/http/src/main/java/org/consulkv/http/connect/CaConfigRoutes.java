@@ -9,13 +9,13 @@ import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.Routes;
-import org.consulkv.http.access.Permission;
-import org.consulkv.http.access.ResultFilter;
+import org.consulkv.http.access.Guard;
 import org.consulkv.http.configentry.ConfigJson;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
 import org.consulkv.http.read.ReadResult;
 import org.consulkv.http.read.ResponseFormat;
+import org.consulkv.server.access.ResultFilter;
 import org.consulkv.server.blocking.BlockingQuery;
 import org.consulkv.server.connect.CaSettings;
 import org.consulkv.server.json.JsonDecodeException;
@@ -42,8 +42,8 @@ public final class CaConfigRoutes {
   public void addTo(Routes routes) {
     routes
         .at("/v1/connect/ca/configuration")
-        .onBlockingGet(Permission.OPERATOR_WRITE, guarded(ca.routing(), this::get))
-        .on("PUT", Permission.OPERATOR_WRITE, guarded(ca.routing(), this::put));
+        .onBlockingGet(Guard.OPERATOR_WRITE, guarded(ca.routing(), this::get))
+        .on("PUT", Guard.OPERATOR_WRITE, guarded(ca.routing(), this::put));
   }
 
   private void get(ApiCall call) {

@@ -10,8 +10,7 @@ import org.consulkv.base.text.GoDuration;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.Route;
 import org.consulkv.http.Routes;
-import org.consulkv.http.access.Permission;
-import org.consulkv.http.access.ResultFilter;
+import org.consulkv.http.access.Guard;
 import org.consulkv.http.configentry.ConfigJson;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
@@ -19,6 +18,7 @@ import org.consulkv.http.read.ReadResult;
 import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.server.access.Access;
 import org.consulkv.server.access.Resource;
+import org.consulkv.server.access.ResultFilter;
 import org.consulkv.server.blocking.BlockingQuery;
 import org.consulkv.server.discovery.ChainCompiler;
 import org.consulkv.server.discovery.ChainCompiler.Compiled;
@@ -58,7 +58,7 @@ public final class DiscoveryChainRoutes {
   }
 
   public void addTo(Routes routes) {
-    Permission read = Permission.on(Resource.SERVICE, Access.READ);
+    Guard read = Guard.on(Resource.SERVICE, Access.READ);
     routes
         .at("/v1/discovery-chain/")
         .onBlockingGet(read, guarded(ca.routing(), call -> answer(call, ChainOverrides.NONE)))

@@ -15,11 +15,12 @@ import org.consulkv.http.ApiCall;
 import org.consulkv.http.RequestRouting;
 import org.consulkv.http.Route;
 import org.consulkv.http.Routes;
-import org.consulkv.http.access.Permission;
-import org.consulkv.http.access.ResultFilter;
+import org.consulkv.http.access.Guard;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
+import org.consulkv.server.access.Denial;
 import org.consulkv.server.access.Resource;
+import org.consulkv.server.access.ResultFilter;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
 import org.consulkv.server.filter.Filter;
@@ -54,32 +55,26 @@ public final class IntentionRoutes {
   public void addTo(Routes routes) {
     routes
         .at("/v1/connect/intentions")
-        .onBlockingGet(Permission.FILTERED, guarded(routing, this::list))
-        .on(
-            "POST",
-            Permission.DECIDED_BY_ENDPOINT,
-            routing.inPrimary(guarded(routing, this::create)))
+        .onBlockingGet(Guard.FILTERED, guarded(routing, this::list))
+        .on("POST", Guard.DECIDED_BY_ENDPOINT, routing.inPrimary(guarded(routing, this::create)))
         .with(Route.Trait.ERRORS_CARRY_META);
     routes
         .at("/v1/connect/intentions/")
-        .onBlockingGet(Permission.DECIDED_BY_ENDPOINT, guarded(routing, this::getById))
-        .on("PUT", Permission.DECIDED_BY_ENDPOINT, routing.inPrimary(byId("modify", this::update)))
+        .onBlockingGet(Guard.DECIDED_BY_ENDPOINT, guarded(routing, this::getById))
+        .on("PUT", Guard.DECIDED_BY_ENDPOINT, routing.inPrimary(byId("modify", this::update)))
         .on(
             "DELETE",
-            Permission.DECIDED_BY_ENDPOINT,
+            Guard.DECIDED_BY_ENDPOINT,
             routing.inPrimary(byId("delete", this::deleteById)));
     routes
         .at("/v1/connect/intentions/exact")
-        .onBlockingGet(Permission.DECIDED_BY_ENDPOINT, guarded(routing, this::get))
-        .on("PUT", Permission.DECIDED_BY_ENDPOINT, routing.inPrimary(guarded(routing, this::put)))
-        .on(
-            "DELETE",
-            Permission.DECIDED_BY_ENDPOINT,
-            routing.inPrimary(guarded(routing, this::delete)));
+        .onBlockingGet(Guard.DECIDED_BY_ENDPOINT, guarded(routing, this::get))
+        .on("PUT", Guard.DECIDED_BY_ENDPOINT, routing.inPrimary(guarded(routing, this::put)))
+        .on("DELETE", Guard.DECIDED_BY_ENDPOINT, routing.inPrimary(guarded(routing, this::delete)));
     routes
         .at("/v1/connect/intentions/match")
         .onBlockingGet(
-            Permission.rule("intention:read", IntentionRoutes::requireMatch),
+            Guard.rule("intention:read", IntentionRoutes::requireMatch),
             guarded(routing, this::match))
         .with(
             Route.Trait.ERRORS_CARRY_META,
@@ -121,7 +116,7 @@ public final class IntentionRoutes {
 
   private static void requireMatch(ApiCall call) {
     for (String service : matchedServices(call).values()) {
-      requirePermission(Intention.mayRead(call.caller(), service));
+      requirePermission(Intention.mayRead(call.authorizer(), service));
     }
   }
 
@@ -205,12 +200,12 @@ public final class IntentionRoutes {
 
   private static void requireWrite(ApiCall call, String destination) {
     call.auditResources(() -> List.of(ConfigEntry.SERVICE_INTENTIONS + ":" + destination));
-    requirePermission(Intention.mayWrite(call.caller(), destination));
+    requirePermission(Intention.mayWrite(call.authorizer(), destination));
   }
 
   private static void requirePermission(boolean permitted) {
     if (!permitted) {
-      throw new ApiException(ErrorKind.FORBIDDEN, ApiCall.PERMISSION_DENIED);
+      throw new ApiException(ErrorKind.FORBIDDEN, Denial.PHRASE);
     }
   }
 }

@@ -11,7 +11,7 @@ import org.consulkv.http.ApiCall;
 import org.consulkv.http.Headers;
 import org.consulkv.http.Route;
 import org.consulkv.http.Routes;
-import org.consulkv.http.access.Permission;
+import org.consulkv.http.access.Guard;
 import org.consulkv.http.access.TokenWatch;
 import org.consulkv.http.listener.PendingResponse;
 import org.consulkv.http.listener.Response;
@@ -41,7 +41,7 @@ public final class LeafRoutes {
   public void addTo(Routes routes) {
     routes
         .at("/v1/agent/connect/ca/leaf/")
-        .onBlockingGet(Permission.on(Resource.SERVICE, Access.WRITE), this::get)
+        .onBlockingGet(Guard.on(Resource.SERVICE, Access.WRITE), this::get)
         .with(Route.Trait.REFUSES_NAMESPACES);
   }
 

@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.Route;
 import org.consulkv.http.Routes;
-import org.consulkv.http.access.Permission;
+import org.consulkv.http.access.Guard;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
 import org.consulkv.http.read.ReadResult;
@@ -43,7 +43,7 @@ public final class RootRoutes {
     for (String path : List.of("/v1/connect/ca/roots", "/v1/agent/connect/ca/roots")) {
       routes
           .at(path)
-          .onBlockingGet(Permission.NONE, guarded(ca.routing(), this::get))
+          .onBlockingGet(Guard.NONE, guarded(ca.routing(), this::get))
           .with(Route.Trait.ERRORS_CARRY_META);
     }
   }
@@ -82,7 +82,7 @@ public final class RootRoutes {
     }
 
     @Override
-    public byte[] headers() {
+    public byte[] headers(ServiceCa ca) {
       return "Content-Type: application/pem-certificate-chain\r\n".getBytes(US_ASCII);
     }
 

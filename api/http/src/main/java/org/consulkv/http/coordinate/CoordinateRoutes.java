@@ -7,13 +7,13 @@ import org.consulkv.http.ApiCall;
 import org.consulkv.http.RequestRouting;
 import org.consulkv.http.Route;
 import org.consulkv.http.Routes;
-import org.consulkv.http.access.Permission;
-import org.consulkv.http.access.ResultFilter;
+import org.consulkv.http.access.Guard;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
 import org.consulkv.node.coordinate.DatacenterCoordinates;
 import org.consulkv.server.access.Access;
 import org.consulkv.server.access.Resource;
+import org.consulkv.server.access.ResultFilter;
 import org.consulkv.server.catalog.CatalogPermissions;
 import org.consulkv.server.coordinate.CoordinateBatcher;
 import org.consulkv.server.json.JsonDecodeException;
@@ -46,16 +46,16 @@ public final class CoordinateRoutes {
   }
 
   public void addTo(Routes routes) {
-    routes.at("/v1/coordinate/datacenters").on("GET", Permission.NONE, this::datacenters);
+    routes.at("/v1/coordinate/datacenters").on("GET", Guard.NONE, this::datacenters);
     routes
         .at("/v1/coordinate/nodes")
-        .onBlockingGet(Permission.FILTERED, this::nodes)
+        .onBlockingGet(Guard.FILTERED, this::nodes)
         .with(Route.Trait.ERRORS_CARRY_META);
     routes
         .at("/v1/coordinate/node/")
-        .onBlockingGet(Permission.on(Resource.NODE, Access.READ), this::node)
+        .onBlockingGet(Guard.on(Resource.NODE, Access.READ), this::node)
         .with(Route.Trait.ERRORS_CARRY_META);
-    routes.at("/v1/coordinate/update").on("PUT", Permission.DECIDED_BY_ENDPOINT, this::update);
+    routes.at("/v1/coordinate/update").on("PUT", Guard.DECIDED_BY_ENDPOINT, this::update);
   }
 
   private void nodes(ApiCall call) {

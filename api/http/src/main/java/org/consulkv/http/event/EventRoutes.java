@@ -10,8 +10,7 @@ import org.consulkv.http.RequestRouting;
 import org.consulkv.http.Route.Scope;
 import org.consulkv.http.Route.Trait;
 import org.consulkv.http.Routes;
-import org.consulkv.http.access.Permission;
-import org.consulkv.http.access.ResultFilter;
+import org.consulkv.http.access.Guard;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
 import org.consulkv.node.event.UserEvent;
@@ -19,6 +18,7 @@ import org.consulkv.node.event.UserEvents;
 import org.consulkv.ports.Bytes;
 import org.consulkv.server.access.Access;
 import org.consulkv.server.access.Resource;
+import org.consulkv.server.access.ResultFilter;
 import org.consulkv.server.text.GoNumberParser;
 
 /// `/v1/event`.
@@ -36,12 +36,12 @@ public final class EventRoutes {
   public void addTo(Routes routes) {
     routes
         .at("/v1/event/fire/")
-        .on("PUT", Permission.on(Resource.EVENT, Access.WRITE), this::fire)
+        .on("PUT", Guard.on(Resource.EVENT, Access.WRITE), this::fire)
         .with(Trait.UNKNOWN_TOKEN_IS_500)
         .answeredBy(Scope.DATACENTER);
     routes
         .at("/v1/event/list")
-        .onBlockingGet(Permission.FILTERED, this::list)
+        .onBlockingGet(Guard.FILTERED, this::list)
         .answeredBy(Scope.DATACENTER);
   }
 
@@ -79,7 +79,7 @@ public final class EventRoutes {
   static void send(ApiCall call, List<UserEvent> all) {
     List<UserEvent> list =
         ResultFilter.readable(
-            call.caller(),
+            call.authorizer(),
             all,
             (caller, event) -> caller.allows(Resource.EVENT, Access.READ, event.name()));
     String index = Long.toUnsignedString(UserEvents.index(all));

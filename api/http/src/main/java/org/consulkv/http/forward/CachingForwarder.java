@@ -11,10 +11,10 @@ import org.consulkv.base.text.Ascii;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.Headers;
 import org.consulkv.http.Route;
-import org.consulkv.http.access.AccessControl;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.read.CacheControl;
 import org.consulkv.http.read.ReadOptions;
+import org.consulkv.node.acl.AccessControl;
 import org.consulkv.node.cache.AgentCache;
 import org.consulkv.node.cache.CacheKey;
 import org.consulkv.node.cache.CacheLimits;
@@ -27,6 +27,7 @@ import org.consulkv.node.router.RoutedCall;
 import org.consulkv.node.router.Router;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Bytes;
+import org.consulkv.server.access.Denial;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
 
@@ -205,7 +206,7 @@ final class CachingForwarder {
           if (permitted) {
             call.send(reply(kept));
           } else {
-            call.sendError(new ApiException(ErrorKind.FORBIDDEN, ApiCall.PERMISSION_DENIED));
+            call.sendError(new ApiException(ErrorKind.FORBIDDEN, Denial.PHRASE));
           }
         });
   }

@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.Route;
 import org.consulkv.http.Routes;
-import org.consulkv.http.access.Permission;
+import org.consulkv.http.access.Guard;
 import org.consulkv.node.cluster.KeyringOperations;
 import org.consulkv.node.cluster.KeyringOperations.KeyringReport;
 import org.consulkv.node.cluster.KeyringOperations.KeyringRequest;
@@ -26,12 +26,11 @@ import org.consulkv.server.text.GoNumberParser;
 /// The gossip encryption keys: `/v1/operator/keyring`.
 public final class KeyringRoutes {
 
-  private static final Permission READ =
-      Permission.on(
-          Resource.KEYRING, Access.READ, ErrorKind.REFUSED, "Reading keyring denied by ACLs");
+  private static final Guard READ =
+      Guard.on(Resource.KEYRING, Access.READ, ErrorKind.REFUSED, "Reading keyring denied by ACLs");
 
-  private static final Permission WRITE =
-      Permission.on(
+  private static final Guard WRITE =
+      Guard.on(
           Resource.KEYRING, Access.WRITE, ErrorKind.REFUSED, "Modifying keyring denied by ACLs");
 
   private final KeyringOperations keyrings;

@@ -9,8 +9,11 @@ import java.util.function.ToLongFunction;
 import org.consulkv.http.Headers;
 import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.server.json.Json;
+import org.consulkv.server.kv.KvPage;
+import org.consulkv.server.kv.ListCursor;
 import org.consulkv.state.history.HistoryQueries;
 import org.consulkv.state.kv.Key;
+import org.consulkv.state.kv.KvDetails;
 import org.consulkv.state.kv.KvEntry;
 
 /// Response formats of `GET /v1/kv`.
@@ -48,6 +51,59 @@ final class KvFormats {
     return 16L + key.encoded().length();
   }
 
+  /// @param hasPrefix whether an empty list of keys has the status 404
+  record Page(boolean hasPrefix) implements ResponseFormat<KvPage> {
+    @Override
+    public int status(KvPage page) {
+      return switch (page) {
+        case KvPage.Count _ -> 200;
+        case KvPage.Keys(var keys, _) -> keys.isEmpty() && hasPrefix ? 404 : 200;
+        case KvPage.Entries(var entries, _, _) -> entries.isEmpty() ? 404 : 200;
+      };
+    }
+
+    @Override
+    public byte[] headers(KvPage page) {
+      ListCursor next = page.next();
+      return next == null ? Headers.JSON : Headers.jsonWithCursor(next.encode());
+    }
+
+    @Override
+    public long expectedBytes(KvPage page) {
+      return switch (page) {
+        case KvPage.Count _ -> 64;
+        case KvPage.Keys(var keys, _) -> keys.stream().mapToLong(KvFormats::keyBytes).sum();
+        case KvPage.Entries(var entries, _, _) ->
+            entries.stream().mapToLong(KvFormats::entryBytes).sum();
+      };
+    }
+
+    @Override
+    public void write(KvPage page, boolean pretty, OutputStream out) throws IOException {
+      if (hasBody(page)) {
+        Json.write(out, pretty, json -> write(json, page));
+      }
+    }
+
+    private static void write(JsonGenerator json, KvPage page) throws IOException {
+      switch (page) {
+        case KvPage.Count(long count) -> {
+          json.writeStartObject();
+          json.writeNumberField("Count", count);
+          json.writeEndObject();
+        }
+        case KvPage.Keys(var keys, _) -> KvJson.keys(json, keys);
+        case KvPage.Entries(var entries, var details, _) -> {
+          json.writeStartArray();
+          for (KvEntry entry : entries) {
+            KvJson.entry(json, entry, details.getOrDefault(entry.key(), KvDetails.NONE));
+          }
+          json.writeEndArray();
+        }
+      }
+    }
+  }
+
   private static final class EntryFormat implements ResponseFormat<Optional<KvEntry>> {
     @Override
     public int status(Optional<KvEntry> entry) {
@@ -55,7 +111,7 @@ final class KvFormats {
     }
 
     @Override
-    public byte[] headers() {
+    public byte[] headers(Optional<KvEntry> entry) {
       return Headers.JSON;
     }
 
@@ -86,7 +142,7 @@ final class KvFormats {
     }
 
     @Override
-    public byte[] headers() {
+    public byte[] headers(Optional<KvEntry> entry) {
       return Headers.RAW_VALUE;
     }
 
@@ -116,7 +172,7 @@ final class KvFormats {
     }
 
     @Override
-    public byte[] headers() {
+    public byte[] headers(List<T> list) {
       return Headers.JSON;
     }
 

@@ -3,13 +3,20 @@ package org.consulkv.http.kv;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
+import java.util.List;
+import java.util.Optional;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.request.QueryString;
+import org.consulkv.ports.Bytes;
 import org.consulkv.server.error.ApiException;
+import org.consulkv.server.kv.FilteredEntry;
+import org.consulkv.server.kv.KvListOptions;
+import org.consulkv.server.kv.ListCursor;
 import org.consulkv.server.text.GoNumberParser;
 import org.consulkv.state.history.HistoryPoint;
+import org.consulkv.state.kv.Key;
 
 /// Parses the parameters that Consul's key-value API does not have. Errors have status 400.
 public final class KvParameters {
@@ -17,6 +24,56 @@ public final class KvParameters {
   private static final Duration MAX_TTL = Duration.ofDays(3650);
 
   private KvParameters() {}
+
+  private static final List<String> LIST_OPTIONS =
+      List.of("limit", "cursor", "count", "depth", "filter", "at", "details");
+
+  static boolean hasListOptions(QueryString query) {
+    for (String name : LIST_OPTIONS) {
+      if (query.has(name)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  static KvListOptions listOptions(Key prefix, QueryString query, Optional<Bytes> separator) {
+    refuseConflict(query, "count", "limit");
+    refuseConflict(query, "details", "keys");
+    refuseConflict(query, "details", "at");
+    boolean keysOnly = query.has("keys");
+    String text = single(query, "cursor");
+    ListCursor cursor =
+        text.isEmpty()
+            ? null
+            : ListCursor.parse(text, prefix)
+                .orElseThrow(
+                    () -> invalid("cursor", text, "the X-Consul-Next-Cursor of the same list"));
+    if (cursor != null && (cursor.index() != 0) != query.has("at")) {
+      throw ApiCall.badRequest("Invalid cursor: use at for all pages or for none");
+    }
+    return new KvListOptions(
+        prefix,
+        keysOnly,
+        query.has("count"),
+        query.has("details"),
+        positive(query, "limit", Integer.MAX_VALUE),
+        positive(query, "depth", keysOnly && separator.isPresent() ? 1 : 0),
+        separator.orElse(Bytes.utf8("/")),
+        FilteredEntry.parse(single(query, "filter")),
+        cursor,
+        query.has("at") ? point(query) : null);
+  }
+
+  static void refuseConflict(QueryString query, String... exclusive) {
+    int found = 0;
+    for (String name : exclusive) {
+      found += query.has(name) ? 1 : 0;
+    }
+    if (found > 1) {
+      throw ApiCall.badRequest("Conflicting flags: " + query.canonical());
+    }
+  }
 
   /// Reads `?ttl`; zero if it is missing.
   static Duration ttl(QueryString query) {

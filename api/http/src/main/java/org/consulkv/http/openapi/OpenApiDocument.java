@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.http.Route;
 import org.consulkv.http.Routes;
-import org.consulkv.http.access.Permission;
+import org.consulkv.http.access.Guard;
 
 /// Builds the OpenAPI 3.1 document. The routes decide which operations exist, what they need, and
 /// whether they block, stream, cache or reach other datacenters. `operations.txt` adds names,
@@ -106,7 +106,7 @@ final class OpenApiDocument {
     }
   }
 
-  private static String describe(Permission permission) {
+  private static String describe(Guard permission) {
     return switch (permission.kind()) {
       case OPEN -> "Needs no permission.";
       case REQUIRED -> "Needs the permission `" + permission.needs() + "`.";

@@ -7,7 +7,7 @@ import java.util.concurrent.Executor;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.Headers;
 import org.consulkv.http.Routes;
-import org.consulkv.http.access.Permission;
+import org.consulkv.http.access.Guard;
 import org.consulkv.http.listener.SharedBody;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +23,7 @@ public final class OpenApiRoute {
   }
 
   public void addTo(Routes routes) {
-    routes.at("/v1/agent/openapi.json").on("GET", Permission.NONE, call -> get(call, routes));
+    routes.at("/v1/agent/openapi.json").on("GET", Guard.NONE, call -> get(call, routes));
   }
 
   private void get(ApiCall call, Routes routes) {

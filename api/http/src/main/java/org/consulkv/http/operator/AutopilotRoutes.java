@@ -6,6 +6,7 @@ import org.consulkv.http.ApiCall;
 import org.consulkv.http.RequestRouting;
 import org.consulkv.http.Route;
 import org.consulkv.http.Routes;
+import org.consulkv.http.access.Guard;
 import org.consulkv.http.access.Permission;
 import org.consulkv.http.read.ReadOptions;
 import org.consulkv.server.access.Access;
@@ -26,15 +27,15 @@ import org.consulkv.state.radix.WatchSet;
 public final class AutopilotRoutes {
   private static final int UNHEALTHY = 429;
 
-  private static final Permission READ =
-      Permission.on(
+  private static final Guard READ =
+      Guard.on(
           Resource.OPERATOR,
           Access.READ,
           ErrorKind.FORBIDDEN,
           "Permission denied: Missing operator:read permissions");
 
-  private static final Permission WRITE =
-      Permission.on(
+  private static final Guard WRITE =
+      Guard.on(
           Resource.OPERATOR,
           Access.WRITE,
           ErrorKind.FORBIDDEN,

@@ -4,7 +4,7 @@ import java.util.HexFormat;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.RequestRouting;
 import org.consulkv.http.Routes;
-import org.consulkv.http.access.Permission;
+import org.consulkv.http.access.Guard;
 import org.consulkv.state.Checksum;
 import org.consulkv.state.ChecksumHistory;
 
@@ -21,7 +21,7 @@ public final class ChecksumRoutes {
   }
 
   public void addTo(Routes routes) {
-    routes.at("/v1/operator/raft/checksums").on("GET", Permission.OPERATOR_READ, this::list);
+    routes.at("/v1/operator/raft/checksums").on("GET", Guard.OPERATOR_READ, this::list);
   }
 
   private void list(ApiCall call) {

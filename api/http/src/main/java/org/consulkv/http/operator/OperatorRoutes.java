@@ -5,7 +5,7 @@ import java.io.IOException;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.RequestRouting;
 import org.consulkv.http.Routes;
-import org.consulkv.http.access.Permission;
+import org.consulkv.http.access.Guard;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.read.ReadOptions;
 import org.consulkv.server.log.Consistency;
@@ -28,13 +28,13 @@ public final class OperatorRoutes {
   public void addTo(Routes routes) {
     routes
         .at("/v1/operator/raft/configuration")
-        .on("GET", Permission.OPERATOR_READ, this::configuration);
-    routes.at("/v1/operator/raft/peer").on("DELETE", Permission.OPERATOR_WRITE, this::removePeer);
+        .on("GET", Guard.OPERATOR_READ, this::configuration);
+    routes.at("/v1/operator/raft/peer").on("DELETE", Guard.OPERATOR_WRITE, this::removePeer);
     routes
         .at("/v1/operator/raft/transfer-leader")
-        .on("POST", Permission.OPERATOR_WRITE, this::transferLeader)
+        .on("POST", Guard.OPERATOR_WRITE, this::transferLeader)
         // Consul 1.10 does not have this endpoint, and later releases do not support GET.
-        .on("GET", Permission.NONE, call -> call.send(Response.of(404).outsideRoutes()));
+        .on("GET", Guard.NONE, call -> call.send(Response.of(404).outsideRoutes()));
   }
 
   private void configuration(ApiCall call) {

@@ -1,12 +1,12 @@
 package org.consulkv.http.query;
 
 import java.util.List;
-import org.consulkv.http.ApiCall;
-import org.consulkv.http.access.ResultFilter;
 import org.consulkv.ports.Bytes;
 import org.consulkv.server.access.Access;
 import org.consulkv.server.access.Authorizer;
+import org.consulkv.server.access.Denial;
 import org.consulkv.server.access.Resource;
+import org.consulkv.server.access.ResultFilter;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
 import org.consulkv.state.query.PreparedQuery;
@@ -63,7 +63,7 @@ final class QueryPermissions {
   /// @throws ApiException if the caller may not access the query
   static void require(Authorizer caller, Access access, PreparedQuery query) {
     if (!allows(caller, access, query)) {
-      throw new ApiException(ErrorKind.FORBIDDEN, ApiCall.PERMISSION_DENIED);
+      throw new ApiException(ErrorKind.FORBIDDEN, Denial.PHRASE);
     }
   }
 

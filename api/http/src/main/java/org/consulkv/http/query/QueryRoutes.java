@@ -12,7 +12,7 @@ import org.consulkv.http.Headers;
 import org.consulkv.http.RequestRouting;
 import org.consulkv.http.Route;
 import org.consulkv.http.Routes;
-import org.consulkv.http.access.Permission;
+import org.consulkv.http.access.Guard;
 import org.consulkv.http.audit.AuditResources;
 import org.consulkv.http.catalog.WanAddresses;
 import org.consulkv.http.listener.Response;
@@ -66,26 +66,26 @@ public final class QueryRoutes {
     Route.Trait[] traits = {Route.Trait.ERRORS_CARRY_META, Route.Trait.REPORTS_CONSISTENCY};
     routes
         .at("/v1/query")
-        .onBlockingGet(Permission.FILTERED, this::list)
-        .on("POST", Permission.DECIDED_BY_ENDPOINT, this::create)
+        .onBlockingGet(Guard.FILTERED, this::list)
+        .on("POST", Guard.DECIDED_BY_ENDPOINT, this::create)
         .with(traits);
     routes
         .at("/v1/query/")
-        .onBlockingGet(Permission.FILTERED, this::get)
-        .on("PUT", Permission.DECIDED_BY_ENDPOINT, this::update)
-        .on("DELETE", Permission.DECIDED_BY_ENDPOINT, this::delete)
+        .onBlockingGet(Guard.FILTERED, this::get)
+        .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::update)
+        .on("DELETE", Guard.DECIDED_BY_ENDPOINT, this::delete)
         .with(traits)
         .with(Route.Trait.OPTIONS_RETURNS_JSON);
     routes
         .between("/v1/query/", EXECUTE)
         .timedAs(SampleMetric.PREPARED_QUERY_EXECUTE)
-        .on("GET", Permission.FILTERED, this::execute)
+        .on("GET", Guard.FILTERED, this::execute)
         .with(traits)
         .with(Route.Trait.OPTIONS_RETURNS_JSON, Route.Trait.CACHED);
     routes
         .between("/v1/query/", EXPLAIN)
         .timedAs(SampleMetric.PREPARED_QUERY_EXPLAIN)
-        .on("GET", Permission.FILTERED, this::explain)
+        .on("GET", Guard.FILTERED, this::explain)
         .with(traits)
         .with(Route.Trait.OPTIONS_RETURNS_JSON);
   }
@@ -103,7 +103,7 @@ public final class QueryRoutes {
     }
     PreparedQuery query = body.query(queries.unusedId());
     call.auditResources(() -> AuditResources.of(query));
-    QueryPermissions.require(call.caller(), Access.WRITE, query);
+    QueryPermissions.require(call.authorizer(), Access.WRITE, query);
     call.follow(
         queries.create(query),
         id ->
@@ -137,14 +137,15 @@ public final class QueryRoutes {
     QueryId id = PreparedQueries.idForWrite(call.restText());
     PreparedQuery query = body.query(id);
     call.auditResources(() -> AuditResources.of(query));
-    QueryPermissions.require(call.caller(), Access.WRITE, query);
-    call.follow(queries.update(query, requireWrite(call.caller())), done -> call.ok());
+    QueryPermissions.require(call.authorizer(), Access.WRITE, query);
+    call.follow(queries.update(query, requireWrite(call.authorizer())), done -> call.ok());
   }
 
   private void delete(ApiCall call) {
     routing.require(call);
 
-    call.follow(queries.delete(call.restText(), requireWrite(call.caller())), done -> call.ok());
+    call.follow(
+        queries.delete(call.restText(), requireWrite(call.authorizer())), done -> call.ok());
   }
 
   private static Consumer<PreparedQuery> requireWrite(Authorizer caller) {
@@ -217,7 +218,7 @@ public final class QueryRoutes {
         () -> {
           Optional<PreparedQuery> found =
               PreparedQueries.resolve(reading.snapshot(), name)
-                  .map(query -> QueryPermissions.readable(call.caller(), query));
+                  .map(query -> QueryPermissions.readable(call.authorizer(), query));
           answer(
               call,
               options,

@@ -12,14 +12,12 @@ import org.consulkv.http.forward.ResponseSettings;
 import org.consulkv.http.listener.Exchange;
 import org.consulkv.http.listener.PendingResponse;
 import org.consulkv.http.listener.Response;
-import org.consulkv.server.blocking.BlockingQueries;
-import org.consulkv.server.blocking.BlockingQuery;
 import org.consulkv.server.blocking.ParkedQuery;
 import org.consulkv.server.blocking.QueryEvaluator;
 import org.consulkv.server.blocking.Waiter;
 import org.consulkv.server.error.ApiException;
+import org.consulkv.server.operation.PreparedRead;
 import org.consulkv.state.Indexed;
-import org.consulkv.state.Snapshot;
 import org.consulkv.state.radix.RowMeter;
 import org.jspecify.annotations.Nullable;
 
@@ -54,8 +52,8 @@ final class BlockedRead<T> implements Waiter<ReadResult<T>>, PendingResponse, Ru
     hasToken = call.hasToken();
   }
 
-  void ask(BlockingQueries blocking, BlockingQuery<ReadResult<T>> query, long waitNanos) {
-    ParkedQuery place = blocking.ask(query, queryBytes, options.index(), this);
+  void ask(PreparedRead<ReadResult<T>> read, long waitNanos) {
+    ParkedQuery place = read.await(options.index(), queryBytes, this);
     if (!ended) {
       parked = place;
       exchange.setPending(this);
@@ -67,14 +65,14 @@ final class BlockedRead<T> implements Waiter<ReadResult<T>>, PendingResponse, Ru
   /// wait ends: the caller gets what it may read now, or an error.
   ///
   /// @param again returns the query with the new permissions
-  void watchPermissions(ApiCall call, Supplier<BlockingQuery<ReadResult<T>>> again) {
+  void watchPermissions(ApiCall call, Supplier<PreparedRead<ReadResult<T>>> again) {
     if (!ended) {
       permissions = new TokenWatch(call, () -> answerAgain(call, again));
       permissions.start();
     }
   }
 
-  private void answerAgain(ApiCall call, Supplier<BlockingQuery<ReadResult<T>>> again) {
+  private void answerAgain(ApiCall call, Supplier<PreparedRead<ReadResult<T>>> again) {
     try {
       call.authorize();
       cancelQuery();
@@ -85,13 +83,13 @@ final class BlockedRead<T> implements Waiter<ReadResult<T>>, PendingResponse, Ru
     }
   }
 
-  private void answerFromNow(ApiCall call, BlockingQuery<ReadResult<T>> query) {
-    Snapshot snapshot = reading.snapshot();
+  private void answerFromNow(ApiCall call, PreparedRead<ReadResult<T>> read) {
+    PreparedRead.Pinned<ReadResult<T>> state = read.pin();
     try {
-      answer(reading.evaluate(call, query, snapshot, QueryEvaluator.Place.EVENT_LOOP));
+      answer(reading.evaluate(call, read, state, QueryEvaluator.Place.EVENT_LOOP));
     } catch (RowMeter.Exceeded isLong) {
       reading.evaluateLater(
-          call, query, () -> snapshot, new LongRead<>(call, this::answer, this::fail));
+          call, read, () -> state, new LongRead<>(call, this::answer, this::fail));
     }
   }
 

@@ -19,7 +19,7 @@ public record NotFoundFormat<T>(String message) implements ResponseFormat<T> {
   }
 
   @Override
-  public byte[] headers() {
+  public byte[] headers(T value) {
     return Headers.PLAIN_TEXT;
   }
 

@@ -7,23 +7,29 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.consulkv.http.ApiCall;
+import org.consulkv.http.ApiDispatcher;
 import org.consulkv.http.ApiErrors;
 import org.consulkv.http.Headers;
 import org.consulkv.http.RequestRouting;
 import org.consulkv.http.Route;
-import org.consulkv.http.access.ResultFilter;
 import org.consulkv.http.listener.Response;
+import org.consulkv.http.request.QueryString;
 import org.consulkv.node.metrics.Metrics.Counter;
 import org.consulkv.ports.HeapShare;
 import org.consulkv.ports.RandomSource;
-import org.consulkv.server.access.Authorizer;
-import org.consulkv.server.blocking.BlockingQueries;
+import org.consulkv.server.access.Caller;
+import org.consulkv.server.access.Permission;
+import org.consulkv.server.access.ResultFilter;
 import org.consulkv.server.blocking.BlockingQuery;
-import org.consulkv.server.blocking.QueryEvaluator;
 import org.consulkv.server.blocking.QueryEvaluator.Place;
 import org.consulkv.server.error.ErrorKind;
 import org.consulkv.server.log.Consistency;
 import org.consulkv.server.log.ReadBarrier;
+import org.consulkv.server.operation.Context;
+import org.consulkv.server.operation.PreparedRead;
+import org.consulkv.server.operation.Read;
+import org.consulkv.server.operation.ReadContext;
+import org.consulkv.server.operation.ResultEncoder;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.radix.RowMeter;
@@ -39,7 +45,7 @@ public final class ReadHandler {
   private static final int COMPILED_BYTES = 16;
 
   private final ReadBarrier reads;
-  private final BlockingQueries blocking;
+
   private final RequestRouting routing;
   private final WaitTimes times;
   private final Counter queries;
@@ -52,14 +58,13 @@ public final class ReadHandler {
 
   public ReadHandler(
       ReadBarrier reads,
-      BlockingQueries blocking,
       RequestRouting routing,
       RandomSource randomSource,
       Duration defaultWait,
       Duration maxWait,
       Counter queries) {
     this.reads = reads;
-    this.blocking = blocking;
+
     this.routing = routing;
     this.queries = queries;
     times = new WaitTimes(randomSource, defaultWait, maxWait);
@@ -80,7 +85,7 @@ public final class ReadHandler {
     if (maxStale == null) {
       return requested;
     }
-    boolean tooOld = reads.contact().last().compareTo(maxStale) > 0;
+    boolean tooOld = call.api().isServer() && contact(call.api()).last().compareTo(maxStale) > 0;
     return requested.with(tooOld ? Consistency.DEFAULT : Consistency.STALE);
   }
 
@@ -98,40 +103,125 @@ public final class ReadHandler {
     return (long) call.target().length() * COMPILED_BYTES;
   }
 
-  /// Answers a read.
-  ///
-  /// @param filter removes what the caller may not read from the result
-  public <T> void answer(
-      ApiCall call,
-      ReadOptions options,
-      BlockingQuery<ReadResult<T>> query,
-      ResultFilter<T> filter) {
-    routing.require(call);
-    queries.add(1);
-    afterBarrier(
-        call, options, effective -> evaluate(call, effective, query, filter, call.caller()));
+  /// Answers a read with the options of the request.
+  public <T> void answer(ApiCall call, Read<T> read, ResponseFormat<T> format) {
+    answer(call, options(call), read, format);
   }
 
-  /// Answers a read of a route that is open to everybody and resolves no token.
-  public <T> void answerPublic(
-      ApiCall call, ReadOptions options, BlockingQuery<ReadResult<T>> query) {
+  /// Answers a read.
+  ///
+  /// @param format a constant or a record, so that equal requests share their response
+  public <T> void answer(
+      ApiCall call, ReadOptions options, Read<T> read, ResponseFormat<T> format) {
+    answerEncoded(
+        call, options, read, new Formatter<>(format, call.pretty(), !selectsByContent(call)));
+  }
+
+  private <T, V> void answerEncoded(
+      ApiCall call, ReadOptions options, Read<T> read, ResultEncoder<T, ReadResult<V>> encoder) {
     routing.require(call);
+    Supplier<PreparedRead<ReadResult<V>>> prepare =
+        () -> call.api().operations().prepare(call.caller(), read, encoder);
+    Caller first = call.caller();
+    PreparedRead<ReadResult<V>> prepared = prepare.get();
     queries.add(1);
     afterBarrier(
         call,
         options,
         effective ->
-            evaluate(call, effective, query, ResultFilter.none(), Authorizer.UNRESTRICTED));
+            evaluate(
+                call,
+                effective,
+                call.caller().hasSamePermissionsAs(first) ? prepared : prepare.get(),
+                prepare));
   }
 
+  /// These parameters are applied before the permissions.
+  private static boolean selectsByContent(ApiCall call) {
+    QueryString query = call.query();
+    return !query.isEmpty() && (query.has("filter") || query.has("node-meta") || query.has("tag"));
+  }
+
+  private record Formatter<T>(ResponseFormat<T> format, boolean pretty, boolean reportsRemoval)
+      implements ResultEncoder<T, ReadResult<T>> {
+    @Override
+    public ReadResult<T> encode(T value, boolean filtered) {
+      return new ReadResult<>(value, format, pretty, filtered);
+    }
+  }
+
+  // TRANSITIONAL: goes when the last route uses operations.
+  public <T> void answer(
+      ApiCall call,
+      ReadOptions options,
+      BlockingQuery<ReadResult<T>> query,
+      ResultFilter<T> filter) {
+    answerEncoded(
+        call, options, new OldRead<>(query, filter, !selectsByContent(call)), new OldEncoder<T>());
+  }
+
+  // TRANSITIONAL: use answer, whose caller has no permissions on an open route.
+  public <T> void answerPublic(
+      ApiCall call, ReadOptions options, BlockingQuery<ReadResult<T>> query) {
+    answer(call, options, query, ResultFilter.none());
+  }
+
+  // TRANSITIONAL: goes when the last route uses operations.
+  private record OldEncoder<T>() implements ResultEncoder<ReadResult<T>, ReadResult<T>> {
+    @Override
+    public ReadResult<T> encode(ReadResult<T> value, boolean filtered) {
+      return value;
+    }
+  }
+
+  // TRANSITIONAL: goes when the last route uses operations.
+  private record OldRead<T>(
+      BlockingQuery<ReadResult<T>> query, ResultFilter<T> old, boolean reports)
+      implements Read<ReadResult<T>> {
+    @Override
+    public Permission permission(Context context) {
+      return Permission.NONE;
+    }
+
+    @Override
+    public Indexed<ReadResult<T>> evaluate(ReadContext context) {
+      return (query instanceof SelfFilteringQuery<T> own
+              ? own.forCaller(context.authorizer())
+              : query)
+          .evaluate(context.snapshot(), context.watches());
+    }
+
+    @Override
+    public ResultFilter<ReadResult<T>> filter() {
+      return query instanceof SelfFilteringQuery<T>
+          ? ResultFilter.whileReading(_ -> false)
+          : new ResultFilter<>(
+              old.passesAll(),
+              (caller, result) -> result.filter(value -> old.keep().apply(caller, value), reports));
+    }
+
+    @Override
+    public @Nullable Object version(Snapshot snapshot) {
+      return query.version(snapshot);
+    }
+  }
+
+  // TRANSITIONAL: must take a Read and a ResponseFormat.
   /// Runs a blocking query about the caller's own token, after [#afterBarrier]. The deletion of the
   /// token ends it, whatever the requested index.
   public <T> void awaitOwnToken(
       ApiCall call, ReadOptions options, BlockingQuery<ReadResult<T>> query) {
     queries.add(1);
+    PreparedRead<ReadResult<T>> read =
+        call.api()
+            .operations()
+            .prepare(
+                call.caller(),
+                new OldRead<>(query, ResultFilter.none(), false),
+                new OldEncoder<T>());
     var parked = new BlockedRead<T>(this, call, options);
-    parked.ask(blocking, query, times.nanos(options.maxWait()));
-    parked.watchPermissions(call, () -> query);
+    parked.ask(read, times.nanos(options.maxWait()));
+    parked.watchPermissions(call, () -> read);
   }
 
   /// Adds to the options whether the response counts as cached, if the client sent `?cached`.
@@ -156,7 +246,7 @@ public final class ReadHandler {
     return times.nanos(maxWait);
   }
 
-  /// The current state, for use after [#afterBarrier].
+  // TRANSITIONAL: goes when the last route uses operations.
   public Snapshot snapshot() {
     return reads.snapshot();
   }
@@ -169,11 +259,11 @@ public final class ReadHandler {
   /// Runs the step when the state is as recent as the client requires. If there is no leader and
   /// the client accepts cached responses, the step runs with options that say so.
   public void afterBarrier(ApiCall call, ReadOptions options, Consumer<ReadOptions> step) {
-    if (allowsMissingLeader(options) && !reads.contact().knownLeader()) {
+    if (allowsMissingLeader(call, options) && !contact(call.api()).knownLeader()) {
       step.accept(options.withoutLeader());
       return;
     }
-    CompletableFuture<Void> barrier = reads.barrier(options.consistency());
+    CompletableFuture<Void> barrier = call.api().operations().barrier(options.consistency());
     if (barrier.isDone() && !barrier.isCompletedExceptionally()) {
       current(options, step);
       return;
@@ -184,7 +274,7 @@ public final class ReadHandler {
           if (failure.isEmpty()) {
             call.authorize(); // tokens and policies may have changed in the meantime
             current(options, step);
-          } else if (allowsMissingLeader(options) && isLeaderMissing(failure.get())) {
+          } else if (allowsMissingLeader(call, options) && isLeaderMissing(failure.get())) {
             step.accept(options.withoutLeader());
           } else {
             call.fail(failure.get());
@@ -205,35 +295,39 @@ public final class ReadHandler {
 
   /// Whether the current state may be returned without a leader. A server that was never up to date
   /// may have an empty state.
-  private boolean allowsMissingLeader(ReadOptions options) {
+  private boolean allowsMissingLeader(ApiCall call, ReadOptions options) {
     return wasCurrent
         && !options.maxLeaderless().isNegative()
-        && options.maxLeaderless().compareTo(reads.contact().last()) >= 0;
+        && options.maxLeaderless().compareTo(contact(call.api()).last()) >= 0;
   }
 
+  private static ReadBarrier.Contact contact(ApiDispatcher api) {
+    return api.operations().contact();
+  }
+
+  /// @param again prepares the read for the caller's current permissions
   private <T> void evaluate(
       ApiCall call,
       ReadOptions options,
-      BlockingQuery<ReadResult<T>> whole,
-      ResultFilter<T> filter,
-      Authorizer caller) {
-    BlockingQuery<ReadResult<T>> query = PermittedQuery.of(whole, filter, caller, call);
+      PreparedRead<ReadResult<T>> read,
+      Supplier<PreparedRead<ReadResult<T>>> again) {
     if (options.blocks()) {
       var parked = new BlockedRead<T>(this, call, options);
-      parked.ask(blocking, query, times.nanos(options.maxWait()));
-      if (call.resolvedToken().isPresent()) {
-        parked.watchPermissions(call, () -> PermittedQuery.of(whole, filter, call.caller(), call));
+      parked.ask(read, times.nanos(options.maxWait()));
+      if (call.isAuthenticated()) {
+        parked.watchPermissions(call, again);
       }
       return;
     }
     Indexed<ReadResult<T>> result;
     try {
-      result = evaluate(call, query, reads.snapshot(), Place.EVENT_LOOP);
+      result = evaluate(call, read, read.pin(), Place.EVENT_LOOP);
     } catch (RowMeter.Exceeded isLong) {
+      Caller caller = call.caller();
       var pending =
           new LongRead<T>(
               call, found -> sendIfStillPermitted(call, options, caller, found), call::fail);
-      evaluateLater(call, query, reads::snapshot, pending);
+      evaluateLater(call, read, read::pin, pending);
       call.exchange().setPending(pending);
       return;
     }
@@ -242,37 +336,44 @@ public final class ReadHandler {
 
   /// The result is from a later state than the permissions that it was filtered with.
   private <T> void sendIfStillPermitted(
-      ApiCall call, ReadOptions options, Authorizer caller, Indexed<ReadResult<T>> result) {
+      ApiCall call, ReadOptions options, Caller caller, Indexed<ReadResult<T>> result) {
     call.authorize();
-    if (call.resolvedToken().isEmpty() || call.caller().equals(caller)) {
+    if (call.caller().hasSamePermissionsAs(caller)) {
       send(call, call.route(), options, result);
     } else {
       call.answerHere();
     }
   }
 
-  /// Evaluates a query on another thread, unless its client has disconnected by then.
+  /// Evaluates a read on another thread, unless its client has disconnected by then.
   ///
-  /// @throws org.consulkv.server.error.ApiException if too many are waiting for that
+  /// @throws ApiException if too many are waiting for that
   <T> void evaluateLater(
       ApiCall call,
-      BlockingQuery<ReadResult<T>> query,
-      Supplier<Snapshot> state,
-      LongRead<T> read) {
-    blocking
-        .evaluator()
-        .execute(
+      PreparedRead<ReadResult<T>> read,
+      Supplier<PreparedRead.Pinned<ReadResult<T>>> state,
+      LongRead<T> pending) {
+    call.api()
+        .operations()
+        .evaluateLater(
             queryBytes(call),
-            () -> read.run(() -> evaluate(call, query, state.get(), Place.OWN_THREAD)));
+            () -> pending.run(() -> evaluate(call, read, state.get(), Place.OWN_THREAD)));
   }
 
   <T> Indexed<ReadResult<T>> evaluate(
-      ApiCall call, BlockingQuery<ReadResult<T>> query, Snapshot snapshot, Place place) {
-    Object version = query.version(snapshot);
+      ApiCall call,
+      PreparedRead<ReadResult<T>> read,
+      PreparedRead.Pinned<ReadResult<T>> state,
+      Place place) {
+    Object version = state.version();
     return version == null
-        ? QueryEvaluator.evaluate(query, snapshot, WatchSet.NONE, place)
+        ? state.evaluate(place)
         : responseCache.get(
-            query, queryBytes(call), snapshot, version, call.exchange().allocator(), place);
+            read,
+            queryBytes(call),
+            version,
+            call.exchange().allocator(),
+            () -> state.evaluate(place));
   }
 
   private <T> void send(

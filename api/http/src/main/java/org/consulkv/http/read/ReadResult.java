@@ -101,7 +101,7 @@ public final class ReadResult<T> implements QueryEvaluator.Measured {
     if (!format.hasBody(value)) {
       return reply;
     }
-    reply.headerLines(format.headers());
+    reply.headerLines(format.headers(value));
     SharedBody shared = encoded;
     if (shared != null) {
       return reply.body(shared);
@@ -114,7 +114,7 @@ public final class ReadResult<T> implements QueryEvaluator.Measured {
     if (!format.hasBody(value)) {
       return reply;
     }
-    reply.headerLines(format.headers());
+    reply.headerLines(format.headers(value));
     SharedBody body = shared(allocator, MAX_SHARED_BYTES);
     return body == null ? reply.longBody(this::writeTo, source()) : reply.body(body);
   }

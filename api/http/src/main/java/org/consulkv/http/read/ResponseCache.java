@@ -4,11 +4,9 @@ import io.netty.buffer.ByteBufAllocator;
 import java.util.Iterator;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import org.consulkv.http.listener.SharedBody;
-import org.consulkv.server.blocking.BlockingQuery;
-import org.consulkv.server.blocking.QueryEvaluator;
 import org.consulkv.state.Indexed;
-import org.consulkv.state.Snapshot;
 import org.consulkv.state.radix.WatchSet;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +22,7 @@ final class ResponseCache {
   private static final int OVERHEAD_BYTES = 1024;
 
   private final long limitBytes;
-  private final ConcurrentHashMap<BlockingQuery<?>, Entry> entries = new ConcurrentHashMap<>();
+  private final ConcurrentHashMap<Object, Entry> entries = new ConcurrentHashMap<>();
   private final AtomicLong bytes = new AtomicLong();
 
   /// @param limitBytes limits the memory of queries and bodies together
@@ -45,18 +43,17 @@ final class ResponseCache {
     }
   }
 
-  /// Returns the response for this snapshot, evaluated if the cached one is outdated.
+  /// Returns the response for this version, evaluated if the cached one is outdated.
   ///
   /// @param queryBytes estimated memory of the query
   /// @param version the part of the snapshot that the result depends on
   @SuppressWarnings({"unchecked", "ReferenceEquality"}) // equal queries are records of one type
   <T> Indexed<ReadResult<T>> get(
-      BlockingQuery<ReadResult<T>> query,
+      Object query,
       long queryBytes,
-      Snapshot snapshot,
       Object version,
       ByteBufAllocator allocator,
-      QueryEvaluator.Place place) {
+      Supplier<Indexed<ReadResult<T>>> evaluation) {
     Entry known = entries.get(query);
     if (known != null && known.version == version) {
       if (!known.used) {
@@ -64,7 +61,7 @@ final class ResponseCache {
       }
       return (Indexed<ReadResult<T>>) known.answer;
     }
-    Indexed<ReadResult<T>> answer = QueryEvaluator.evaluate(query, snapshot, WatchSet.NONE, place);
+    Indexed<ReadResult<T>> answer = evaluation.get();
     SharedBody body = answer.value().shared(allocator, limitBytes / LIMIT_DIVISOR);
     if (body == null) {
       return answer;
@@ -76,7 +73,7 @@ final class ResponseCache {
     return answer;
   }
 
-  private void put(BlockingQuery<?> query, Entry entry) {
+  private void put(Object query, Entry entry) {
     Entry before = entries.put(query, entry);
     long total = bytes.addAndGet(entry.weight - (before == null ? 0 : before.weight));
     if (total > limitBytes) {
@@ -88,9 +85,9 @@ final class ResponseCache {
   /// since the last eviction.
   private synchronized void evict() {
     for (int round = 0; round < 2; round++) {
-      Iterator<java.util.Map.Entry<BlockingQuery<?>, Entry>> all = entries.entrySet().iterator();
+      Iterator<java.util.Map.Entry<Object, Entry>> all = entries.entrySet().iterator();
       while (all.hasNext() && bytes.get() > limitBytes * 3 / 4) {
-        java.util.Map.Entry<BlockingQuery<?>, Entry> next = all.next();
+        java.util.Map.Entry<Object, Entry> next = all.next();
         if (next.getValue().used && round == 0) {
           next.getValue().used = false;
         } else {
@@ -100,7 +97,7 @@ final class ResponseCache {
     }
   }
 
-  private void remove(BlockingQuery<?> query, @Nullable Entry entry) {
+  private void remove(Object query, @Nullable Entry entry) {
     if (entry != null && entries.remove(query, entry)) {
       bytes.addAndGet(-entry.weight);
     }

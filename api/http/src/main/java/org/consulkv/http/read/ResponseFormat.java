@@ -26,7 +26,7 @@ public interface ResponseFormat<T> {
   }
 
   /// Header lines that describe the body.
-  byte[] headers();
+  byte[] headers(T value);
 
   /// Estimated length of the body. Long bodies are streamed; for others, an exact value avoids
   /// copying.
@@ -87,7 +87,7 @@ public interface ResponseFormat<T> {
       }
 
       @Override
-      public byte[] headers() {
+      public byte[] headers(T value) {
         return Headers.JSON;
       }
 

@@ -15,7 +15,7 @@ import org.consulkv.http.ApiCall;
 import org.consulkv.http.RequestRouting;
 import org.consulkv.http.Route;
 import org.consulkv.http.Routes;
-import org.consulkv.http.access.Permission;
+import org.consulkv.http.access.Guard;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.listener.Response.HeaderName;
 import org.consulkv.http.read.ReadHandler;
@@ -53,13 +53,13 @@ public final class SnapshotRoutes {
   public void addTo(Routes routes) {
     routes
         .at("/v1/snapshot")
-        .on("GET", Permission.ACL_WRITE, this::save)
-        .on("PUT", Permission.ACL_WRITE, this::restore)
+        .on("GET", Guard.ACL_WRITE, this::save)
+        .on("PUT", Guard.ACL_WRITE, this::restore)
         .with(Route.Trait.STREAMS_BODY);
     // Not a parameter of /v1/snapshot: Consul would ignore it and restore the snapshot.
     routes
         .at("/v1/snapshot/follow")
-        .on("PUT", Permission.ACL_WRITE, this::follow)
+        .on("PUT", Guard.ACL_WRITE, this::follow)
         .with(Route.Trait.STREAMS_BODY);
   }
 

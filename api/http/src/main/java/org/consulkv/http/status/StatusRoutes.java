@@ -4,7 +4,7 @@ import java.util.List;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.RequestRouting;
 import org.consulkv.http.Routes;
-import org.consulkv.http.access.Permission;
+import org.consulkv.http.access.Guard;
 import org.consulkv.http.read.ReadOptions;
 import org.consulkv.server.operator.RaftConfiguration;
 import org.consulkv.server.operator.RaftOperations;
@@ -21,8 +21,8 @@ public final class StatusRoutes {
   }
 
   public void addTo(Routes routes) {
-    routes.at("/v1/status/leader").on("GET", Permission.NONE, this::leader);
-    routes.at("/v1/status/peers").on("GET", Permission.NONE, this::peers);
+    routes.at("/v1/status/leader").on("GET", Guard.NONE, this::leader);
+    routes.at("/v1/status/peers").on("GET", Guard.NONE, this::peers);
   }
 
   private void leader(ApiCall call) {

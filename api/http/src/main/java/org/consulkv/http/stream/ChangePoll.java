@@ -75,7 +75,7 @@ final class ChangePoll implements PendingResponse, Waiter<Boolean> {
     this.call = call;
     this.after = after;
     this.isFirst = isFirst;
-    caller = call.caller();
+    caller = call.authorizer();
     checksToken = call.resolvedToken().isPresent();
     boolean isSse = call.query().first(FORMAT).equals(EventFormat.SSE.name());
     view =
@@ -95,7 +95,7 @@ final class ChangePoll implements PendingResponse, Waiter<Boolean> {
     Snapshot snapshot = server.store().snapshot();
     call.authorize(); // after taking the snapshot, so that it has no write from after a revocation
     ChangeView current =
-        ChangeView.of(view.prefix(), call.caller(), view.format(), server.timeline(snapshot));
+        ChangeView.of(view.prefix(), call.authorizer(), view.format(), server.timeline(snapshot));
     List<KvChange> changes =
         current
             .changesAfter(after, snapshot, server.store().changes())
@@ -184,7 +184,7 @@ final class ChangePoll implements PendingResponse, Waiter<Boolean> {
   private boolean hasSamePermissions() {
     try {
       call.authorize();
-      return call.caller().equals(caller);
+      return call.authorizer().equals(caller);
     } catch (ApiException e) {
       return false; // answering the poll reports the reason
     }

@@ -4,7 +4,7 @@ import java.util.List;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.RequestRouting;
 import org.consulkv.http.Routes;
-import org.consulkv.http.access.Permission;
+import org.consulkv.http.access.Guard;
 import org.consulkv.http.audit.AuditResources;
 import org.consulkv.http.listener.HttpLimits;
 import org.consulkv.http.listener.Response;
@@ -49,7 +49,7 @@ public final class TxnRoutes {
 
   /// @param maxBodyBytes `limits.txn_max_req_len`
   public void addTo(Routes routes, long maxBodyBytes) {
-    routes.at("/v1/txn").on("PUT", Permission.DECIDED_BY_ENDPOINT, this::put, maxBodyBytes);
+    routes.at("/v1/txn").on("PUT", Guard.DECIDED_BY_ENDPOINT, this::put, maxBodyBytes);
   }
 
   private void put(ApiCall call) {
@@ -70,11 +70,11 @@ public final class TxnRoutes {
 
   private void write(ApiCall call, TxnCommand transaction, long requestBytes) {
     routing.require(call);
-    Authorizer caller = call.caller();
+    Authorizer caller = call.authorizer();
     Snapshot snapshot = reading.snapshot();
     List<Failure> denied = new TxnPermissions(caller, snapshot).denied(transaction);
     if (!denied.isEmpty()) {
-      call.auditDenial();
+      call.caller().audit().denied();
       answerWrite(call, new TxnOutcome.RolledBack(denied), caller);
       return;
     }
@@ -86,7 +86,7 @@ public final class TxnRoutes {
       }
     }
     call.follow(
-        transactions.write(caller, transaction, call::accessor),
+        transactions.write(caller, transaction, call.caller()::accessor),
         outcome -> answerWrite(call, outcome, caller));
   }
 
@@ -106,10 +106,10 @@ public final class TxnRoutes {
         options,
         () -> {
           Snapshot snapshot = reading.snapshot();
-          Authorizer caller = call.caller();
+          Authorizer caller = call.authorizer();
           List<Failure> denied = new TxnPermissions(caller, snapshot).denied(transaction);
           if (!denied.isEmpty()) {
-            call.auditDenial();
+            call.caller().audit().denied();
           }
           TxnOutcome outcome =
               denied.isEmpty()

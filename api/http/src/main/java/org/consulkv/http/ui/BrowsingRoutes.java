@@ -3,12 +3,12 @@ package org.consulkv.http.ui;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.Routes;
-import org.consulkv.http.access.Permission;
-import org.consulkv.http.access.ResultFilter;
+import org.consulkv.http.access.Guard;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.request.QueryString;
 import org.consulkv.server.access.Access;
 import org.consulkv.server.access.Resource;
+import org.consulkv.server.access.ResultFilter;
 import org.consulkv.server.catalog.FailureTimes;
 import org.consulkv.state.kv.Key;
 
@@ -27,8 +27,10 @@ public final class BrowsingRoutes {
   }
 
   public void addTo(Routes routes) {
-    Permission list = new Permission(Permission.Kind.FILTERED, "", BrowsingRoutes::requireList);
-    routes.at("/v1/internal/ui/health").onBlockingGet(Permission.FILTERED, this::health);
+    Guard list =
+        new Guard(
+            Guard.Kind.FILTERED, "", Guard.rule("", BrowsingRoutes::requireList).permission());
+    routes.at("/v1/internal/ui/health").onBlockingGet(Guard.FILTERED, this::health);
     routes.at("/v1/internal/ui/folder").onBlockingGet(list, this::folder);
     routes.at("/v1/internal/ui/entries").onBlockingGet(list, this::entries);
   }

@@ -10,7 +10,7 @@ import org.consulkv.http.ApiCall;
 import org.consulkv.http.RequestRouting;
 import org.consulkv.http.Route;
 import org.consulkv.http.Routes;
-import org.consulkv.http.access.Permission;
+import org.consulkv.http.access.Guard;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
 import org.consulkv.server.access.Access;
@@ -41,7 +41,7 @@ public final class RuleRoutes {
   }
 
   public void addTo(Routes routes) {
-    Permission aclRead = Permission.on(Resource.ACL, Access.READ);
+    Guard aclRead = Guard.on(Resource.ACL, Access.READ);
     routes
         .at("/v1/internal/ui/check-rules")
         .on("POST", aclRead, RuleRoutes::check)

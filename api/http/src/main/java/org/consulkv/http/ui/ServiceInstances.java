@@ -1,9 +1,9 @@
 package org.consulkv.http.ui;
 
 import java.util.List;
-import org.consulkv.http.access.ResultFilter;
 import org.consulkv.server.access.Authorizer;
 import org.consulkv.server.access.Resource;
+import org.consulkv.server.access.ResultFilter;
 import org.consulkv.server.catalog.CatalogPermissions;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.catalog.CatalogQueries;

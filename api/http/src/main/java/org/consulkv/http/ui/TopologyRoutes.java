@@ -4,8 +4,7 @@ import java.util.List;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.Routes;
-import org.consulkv.http.access.Permission;
-import org.consulkv.http.access.ResultFilter;
+import org.consulkv.http.access.Guard;
 import org.consulkv.http.connect.AuthorizeRoutes;
 import org.consulkv.http.connect.IntentionReads;
 import org.consulkv.http.read.ReadHandler;
@@ -13,6 +12,7 @@ import org.consulkv.http.read.ReadResult;
 import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.server.access.Access;
 import org.consulkv.server.access.Resource;
+import org.consulkv.server.access.ResultFilter;
 import org.consulkv.server.blocking.BlockingQuery;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
@@ -37,7 +37,7 @@ public final class TopologyRoutes {
   }
 
   public void addTo(Routes routes) {
-    Permission read = Permission.on(Resource.SERVICE, Access.READ);
+    Guard read = Guard.on(Resource.SERVICE, Access.READ);
     routes.at("/v1/internal/ui/service-topology/").onBlockingGet(read, this::topology);
     routes.at("/v1/internal/ui/gateway-services-nodes/").onBlockingGet(read, this::gatewayServices);
     routes.at("/v1/internal/ui/gateway-intentions/").onBlockingGet(read, this::gatewayIntentions);
@@ -45,7 +45,7 @@ public final class TopologyRoutes {
         .at("/v1/internal/ui/metrics-proxy/")
         .on(
             "GET",
-            Permission.NONE,
+            Guard.NONE,
             call ->
                 call.fail(new ApiException(ErrorKind.NOT_FOUND, "Metrics proxy is not enabled")));
   }

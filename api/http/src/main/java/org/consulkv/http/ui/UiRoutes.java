@@ -4,11 +4,11 @@ import java.util.List;
 import org.consulkv.http.ApiCall;
 import org.consulkv.http.Route;
 import org.consulkv.http.Routes;
-import org.consulkv.http.access.Permission;
-import org.consulkv.http.access.ResultFilter;
+import org.consulkv.http.access.Guard;
 import org.consulkv.http.catalog.CatalogSelectors;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
+import org.consulkv.server.access.ResultFilter;
 import org.consulkv.server.filter.Filter;
 import org.consulkv.server.filter.Selectors;
 
@@ -38,14 +38,12 @@ public final class UiRoutes {
 
   public void addTo(Routes routes) {
     List.of(
-            routes.at("/v1/internal/ui/nodes").onBlockingGet(Permission.FILTERED, this::nodes),
-            routes.at("/v1/internal/ui/node/").onBlockingGet(Permission.FILTERED, this::node),
-            routes
-                .at("/v1/internal/ui/services")
-                .onBlockingGet(Permission.FILTERED, this::services),
+            routes.at("/v1/internal/ui/nodes").onBlockingGet(Guard.FILTERED, this::nodes),
+            routes.at("/v1/internal/ui/node/").onBlockingGet(Guard.FILTERED, this::node),
+            routes.at("/v1/internal/ui/services").onBlockingGet(Guard.FILTERED, this::services),
             routes
                 .at("/v1/internal/ui/catalog-overview")
-                .onBlockingGet(Permission.OPERATOR_READ, this::overview))
+                .onBlockingGet(Guard.OPERATOR_READ, this::overview))
         .forEach(route -> route.with(Route.Trait.ERRORS_CARRY_META));
   }
 
@@ -55,7 +53,7 @@ public final class UiRoutes {
     reading.answer(
         call,
         options,
-        new UiReads.Nodes(filter, call.pretty(), call.caller()),
+        new UiReads.Nodes(filter, call.pretty(), call.authorizer()),
         ResultFilter.none());
   }
 

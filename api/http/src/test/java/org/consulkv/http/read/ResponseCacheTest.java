@@ -4,10 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.UnpooledByteBufAllocator;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.consulkv.server.blocking.BlockingQuery;
-import org.consulkv.server.blocking.QueryEvaluator;
 import org.consulkv.state.Indexed;
-import org.consulkv.state.Snapshot;
 import org.consulkv.state.radix.WatchSet;
 import org.consulkv.state.store.Store;
 import org.junit.jupiter.api.Test;
@@ -19,12 +16,10 @@ class ResponseCacheTest {
 
   private static final long LIMIT_BYTES = 16 << 20;
 
-  private final Snapshot snapshot = new Store().snapshot();
   private final ResponseCache answers = new ResponseCache(LIMIT_BYTES);
 
-  private record TestQuery(int number, int bytes) implements BlockingQuery<ReadResult<String>> {
-    @Override
-    public Indexed<ReadResult<String>> evaluate(Snapshot snapshot, WatchSet watches) {
+  private record TestQuery(int number, int bytes) {
+    Indexed<ReadResult<String>> evaluate() {
       EVALUATIONS.incrementAndGet();
       return new Indexed<>(1, new ReadResult<>("x".repeat(bytes), FORM, false));
     }
@@ -76,11 +71,6 @@ class ResponseCacheTest {
 
   private Indexed<ReadResult<String>> ask(TestQuery query, long queryBytes, Object version) {
     return answers.get(
-        query,
-        queryBytes,
-        snapshot,
-        version,
-        UnpooledByteBufAllocator.DEFAULT,
-        QueryEvaluator.Place.EVENT_LOOP);
+        query, queryBytes, version, UnpooledByteBufAllocator.DEFAULT, query::evaluate);
   }
 }

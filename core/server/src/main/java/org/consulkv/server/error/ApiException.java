@@ -1,7 +1,7 @@
 package org.consulkv.server.error;
 
 /// A request that cannot be fulfilled, with the message for the client.
-public final class ApiException extends RuntimeException {
+public class ApiException extends RuntimeException {
   private final ErrorKind kind;
 
   public ApiException(ErrorKind kind, String message) {

@@ -2,11 +2,13 @@ package org.consulkv.server.kv;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
-import org.consulkv.ports.Bytes;
+import org.consulkv.server.access.Access;
+import org.consulkv.server.access.Denial;
+import org.consulkv.server.access.Permission;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
-import org.consulkv.server.log.CommandProposer;
+import org.consulkv.server.operation.Action;
+import org.consulkv.server.operation.Context;
 import org.consulkv.state.Command;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.history.HistoryCommand;
@@ -19,118 +21,128 @@ import org.consulkv.state.kv.KvOutcome;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Writes to single keys. Lock delays depend on the leader's clock and are decided here; everything
-/// else when the command is applied.
-///
-/// Each future completes with the API's answer, or fails with an [ApiException].
-///
-/// Threading: thread-safe.
+/// The operations that write keys. Lock delays depend on the leader's clock and are decided here;
+/// everything else when the command is applied. A result of false is a refusal that changed
+/// nothing.
 public final class KvWrites {
   private static final Logger LOG = LoggerFactory.getLogger(KvWrites.class);
 
-  private final CommandProposer writes;
-  private final LockDelays lockDelays;
-  private final Supplier<String> author;
+  private KvWrites() {}
 
-  public KvWrites(CommandProposer writes, LockDelays lockDelays) {
-    this(writes, lockDelays, CommandProposer.NO_AUTHOR);
+  /// Writes one key, or all with a prefix.
+  public interface OfKey<R> extends Action<R> {
+    Key key();
+
+    default boolean recurse() {
+      return false;
+    }
+
+    @Override
+    default void validate() {
+      if (!recurse()) {
+        KvPermissions.requireName(key());
+      }
+    }
+
+    @Override
+    default Permission permission(Context context) {
+      return recurse() ? Permission.under(Access.WRITE, key()) : Permission.of(Access.WRITE, key());
+    }
   }
 
-  private KvWrites(CommandProposer writes, LockDelays lockDelays, Supplier<String> author) {
-    this.writes = writes;
-    this.lockDelays = lockDelays;
-    this.author = author;
-  }
-
-  /// The same writes, which the history attributes to the token with this accessor.
-  public KvWrites by(Supplier<String> accessor) {
-    return new KvWrites(writes, lockDelays, accessor);
-  }
-
-  /// Writes a value without a TTL.
-  public CompletableFuture<Boolean> write(KvCommand.ValueWrite write) {
-    return isDelayed(write) ? CompletableFuture.completedFuture(false) : propose(write);
-  }
-
-  /// Writes a value with a TTL, and reports the fencing number of a lock.
+  /// Sets a value, with or without a comparison or a lock.
   ///
   /// @param ttl zero for none
-  public CompletableFuture<KvOutcome> write(KvCommand.ValueWrite write, Duration ttl) {
-    return isDelayed(write)
-        ? CompletableFuture.completedFuture(new KvOutcome.Refused(KvOutcome.Reason.LOCK_HELD))
-        : writes
-            .propose(new ExtendedKvCommand.Write(write, ttl), author)
-            .thenApply(KvWrites::checked);
+  /// @param reportsFence whether the outcome of a lock has its fencing number; always with a TTL
+  public record Put(KvCommand.ValueWrite write, Duration ttl, boolean reportsFence)
+      implements OfKey<KvOutcome> {
+    public Put(KvCommand.ValueWrite write) {
+      this(write, Duration.ZERO, false);
+    }
+
+    @Override
+    public Key key() {
+      return write.key();
+    }
+
+    @Override
+    public CompletableFuture<KvOutcome> run(Context context) {
+      if (write instanceof KvCommand.Lock && context.component(LockDelays.class).isActive(key())) {
+        return CompletableFuture.completedFuture(new KvOutcome.Refused(KvOutcome.Reason.LOCK_HELD));
+      }
+      return context
+          .propose(ttl.isZero() && !reportsFence ? write : new ExtendedKvCommand.Write(write, ttl))
+          .thenApply(KvWrites::checked);
+    }
   }
 
-  private boolean isDelayed(KvCommand.ValueWrite write) {
-    return write instanceof KvCommand.Lock && lockDelays.isActive(write.key());
+  /// Deletes a key, or all keys with this prefix.
+  public record Delete(Key key, boolean recurse) implements OfKey<Boolean> {
+    @Override
+    public CompletableFuture<Boolean> run(Context context) {
+      return done(context, recurse ? new KvCommand.DeleteTree(key) : new KvCommand.Delete(key));
+    }
   }
 
+  /// Deletes a key if it has this ModifyIndex.
+  public record DeleteCas(Key key, long expectedIndex) implements OfKey<Boolean> {
+    @Override
+    public CompletableFuture<Boolean> run(Context context) {
+      return done(context, new KvCommand.DeleteCas(key, expectedIndex));
+    }
+  }
+
+  /// Restarts the TTL of a key.
+  ///
   /// @param ttl zero for the one that the key has
-  public CompletableFuture<Boolean> renew(Key key, Duration ttl) {
-    return propose(new ExtendedKvCommand.Renew(key, ttl));
+  public record Renew(Key key, Duration ttl) implements OfKey<Boolean> {
+    @Override
+    public CompletableFuture<Boolean> run(Context context) {
+      return done(context, new ExtendedKvCommand.Renew(key, ttl));
+    }
   }
 
-  public CompletableFuture<HistoryOutcome.Restored> rollback(
-      Key key, boolean recurse, HistoryPoint point) {
-    return writes
-        .propose(new HistoryCommand.Rollback(key, recurse, point), author)
-        .thenApply(outcome ->
-            switch (outcome) {
-              case HistoryOutcome.Restored restored -> restored;
-              case HistoryOutcome.Unavailable(var reason) -> throw HistoryErrors.of(reason);
-              default ->
-                  throw new IllegalStateException("unexpected outcome of a rollback: " + outcome);
-            });
+  /// Gives a key, or all keys with this prefix, the state of a point of the history.
+  public record Rollback(Key key, boolean recurse, HistoryPoint point)
+      implements OfKey<HistoryOutcome.Restored> {
+    @Override
+    public CompletableFuture<HistoryOutcome.Restored> run(Context context) {
+      return context
+          .propose(new HistoryCommand.Rollback(key, recurse, point))
+          .thenApply(outcome ->
+              switch (outcome) {
+                case HistoryOutcome.Restored restored -> restored;
+                case HistoryOutcome.Unavailable(var reason) -> throw HistoryErrors.of(reason);
+                default ->
+                    throw new IllegalStateException("unexpected outcome of a rollback: " + outcome);
+              });
+    }
   }
 
   /// Drops the former values of a key. This destroys evidence, so it is logged even where the audit
   /// log is off, and before its outcome can become unknown.
-  public CompletableFuture<Boolean> purge(Key key) {
-    LOG.atWarn()
-        .addKeyValue("key", key.text())
-        .addKeyValue("accessor", author.get())
-        .log("purging the former values of a key");
-    return writes.propose(new HistoryCommand.Purge(key), author).thenApply(_ -> true);
+  public record Purge(Key key) implements OfKey<Boolean> {
+    @Override
+    public Permission permission(Context context) {
+      return Permission.of(Access.WRITE, key)
+          .and(
+              Permission.OPERATOR_WRITE.deniedWith(
+                  Denial.PHRASE + ": Missing operator:write permissions"));
+    }
+
+    @Override
+    public CompletableFuture<Boolean> run(Context context) {
+      LOG.atWarn()
+          .addKeyValue("key", key.text())
+          .addKeyValue("accessor", context.caller().accessor())
+          .log("purging the former values of a key");
+      return context.propose(new HistoryCommand.Purge(key)).thenApply(_ -> true);
+    }
   }
 
-  public CompletableFuture<Boolean> set(Key key, Bytes value, long flags) {
-    return propose(new KvCommand.Set(key, value, flags));
-  }
-
-  /// @param expectedIndex the key's expected ModifyIndex; 0 if it must not exist
-  public CompletableFuture<Boolean> compareAndSet(
-      Key key, Bytes value, long flags, long expectedIndex) {
-    return propose(new KvCommand.CompareAndSet(key, value, flags, expectedIndex));
-  }
-
-  /// @param session as the client wrote it
-  public CompletableFuture<Boolean> lock(Key key, Bytes value, long flags, String session) {
-    return write(new KvCommand.Lock(key, value, flags, session));
-  }
-
-  /// @param session as the client wrote it
-  public CompletableFuture<Boolean> unlock(Key key, Bytes value, long flags, String session) {
-    return propose(new KvCommand.Unlock(key, value, flags, session));
-  }
-
-  public CompletableFuture<Boolean> delete(Key key) {
-    return propose(new KvCommand.Delete(key));
-  }
-
-  public CompletableFuture<Boolean> deleteCas(Key key, long expectedIndex) {
-    return propose(new KvCommand.DeleteCas(key, expectedIndex));
-  }
-
-  /// Deletes all keys that start with the prefix.
-  public CompletableFuture<Boolean> deleteTree(Key prefix) {
-    return propose(new KvCommand.DeleteTree(prefix));
-  }
-
-  private CompletableFuture<Boolean> propose(Command command) {
-    return writes
-        .propose(command, author)
+  private static CompletableFuture<Boolean> done(Context context, Command command) {
+    return context
+        .propose(command)
         .thenApply(outcome -> !(checked(outcome) instanceof KvOutcome.Refused));
   }
 

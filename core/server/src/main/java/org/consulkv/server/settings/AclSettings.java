@@ -10,12 +10,14 @@ import java.util.Optional;
 /// @param datacenter the server's own: policies may be for some datacenters only
 /// @param initialManagement the secret of a management token that the leader creates
 ///   (`acl.tokens.initial_management`); empty for none
+/// @param restrictsKeyLists `acl.enable_key_list_policy`
 /// @param secondary empty in the primary datacenter
 public record AclSettings(
     boolean enabled,
     boolean allowByDefault,
     String datacenter,
     String initialManagement,
+    boolean restrictsKeyLists,
     Optional<Secondary> secondary) {
   /// Without access control.
   public static final AclSettings DISABLED = new AclSettings(false, true, "", "");
@@ -32,7 +34,7 @@ public record AclSettings(
   /// The settings of a primary datacenter.
   public AclSettings(
       boolean enabled, boolean allowByDefault, String datacenter, String initialManagement) {
-    this(enabled, allowByDefault, datacenter, initialManagement, Optional.empty());
+    this(enabled, allowByDefault, datacenter, initialManagement, false, Optional.empty());
   }
 
   /// Whether this datacenter stores tokens. Local tokens and auth methods require that.

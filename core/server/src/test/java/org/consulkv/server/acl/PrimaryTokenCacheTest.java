@@ -6,8 +6,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import org.consulkv.ports.Bytes;
+import org.consulkv.server.access.Caller;
+import org.consulkv.server.kv.KvWrites;
 import org.consulkv.state.acl.Token;
 import org.consulkv.state.kv.Key;
+import org.consulkv.state.kv.KvCommand;
 import org.consulkv.state.radix.Watch;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,10 +30,18 @@ class PrimaryTokenCacheTest {
   @Test
   void countsATokenAsChangedWhenItIsFirstUsedHere() {
     String secret = servers.token(READ).secret();
-    servers.secondary.kv().set(Key.of("before"), Bytes.EMPTY, 0).join();
+    servers
+        .secondary
+        .operations()
+        .run(Caller.SYSTEM, new KvWrites.Put(new KvCommand.Set(Key.of("before"), Bytes.EMPTY, 0)))
+        .join();
     long index = servers.secondary.store().snapshot().index();
     servers.access(secret);
-    servers.secondary.kv().set(Key.of("after"), Bytes.EMPTY, 0).join();
+    servers
+        .secondary
+        .operations()
+        .run(Caller.SYSTEM, new KvWrites.Put(new KvCommand.Set(Key.of("after"), Bytes.EMPTY, 0)))
+        .join();
 
     assertThat(servers.resolved(secret).changeIndex()).isEqualTo(index);
   }

@@ -49,6 +49,7 @@ final class ReplicatedServers implements PrimaryDatacenter {
             false,
             "dc2",
             "ignored",
+            false,
             Optional.of(new AclSettings.Secondary("dc1", replicatesTokens, TTL, downPolicy)));
     secondary = start(settings);
     secondary.aclResolver().connect(new PrimaryTokenCache(this, time, time, settings));

@@ -10,6 +10,7 @@ import org.consulkv.ports.Bytes;
 import org.consulkv.ports.LogException;
 import org.consulkv.server.Server;
 import org.consulkv.server.TestServer;
+import org.consulkv.server.access.Caller;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.history.HistoryPoint;
 import org.consulkv.state.history.HistoryQueries;
@@ -38,14 +39,25 @@ class KvMaintenanceTest {
   }
 
   private void put(String key, Duration ttl) {
-    node.server.kv().write(new KvCommand.Set(Key.of(key), Bytes.EMPTY, 0), ttl).join();
+    node.server
+        .operations()
+        .run(
+            Caller.SYSTEM,
+            new KvWrites.Put(new KvCommand.Set(Key.of(key), Bytes.EMPTY, 0), ttl, true))
+        .join();
   }
 
   @SeededTest(runs = 20)
   void expiresOnTimeWhileTheLeaderChanges(Gen gen) {
     var first = new TestServer();
     Duration ttl = Duration.ofMillis(1 + gen.below(20_000));
-    first.server.kv().write(new KvCommand.Set(Key.of("a"), Bytes.EMPTY, 0), ttl).join();
+    first
+        .server
+        .operations()
+        .run(
+            Caller.SYSTEM,
+            new KvWrites.Put(new KvCommand.Set(Key.of("a"), Bytes.EMPTY, 0), ttl, true))
+        .join();
     Duration served = Duration.ofMillis(gen.below((int) ttl.toMillis()));
     first.time.advance(served);
     first.log.lead(false);
@@ -189,11 +201,14 @@ class KvMaintenanceTest {
     node.put("permanent", "1");
     var point = HistoryPoint.ofIndex(node.store.snapshot().index());
     node.put("overwritten", "2");
-    node.server.kv().deleteTree(Key.of("tree/")).join();
+    node.server.operations().run(Caller.SYSTEM, new KvWrites.Delete(Key.of("tree/"), true)).join();
     put("permanent", ttl);
     node.time.advance(Duration.ofHours(1));
 
-    node.server.kv().rollback(Key.of(""), true, point).join();
+    node.server
+        .operations()
+        .run(Caller.SYSTEM, new KvWrites.Rollback(Key.of(""), true, point))
+        .join();
 
     node.time.advance(ttl.minusNanos(1));
     assertThat(keys).allMatch(key -> node.get(key).isPresent());

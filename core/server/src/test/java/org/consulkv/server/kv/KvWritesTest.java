@@ -11,6 +11,7 @@ import org.consulkv.server.TestServer;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
 import org.consulkv.state.kv.Key;
+import org.consulkv.state.kv.KvCommand;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -30,7 +31,9 @@ class KvWritesTest {
       })
   void refusesToLockWithoutASession(String session, String message) {
     assertRefused(
-        node.server.kv().lock(Key.of("a"), Bytes.EMPTY, 0, session), ErrorKind.REFUSED, message);
+        node.write(new KvCommand.Lock(Key.of("a"), Bytes.EMPTY, 0, session)),
+        ErrorKind.REFUSED,
+        message);
   }
 
   @Test
@@ -38,7 +41,7 @@ class KvWritesTest {
     assertThat(node.unlock("a", NOBODY)).isFalse();
     assertThat(node.unlock("a", "nosuch")).isFalse();
     assertRefused(
-        node.server.kv().unlock(Key.of("a"), Bytes.EMPTY, 0, ""),
+        node.write(new KvCommand.Unlock(Key.of("a"), Bytes.EMPTY, 0, "")),
         ErrorKind.REFUSED,
         "raft apply failed: missing session");
   }
@@ -74,7 +77,7 @@ class KvWritesTest {
   }
 
   private CompletableFuture<Boolean> put() {
-    return node.server.kv().set(Key.of("a"), Bytes.utf8("1"), 0);
+    return node.write(new KvCommand.Set(Key.of("a"), Bytes.utf8("1"), 0));
   }
 
   private static void assertRefused(

@@ -1,19 +1,21 @@
-package org.consulkv.http.kv;
+package org.consulkv.server.kv;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
 import java.util.function.Predicate;
-import org.consulkv.http.read.ReadResult;
-import org.consulkv.http.read.SelfFilteringQuery;
 import org.consulkv.server.access.Access;
 import org.consulkv.server.access.Authorizer;
+import org.consulkv.server.access.Permission;
 import org.consulkv.server.access.Resource;
+import org.consulkv.server.access.ResultFilter;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
 import org.consulkv.server.kv.HistoryErrors;
-import org.consulkv.server.log.Timeline;
+import org.consulkv.server.log.Timelines;
+import org.consulkv.server.operation.Context;
+import org.consulkv.server.operation.Read;
+import org.consulkv.server.operation.ReadContext;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.history.HistoryPoint;
@@ -28,37 +30,38 @@ import org.jspecify.annotations.Nullable;
 
 /// A page or a count of the keys with a prefix. It does not visit keys before the cursor, after the
 /// first result of the next page, or below the depth.
-record KvListQuery(
-    KvListOptions options,
-    boolean pretty,
-    Authorizer caller,
-    Function<Snapshot, Timeline> timelines)
-    implements SelfFilteringQuery<KvPage> {
+public record KvListPage(KvListOptions options) implements Read<KvPage> {
   @Override
-  public KvListQuery forCaller(Authorizer other) {
-    return new KvListQuery(options, pretty, other, timelines);
+  public Permission permission(Context context) {
+    return KvPermissions.list(context, options.prefix());
   }
 
   @Override
-  public Indexed<ReadResult<KvPage>> evaluate(Snapshot snapshot, WatchSet watches) {
+  public Indexed<KvPage> evaluate(ReadContext context) {
+    // Depends on the rules alone. Otherwise a caller could find hidden names with forged cursors.
+    if (!Permission.under(Access.READ, options.prefix()).isGrantedBy(context.authorizer())) {
+      context.reportHidden();
+    }
+    Snapshot snapshot = context.snapshot();
     try {
       return snapshot.indexed(
-          KvQueries.watch(snapshot, watches, options.prefix()), new Evaluation(snapshot).result());
+          KvQueries.watch(snapshot, context.watches(), options.prefix()),
+          new Evaluation(context).result());
     } catch (HistoryUnavailableException e) {
       throw HistoryErrors.of(e.reason());
     }
   }
 
-  /// Depends on the rules alone. Otherwise a caller could find hidden names with forged cursors.
-  private boolean mayHideKeys() {
-    return !caller.allowsUnder(Resource.KEY, Access.READ, options.prefix().encoded());
+  @Override
+  public ResultFilter<KvPage> filter() {
+    return KvPermissions.whileReading();
   }
 
   /// The index of the state to list.
-  private long indexIn(Snapshot snapshot) {
+  private long indexIn(Snapshot snapshot, long timeline) {
     HistoryPoint at = options.at();
     ListCursor cursor = options.cursor();
-    if (cursor != null && cursor.timeline() != timelines.apply(snapshot).id()) {
+    if (cursor != null && cursor.timeline() != timeline) {
       throw new ApiException(
           ErrorKind.GONE,
           "The cursor is from another cluster, or from before a restore or recovery:"
@@ -79,16 +82,20 @@ record KvListQuery(
     private final long index;
     private final VersionedScan scan;
     private final Predicate<FilteredEntry> filter = options.filter().withTimeLimit();
-    private final ReadableKeys readable = new ReadableKeys(caller);
+    private final long timeline;
+    private final Predicate<Key> readable;
     private boolean ended;
 
-    Evaluation(Snapshot snapshot) {
-      this.snapshot = snapshot;
-      index = indexIn(snapshot);
+    Evaluation(ReadContext context) {
+      snapshot = context.snapshot();
+      Authorizer caller = context.authorizer();
+      readable = key -> caller.allows(Resource.KEY, Access.READ, key.encoded());
+      timeline = context.component(Timelines.class).of(snapshot).id();
+      index = indexIn(snapshot, timeline);
       scan = new VersionedScan(snapshot, options.prefix(), index);
     }
 
-    ReadResult<KvPage> result() {
+    KvPage result() {
       ListCursor cursor = options.cursor();
       if (cursor != null) {
         scan.skipTo(cursor.last().successor());
@@ -99,8 +106,7 @@ record KvListQuery(
         while (next() != null) {
           count++;
         }
-        return new ReadResult<>(
-            new KvPage.Count(count), new KvPage.Format(null), pretty, mayHideKeys());
+        return new KvPage.Count(count);
       }
       List<KvEntry> entries = new ArrayList<>();
       KvEntry next = next();
@@ -111,21 +117,17 @@ record KvListQuery(
           next == null
               ? null
               : new ListCursor(
-                  timelines.apply(snapshot).id(),
-                  options.at() == null ? 0 : index,
-                  nameOf(entries.getLast().key()));
-      return new ReadResult<>(page(entries), new KvPage.Format(more), pretty, mayHideKeys());
+                  timeline, options.at() == null ? 0 : index, nameOf(entries.getLast().key()));
+      return page(entries, more);
     }
 
-    private KvPage page(List<KvEntry> entries) {
+    private KvPage page(List<KvEntry> entries, @Nullable ListCursor more) {
       if (options.keysOnly()) {
-        return new KvPage.Keys(
-            entries.stream().map(entry -> nameOf(entry.key())).toList(),
-            !options.prefix().encoded().isEmpty());
+        return new KvPage.Keys(entries.stream().map(entry -> nameOf(entry.key())).toList(), more);
       }
       return options.details()
-          ? KvPage.Entries.withDetails(entries, snapshot)
-          : new KvPage.Entries(entries, Map.of());
+          ? KvPage.Entries.withDetails(entries, snapshot, more)
+          : new KvPage.Entries(entries, Map.of(), more);
     }
 
     /// The next result; for a folder, its first matching entry. Null at the end.

@@ -1,10 +1,11 @@
-package org.consulkv.http.access;
+package org.consulkv.node.acl;
 
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.config.AclConfig;
-import org.consulkv.node.acl.AgentTokens;
+import org.consulkv.server.access.AuditTrail;
+import org.consulkv.server.access.Caller;
 import org.consulkv.server.access.ResolvedToken;
 import org.consulkv.server.access.TokenSource;
 import org.consulkv.server.error.ApiException;
@@ -77,6 +78,13 @@ public final class AccessControl {
     return !secret.isEmpty() && secret.equals(tokens.secret(AgentTokens.Kind.AGENT_RECOVERY))
         ? recovery
         : source.resolve(secret);
+  }
+
+  /// Authenticates a caller while access control is enabled.
+  ///
+  /// @throws ApiException if the token is not known here
+  public Caller authenticate(String secret, AuditTrail audit) {
+    return Caller.of(() -> resolve(secret), audit);
   }
 
   /// The accessor of a token, for the audit log; empty if the token is unknown or access control is

@@ -1,16 +1,11 @@
-package org.consulkv.http.access;
+package org.consulkv.server.access;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
-import org.consulkv.http.ApiCall;
-import org.consulkv.server.access.Access;
-import org.consulkv.server.access.Authorizer;
-import org.consulkv.server.access.Resource;
 import org.consulkv.server.error.ApiException;
-import org.consulkv.server.error.ErrorKind;
 
 /// Removes from a result what the caller may not read.
 ///
@@ -18,12 +13,29 @@ import org.consulkv.server.error.ErrorKind;
 /// @param keep gives the same object if nothing has to be removed; may refuse the whole result with
 ///   an [ApiException]
 public record ResultFilter<T>(Predicate<Authorizer> passesAll, BiFunction<Authorizer, T, T> keep) {
-  /// For results that the route's permission covers.
+  private static final ResultFilter<Object> NONE =
+      new ResultFilter<>(_ -> true, (_, value) -> value);
+
+  /// For results that the operation's permission covers.
+  @SuppressWarnings("unchecked") // it returns its argument
   public static <T> ResultFilter<T> none() {
-    return new ResultFilter<>(_ -> true, (_, value) -> value);
+    return (ResultFilter<T>) NONE;
   }
 
-  /// @param resources what the result is about: who may read all of them gets everything
+  /// For results that cannot be filtered afterwards, such as a page or a count. The read applies
+  /// the authorizer of its context.
+  ///
+  /// @param passesAll whether the authorizer may be replaced by one that allows everything
+  public static <T> ResultFilter<T> whileReading(Predicate<Authorizer> passesAll) {
+    return new ResultFilter<>(passesAll, (_, value) -> value);
+  }
+
+  @SuppressWarnings("ReferenceEquality") // there is one instance
+  public boolean isNone() {
+    return this == NONE;
+  }
+
+  /// @param resources the kinds in the result: a caller that may read all of them gets everything
   public static <T> ResultFilter<T> of(BiFunction<Authorizer, T, T> keep, Resource... resources) {
     List<Resource> all = List.of(resources);
     return new ResultFilter<>(caller -> mayReadAll(caller, all), keep);
@@ -54,9 +66,7 @@ public record ResultFilter<T>(Predicate<Authorizer> passesAll, BiFunction<Author
 
   /// Refuses a whole result unless the caller may read all of these services.
   public static void requireServices(Authorizer caller, List<String> services) {
-    if (!services.stream().allMatch(name -> caller.allows(Resource.SERVICE, Access.READ, name))) {
-      throw new ApiException(ErrorKind.FORBIDDEN, ApiCall.PERMISSION_DENIED);
-    }
+    services.forEach(name -> Permission.of(Resource.SERVICE, Access.READ, name).require(caller));
   }
 
   private static boolean mayReadAll(Authorizer caller, List<Resource> resources) {

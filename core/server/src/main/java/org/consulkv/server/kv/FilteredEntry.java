@@ -1,4 +1,4 @@
-package org.consulkv.http.kv;
+package org.consulkv.server.kv;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// An entry while a filter tests it. Its value is decoded at most once.
 ///
 /// Threading: confined to one thread.
-final class FilteredEntry {
+public final class FilteredEntry {
   private static final ObjectMapper MAPPER =
       new ObjectMapper(JsonSyntaxParser.newFactory())
           .enable(
@@ -48,7 +48,7 @@ final class FilteredEntry {
     this.entry = entry;
   }
 
-  static Filter<FilteredEntry> parse(String filter) {
+  public static Filter<FilteredEntry> parse(String filter) {
     try {
       return Filter.parse(filter, SELECTORS, "");
     } catch (ApiException e) {

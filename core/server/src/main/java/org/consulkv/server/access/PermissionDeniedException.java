@@ -1,0 +1,24 @@
+package org.consulkv.server.access;
+
+import org.consulkv.server.error.ApiException;
+import org.consulkv.server.error.ErrorKind;
+
+/// Ends a request because of a [Denial].
+public final class PermissionDeniedException extends ApiException {
+  private final transient Denial denial;
+
+  public PermissionDeniedException(Denial denial) {
+    super(denial.kind(), denial.message());
+    this.denial = denial;
+  }
+
+  public Denial denial() {
+    return denial;
+  }
+
+  /// Whether a request failed for lack of a permission or of a valid token.
+  public static boolean isDenial(Throwable failure) {
+    return failure instanceof PermissionDeniedException
+        || (failure instanceof ApiException error && error.kind() == ErrorKind.FORBIDDEN);
+  }
+}
