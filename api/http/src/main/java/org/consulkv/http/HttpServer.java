@@ -27,6 +27,10 @@ import org.consulkv.http.agent.MonitorRoute;
 import org.consulkv.http.agent.ServiceRoutes;
 import org.consulkv.http.audit.AuditLog;
 import org.consulkv.http.audit.AuditedCalls;
+import org.consulkv.http.call.Api;
+import org.consulkv.http.call.ApiConfig;
+import org.consulkv.http.call.RequestRouting;
+import org.consulkv.http.call.Routes;
 import org.consulkv.http.catalog.CatalogRoutes;
 import org.consulkv.http.catalog.HealthRoutes;
 import org.consulkv.http.catalog.MeshRoutes;
@@ -139,7 +143,11 @@ public final class HttpServer implements AutoCloseable {
       audit.close();
       throw e;
     }
-    new ForwardedRequestHandler(api, listener::loop, new ReadYourWrites(agent.server()))
+    new ForwardedRequestHandler(
+            api::openForwarded,
+            config.http().maxHeaderBytes(),
+            listener::loop,
+            new ReadYourWrites(agent.server()))
         .addTo(
             agent.rpc(),
             Math.max(
@@ -200,13 +208,10 @@ public final class HttpServer implements AutoCloseable {
             agentConfig.acl(),
             config.nodeName());
     return new ApiDispatcher(
-        config,
+        new Api(config, routing, access, agent.server().map(Server::operations)),
         routes(agent, server, config, routing, mayBlock),
-        routing,
-        access,
         audit,
-        agent.requestLimiter(),
-        agent.server().map(Server::operations));
+        agent.requestLimiter());
   }
 
   private static LazyRoutes routes(

@@ -3,6 +3,9 @@ package org.consulkv.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.netty.util.AsciiString;
+import org.consulkv.http.call.ApiCall;
+import org.consulkv.http.call.Headers;
+import org.consulkv.http.call.Route;
 import org.consulkv.http.listener.Response;
 import org.consulkv.node.limit.RequestLimiter;
 import org.consulkv.server.error.ApiException;
@@ -19,10 +22,12 @@ final class RequestAdmission {
 
   private final ApiCall call;
   private final String path;
+  private final RequestLimiter limiter;
 
-  RequestAdmission(ApiCall call, String path) {
+  RequestAdmission(ApiCall call, RequestLimiter limiter) {
+    this.limiter = limiter;
     this.call = call;
-    this.path = path;
+    path = call.path();
   }
 
   /// Returns whether the request may proceed. If not, a response was sent.
@@ -30,7 +35,7 @@ final class RequestAdmission {
   /// @param mayWrite whether the client's address is in `allow_write_http_from`
   /// @throws ApiException if the request is refused
   boolean isGranted(boolean mayWrite) {
-    if (call.origin().isEmpty() && call.api().blocks(path)) {
+    if (call.origin().isEmpty() && isBlocked()) {
       refuse(call.reply(403), "Endpoint is blocked by agent configuration");
       return false;
     }
@@ -52,9 +57,18 @@ final class RequestAdmission {
     return true;
   }
 
+  private boolean isBlocked() {
+    for (String prefix : call.api().config().http().blockEndpoints()) {
+      if (path.startsWith(prefix)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /// Requests that operators need to inspect and repair an overloaded cluster are exempt.
   private void limitRate() {
-    RequestLimiter limiter = call.api().limiter();
+
     if (!limiter.isEnabled()
         || call.scope() == Route.Scope.AGENT
         || path.startsWith("/v1/status/")

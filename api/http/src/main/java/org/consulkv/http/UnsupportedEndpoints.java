@@ -2,7 +2,11 @@ package org.consulkv.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import org.consulkv.http.access.Guard;
+import org.consulkv.http.call.ApiCall;
+import org.consulkv.http.call.Guard;
+import org.consulkv.http.call.RequestRouting;
+import org.consulkv.http.call.Route;
+import org.consulkv.http.call.Routes;
 import org.consulkv.http.listener.Response;
 
 /// Endpoints of Consul that this release does not implement. They are routes, so that Consul's

@@ -2,6 +2,8 @@ package org.consulkv.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.consulkv.http.call.Route;
+import org.consulkv.http.call.Routes;
 import org.junit.jupiter.api.Test;
 
 class LazyRoutesTest {

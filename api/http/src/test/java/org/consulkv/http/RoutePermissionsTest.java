@@ -9,9 +9,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.consulkv.http.access.Guard;
-import org.consulkv.http.access.Guard.Kind;
-import org.consulkv.http.access.Permission;
+import org.consulkv.http.call.Guard;
+import org.consulkv.http.call.Guard.Kind;
+import org.consulkv.http.call.Route;
 import org.consulkv.http.listener.RawClient;
 import org.consulkv.http.listener.RawClient.Answer;
 import org.consulkv.node.local.LocalState;
@@ -62,6 +62,7 @@ class RoutePermissionsTest {
   /// What follows the path of a route that needs more than any name.
   private static final Map<String, String> NAMES =
       Map.ofEntries(
+          Map.entry("/v1/kv-rollback/", "x?at=now"),
           Map.entry("/v1/session/destroy/", "SESSION"),
           Map.entry("/v1/session/renew/", "SESSION"),
           Map.entry("/v1/session/info/", "SESSION"),

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.handler.codec.http.EmptyHttpHeaders;
 import java.io.IOException;
 import java.util.Set;
-import org.consulkv.http.forward.RequestOrigin;
+import org.consulkv.http.call.RequestOrigin;
 import org.consulkv.http.listener.RawClient;
 import org.consulkv.http.listener.RawClient.Answer;
 import org.junit.jupiter.api.Test;
@@ -88,7 +88,9 @@ class RouteTest {
             String method = route.methods().getFirst().name();
             boolean local =
                 route.path().startsWith("/v1/agent/") && !replicated.contains(route.path());
-            assertThat(dispatcher.open(method, route.path(), EmptyHttpHeaders.INSTANCE, origin))
+            assertThat(
+                    dispatcher.openForwarded(
+                        method, route.path(), EmptyHttpHeaders.INSTANCE, origin))
                 .as(route.path())
                 .matches(opened -> opened.isEmpty() == local);
           });

@@ -7,7 +7,7 @@ import java.io.OutputStream;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import org.consulkv.http.Headers;
+import org.consulkv.http.call.Headers;
 import org.consulkv.http.read.ReadResult;
 import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.server.blocking.BlockingQuery;

@@ -1,13 +1,13 @@
 package org.consulkv.http.acl;
 
-import static org.consulkv.http.Route.Trait.ERRORS_CARRY_META;
+import static org.consulkv.http.call.Route.Trait.ERRORS_CARRY_META;
 
 import java.util.Optional;
 import org.consulkv.base.text.Ascii;
-import org.consulkv.http.ApiCall;
-import org.consulkv.http.Route;
-import org.consulkv.http.Routes;
-import org.consulkv.http.access.Guard;
+import org.consulkv.http.call.ApiCall;
+import org.consulkv.http.call.Guard;
+import org.consulkv.http.call.Route;
+import org.consulkv.http.call.Routes;
 import org.consulkv.server.acl.AclWrites;
 import org.consulkv.server.acl.NewToken;
 import org.consulkv.state.acl.AclId;

@@ -2,10 +2,10 @@ package org.consulkv.http.acl;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import org.consulkv.http.ApiCall;
-import org.consulkv.http.Route;
-import org.consulkv.http.Routes;
-import org.consulkv.http.access.Guard;
+import org.consulkv.http.call.ApiCall;
+import org.consulkv.http.call.Guard;
+import org.consulkv.http.call.Route;
+import org.consulkv.http.call.Routes;
 import org.consulkv.http.listener.Response;
 
 /// The endpoints of access control while it is disabled: every request is refused.

@@ -2,11 +2,11 @@ package org.consulkv.http.acl;
 
 import java.time.Instant;
 import java.util.Optional;
-import org.consulkv.http.ApiCall;
-import org.consulkv.http.RequestRouting;
-import org.consulkv.http.Route;
-import org.consulkv.http.Routes;
-import org.consulkv.http.access.Guard;
+import org.consulkv.http.call.ApiCall;
+import org.consulkv.http.call.Guard;
+import org.consulkv.http.call.RequestRouting;
+import org.consulkv.http.call.Route;
+import org.consulkv.http.call.Routes;
 import org.consulkv.server.Server;
 import org.consulkv.server.acl.AclReplicator;
 import org.consulkv.server.settings.AclSettings;

@@ -2,7 +2,7 @@ package org.consulkv.http.agent;
 
 import io.netty.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import org.consulkv.http.ApiCall;
+import org.consulkv.http.call.ApiCall;
 import org.consulkv.http.listener.PendingResponse;
 import org.consulkv.http.listener.ResponseStream;
 import org.jspecify.annotations.Nullable;

@@ -3,7 +3,7 @@ package org.consulkv.http.agent;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import org.consulkv.http.ApiCall;
+import org.consulkv.http.call.ApiCall;
 import org.consulkv.node.Agent;
 
 /// Answers requests that change this agent's services and checks. The response waits for the

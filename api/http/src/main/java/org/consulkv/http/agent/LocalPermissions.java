@@ -4,7 +4,7 @@ import org.consulkv.base.text.Quoting;
 import org.consulkv.checks.CheckDefinition;
 import org.consulkv.config.definition.ServiceDefinition;
 import org.consulkv.config.definition.Sidecar;
-import org.consulkv.http.ApiCall;
+import org.consulkv.http.call.ApiCall;
 import org.consulkv.node.local.LocalService;
 import org.consulkv.node.local.LocalState;
 import org.consulkv.server.access.Access;

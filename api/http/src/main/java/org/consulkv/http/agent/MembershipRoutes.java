@@ -2,9 +2,9 @@ package org.consulkv.http.agent;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import org.consulkv.http.ApiCall;
-import org.consulkv.http.Routes;
-import org.consulkv.http.access.Guard;
+import org.consulkv.http.call.ApiCall;
+import org.consulkv.http.call.Guard;
+import org.consulkv.http.call.Routes;
 import org.consulkv.node.Agent;
 import org.consulkv.node.lifecycle.AgentException;
 import org.consulkv.server.error.ApiException;

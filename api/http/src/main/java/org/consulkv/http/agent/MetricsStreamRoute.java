@@ -1,9 +1,9 @@
 package org.consulkv.http.agent;
 
-import org.consulkv.http.ApiCall;
-import org.consulkv.http.Headers;
-import org.consulkv.http.Routes;
-import org.consulkv.http.access.Guard;
+import org.consulkv.http.call.ApiCall;
+import org.consulkv.http.call.Guard;
+import org.consulkv.http.call.Headers;
+import org.consulkv.http.call.Routes;
 import org.consulkv.http.listener.ResponseStream;
 import org.consulkv.node.metrics.Metrics;
 import org.consulkv.node.metrics.MetricsDump;

@@ -3,9 +3,9 @@ package org.consulkv.http.agent;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import org.consulkv.config.LogLevel;
-import org.consulkv.http.ApiCall;
-import org.consulkv.http.Routes;
-import org.consulkv.http.access.Guard;
+import org.consulkv.http.call.ApiCall;
+import org.consulkv.http.call.Guard;
+import org.consulkv.http.call.Routes;
 import org.consulkv.http.listener.ResponseStream;
 import org.consulkv.node.log.LogStream;
 

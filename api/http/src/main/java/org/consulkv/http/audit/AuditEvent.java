@@ -10,7 +10,7 @@ import java.util.UUID;
 import java.util.regex.Pattern;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.HostPort;
-import org.consulkv.http.ApiCall;
+import org.consulkv.http.call.ApiCall;
 import org.consulkv.http.request.QueryString;
 import org.consulkv.ports.rpc.CallAudit;
 import org.consulkv.ports.rpc.RpcPeer;

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.consulkv.http.Headers;
+import org.consulkv.http.call.Headers;
 import org.consulkv.http.read.ReadResult;
 import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.server.blocking.BlockingQuery;

@@ -4,7 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
-import org.consulkv.http.ApiCall;
+import org.consulkv.http.call.ApiCall;
 import org.consulkv.http.request.QueryString;
 import org.consulkv.server.filter.Filter;
 import org.consulkv.server.filter.Selectors;

@@ -4,10 +4,10 @@ import static org.consulkv.http.catalog.CatalogRoutes.required;
 
 import java.util.List;
 import java.util.Optional;
-import org.consulkv.http.ApiCall;
-import org.consulkv.http.Route;
-import org.consulkv.http.Routes;
-import org.consulkv.http.access.Guard;
+import org.consulkv.http.call.ApiCall;
+import org.consulkv.http.call.Guard;
+import org.consulkv.http.call.Route;
+import org.consulkv.http.call.Routes;
 import org.consulkv.http.catalog.HealthReads.Target;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;

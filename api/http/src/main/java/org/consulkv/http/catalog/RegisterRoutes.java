@@ -1,10 +1,10 @@
 package org.consulkv.http.catalog;
 
-import org.consulkv.http.ApiCall;
-import org.consulkv.http.RequestRouting;
-import org.consulkv.http.Route;
-import org.consulkv.http.Routes;
-import org.consulkv.http.access.Guard;
+import org.consulkv.http.call.ApiCall;
+import org.consulkv.http.call.Guard;
+import org.consulkv.http.call.RequestRouting;
+import org.consulkv.http.call.Route;
+import org.consulkv.http.call.Routes;
 import org.consulkv.server.catalog.CatalogResources;
 import org.consulkv.server.catalog.CatalogWrites;
 import org.consulkv.server.json.JsonDecodeException;

@@ -2,7 +2,7 @@ package org.consulkv.http.catalog;
 
 import java.util.List;
 import java.util.Map;
-import org.consulkv.http.ApiCall;
+import org.consulkv.http.call.ApiCall;
 import org.consulkv.state.catalog.CatalogQueries.Health;
 import org.consulkv.state.catalog.CatalogQueries.Instance;
 import org.consulkv.state.catalog.CatalogQueries.NodeServices;

@@ -2,10 +2,10 @@ package org.consulkv.http.configentry;
 
 import java.util.List;
 import java.util.OptionalLong;
-import org.consulkv.http.ApiCall;
-import org.consulkv.http.RequestRouting;
-import org.consulkv.http.Routes;
-import org.consulkv.http.access.Guard;
+import org.consulkv.http.call.ApiCall;
+import org.consulkv.http.call.Guard;
+import org.consulkv.http.call.RequestRouting;
+import org.consulkv.http.call.Routes;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
 import org.consulkv.server.access.Denial;

@@ -1,9 +1,9 @@
 package org.consulkv.http.connect;
 
 import org.consulkv.base.text.Quoting;
-import org.consulkv.http.ApiCall;
-import org.consulkv.http.RequestRouting;
-import org.consulkv.http.Route;
+import org.consulkv.http.call.ApiCall;
+import org.consulkv.http.call.RequestRouting;
+import org.consulkv.http.call.Route;
 import org.consulkv.node.connect.ServiceIdentities;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.Quoting;
-import org.consulkv.http.ApiCall;
+import org.consulkv.http.call.ApiCall;
 import org.consulkv.http.configentry.ConfigJson;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;

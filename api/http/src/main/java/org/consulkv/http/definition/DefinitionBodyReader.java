@@ -5,7 +5,7 @@ import org.consulkv.checks.CheckDefinition;
 import org.consulkv.config.definition.CheckDefinitionReader;
 import org.consulkv.config.definition.ServiceDefinition;
 import org.consulkv.config.definition.ServiceDefinitionReader;
-import org.consulkv.http.ApiCall;
+import org.consulkv.http.call.ApiCall;
 import org.consulkv.server.json.JsonDecodeException;
 import org.consulkv.server.json.JsonObject;
 import org.consulkv.server.json.JsonReader;

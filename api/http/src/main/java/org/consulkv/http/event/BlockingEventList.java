@@ -2,8 +2,8 @@ package org.consulkv.http.event;
 
 import io.netty.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import org.consulkv.http.ApiCall;
-import org.consulkv.http.access.TokenWatch;
+import org.consulkv.http.call.ApiCall;
+import org.consulkv.http.call.TokenWatch;
 import org.consulkv.http.listener.PendingResponse;
 import org.consulkv.node.event.UserEvents;
 import org.jspecify.annotations.Nullable;

@@ -8,6 +8,7 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
+import org.consulkv.http.call.RequestOrigin;
 import org.consulkv.http.listener.Exchange;
 import org.consulkv.http.listener.HttpLimits;
 import org.consulkv.http.listener.PendingResponse;

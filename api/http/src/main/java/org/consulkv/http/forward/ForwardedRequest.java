@@ -7,6 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.consulkv.http.call.RequestOrigin;
+import org.consulkv.http.call.ResponseSettings;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.state.codec.ProtobufFields;

@@ -3,14 +3,16 @@ package org.consulkv.http.forward;
 import static org.consulkv.ports.rpc.RpcException.Reason.REFUSED;
 
 import io.netty.channel.EventLoop;
+import io.netty.handler.codec.http.HttpHeaders;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import org.consulkv.http.ApiCall;
-import org.consulkv.http.ApiDispatcher;
+import org.consulkv.http.call.RequestOrigin;
 import org.consulkv.http.listener.Exchange;
+import org.consulkv.http.listener.RequestHandler;
 import org.consulkv.http.listener.Response;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.MemoryBudget;
@@ -30,15 +32,25 @@ public final class ForwardedRequestHandler {
   private static final int ORIGIN_BYTES = 8 << 10;
 
   private final long maxHeadBytes;
-  private final ApiDispatcher api;
+  private final Dispatcher api;
   private final Supplier<EventLoop> loops;
   private final ReadYourWrites readYourWrites;
 
+  /// Finds the handler of a forwarded request.
+  public interface Dispatcher {
+    /// @return empty if this API has no such route or method, or none for other agents
+    Optional<RequestHandler> open(
+        String method, String target, HttpHeaders headers, RequestOrigin origin);
+  }
+
   /// @param loops supplies the event loop of each request
   public ForwardedRequestHandler(
-      ApiDispatcher api, Supplier<EventLoop> loops, ReadYourWrites readYourWrites) {
+      Dispatcher api,
+      int maxHeaderBytes,
+      Supplier<EventLoop> loops,
+      ReadYourWrites readYourWrites) {
     this.api = api;
-    maxHeadBytes = (long) api.config().http().maxHeaderBytes() + ORIGIN_BYTES;
+    maxHeadBytes = (long) maxHeaderBytes + ORIGIN_BYTES;
     this.loops = loops;
     this.readYourWrites = readYourWrites;
   }
@@ -58,7 +70,7 @@ public final class ForwardedRequestHandler {
       throw new RpcException(
           REFUSED, "the request's head is longer than this server's http_config.max_header_bytes");
     }
-    ApiCall call = open(request);
+    RequestHandler call = open(request);
     ForwardedExchange exchange = new ForwardedExchange(request, loops.get(), readYourWrites, gate);
     exchange.loop().execute(() -> handle(call, exchange));
     return exchange.answer();
@@ -69,7 +81,7 @@ public final class ForwardedRequestHandler {
     MemoryBudget.Transfer headMemory = MemoryBudget.INPUT.begin(Thread.currentThread()::interrupt);
     try {
       ForwardedRequest request = head(from, headMemory);
-      ApiCall call = open(request);
+      RequestHandler call = open(request);
       Bytes body = call.streamsBody() ? Bytes.EMPTY : body(from, request, call, memory);
       var exchange =
           new ForwardedStreamExchange(request.withBody(body), loops.get(), from, to, memory);
@@ -83,7 +95,7 @@ public final class ForwardedRequestHandler {
 
   /// Reads the body that follows the head, unless it exceeds the limit of its route.
   private static Bytes body(
-      InputStream from, ForwardedRequest request, ApiCall call, MemoryBudget.Transfer memory)
+      InputStream from, ForwardedRequest request, RequestHandler call, MemoryBudget.Transfer memory)
       throws IOException {
     long length = request.bodyLength();
     if (length <= 0 || length > call.bodyLimit()) {
@@ -106,7 +118,7 @@ public final class ForwardedRequestHandler {
     }
   }
 
-  private ApiCall open(ForwardedRequest request) {
+  private RequestHandler open(ForwardedRequest request) {
     var _ = ForwardedExchange.address(request.origin()); // refuses a malformed one
     return api.open(
             request.method(),
@@ -123,7 +135,7 @@ public final class ForwardedRequestHandler {
                     + " for other agents"));
   }
 
-  private static void handle(ApiCall call, Exchange exchange) {
+  private static void handle(RequestHandler call, Exchange exchange) {
     try {
       call.handle(exchange);
     } catch (RuntimeException e) {

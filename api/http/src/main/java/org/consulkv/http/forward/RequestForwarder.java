@@ -5,8 +5,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.consulkv.config.CacheConfig;
-import org.consulkv.http.ApiCall;
-import org.consulkv.http.Route;
+import org.consulkv.http.call.ApiCall;
+import org.consulkv.http.call.Forwarder;
+import org.consulkv.http.call.RequestOrigin;
+import org.consulkv.http.call.Route;
 import org.consulkv.http.listener.PendingResponse;
 import org.consulkv.node.cache.CacheLimits;
 import org.consulkv.node.router.RoutedCall;
@@ -25,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// effect, and only for reads if the response was lost.
 ///
 /// Threading: thread-safe.
-public final class RequestForwarder {
+public final class RequestForwarder implements Forwarder {
   /// The RPC method for requests and responses that fit into one message.
   static final String API = "api";
 
@@ -55,21 +57,22 @@ public final class RequestForwarder {
     caching = new CachingForwarder(router, timeouts, CacheLimits.of(cache, HeapShare.AGENT_CACHE));
   }
 
+  @Override
   public boolean isServer() {
     return server;
   }
 
-  /// Whether this server is the leader.
+  @Override
   public boolean leads() {
     return router.leads();
   }
 
-  /// Whether a server of the datacenter is known.
+  @Override
   public boolean knows(String datacenter) {
     return router.knows(datacenter);
   }
 
-  /// Forwards the request to the leader, or answers it if this server has become the leader.
+  @Override
   public void toLeader(ApiCall call) {
     if (call.exchange().returnForRetry() || refuseLoop(call)) {
       return;
@@ -95,12 +98,12 @@ public final class RequestForwarder {
         });
   }
 
-  /// Forwards the request to any server of this datacenter.
+  @Override
   public void toServer(ApiCall call) {
     toAnyServer(call, router.anyServer(), router::toServer);
   }
 
-  /// Forwards the request to any server of another datacenter.
+  @Override
   public void toDatacenter(ApiCall call, String datacenter) {
     if (!refuseLoop(call)) {
       toAnyServer(
@@ -127,9 +130,7 @@ public final class RequestForwarder {
     }
   }
 
-  /// Schedules a retry of a request that failed because there is no leader.
-  ///
-  /// @return false if the request cannot be retried, or `rpc_hold_timeout` has passed
+  @Override
   public boolean retry(ApiCall call) {
     return server
         && !streams(call)

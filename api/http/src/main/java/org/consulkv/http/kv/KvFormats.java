@@ -6,7 +6,7 @@ import java.io.OutputStream;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
-import org.consulkv.http.Headers;
+import org.consulkv.http.call.Headers;
 import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.server.json.Json;
 import org.consulkv.server.kv.KvPage;

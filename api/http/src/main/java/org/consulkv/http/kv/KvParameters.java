@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.base.text.Quoting;
-import org.consulkv.http.ApiCall;
+import org.consulkv.http.call.ApiCall;
 import org.consulkv.http.request.QueryString;
 import org.consulkv.ports.Bytes;
 import org.consulkv.server.error.ApiException;

@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import org.consulkv.http.ApiCall;
-import org.consulkv.http.Headers;
-import org.consulkv.http.Routes;
-import org.consulkv.http.access.Guard;
+import org.consulkv.http.call.ApiCall;
+import org.consulkv.http.call.Guard;
+import org.consulkv.http.call.Headers;
+import org.consulkv.http.call.Routes;
 import org.consulkv.http.listener.SharedBody;
 import org.jspecify.annotations.Nullable;
 

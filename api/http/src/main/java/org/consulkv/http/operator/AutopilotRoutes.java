@@ -2,12 +2,11 @@ package org.consulkv.http.operator;
 
 import java.util.Map;
 import java.util.OptionalLong;
-import org.consulkv.http.ApiCall;
-import org.consulkv.http.RequestRouting;
-import org.consulkv.http.Route;
-import org.consulkv.http.Routes;
-import org.consulkv.http.access.Guard;
-import org.consulkv.http.access.Permission;
+import org.consulkv.http.call.ApiCall;
+import org.consulkv.http.call.Guard;
+import org.consulkv.http.call.RequestRouting;
+import org.consulkv.http.call.Route;
+import org.consulkv.http.call.Routes;
 import org.consulkv.http.read.ReadOptions;
 import org.consulkv.server.access.Access;
 import org.consulkv.server.access.Resource;

@@ -2,10 +2,10 @@ package org.consulkv.http.operator;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
-import org.consulkv.http.ApiCall;
-import org.consulkv.http.RequestRouting;
-import org.consulkv.http.Routes;
-import org.consulkv.http.access.Guard;
+import org.consulkv.http.call.ApiCall;
+import org.consulkv.http.call.Guard;
+import org.consulkv.http.call.RequestRouting;
+import org.consulkv.http.call.Routes;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.read.ReadOptions;
 import org.consulkv.server.log.Consistency;

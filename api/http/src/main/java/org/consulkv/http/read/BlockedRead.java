@@ -4,11 +4,11 @@ import io.netty.util.concurrent.Future;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import org.consulkv.http.ApiCall;
-import org.consulkv.http.ApiDispatcher;
-import org.consulkv.http.Route;
-import org.consulkv.http.access.TokenWatch;
-import org.consulkv.http.forward.ResponseSettings;
+import org.consulkv.http.call.Api;
+import org.consulkv.http.call.ApiCall;
+import org.consulkv.http.call.ResponseSettings;
+import org.consulkv.http.call.Route;
+import org.consulkv.http.call.TokenWatch;
 import org.consulkv.http.listener.Exchange;
 import org.consulkv.http.listener.PendingResponse;
 import org.consulkv.http.listener.Response;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// Threading: its connection's event loop.
 final class BlockedRead<T> implements Waiter<ReadResult<T>>, PendingResponse, Runnable {
   private final ReadHandler reading;
-  private final ApiDispatcher api;
+  private final Api api;
   private final Route route;
   private final Exchange exchange;
   private final ReadOptions options;

@@ -2,7 +2,7 @@ package org.consulkv.http.read;
 
 import java.time.Duration;
 import java.util.Optional;
-import org.consulkv.http.ApiCall;
+import org.consulkv.http.call.ApiCall;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.text.GoNumberParser;
 

@@ -2,8 +2,8 @@ package org.consulkv.http.read;
 
 import java.util.Iterator;
 import java.util.LinkedHashMap;
-import org.consulkv.http.ApiCall;
-import org.consulkv.http.Route;
+import org.consulkv.http.call.ApiCall;
+import org.consulkv.http.call.Route;
 import org.consulkv.http.request.QueryString;
 
 /// The most recent queries with `?cached`. Consul reports `X-Cache: HIT` from the second request

@@ -2,7 +2,7 @@ package org.consulkv.http.read;
 
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.consulkv.http.ApiCall;
+import org.consulkv.http.call.ApiCall;
 import org.consulkv.http.listener.PendingResponse;
 import org.consulkv.state.Indexed;
 

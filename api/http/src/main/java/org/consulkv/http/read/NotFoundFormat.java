@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
 import java.io.OutputStream;
-import org.consulkv.http.Headers;
+import org.consulkv.http.call.Headers;
 
 /// A response with status 404 and a message.
 public record NotFoundFormat<T>(String message) implements ResponseFormat<T> {

@@ -6,12 +6,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.consulkv.http.ApiCall;
-import org.consulkv.http.ApiDispatcher;
-import org.consulkv.http.ApiErrors;
-import org.consulkv.http.Headers;
-import org.consulkv.http.RequestRouting;
-import org.consulkv.http.Route;
+import org.consulkv.http.call.Api;
+import org.consulkv.http.call.ApiCall;
+import org.consulkv.http.call.ApiErrors;
+import org.consulkv.http.call.Headers;
+import org.consulkv.http.call.RequestRouting;
+import org.consulkv.http.call.Route;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.request.QueryString;
 import org.consulkv.node.metrics.Metrics.Counter;
@@ -33,7 +33,6 @@ import org.consulkv.server.operation.ResultEncoder;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.radix.RowMeter;
-import org.consulkv.state.radix.WatchSet;
 import org.jspecify.annotations.Nullable;
 
 /// Answers reads: immediately, or as blocking queries. Handles consistency, access control, caching
@@ -301,7 +300,7 @@ public final class ReadHandler {
         && options.maxLeaderless().compareTo(contact(call.api()).last()) >= 0;
   }
 
-  private static ReadBarrier.Contact contact(ApiDispatcher api) {
+  private static ReadBarrier.Contact contact(Api api) {
     return api.operations().contact();
   }
 

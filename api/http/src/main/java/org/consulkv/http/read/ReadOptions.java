@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.Optional;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.base.text.Quoting;
-import org.consulkv.http.ApiCall;
+import org.consulkv.http.call.ApiCall;
 import org.consulkv.http.request.QueryString;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.log.Consistency;

@@ -7,7 +7,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.consulkv.http.listener.SharedBody;
 import org.consulkv.state.Indexed;
-import org.consulkv.state.radix.WatchSet;
 import org.jspecify.annotations.Nullable;
 
 /// Caches encoded responses to recent queries. A response is valid while the part of the state that

@@ -6,7 +6,7 @@ import java.io.OutputStream;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
-import org.consulkv.http.Headers;
+import org.consulkv.http.call.Headers;
 import org.consulkv.server.json.Json;
 
 /// Encodes one type of result as a response body.

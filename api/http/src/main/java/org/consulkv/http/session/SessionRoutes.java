@@ -1,17 +1,16 @@
 package org.consulkv.http.session;
 
 import java.util.List;
-import org.consulkv.http.ApiCall;
-import org.consulkv.http.Route;
-import org.consulkv.http.Routes;
-import org.consulkv.http.access.Guard;
+import org.consulkv.http.call.ApiCall;
+import org.consulkv.http.call.Guard;
+import org.consulkv.http.call.Route;
+import org.consulkv.http.call.Routes;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.node.metrics.SampleMetric;
 import org.consulkv.server.json.JsonDecodeException;
 import org.consulkv.server.session.NewSession;
 import org.consulkv.server.session.SessionOperations;
-import org.consulkv.state.radix.WatchSet;
 import org.consulkv.state.session.Session;
 
 /// `/v1/session`.

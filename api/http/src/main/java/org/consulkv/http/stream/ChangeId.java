@@ -3,7 +3,7 @@ package org.consulkv.http.stream;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.consulkv.http.ApiCall;
+import org.consulkv.http.call.ApiCall;
 import org.consulkv.server.text.GoNumberParser;
 import org.consulkv.state.kv.KvChange;
 

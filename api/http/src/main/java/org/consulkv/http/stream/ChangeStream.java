@@ -2,7 +2,7 @@ package org.consulkv.http.stream;
 
 import java.util.List;
 import java.util.Set;
-import org.consulkv.http.ApiCall;
+import org.consulkv.http.call.ApiCall;
 import org.consulkv.http.listener.PacedResponse;
 import org.consulkv.http.listener.Response;
 

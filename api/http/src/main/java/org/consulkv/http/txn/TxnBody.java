@@ -10,7 +10,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.consulkv.base.text.Choices;
 import org.consulkv.base.text.Quoting;
-import org.consulkv.http.ApiCall;
+import org.consulkv.http.call.ApiCall;
 import org.consulkv.http.catalog.CatalogBody;
 import org.consulkv.http.kv.KvParameters;
 import org.consulkv.ports.Bytes;

@@ -1,11 +1,11 @@
 package org.consulkv.http.txn;
 
 import java.util.List;
-import org.consulkv.http.ApiCall;
-import org.consulkv.http.RequestRouting;
-import org.consulkv.http.Routes;
-import org.consulkv.http.access.Guard;
 import org.consulkv.http.audit.AuditResources;
+import org.consulkv.http.call.ApiCall;
+import org.consulkv.http.call.Guard;
+import org.consulkv.http.call.RequestRouting;
+import org.consulkv.http.call.Routes;
 import org.consulkv.http.listener.HttpLimits;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.read.ReadHandler;

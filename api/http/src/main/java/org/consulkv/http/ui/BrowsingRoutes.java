@@ -1,9 +1,9 @@
 package org.consulkv.http.ui;
 
 import org.consulkv.base.text.FoldedName;
-import org.consulkv.http.ApiCall;
-import org.consulkv.http.Routes;
-import org.consulkv.http.access.Guard;
+import org.consulkv.http.call.ApiCall;
+import org.consulkv.http.call.Guard;
+import org.consulkv.http.call.Routes;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.request.QueryString;
 import org.consulkv.server.access.Access;

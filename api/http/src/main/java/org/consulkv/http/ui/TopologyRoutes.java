@@ -2,9 +2,9 @@ package org.consulkv.http.ui;
 
 import java.util.List;
 import org.consulkv.base.text.Quoting;
-import org.consulkv.http.ApiCall;
-import org.consulkv.http.Routes;
-import org.consulkv.http.access.Guard;
+import org.consulkv.http.call.ApiCall;
+import org.consulkv.http.call.Guard;
+import org.consulkv.http.call.Routes;
 import org.consulkv.http.connect.AuthorizeRoutes;
 import org.consulkv.http.connect.IntentionReads;
 import org.consulkv.http.read.ReadHandler;

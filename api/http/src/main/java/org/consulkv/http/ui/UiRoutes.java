@@ -1,10 +1,10 @@
 package org.consulkv.http.ui;
 
 import java.util.List;
-import org.consulkv.http.ApiCall;
-import org.consulkv.http.Route;
-import org.consulkv.http.Routes;
-import org.consulkv.http.access.Guard;
+import org.consulkv.http.call.ApiCall;
+import org.consulkv.http.call.Guard;
+import org.consulkv.http.call.Route;
+import org.consulkv.http.call.Routes;
 import org.consulkv.http.catalog.CatalogSelectors;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;

@@ -6,6 +6,8 @@ import io.netty.channel.DefaultEventLoop;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.consulkv.http.call.RequestOrigin;
+import org.consulkv.http.call.ResponseSettings;
 import org.consulkv.http.listener.Response;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.rpc.RequestGate;

@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.consulkv.state.Indexed;
-import org.consulkv.state.radix.WatchSet;
-import org.consulkv.state.store.Store;
 import org.junit.jupiter.api.Test;
 
 class ResponseCacheTest {

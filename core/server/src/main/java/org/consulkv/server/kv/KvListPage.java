@@ -11,7 +11,6 @@ import org.consulkv.server.access.Resource;
 import org.consulkv.server.access.ResultFilter;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
-import org.consulkv.server.kv.HistoryErrors;
 import org.consulkv.server.log.Timelines;
 import org.consulkv.server.operation.Context;
 import org.consulkv.server.operation.Read;
@@ -25,7 +24,6 @@ import org.consulkv.state.history.VersionedScan;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.kv.KvQueries;
-import org.consulkv.state.radix.WatchSet;
 import org.jspecify.annotations.Nullable;
 
 /// A page or a count of the keys with a prefix. It does not visit keys before the cursor, after the

@@ -11,7 +11,7 @@ import org.consulkv.server.log.Consistency;
 import org.consulkv.server.log.ReadBarrier;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.WatchSet;
+import org.consulkv.state.radix.WatchSet;
 import org.jspecify.annotations.Nullable;
 
 /// Validates, authorizes, runs, filters and audits the operations of all front ends.

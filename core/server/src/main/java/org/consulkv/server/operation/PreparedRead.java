@@ -8,7 +8,7 @@ import org.consulkv.server.blocking.Waiter;
 import org.consulkv.server.log.ReadBarrier;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.WatchSet;
+import org.consulkv.state.radix.WatchSet;
 import org.jspecify.annotations.Nullable;
 
 /// A read that is valid and authorized, with the caller's permissions and the encoder of its

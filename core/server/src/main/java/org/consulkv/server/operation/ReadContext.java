@@ -2,7 +2,7 @@ package org.consulkv.server.operation;
 
 import org.consulkv.server.access.Authorizer;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.WatchSet;
+import org.consulkv.state.radix.WatchSet;
 import org.jspecify.annotations.Nullable;
 
 /// One evaluation of a [Read]. It has no caller, because callers share the result.

@@ -15,7 +15,7 @@ import org.consulkv.server.operation.Context;
 import org.consulkv.server.operation.Read;
 import org.consulkv.server.operation.ReadContext;
 import org.consulkv.state.Indexed;
-import org.consulkv.state.WatchSet;
+import org.consulkv.state.radix.WatchSet;
 import org.consulkv.state.session.Session;
 import org.consulkv.state.session.SessionId;
 import org.consulkv.state.session.SessionQueries;

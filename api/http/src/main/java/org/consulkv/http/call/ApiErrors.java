@@ -1,4 +1,4 @@
-package org.consulkv.http;
+package org.consulkv.http.call;
 
 import java.util.concurrent.CompletionException;
 import org.consulkv.ports.LogException;

@@ -1,4 +1,4 @@
-package org.consulkv.http;
+package org.consulkv.http.call;
 
 import java.time.Duration;
 import java.util.List;
@@ -7,7 +7,6 @@ import org.consulkv.config.AgentConfig;
 import org.consulkv.config.ConnectConfig;
 import org.consulkv.config.HttpConfig;
 import org.consulkv.config.UiConfig;
-import org.consulkv.http.forward.ResponseSettings;
 
 /// The settings of the HTTP API.
 ///

@@ -1,6 +1,5 @@
-package org.consulkv.http;
+package org.consulkv.http.call;
 
-import org.consulkv.http.forward.RequestForwarder;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
 
@@ -11,9 +10,9 @@ import org.consulkv.server.error.ErrorKind;
 public final class RequestRouting {
   private final String datacenter;
   private final String primaryDatacenter;
-  private final RequestForwarder forwarder;
+  private final Forwarder forwarder;
 
-  public RequestRouting(String datacenter, String primaryDatacenter, RequestForwarder forwarder) {
+  public RequestRouting(String datacenter, String primaryDatacenter, Forwarder forwarder) {
     this.datacenter = datacenter;
     this.primaryDatacenter = primaryDatacenter;
     this.forwarder = forwarder;
@@ -32,7 +31,7 @@ public final class RequestRouting {
   /// Forwards the request if another agent has to answer it.
   ///
   /// @return false if this agent answers it
-  boolean forwards(ApiCall call) {
+  public boolean forwards(ApiCall call) {
     Route.Scope scope = call.scope();
     if (scope == Route.Scope.AGENT) {
       return false;
@@ -109,7 +108,7 @@ public final class RequestRouting {
   }
 
   /// Whether this agent is the leader.
-  boolean leads() {
+  public boolean leads() {
     return forwarder.leads();
   }
 

@@ -1,6 +1,4 @@
-package org.consulkv.http.forward;
-
-import org.consulkv.http.ApiCall;
+package org.consulkv.http.call;
 
 /// The agent and client that a forwarded request came from.
 ///
@@ -16,7 +14,7 @@ public record RequestOrigin(
   private static final int MAX_HOPS = 6;
 
   /// The origin of a request that this agent forwards.
-  static RequestOrigin of(ApiCall call, boolean onlyLeader) {
+  public static RequestOrigin of(ApiCall call, boolean onlyLeader) {
     return call.origin()
         .map(from ->
             new RequestOrigin(
@@ -26,11 +24,11 @@ public record RequestOrigin(
   }
 
   /// The same without the client, for a response that several clients share.
-  RequestOrigin anonymous() {
+  public RequestOrigin anonymous() {
     return new RequestOrigin(node, "", settings, onlyLeader, hops);
   }
 
-  boolean mayBeForwarded() {
+  public boolean mayBeForwarded() {
     return hops < MAX_HOPS;
   }
 }

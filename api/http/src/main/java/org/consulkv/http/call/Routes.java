@@ -1,4 +1,4 @@
-package org.consulkv.http;
+package org.consulkv.http.call;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -58,11 +58,11 @@ public final class Routes {
     return route;
   }
 
-  void measure(Metrics metrics, String node) {
+  public void measure(Metrics metrics, String node) {
     all().forEach(route -> route.measure(metrics, node));
   }
 
-  Stream<Route> all() {
+  public Stream<Route> all() {
     return Stream.of(
             exact.values().stream(), prefixes.stream(), suffixed.stream().map(Suffixed::route))
         .flatMap(routes -> routes);
@@ -90,7 +90,7 @@ public final class Routes {
   }
 
   /// Whether the path is a route if a slash is appended.
-  boolean lacksSlash(String path) {
+  public boolean lacksSlash(String path) {
     return !path.endsWith("/") && hasPrefix(path + "/");
   }
 

@@ -1,10 +1,9 @@
-package org.consulkv.http;
+package org.consulkv.http.call;
 
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
-import org.consulkv.http.access.Guard;
 import org.consulkv.http.listener.HttpLimits;
 import org.consulkv.node.metrics.Metrics;
 import org.consulkv.node.metrics.Metrics.Sample;
@@ -89,7 +88,7 @@ public final class Route {
   private String allow = "OPTIONS";
   private @Nullable SampleMetric timer;
 
-  Route(String path) {
+  public Route(String path) {
     this.path = path;
   }
 
@@ -130,7 +129,7 @@ public final class Route {
 
   /// Records the duration of requests as Consul does: `api.http` with the method and the path as
   /// labels, such as `v1_kv_` for `/v1/kv/`. Requests to the catalog are also counted.
-  void measure(Metrics metrics, String node) {
+  public void measure(Metrics metrics, String node) {
     String label = path.substring(1).replace('/', '_');
     methods.replaceAll(method -> {
       Recorder operation = operationRecorder(metrics, node, method.name());
@@ -197,22 +196,22 @@ public final class Route {
 
   /// Whether requests concern the agent that received them from its client. Other agents must not
   /// forward them: an HTTP API that listens on loopback only would be open to the network.
-  boolean concernsOneAgent() {
+  public boolean concernsOneAgent() {
     return path.startsWith(AGENT_PREFIX) && !REPLICATED.contains(path);
   }
 
   /// The value of the header `Allow`.
-  String allow() {
+  public String allow() {
     return allow;
   }
 
   /// The value of the header `Allow` in a response with status 405. Consul omits OPTIONS there for
   /// prepared queries.
-  String allowWhenRefused() {
+  public String allowWhenRefused() {
     return has(Trait.OPTIONS_RETURNS_JSON) ? allow.substring("OPTIONS,".length()) : allow;
   }
 
-  List<Method> methods() {
+  public List<Method> methods() {
     return List.copyOf(methods);
   }
 

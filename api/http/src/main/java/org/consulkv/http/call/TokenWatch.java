@@ -1,6 +1,5 @@
-package org.consulkv.http.access;
+package org.consulkv.http.call;
 
-import org.consulkv.http.ApiCall;
 import org.consulkv.server.access.Authorizer;
 import org.consulkv.server.access.ResolvedToken;
 import org.consulkv.server.error.ApiException;

@@ -1,4 +1,4 @@
-package org.consulkv.http.forward;
+package org.consulkv.http.call;
 
 import java.time.Duration;
 import org.consulkv.config.AgentConfig;

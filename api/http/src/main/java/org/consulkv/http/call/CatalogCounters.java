@@ -1,4 +1,4 @@
-package org.consulkv.http;
+package org.consulkv.http.call;
 
 import org.consulkv.node.metrics.CounterMetric;
 import org.consulkv.node.metrics.Metrics;

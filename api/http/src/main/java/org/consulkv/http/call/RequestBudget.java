@@ -1,9 +1,8 @@
-package org.consulkv.http;
+package org.consulkv.http.call;
 
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
-import org.consulkv.http.access.Guard;
 import org.consulkv.http.listener.HttpLimits;
 import org.consulkv.node.acl.AccessControl;
 import org.consulkv.server.access.Access;
@@ -21,7 +20,7 @@ import org.consulkv.state.acl.Token;
 /// The anonymous token must grant a write, because it often may read the catalog for DNS.
 ///
 /// Threading: the request's event loop.
-final class RequestBudget {
+public final class RequestBudget {
   /// JSON values in the body of a caller without permissions.
   private static final int SMALL_VALUES = 4096;
 
@@ -32,7 +31,7 @@ final class RequestBudget {
 
   private RequestBudget() {}
 
-  static boolean isLarge(ApiCall call) {
+  public static boolean isLarge(ApiCall call) {
     return call.target().length() + call.exchange().bodyLength() > HttpLimits.SMALL_REQUEST_BYTES;
   }
 
@@ -41,7 +40,7 @@ final class RequestBudget {
   /// [#authorize].
   ///
   /// @return fails with an [ApiException] if the caller is known to have no permission
-  static CompletableFuture<Void> admitLarge(ApiCall call, Guard permission) {
+  public static CompletableFuture<Void> admitLarge(ApiCall call, Guard permission) {
     AccessControl access = call.api().access();
     String secret = call.effectiveToken();
     if (!access.isEnabled()

@@ -1,4 +1,4 @@
-package org.consulkv.http;
+package org.consulkv.http.call;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
@@ -11,7 +11,7 @@ import org.consulkv.http.listener.Response.HeaderName;
 /// Names and lines of the headers in Consul's responses.
 public final class Headers {
   /// The request header with the token.
-  static final AsciiString TOKEN = AsciiString.cached("X-Consul-Token");
+  public static final AsciiString TOKEN = AsciiString.cached("X-Consul-Token");
 
   public static final HeaderName INDEX = HeaderName.of("X-Consul-Index");
   public static final HeaderName KNOWN_LEADER = HeaderName.of("X-Consul-Knownleader");

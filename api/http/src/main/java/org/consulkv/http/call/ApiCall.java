@@ -1,4 +1,4 @@
-package org.consulkv.http;
+package org.consulkv.http.call;
 
 import io.netty.handler.codec.http.HttpHeaders;
 import java.net.InetSocketAddress;
@@ -9,17 +9,11 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.consulkv.base.text.AddressFormat;
-import org.consulkv.http.access.Guard;
-import org.consulkv.http.audit.AuditedExchange;
-import org.consulkv.http.forward.RequestOrigin;
-import org.consulkv.http.forward.ResponseSettings;
 import org.consulkv.http.listener.Exchange;
 import org.consulkv.http.listener.HttpLimits;
-import org.consulkv.http.listener.RequestHandler;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.request.QueryString;
 import org.consulkv.http.request.RequestPath;
-import org.consulkv.http.stream.EventStream;
 import org.consulkv.ports.Bytes;
 import org.consulkv.server.access.Access;
 import org.consulkv.server.access.AuditTrail;
@@ -38,21 +32,20 @@ import org.jspecify.annotations.Nullable;
 /// that send the response.
 ///
 /// Threading: the connection's event loop, except the methods that send.
-public final class ApiCall implements RequestHandler {
+public final class ApiCall {
 
-  private final ApiDispatcher api;
+  private final Api api;
   private final Route route;
   private final String methodName;
   private final Route.@Nullable Method method;
   private final RequestPath path;
   private String target;
-  private final boolean mayWrite;
+
   private final @Nullable RequestOrigin origin;
   private QueryString query = QueryString.EMPTY;
   private final HttpHeaders headers;
   private @Nullable Exchange exchange;
   private long startNanos;
-  private @Nullable CompletableFuture<Void> largeAdmitted;
 
   /// Null until the request is authenticated.
   private @Nullable Caller caller;
@@ -61,17 +54,15 @@ public final class ApiCall implements RequestHandler {
   private @Nullable ApiCall streamRequest;
 
   /// @param target path and query as the client sent them
-  /// @param mayWrite whether the client's address is in `allow_write_http_from`
   /// @param origin the agent and client that the request came from; null unless another agent
   ///   forwarded it
-  ApiCall(
-      ApiDispatcher api,
+  public ApiCall(
+      Api api,
       Route route,
       String methodName,
       RequestPath path,
       String target,
       HttpHeaders headers,
-      boolean mayWrite,
       @Nullable RequestOrigin origin) {
     this.api = api;
     this.route = route;
@@ -79,48 +70,29 @@ public final class ApiCall implements RequestHandler {
     this.path = path;
     this.target = target;
     this.headers = headers;
-    this.mayWrite = mayWrite;
+
     this.origin = origin;
     method = route.method(methodName);
   }
 
-  @Override
+  /// The largest request body in bytes.
   public long bodyLimit() {
     return method == null ? HttpLimits.SMALL_REQUEST_BYTES : method.bodyLimit();
   }
 
-  @Override
-  public CompletableFuture<Void> admitLarge() {
-    if (largeAdmitted == null) {
-      var _ = parseQuery(); // for the token; errors are reported when the request is handled
-      largeAdmitted = RequestBudget.admitLarge(this, required().permission());
-    }
-    return largeAdmitted;
-  }
-
-  @Override
+  /// Whether the body is read while the request is answered.
   public boolean streamsBody() {
-    return method != null
-        && mayWrite
-        && route.has(Route.Trait.STREAMS_BODY)
-        && methodName.equals("PUT");
+    return method != null && route.has(Route.Trait.STREAMS_BODY) && methodName.equals("PUT");
   }
 
-  @Override
-  public void handle(Exchange its) {
+  /// Starts the request, whose response goes to this exchange.
+  public void begin(Exchange its) {
     exchange = its;
     startNanos = System.nanoTime();
-    QueryString.Malformed malformed = parseQuery();
-    if (api.audit().isEnabled()) {
-      AuditedExchange audited = new AuditedExchange(its, this, api.audit());
-      exchange = audited;
-      follow(audited.start(), _ -> dispatch(malformed));
-    } else {
-      dispatch(malformed);
-    }
   }
 
-  private QueryString.@Nullable Malformed parseQuery() {
+  /// Parses the parameters, and returns the error if they are malformed.
+  public QueryString.@Nullable Malformed parseQuery() {
     try {
       query = QueryString.of(target);
       return null;
@@ -129,39 +101,14 @@ public final class ApiCall implements RequestHandler {
     }
   }
 
-  private void dispatch(QueryString.@Nullable Malformed malformed) {
-    try {
-      if (malformed instanceof QueryString.TooManyParameters) {
-        throw badRequest("Bad request: " + malformed.getMessage());
-      } else if (malformed != null) {
-        send(reply(500));
-      } else if (new RequestAdmission(this, path.text()).isGranted(mayWrite)) {
-        if (RequestBudget.isLarge(this)) {
-          follow(admitLarge(), _ -> execute());
-        } else {
-          execute();
-        }
-      }
-    } catch (ApiException e) {
-      fail(e);
-    }
-  }
-
-  private void execute() {
-    if (!EventStream.opens(this) && !api.routing().forwards(this)) {
-      answerHere();
-    }
-  }
-
   /// Executes one read for the stream that this request has opened. The read is routed and
   /// authorized like any other, but is not admitted, audited or measured again.
   ///
   /// @param readTarget the same path, with the parameters of the read
   public void readForStream(String readTarget, Exchange receiver) {
-    ApiCall read = new ApiCall(api, route, methodName, path, readTarget, headers, false, null);
+    ApiCall read = new ApiCall(api, route, methodName, path, readTarget, headers, null);
     read.streamRequest = this;
-    read.exchange = receiver;
-    read.startNanos = System.nanoTime();
+    read.begin(receiver);
     try {
       read.query = QueryString.of(readTarget);
       if (!api.routing().forwards(read)) {
@@ -215,7 +162,7 @@ public final class ApiCall implements RequestHandler {
   ///
   /// @throws ApiException if the token does not exist or does not permit the request
   public void authorize() {
-    Guard guard = required().permission();
+    Guard guard = guard();
     if (!api.access().isEnabled()) {
       caller = Caller.unrestricted(audit());
     } else if (guard.kind() == Guard.Kind.OPEN) {
@@ -237,9 +184,7 @@ public final class ApiCall implements RequestHandler {
 
   /// Whether [#caller] has the permissions of a token, which may change.
   public boolean isAuthenticated() {
-    return caller != null
-        && api.access().isEnabled()
-        && required().permission().kind() != Guard.Kind.OPEN;
+    return caller != null && api.access().isEnabled() && guard().kind() != Guard.Kind.OPEN;
   }
 
   /// Whether the caller sent a token, or the agent's default token applies, and it was resolved.
@@ -277,8 +222,17 @@ public final class ApiCall implements RequestHandler {
     return method;
   }
 
+  public Guard guard() {
+    return required().permission();
+  }
+
+  /// The decoded path.
+  public String path() {
+    return path.text();
+  }
+
   /// Which agent may answer this method.
-  Route.Scope scope() {
+  public Route.Scope scope() {
     return required().scope();
   }
 
@@ -303,10 +257,13 @@ public final class ApiCall implements RequestHandler {
 
   /// Whether the request's method is one that changes something.
   public boolean isWrite() {
-    return ApiDispatcher.isWrite(methodName);
+    return switch (methodName) {
+      case "PUT", "POST", "DELETE", "PATCH" -> true;
+      default -> false;
+    };
   }
 
-  public ApiDispatcher api() {
+  public Api api() {
     return api;
   }
 
@@ -370,7 +327,7 @@ public final class ApiCall implements RequestHandler {
   }
 
   /// Whether the route supports the request's method.
-  boolean hasMethod() {
+  public boolean hasMethod() {
     return method != null;
   }
 

@@ -1,4 +1,4 @@
-package org.consulkv.http;
+package org.consulkv.http.call;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

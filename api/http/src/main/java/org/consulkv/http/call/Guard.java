@@ -1,8 +1,7 @@
-package org.consulkv.http.access;
+package org.consulkv.http.call;
 
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.consulkv.http.ApiCall;
 import org.consulkv.server.access.Access;
 import org.consulkv.server.access.Permission;
 import org.consulkv.server.access.Resource;
