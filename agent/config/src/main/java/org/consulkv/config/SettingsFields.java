@@ -7,7 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.consulkv.config.definition.DefinitionFields;
-import org.consulkv.config.definition.JsonDocument;
+import org.consulkv.server.json.JsonDocument;
 import org.jspecify.annotations.Nullable;
 
 /// The fields of one block in a list of blocks, such as `services[0]`, including nested blocks.

@@ -149,7 +149,7 @@ class ArchitectureTest {
   void nothingOpensPrivateMembersByReflection() {
     onlyUsedBy(
         "java\\.lang\\..*\\.(setAccessible|trySetAccessible|privateLookupIn)\\(.*",
-        "state\\.HeapSize|testkit\\..*|.*\\.jmh_generated\\..*");
+        "state\\.HeapSize|server\\.json\\.RecordAccess|testkit\\..*|.*\\.jmh_generated\\..*");
   }
 
   /// Java has no API for what these classes do. Speed is no reason to add one.

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.hcl.SyntaxNode;
+import org.consulkv.server.json.JsonDocument;
 import org.jspecify.annotations.Nullable;
 
 /// Fields of a JSON object or HCL block that was written by an agent or validated before. A value

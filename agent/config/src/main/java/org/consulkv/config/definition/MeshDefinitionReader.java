@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.consulkv.server.json.JsonDocument;
 import org.consulkv.state.catalog.MeshSettings;
 import org.consulkv.state.catalog.Proxy;
 import org.consulkv.state.catalog.Proxy.Upstream;

@@ -2,6 +2,7 @@ package org.consulkv.config.definition;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
+import org.consulkv.server.json.JsonDocument;
 import org.consulkv.state.catalog.Proxy;
 import org.consulkv.state.catalog.Proxy.Upstream;
 

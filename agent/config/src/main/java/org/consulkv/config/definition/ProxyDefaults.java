@@ -13,6 +13,7 @@ import org.consulkv.base.text.FoldedName;
 import org.consulkv.hcl.JsonSyntaxParser;
 import org.consulkv.hcl.SyntaxException;
 import org.consulkv.server.catalog.MeshValidator;
+import org.consulkv.server.json.JsonDocument;
 import org.consulkv.state.catalog.MeshSettings;
 import org.consulkv.state.catalog.Proxy;
 import org.consulkv.state.catalog.Proxy.Upstream;

@@ -16,6 +16,7 @@ import org.consulkv.node.metrics.Metrics;
 import org.consulkv.server.access.Authorizer;
 import org.consulkv.server.access.ResultFilter;
 import org.consulkv.server.blocking.BlockingQuery;
+import org.consulkv.server.catalog.CatalogSelectors;
 import org.consulkv.server.filter.Filter;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.radix.WatchSet;

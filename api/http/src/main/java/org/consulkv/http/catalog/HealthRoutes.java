@@ -11,6 +11,7 @@ import org.consulkv.http.call.Routes;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
 import org.consulkv.server.access.ResultFilter;
+import org.consulkv.server.catalog.CatalogSelectors;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.log.Consistency;
 import org.consulkv.server.text.GoNumberParser;

@@ -14,6 +14,7 @@ import org.consulkv.http.read.ReadOptions;
 import org.consulkv.server.access.Access;
 import org.consulkv.server.access.Resource;
 import org.consulkv.server.access.ResultFilter;
+import org.consulkv.server.catalog.CatalogSelectors;
 
 /// The reads of `/v1/catalog` and `/v1/health` about the service mesh: proxies, and gateways and
 /// the services behind them.

@@ -7,9 +7,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.consulkv.config.definition.DefinitionFields;
-import org.consulkv.config.definition.JsonDocument;
 import org.consulkv.hcl.SyntaxException;
 import org.consulkv.server.json.JsonDecodeException;
+import org.consulkv.server.json.JsonDocument;
 import org.consulkv.server.json.JsonObject;
 import org.jspecify.annotations.Nullable;
 

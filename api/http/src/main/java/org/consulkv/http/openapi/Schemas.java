@@ -7,19 +7,33 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.consulkv.server.json.FieldOption;
+import org.consulkv.server.json.JsonMapping;
+import org.consulkv.server.json.JsonScalar;
+import org.consulkv.server.json.JsonType;
+import org.consulkv.server.json.MappedField;
 
-/// Translates the types of `types.txt` into JSON Schema.
+/// Translates the mappings of [ApiObjects] and the types of `types.txt` into JSON Schema.
 final class Schemas {
   private final Map<String, TableRow> types = TableRow.readByName("types.txt");
+  private final Map<String, List<JsonMapping<?>>> mappings = ApiObjects.byName();
 
   /// Adds the schemas of all named types.
   void addAllTo(ObjectNode components) {
-    for (String name : types.keySet()) {
+    for (String name :
+        Stream.concat(mappings.keySet().stream(), types.keySet().stream()).toList()) {
+      if (components.has(name)) {
+        throw new IllegalStateException("types.txt repeats the mapping " + name);
+      }
       addFields(components.putObject(name).put("type", "object").putObject("properties"), name);
     }
   }
 
   private void addFields(ObjectNode properties, String name) {
+    if (mappings.containsKey(name)) {
+      mappings.get(name).forEach(mapping -> addFields(properties, mapping));
+      return;
+    }
     List<String> words = named(name).words();
     for (String field : words.subList(1, words.size())) {
       if (field.startsWith("+")) {
@@ -30,6 +44,51 @@ final class Schemas {
         properties.set(parts[0], of(type.matches("base64|.*[]}]") ? type + "?" : type));
       }
     }
+  }
+
+  private void addFields(ObjectNode properties, JsonMapping<?> mapping) {
+    for (MappedField field : mapping.fields()) {
+      ObjectNode schema = of(field.type());
+      boolean nullable =
+          field.has(FieldOption.NULLABLE)
+              || field.has(FieldOption.EMPTY_AS_NULL)
+              || schema.has("items")
+              || schema.has("additionalProperties")
+              || schema.has("contentEncoding");
+      properties.putIfAbsent(field.name(), nullable ? nullable(schema) : schema);
+    }
+  }
+
+  private ObjectNode of(JsonType<?> type) {
+    ObjectNode schema = JsonNodeFactory.instance.objectNode();
+    return switch (type) {
+      case JsonScalar<?> scalar ->
+          of(
+              switch (scalar.kind()) {
+                case TEXT, TIME -> "string";
+                case FLAG -> "bool";
+                case INT32, INT64 -> "int";
+                case UNSIGNED -> "uint64";
+                case NUMBER -> "number";
+                case DURATION, NANOS -> "string|int";
+                case BASE64 -> "base64";
+                case DOCUMENT -> "{any}";
+              });
+      case JsonType.ListOf<?> list -> schema.put("type", "array").set("items", of(list.element()));
+      case JsonType.MapOf<?> map ->
+          schema.put("type", "object").set("additionalProperties", of(map.element()));
+      case JsonType.Converted<?, ?> converted -> of(converted.base());
+      case JsonType.Custom<?> custom -> of(custom.schema());
+      case JsonMapping<?> mapping -> {
+        for (var named : mappings.entrySet()) {
+          if (named.getValue().contains(mapping)) {
+            yield of(named.getKey());
+          }
+        }
+        addFields(schema.put("type", "object").putObject("properties"), mapping);
+        yield schema;
+      }
+    };
   }
 
   private TableRow named(String name) {
@@ -45,7 +104,7 @@ final class Schemas {
       return schema;
     }
     return switch (type.charAt(type.length() - 1)) {
-      case '?' -> nullable(withoutLast);
+      case '?' -> nullable(of(withoutLast));
       case ']' -> schema.put("type", "array").set("items", of(withoutLast.substring(1)));
       case '}' ->
           schema.put("type", "object").set("additionalProperties", of(withoutLast.substring(1)));
@@ -53,11 +112,15 @@ final class Schemas {
     };
   }
 
-  private ObjectNode nullable(String type) {
-    ObjectNode schema = of(type);
+  private ObjectNode nullable(ObjectNode schema) {
     JsonNode single = schema.get("type");
     if (single == null) {
-      return of(type + "|null");
+      ObjectNode either = schema.has("anyOf") ? schema : schema.objectNode();
+      if (!schema.has("anyOf")) {
+        either.putArray("anyOf").add(schema);
+      }
+      either.withArrayProperty("anyOf").add(of("null"));
+      return either;
     }
     schema.putArray("type").add(single).add("null");
     return schema;
@@ -74,7 +137,10 @@ final class Schemas {
       case "uint64" -> schema.put("type", "integer").put("format", type).put("minimum", 0);
       case "base64" -> schema.put("type", "string").put("contentEncoding", type);
       case "bytes" -> schema.put("type", "string").put("format", "binary");
-      default -> schema.put("$ref", "#/components/schemas/" + named(type).words().getFirst());
+      default -> {
+        String name = mappings.containsKey(type) ? type : named(type).words().getFirst();
+        yield schema.put("$ref", "#/components/schemas/" + name);
+      }
     };
   }
 }

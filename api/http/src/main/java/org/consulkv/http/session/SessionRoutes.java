@@ -10,13 +10,14 @@ import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.node.metrics.SampleMetric;
 import org.consulkv.server.json.JsonDecodeException;
 import org.consulkv.server.session.NewSession;
+import org.consulkv.server.session.SessionJson;
 import org.consulkv.server.session.SessionOperations;
 import org.consulkv.state.session.Session;
 
 /// `/v1/session`.
 public final class SessionRoutes {
   private static final ResponseFormat<List<Session>> LIST =
-      ResponseFormat.json(SessionJson::sessions);
+      ResponseFormat.json(SessionJson.SESSION.list()::write);
 
   private final ReadHandler reading;
 
@@ -42,7 +43,7 @@ public final class SessionRoutes {
   private void create(ApiCall call) {
     NewSession session;
     try {
-      session = SessionBody.read(call.body(), call.nodeName());
+      session = SessionJson.request(call.body(), call.nodeName());
     } catch (JsonDecodeException e) {
       throw ApiCall.badRequest("Request decode failed: " + e.getMessage());
     }
@@ -65,7 +66,7 @@ public final class SessionRoutes {
   private void renew(ApiCall call) {
     call.run(
         new SessionOperations.Renew(required(call, "Missing session")),
-        session -> call.json(json -> SessionJson.sessions(json, List.of(session))));
+        session -> call.json(json -> SessionJson.SESSION.list().write(json, List.of(session))));
   }
 
   private void info(ApiCall call) {

@@ -5,10 +5,10 @@ import org.consulkv.http.call.ApiCall;
 import org.consulkv.http.call.Guard;
 import org.consulkv.http.call.Route;
 import org.consulkv.http.call.Routes;
-import org.consulkv.http.catalog.CatalogSelectors;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
 import org.consulkv.server.access.ResultFilter;
+import org.consulkv.server.catalog.CatalogSelectors;
 import org.consulkv.server.filter.Filter;
 import org.consulkv.server.filter.Selectors;
 

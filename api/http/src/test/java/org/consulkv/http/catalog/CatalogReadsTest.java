@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.consulkv.http.read.ReadResult;
 import org.consulkv.server.blocking.BlockingQuery;
+import org.consulkv.server.catalog.CatalogSelectors;
 import org.consulkv.server.filter.Filter;
 import org.consulkv.state.Command;
 import org.consulkv.state.Indexed;

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
@@ -15,6 +16,12 @@ import org.consulkv.server.filter.Field.NumberField;
 import org.consulkv.server.filter.Field.ObjectField;
 import org.consulkv.server.filter.Field.TextField;
 import org.consulkv.server.filter.Field.TextListField;
+import org.consulkv.server.json.FieldOption;
+import org.consulkv.server.json.JsonMapping;
+import org.consulkv.server.json.JsonScalar;
+import org.consulkv.server.json.JsonType;
+import org.consulkv.server.json.JsonTypes;
+import org.consulkv.server.json.MappedField;
 import org.jspecify.annotations.Nullable;
 
 /// The fields that filters can select in one type of value, by their names in JSON, which are
@@ -30,6 +37,73 @@ public final class Selectors<T> {
 
   public static <T> Builder<T> builder() {
     return new Builder<>();
+  }
+
+  /// The selectors of all written fields of a mapping, except those with `NO_FILTER` and those of
+  /// types that filters cannot compare, such as durations.
+  public static <T> Selectors<T> of(JsonMapping<T> mapping) {
+    Map<String, Field<T>> fields = new LinkedHashMap<>();
+    for (MappedField field : mapping.fields()) {
+      if (!field.has(FieldOption.NO_FILTER) && !field.has(FieldOption.INPUT_ONLY)) {
+        Field<T> selector = selector(field.type(), field::get);
+        if (selector != null) {
+          fields.put(field.name(), selector);
+        }
+      }
+    }
+    return new Selectors<>(fields);
+  }
+
+  @SuppressWarnings("unchecked") // The JSON type determines the class of the value.
+  private static <T> @Nullable Field<T> selector(
+      JsonType<?> type, Function<T, @Nullable Object> get) {
+    return switch (type) {
+      case JsonScalar<?> scalar ->
+          switch (scalar.kind()) {
+            case TEXT -> new TextField<>(owner -> get.apply(owner) instanceof String s ? s : "");
+            case FLAG -> new FlagField<>(owner -> get.apply(owner) instanceof Boolean b && b);
+            case INT32, INT64, UNSIGNED ->
+                new NumberField<>(
+                    owner -> get.apply(owner) instanceof Number n ? n.longValue() : 0);
+            case NUMBER, DURATION, NANOS, TIME, BASE64, DOCUMENT -> null;
+          };
+      case JsonMapping<?> inner -> new ObjectField<>(get, of((JsonMapping<Object>) inner));
+      case JsonType.ListOf<?> list ->
+          list(list.element(), owner -> (List<Object>) get.apply(owner));
+      case JsonType.MapOf<?> map -> {
+        Field<Object> entry = selector(map.element(), value -> value);
+        yield entry == null
+            ? null
+            : new MapField<T, Object>(owner -> (Map<String, Object>) get.apply(owner), entry);
+      }
+      case JsonType.Converted<?, ?> converted -> {
+        var encode = (Function<Object, Object>) converted.encode();
+        yield selector(
+            converted.base(),
+            owner -> Optional.ofNullable(get.apply(owner)).map(encode).orElse(null));
+      }
+      case JsonType.Custom<?> _ -> null;
+    };
+  }
+
+  @SuppressWarnings("unchecked") // The JSON type determines the class of the elements.
+  private static <T> @Nullable Field<T> list(
+      JsonType<?> element, Function<T, @Nullable List<Object>> get) {
+    if (element instanceof JsonMapping<?> inner) {
+      return new ListField<>(get, of((JsonMapping<Object>) inner));
+    }
+    if (element instanceof JsonType.Converted<?, ?> converted) {
+      var encode = (Function<Object, Object>) converted.encode();
+      return list(
+          converted.base(),
+          owner -> {
+            List<Object> all = get.apply(owner);
+            return all == null ? null : all.stream().map(encode).toList();
+          });
+    }
+    return element.equals(JsonTypes.TEXT)
+        ? new TextListField<>(owner -> (List<String>) (List<?>) get.apply(owner))
+        : null;
   }
 
   /// Whether filters may use `<`, `<=`, `>` and `>=`. Elsewhere they are syntax errors, as in

@@ -1,6 +1,7 @@
 package org.consulkv.server.json;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.NullNode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A JSON object in a request body, read as Go does: field names are not case-sensitive, a missing
 /// or null field has the zero value of its type, and errors say what a field must be.
-public final class JsonObject {
+public final class JsonObject implements FieldSource {
   /// Fields of Consul Enterprise, which clients send with empty values.
   private static final List<String> ENTERPRISE_FIELDS =
       List.of(
@@ -23,6 +24,9 @@ public final class JsonObject {
           "DestinationNamespace",
           "DestinationPartition",
           "DestinationPeer");
+
+  /// An object without fields.
+  public static final JsonObject EMPTY = new JsonObject(NullNode.getInstance(), "");
 
   private final CaseInsensitiveFields fields;
   private final String path;
@@ -44,6 +48,7 @@ public final class JsonObject {
   ///
   /// @return this
   /// @throws JsonDecodeException if the object has another field
+  @Override
   public JsonObject onlyKnows(Collection<String> known) throws JsonDecodeException {
     for (String name : fields.names()) {
       if (!known.contains(name)
@@ -68,16 +73,19 @@ public final class JsonObject {
   }
 
   /// The names of all fields, as the client wrote them.
+  @Override
   public List<String> names() {
     return List.copyOf(fields.names());
   }
 
   /// Whether the field is present, even with the value `null`.
+  @Override
   public boolean mentions(String name) {
     return fields.get(name) != null;
   }
 
   /// Whether the field is present with a value other than `null`.
+  @Override
   public boolean has(String name) {
     return value(name) != null;
   }
@@ -87,6 +95,7 @@ public final class JsonObject {
     return node == null || node.isNull() ? null : node;
   }
 
+  @Override
   public String text(String name) throws JsonDecodeException {
     JsonNode node = value(name);
     if (node == null) {
@@ -98,6 +107,7 @@ public final class JsonObject {
     return JsonScalars.text(node.textValue());
   }
 
+  @Override
   public boolean flag(String name) throws JsonDecodeException {
     JsonNode node = value(name);
     if (node == null) {
@@ -110,6 +120,7 @@ public final class JsonObject {
   }
 
   /// A signed 64-bit number.
+  @Override
   public long integer(String name) throws JsonDecodeException {
     JsonNode node = value(name);
     if (node == null) {
@@ -122,6 +133,7 @@ public final class JsonObject {
   }
 
   /// A signed 32-bit number.
+  @Override
   public int int32(String name) throws JsonDecodeException {
     long number = integer(name);
     if (number != (int) number) {
@@ -136,6 +148,7 @@ public final class JsonObject {
   }
 
   /// Bytes encoded in base64 with padding; line breaks are ignored.
+  @Override
   public Bytes bytes(String name) throws JsonDecodeException {
     JsonNode node = value(name);
     if (node == null) {
@@ -148,16 +161,19 @@ public final class JsonObject {
   }
 
   /// A duration in Go's notation, or a number of nanoseconds; null if absent.
+  @Override
   public @Nullable Duration duration(String name) throws JsonDecodeException {
     return JsonScalars.duration(scalar(name));
   }
 
   /// Like [#duration], but a value that is neither a string nor a number counts as absent.
+  @Override
   public @Nullable Duration looseDuration(String name) throws JsonDecodeException {
     return JsonScalars.duration(loose(name));
   }
 
   /// A floating-point number.
+  @Override
   public double number(String name) throws JsonDecodeException {
     JsonNode node = value(name);
     if (node == null) {
@@ -174,6 +190,7 @@ public final class JsonObject {
   }
 
   /// A list of numbers; empty if absent.
+  @Override
   public List<Double> numbers(String name) throws JsonDecodeException {
     List<Double> numbers = new ArrayList<>();
     JsonNode node = value(name);
@@ -190,6 +207,7 @@ public final class JsonObject {
   }
 
   /// An unsigned 64-bit number.
+  @Override
   public long unsigned(String name) throws JsonDecodeException {
     JsonNode node = value(name);
     if (node == null) {
@@ -219,6 +237,7 @@ public final class JsonObject {
   }
 
   /// A list of strings; null if absent.
+  @Override
   public @Nullable List<String> texts(String name) throws JsonDecodeException {
     JsonNode node = value(name);
     if (node == null) {
@@ -238,6 +257,7 @@ public final class JsonObject {
   }
 
   /// A map of strings; null if absent.
+  @Override
   public @Nullable Map<String, String> textMap(String name) throws JsonDecodeException {
     JsonNode node = value(name);
     if (node == null) {
@@ -260,6 +280,7 @@ public final class JsonObject {
   }
 
   /// A nested object as compact JSON; empty if it is absent or has no fields.
+  @Override
   public String document(String name) throws JsonDecodeException {
     JsonNode node = value(name);
     if (node != null && !node.isObject()) {
@@ -269,6 +290,7 @@ public final class JsonObject {
   }
 
   /// A nested object; null if absent.
+  @Override
   public @Nullable JsonObject object(String name) throws JsonDecodeException {
     JsonNode node = value(name);
     if (node == null) {
@@ -281,6 +303,7 @@ public final class JsonObject {
   }
 
   /// A map of objects; empty if absent.
+  @Override
   public Map<String, JsonObject> objectMap(String name) throws JsonDecodeException {
     Map<String, JsonObject> objects = new LinkedHashMap<>();
     JsonObject map = object(name);
@@ -296,6 +319,7 @@ public final class JsonObject {
   }
 
   /// A string or number; null if the field is absent or has another type.
+  @Override
   public @Nullable Object loose(String name) {
     JsonNode node = value(name);
     if (node == null) {
@@ -305,6 +329,7 @@ public final class JsonObject {
   }
 
   /// A list of nested objects; empty if absent.
+  @Override
   public List<JsonObject> objects(String name) throws JsonDecodeException {
     List<JsonObject> objects = new ArrayList<>();
     JsonNode node = value(name);
@@ -347,5 +372,10 @@ public final class JsonObject {
       case BOOLEAN -> "bool";
       default -> Ascii.lower(node.getNodeType().name());
     };
+  }
+
+  @Override
+  public boolean isRequest() {
+    return true;
   }
 }

@@ -1,13 +1,20 @@
 package org.consulkv.server.json;
 
+import java.time.DateTimeException;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.OffsetDateTime;
 import java.util.Base64;
 import org.consulkv.base.text.GoDuration;
+import org.consulkv.hcl.SyntaxException;
 import org.consulkv.ports.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /// Converts JSON strings and numbers to other types, as Consul does.
 final class JsonScalars {
+  /// Go clients send this for a time that is not set.
+  private static final Instant ZERO_TIME = Instant.ofEpochSecond(-62_135_596_800L);
+
   private JsonScalars() {}
 
   /// Replaces each unpaired surrogate by U+FFFD, as UTF-8 cannot encode it.
@@ -63,6 +70,25 @@ final class JsonScalars {
       return GoDuration.parse(value.toString());
     } catch (IllegalArgumentException e) {
       throw new JsonDecodeException(String.valueOf(e.getMessage()));
+    }
+  }
+
+  /// A time in the format of RFC 3339; null for an empty string and Go's zero time.
+  static @Nullable Instant time(String name, String text) throws JsonDecodeException {
+    try {
+      Instant time = text.isEmpty() ? ZERO_TIME : OffsetDateTime.parse(text).toInstant();
+      return time.equals(ZERO_TIME) ? null : time;
+    } catch (DateTimeException e) {
+      throw new JsonDecodeException(name + " is not a time like 2006-01-02T15:04:05Z: " + text);
+    }
+  }
+
+  /// The canonical text of an object with any content.
+  static String document(String name, String json) throws JsonDecodeException {
+    try {
+      return JsonDocument.parse(json);
+    } catch (SyntaxException e) {
+      throw new JsonDecodeException(name + ": " + e.getMessage());
     }
   }
 }

@@ -1,4 +1,4 @@
-package org.consulkv.config.definition;
+package org.consulkv.server.json;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
@@ -69,7 +69,7 @@ public final class JsonDocument {
 
   /// Writes a document with the formatting of the surrounding JSON.
   public static void copy(JsonGenerator json, String document) throws IOException {
-    try (JsonParser parser = FACTORY.createParser(document)) {
+    try (JsonParser parser = FACTORY.createParser(document.isEmpty() ? "{}" : document)) {
       parser.nextToken();
       json.copyCurrentStructure(parser);
     }

@@ -1,4 +1,4 @@
-package org.consulkv.http.session;
+package org.consulkv.server.session;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -8,10 +8,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.consulkv.server.json.JsonDecodeException;
-import org.consulkv.server.session.NewSession;
 import org.junit.jupiter.api.Test;
 
-class SessionBodyTest {
+class SessionJsonTest {
   @Test
   void readsSmallNumbersAsSecondsAndOthersAsNanoseconds() throws JsonDecodeException {
     Map<String, Duration> delays =
@@ -54,6 +53,6 @@ class SessionBodyTest {
   }
 
   private static NewSession read(String body) throws JsonDecodeException {
-    return SessionBody.read(body.getBytes(UTF_8), "n1");
+    return SessionJson.request(body.getBytes(UTF_8), "n1");
   }
 }

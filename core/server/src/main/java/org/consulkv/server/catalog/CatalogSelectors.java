@@ -1,4 +1,4 @@
-package org.consulkv.http.catalog;
+package org.consulkv.server.catalog;
 
 import org.consulkv.server.filter.Selectors;
 import org.consulkv.state.catalog.CatalogQueries.Health;

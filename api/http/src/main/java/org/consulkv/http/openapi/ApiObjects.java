@@ -1,0 +1,38 @@
+package org.consulkv.http.openapi;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.consulkv.server.json.JsonMapping;
+import org.consulkv.server.session.SessionJson;
+
+/// Names the JSON mappings whose schemas the OpenAPI document contains. `types.txt` and the tables
+/// of operations refer to them by these names. A nested mapping without a name is described in
+/// place.
+final class ApiObjects {
+  private final Map<String, List<JsonMapping<?>>> mappings = new LinkedHashMap<>();
+
+  private ApiObjects() {
+    // Sessions
+    add("Session", SessionJson.SESSION);
+
+    // Catalog
+
+    // Prepared queries
+
+    // Access control
+
+    // Operator
+
+    // Service mesh and events
+  }
+
+  static Map<String, List<JsonMapping<?>>> byName() {
+    return new ApiObjects().mappings;
+  }
+
+  /// @param variants the schema has the fields of all, such as those of a response and a request
+  private void add(String name, JsonMapping<?>... variants) {
+    mappings.put(name, List.of(variants));
+  }
+}
