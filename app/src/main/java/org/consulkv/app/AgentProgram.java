@@ -143,7 +143,7 @@ final class AgentProgram {
     LOG.atInfo()
         .addKeyValue("address", address)
         .addKeyValue("network", address instanceof ListenAddress.Tcp ? "tcp" : "unix")
-        .log("Started " + protocol + " server");
+        .log("Started {} server", protocol);
   }
 
   /// Sets an arbitrary machine id: Netty would otherwise search all network interfaces for one that

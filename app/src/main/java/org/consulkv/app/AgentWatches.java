@@ -39,7 +39,7 @@ final class AgentWatches implements AutoCloseable {
     }
     Optional<String> address = address(config);
     if (address.isEmpty()) {
-      LOG.error("Watches need an HTTP or HTTPS address, and this agent has none");
+      LOG.error("watches need an HTTP or HTTPS address, and this agent has none");
       return;
     }
     for (WatchConfig watch : config.watches()) {

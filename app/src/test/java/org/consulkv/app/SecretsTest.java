@@ -178,7 +178,7 @@ class SecretsTest {
       agents.forEach(this::inspect);
       monitor.shutdownOutput();
       String monitored = new String(monitor.getInputStream().readAllBytes(), UTF_8);
-      assertThat(monitored).contains("Configuration reloaded");
+      assertThat(monitored).contains("configuration reloaded");
       revealed.append(monitored);
     }
     stop();

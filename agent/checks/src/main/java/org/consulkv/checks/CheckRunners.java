@@ -75,7 +75,7 @@ public final class CheckRunners implements AutoCloseable {
       LOG.atWarn()
           .addKeyValue("check", check.id())
           .addKeyValue("runs", check.type())
-          .log("Check defines several types, but only one runs; register one check for each");
+          .log("check defines several types, but only one runs; register one check for each");
     }
     RunningCheck started = runner(check);
     RunningCheck replaced = running.put(FoldedName.of(check.id()), started);

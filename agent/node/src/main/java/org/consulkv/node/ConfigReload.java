@@ -48,12 +48,12 @@ final class ConfigReload {
       preparations.forEach(preparation -> steps.add(preparation.apply(newer)));
       local.reload(newer); // the last step that may fail
       steps.forEach(Runnable::run);
-      LOG.info("Configuration reloaded");
+      LOG.info("configuration reloaded");
       List<String> pending = started.changedIn(loaded.sources());
       if (!pending.isEmpty()) {
         LOG.atWarn()
             .addKeyValue("keys", String.join(",", pending))
-            .log("Changed configuration keys need a restart of the agent");
+            .log("changed configuration keys need a restart of the agent");
       }
       return applied;
     } catch (ConfigException | AgentException e) {

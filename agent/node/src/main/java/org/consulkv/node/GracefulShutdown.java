@@ -59,11 +59,11 @@ final class GracefulShutdown {
         .raft()
         .transferLeader("")
         .orTimeout(TRANSFER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-        .thenRun(() -> LOG.info("Leadership transferred"))
+        .thenRun(() -> LOG.info("leadership transferred"))
         .exceptionally(failure -> {
           LOG.atWarn()
               .addKeyValue("error", AsyncErrors.cause(failure).getMessage())
-              .log("Leadership not transferred, the other servers will elect a leader");
+              .log("leadership not transferred, the other servers will elect a leader");
           return null;
         });
   }

@@ -49,7 +49,7 @@ final class RaftPeerRemoval {
               if (failure != null) {
                 LOG.atWarn()
                     .addKeyValue("error", AsyncErrors.cause(failure).getMessage())
-                    .log("Failed to remove this server from the Raft group, leaving anyway");
+                    .log("failed to remove this server from the Raft group, leaving anyway");
               }
               removed.complete(null);
             });

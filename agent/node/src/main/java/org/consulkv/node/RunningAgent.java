@@ -141,7 +141,7 @@ public final class RunningAgent implements Agent {
         .filter(server -> server.leader().isPresent() && server.status().peers().size() > 1)
         .isPresent()) {
       SERVER_LOG.error(
-          "Another member has this server's name; continuing as a member of the Raft group");
+          "another member has this server's name; continuing as a member of the Raft group");
     } else {
       ended.complete(1);
     }
@@ -188,9 +188,9 @@ public final class RunningAgent implements Agent {
     if (failure instanceof AgentException expected) {
       LOG.atError()
           .addKeyValue("error", expected.getMessage())
-          .log("The server cannot continue and the agent stops");
+          .log("the server cannot continue and the agent stops");
     } else {
-      LOG.error("The server has failed and the agent must stop", failure);
+      LOG.error("the server has failed and the agent must stop", failure);
     }
   }
 
@@ -223,7 +223,7 @@ public final class RunningAgent implements Agent {
     LOG.atError()
         .addKeyValue("thread", thread.getName())
         .setCause(failure)
-        .log("Unexpected failure");
+        .log("unexpected failure");
     if (failure instanceof Error) {
       ended.complete(1);
     }

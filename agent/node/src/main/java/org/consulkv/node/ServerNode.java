@@ -230,7 +230,7 @@ final class ServerNode implements AutoCloseable {
                     .addKeyValue("kind", entry.kind())
                     .addKeyValue("name", entry.name())
                     .addKeyValue("error", AsyncErrors.cause(failure).getMessage())
-                    .log("Failed to create an entry of config_entries.bootstrap");
+                    .log("failed to create an entry of config_entries.bootstrap");
               }
             });
   }

@@ -157,7 +157,9 @@ public final class HttpServer implements AutoCloseable {
       agent.rpc().audit().connect(new AuditedCalls(audit, api.access()));
     }
     agent.server().ifPresent(server -> new ServerTokens(server).addTo(agent.rpc()));
-    LOG.debug("Serving the calls of other agents: methods={}", agent.rpc().names());
+    LOG.atDebug()
+        .addKeyValue("methods", agent.rpc().names())
+        .log("serving the calls of other agents");
     return new HttpServer(listener, audit, agent.autoCertificate());
   }
 

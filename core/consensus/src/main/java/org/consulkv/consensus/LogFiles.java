@@ -149,17 +149,19 @@ final class LogFiles {
     if (segment.hasIntactEntryAfter(scan.intactBytes(), scan.last())) {
       throw DamagedLogException.damaged(segment.file(), damage, scan.last() + 1);
     }
-    LOG.warn(
-        "truncated an unfinished write at the end of the log: file={} damage=\"{}\" bytes={}",
-        segment.file(),
-        damage,
-        Files.size(segment.file()) - scan.intactBytes());
+    LOG.atWarn()
+        .addKeyValue("file", segment.file())
+        .addKeyValue("damage", damage)
+        .addKeyValue("bytes", Files.size(segment.file()) - scan.intactBytes())
+        .log("truncated an unfinished write at the end of the log");
     truncate(segment.file(), scan.intactBytes());
   }
 
   private static void deleteStale(List<LogSegment> stale) throws IOException {
     for (LogSegment segment : stale) {
-      LOG.info("deleting an old log file that a snapshot covers: file={}", segment.file());
+      LOG.atInfo()
+          .addKeyValue("file", segment.file())
+          .log("deleting an old log file that a snapshot covers");
       Files.delete(segment.file());
     }
     stale.clear();

@@ -223,12 +223,17 @@ final class LogReplicator {
         }
       }
       case UNRECOGNIZED ->
-          LOG.warn("ignored an unknown AppendEntries result: follower={}", follower);
+          LOG.atWarn()
+              .addKeyValue("follower", follower)
+              .log("ignored an unknown AppendEntries result");
     }
   }
 
   private void lost(SentRequest sent) {
-    LOG.debug("AppendEntries request lost: follower={}", follower, sent.failure());
+    LOG.atDebug()
+        .addKeyValue("follower", follower)
+        .setCause(sent.failure())
+        .log("AppendEntries request lost");
     startGeneration();
     retryAfterPause();
     if (!sent.heartbeat()) {

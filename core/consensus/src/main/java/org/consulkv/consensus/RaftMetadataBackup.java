@@ -121,7 +121,10 @@ final class RaftMetadataBackup {
     }
     boolean asCreatedByRatis = unused && latest.equals(RaftStorageMetadata.getDefault());
     if (!asCreatedByRatis && !found.equals(Optional.of(latest))) {
-      LOG.warn("restoring {}: it is missing, damaged or outdated; {}", vote, latest);
+      LOG.atWarn()
+          .addKeyValue("file", vote)
+          .addKeyValue("content", latest)
+          .log("restoring a file that is missing, damaged or outdated");
       write(vote, latest);
     }
   }
@@ -143,10 +146,14 @@ final class RaftMetadataBackup {
       if (logStart > 0) {
         throw DamagedLogException.members(members);
       }
-      LOG.warn("deleting {}: it is damaged, and the log has the members", members);
+      LOG.atWarn()
+          .addKeyValue("file", members)
+          .log("deleting a damaged file, the log has the members");
       DurableFiles.delete(members);
     } else if (latest.isPresent() && !latest.equals(found)) {
-      LOG.warn("restoring {}: it is missing, damaged or outdated", members);
+      LOG.atWarn()
+          .addKeyValue("file", members)
+          .log("restoring a file that is missing, damaged or outdated");
       DurableFiles.write(members, latest.get()::writeTo);
     }
     if (saved.isEmpty() && found.isPresent() && found.get().getIndex() <= logEnd) {

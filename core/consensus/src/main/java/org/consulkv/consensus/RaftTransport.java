@@ -274,7 +274,7 @@ final class RaftTransport implements RaftServerRpc {
     if (cause instanceof IOException) {
       return new RpcException(Reason.LOST, String.valueOf(cause.getMessage()), cause);
     }
-    LOG.debug("processing a Raft message failed", cause);
+    LOG.debug("failed to process a Raft message", cause);
     return new RpcException(Reason.LOST, "malformed Raft message", cause);
   }
 

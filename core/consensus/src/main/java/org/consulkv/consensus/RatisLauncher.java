@@ -83,7 +83,10 @@ final class RatisLauncher<R> {
       directory.segments().truncateAfter(keep);
       return true;
     } catch (IOException e) {
-      LOG.warn("truncating the log failed: directory={}", config.directory(), e);
+      LOG.atWarn()
+          .addKeyValue("directory", config.directory())
+          .setCause(e)
+          .log("failed to truncate the log");
       return false;
     }
   }
@@ -111,7 +114,10 @@ final class RatisLauncher<R> {
     try {
       node.close();
     } catch (IOException | RuntimeException e) {
-      LOG.warn("closing the log failed: directory={}", config.directory(), e);
+      LOG.atWarn()
+          .addKeyValue("directory", config.directory())
+          .setCause(e)
+          .log("failed to close the log");
     }
   }
 }

@@ -244,7 +244,10 @@ final class RatisLogAppender extends LogAppenderBase {
       if (sent == null) {
         return true;
       }
-      LOG.info("sending snapshot: follower={} snapshot={}", getFollowerId(), sent.getTermIndex());
+      LOG.atInfo()
+          .addKeyValue("follower", getFollowerId())
+          .addKeyValue("snapshot", sent.getTermIndex())
+          .log("sending snapshot");
       try {
         InstallSnapshotReplyProto reply =
             sendSnapshot(newInstallSnapshotRequests(UUID.randomUUID().toString(), sent));
@@ -255,11 +258,11 @@ final class RatisLogAppender extends LogAppenderBase {
       } catch (InterruptedIOException stopped) {
         throw stopped;
       } catch (IOException | RuntimeException e) {
-        LOG.warn(
-            "sending snapshot failed, will be tried again: follower={} snapshot={}",
-            getFollowerId(),
-            sent.getTermIndex(),
-            e);
+        LOG.atWarn()
+            .addKeyValue("follower", getFollowerId())
+            .addKeyValue("snapshot", sent.getTermIndex())
+            .setCause(e)
+            .log("failed to send snapshot, will retry");
         return false;
       }
     }
@@ -274,10 +277,10 @@ final class RatisLogAppender extends LogAppenderBase {
         }
         case SNAPSHOT_UNAVAILABLE, SNAPSHOT_EXPIRED -> follower.setAttemptedToInstallSnapshot();
         default ->
-            LOG.info(
-                "follower rejected the snapshot: follower={} result={}",
-                getFollowerId(),
-                reply.getResult());
+            LOG.atInfo()
+                .addKeyValue("follower", getFollowerId())
+                .addKeyValue("result", reply.getResult())
+                .log("follower rejected the snapshot");
       }
     }
 

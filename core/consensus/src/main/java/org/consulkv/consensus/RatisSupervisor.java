@@ -199,11 +199,10 @@ final class RatisSupervisor<R> {
         String.format(
             Locale.ROOT, "cannot write the log in %s; nothing was changed", config.directory());
     if (retire(failed, new LogException(Reason.STORAGE, refusal), 0)) {
-      LOG.error(
-          "cannot write the log: refusing writes until the disk accepts them: directory={}"
-              + " error=\"{}\"",
-          config.directory(),
-          cause.getMessage());
+      LOG.atError()
+          .addKeyValue("directory", config.directory())
+          .addKeyValue("error", cause.getMessage())
+          .log("cannot write the log: refusing writes until the disk accepts them");
       LOG.debug("cannot write the log", cause);
     }
   }
@@ -275,7 +274,9 @@ final class RatisSupervisor<R> {
         if (!closed) {
           node = next;
           events.serverInUse(next);
-          LOG.info("the log accepts writes again: directory={}", config.directory());
+          LOG.atInfo()
+              .addKeyValue("directory", config.directory())
+              .log("the log accepts writes again");
           return;
         }
       } finally {
@@ -283,7 +284,10 @@ final class RatisSupervisor<R> {
       }
       launcher.close(next);
     } catch (IOException | RuntimeException notYet) {
-      LOG.debug("still cannot write the log: directory={}", config.directory(), notYet);
+      LOG.atDebug()
+          .addKeyValue("directory", config.directory())
+          .setCause(notYet)
+          .log("still cannot write the log");
       var _ = thread.schedule(() -> restart(keep), RETRY_SECONDS, TimeUnit.SECONDS);
     }
   }

@@ -102,10 +102,10 @@ final class SnapshotScheduler<R> {
         if (logStart > before + 1) {
           throw DamagedLogException.snapshot(snapshot.file(), String.valueOf(damaged.getMessage()));
         }
-        LOG.warn(
-            "skipped a damaged snapshot, the log has its entries: file={} error=\"{}\"",
-            snapshot.file(),
-            damaged.getMessage());
+        LOG.atWarn()
+            .addKeyValue("file", snapshot.file())
+            .addKeyValue("error", damaged.getMessage())
+            .log("skipped a damaged snapshot, the log has its entries");
         files.setAside(snapshot);
       }
     }
@@ -182,7 +182,7 @@ final class SnapshotScheduler<R> {
         commandsInNewest = state.commands();
         bytesInNewest = state.bytes();
         observer.snapshotTaken(System.nanoTime() - startNanos);
-        LOG.info("snapshot complete up to: index={}", state.at().getIndex() + 1);
+        LOG.atInfo().addKeyValue("index", state.at().getIndex() + 1).log("snapshot complete up to");
       }
       long logStart =
           newest.getIndex() < 0

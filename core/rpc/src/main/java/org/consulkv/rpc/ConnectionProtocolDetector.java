@@ -112,9 +112,9 @@ final class ConnectionProtocolDetector extends ByteToMessageDecoder {
   private static void timedOut(ChannelHandlerContext context) {
     SslHandler encryption = context.pipeline().get(SslHandler.class);
     if (encryption == null || encryption.handshakeFuture().isDone()) {
-      LOG.warn(
-          "closing RPC connection: no request within limits.rpc_handshake_timeout: from={}",
-          context.channel().remoteAddress());
+      LOG.atWarn()
+          .addKeyValue("address", context.channel().remoteAddress())
+          .log("closing RPC connection: no request within limits.rpc_handshake_timeout");
       var _ = context.close();
     }
   }
@@ -212,17 +212,20 @@ final class ConnectionProtocolDetector extends ByteToMessageDecoder {
   }
 
   private static void reject(ChannelHandlerContext context, ByteBuf in, int unrecognized) {
-    LOG.error(
-        "unrecognized RPC byte: byte={} conn=from={}",
-        unrecognized,
-        context.channel().remoteAddress());
+    LOG.atError()
+        .addKeyValue("byte", unrecognized)
+        .addKeyValue("address", context.channel().remoteAddress())
+        .log("unrecognized RPC byte");
     in.skipBytes(in.readableBytes());
     var _ = context.close();
   }
 
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-    LOG.debug("RPC connection failed: from={}", context.channel().remoteAddress(), cause);
+    LOG.atDebug()
+        .addKeyValue("address", context.channel().remoteAddress())
+        .setCause(cause)
+        .log("RPC connection failed");
     var _ = context.close();
   }
 }

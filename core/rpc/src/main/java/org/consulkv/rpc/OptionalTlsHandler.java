@@ -54,9 +54,9 @@ final class OptionalTlsHandler extends OptionalSslHandler {
     if (!tls.verifyIncoming()) {
       return null;
     }
-    LOG.warn(
-        "refused a plaintext connection, verify_incoming requires TLS: from={}",
-        context.channel().remoteAddress());
+    LOG.atWarn()
+        .addKeyValue("address", context.channel().remoteAddress())
+        .log("refused a plaintext connection, verify_incoming requires TLS");
     var _ = context.close();
     return new InputDiscarder();
   }

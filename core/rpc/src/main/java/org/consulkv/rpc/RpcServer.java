@@ -113,7 +113,9 @@ public final class RpcServer implements AutoCloseable {
     }
     InetAddress address = caller.getAddress();
     if (!callers.enter(address)) {
-      LOG.warn("closing RPC connection: limits.rpc_max_conns_per_client reached: from={}", caller);
+      LOG.atWarn()
+          .addKeyValue("address", caller)
+          .log("closing RPC connection: limits.rpc_max_conns_per_client reached");
       return false;
     }
     channel.closeFuture().addListener(_ -> callers.leave(address));

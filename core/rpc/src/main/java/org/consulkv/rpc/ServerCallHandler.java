@@ -106,7 +106,9 @@ final class ServerCallHandler extends SimpleChannelInboundHandler<ByteBuf> {
 
   private void closeForMemory(ChannelHandlerContext context) {
     if (context.channel().isOpen()) {
-      LOG.warn("closing RPC connection: its calls use too much memory: from={}", peer.address());
+      LOG.atWarn()
+          .addKeyValue("address", peer.address())
+          .log("closing RPC connection: its calls use too much memory");
       var _ = context.close();
     }
   }
@@ -144,7 +146,7 @@ final class ServerCallHandler extends SimpleChannelInboundHandler<ByteBuf> {
         stopIfAnonymousAndDone(context);
       }
       case Frame.PING -> write(context, Frame.empty(context.alloc(), Frame.PONG, call));
-      default -> LOG.debug("ignored a frame of unknown type: type={}", type);
+      default -> LOG.atDebug().addKeyValue("type", type).log("ignored a frame of unknown type");
     }
   }
 
@@ -192,10 +194,10 @@ final class ServerCallHandler extends SimpleChannelInboundHandler<ByteBuf> {
     } else {
       if (caller == CallerRole.AGENT && !refusalLogged && methods.handler(method).isPresent()) {
         refusalLogged = true;
-        LOG.warn(
-            "refused an RPC that requires the certificate of a server: method={} from={}",
-            method,
-            context.channel().remoteAddress());
+        LOG.atWarn()
+            .addKeyValue("method", method)
+            .addKeyValue("address", context.channel().remoteAddress())
+            .log("refused an RPC that requires the certificate of a server");
       }
       fail(context, call, refusal(caller, method));
     }
@@ -414,7 +416,7 @@ final class ServerCallHandler extends SimpleChannelInboundHandler<ByteBuf> {
     if (cause instanceof RpcException expected) {
       return expected;
     }
-    LOG.warn("RPC failed: method={}", method, cause);
+    LOG.atWarn().addKeyValue("method", method).setCause(cause).log("RPC failed");
     return new RpcException(
         Reason.LOST, "internal error, see the log of the agent that was called");
   }
@@ -440,7 +442,10 @@ final class ServerCallHandler extends SimpleChannelInboundHandler<ByteBuf> {
 
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-    LOG.debug("RPC connection failed: from={}", context.channel().remoteAddress(), cause);
+    LOG.atDebug()
+        .addKeyValue("address", context.channel().remoteAddress())
+        .setCause(cause)
+        .log("RPC connection failed");
     failed = true;
     var _ = context.close();
   }

@@ -109,7 +109,7 @@ final class ServerStreamHandler extends SimpleChannelInboundHandler<ByteBuf> {
     } catch (RpcException expected) {
       out.fail(expected);
     } catch (IOException | RuntimeException e) {
-      LOG.warn("RPC stream failed: method={}", method, e);
+      LOG.atWarn().addKeyValue("method", method).setCause(e).log("RPC stream failed");
       out.fail(
           new RpcException(
               Reason.LOST, "internal error, see the log of the agent that was called"));
@@ -175,7 +175,10 @@ final class ServerStreamHandler extends SimpleChannelInboundHandler<ByteBuf> {
 
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-    LOG.debug("RPC stream failed: from={}", context.channel().remoteAddress(), cause);
+    LOG.atDebug()
+        .addKeyValue("address", context.channel().remoteAddress())
+        .setCause(cause)
+        .log("RPC stream failed");
     var _ = context.close();
   }
 }

@@ -57,7 +57,10 @@ final class StalledWriteDetector extends FilterOutputStream {
     try {
       connection.close();
     } catch (IOException e) {
-      LOG.debug("closing the connection failed: connection={}", connection, e);
+      LOG.atDebug()
+          .addKeyValue("connection", connection)
+          .setCause(e)
+          .log("failed to close the connection");
     }
   }
 }

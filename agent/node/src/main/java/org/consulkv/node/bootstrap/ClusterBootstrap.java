@@ -138,7 +138,7 @@ public final class ClusterBootstrap implements AutoCloseable {
             .whenComplete((_, failure) -> {
               if (failure != null) {
                 logProgress(
-                    "Failed to bootstrap the cluster, will retry", "error", reason(failure));
+                    "failed to bootstrap the cluster, will retry", "error", reason(failure));
               }
               scheduleNext();
             });
@@ -176,7 +176,7 @@ public final class ClusterBootstrap implements AutoCloseable {
     boolean included = eligible.stream().anyMatch(server -> server.id().equals(self));
     if (eligible.size() < expect || !included) {
       logProgress(
-          "Waiting for servers to bootstrap the cluster",
+          "waiting for servers to bootstrap the cluster",
           "servers",
           eligible.size() + "/" + expect);
       return CompletableFuture.completedFuture(null);
@@ -196,14 +196,14 @@ public final class ClusterBootstrap implements AutoCloseable {
           for (int i = 0; i < others.size(); i++) {
             Optional<ServerReport> report = reports.get(i).join();
             if (report.isEmpty()) { // a starting server listens before it answers
-              logProgress("Waiting for a server to answer", "server", others.get(i).name());
+              logProgress("waiting for a server to answer", "server", others.get(i).name());
               retrySoon();
               return CompletableFuture.completedFuture(null);
             }
             exists |= hasLog(report.get());
           }
           if (exists) {
-            logProgress("Found an existing cluster, waiting to be added", "server", self);
+            logProgress("found an existing cluster, waiting to be added", "server", self);
             return CompletableFuture.completedFuture(null);
           }
           return requestVotes(eligible.subList(0, expect));
@@ -213,7 +213,7 @@ public final class ClusterBootstrap implements AutoCloseable {
   private CompletableFuture<Void> requestVotes(List<ServerInfo> eligible) {
     if (!eligible.getFirst().id().equals(self)) {
       logProgress(
-          "Waiting for another server to bootstrap the cluster",
+          "waiting for another server to bootstrap the cluster",
           "server",
           eligible.getFirst().name());
       return CompletableFuture.completedFuture(null);
@@ -241,14 +241,14 @@ public final class ClusterBootstrap implements AutoCloseable {
 
   private CompletableFuture<Void> startCluster() {
     String cluster = randomSource.uuid().toString();
-    logProgress("Found the expected number of servers, bootstrapping", "cluster", cluster);
+    logProgress("found the expected number of servers, bootstrapping", "cluster", cluster);
     bootstrapState.startCluster(cluster);
     return addServers(new HashSet<>());
   }
 
   /// Returns the votes, or two candidates with some votes each would wait for each other.
   private CompletableFuture<Void> releaseVotes(List<ServerInfo> others) {
-    logProgress("Not all servers voted for this one, will retry", "servers", "" + expect);
+    logProgress("not all servers voted for this one, will retry", "servers", "" + expect);
     roundsToSkip = randomSource.below(MAX_SKIPPED_ROUNDS);
     vote.release(self);
     return all(
@@ -268,7 +268,7 @@ public final class ClusterBootstrap implements AutoCloseable {
     }
     if (members.size() >= expect) {
       bootstrapState.serve();
-      LOG.atInfo().addKeyValue("cluster", bootstrapState.cluster()).log("Cluster bootstrapped");
+      LOG.atInfo().addKeyValue("cluster", bootstrapState.cluster()).log("cluster bootstrapped");
       return CompletableFuture.completedFuture(null);
     }
     for (ServerInfo server : alive()) {
@@ -283,7 +283,7 @@ public final class ClusterBootstrap implements AutoCloseable {
       }
     }
     logProgress(
-        "Waiting for servers to join the new cluster", "servers", members.size() + "/" + expect);
+        "waiting for servers to join the new cluster", "servers", members.size() + "/" + expect);
     return CompletableFuture.completedFuture(null);
   }
 
@@ -293,7 +293,7 @@ public final class ClusterBootstrap implements AutoCloseable {
         .adopt(address, bootstrapState.cluster())
         .thenCompose(adopted -> {
           if (!adopted) {
-            logProgress("A server belongs to another cluster", "server", server.name());
+            logProgress("a server belongs to another cluster", "server", server.name());
             return CompletableFuture.completedFuture(false);
           }
           String host = AddressFormat.hostPort(address);

@@ -56,7 +56,7 @@ public final class PeersFile {
       LOG.atWarn()
           .addKeyValue("file", path)
           .addKeyValue("servers", members.size())
-          .log("Recovered the Raft group with the servers in peers.json");
+          .log("recovered the Raft group with the servers in peers.json");
       DurableFiles.delete(path); // durable, or a power failure could bring it back
     } catch (IOException | IllegalArgumentException e) {
       throw new AgentException(

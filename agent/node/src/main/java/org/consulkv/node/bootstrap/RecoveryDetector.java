@@ -136,7 +136,7 @@ public final class RecoveryDetector implements RaftPeerFilter, AutoCloseable {
     if (failure != null) {
       LOG.atWarn()
           .addKeyValue("error", AsyncErrors.cause(failure).getMessage())
-          .log("Failed to compare cluster identities with the other servers, will retry");
+          .log("failed to compare cluster identities with the other servers, will retry");
     } else if (stage == Stage.NEW) {
       stage = Stage.MEMBER;
     }
@@ -184,7 +184,7 @@ public final class RecoveryDetector implements RaftPeerFilter, AutoCloseable {
           .addKeyValue("cluster", own)
           .addKeyValue("other_cluster", other)
           .log(
-              "Another server belongs to a different cluster; servers that are recovered together"
+              "another server belongs to a different cluster; servers that are recovered together"
                   + " need the same peers.json");
     }
   }

@@ -66,7 +66,7 @@ public final class KeyringFile {
           LOG.atWarn()
               .addKeyValue("file", path.get())
               .log(
-                  "Ignoring the encrypt key of the configuration, because there is a keyring file");
+                  "ignoring the encrypt key of the configuration, because there is a keyring file");
         }
         return read(path.get());
       }
@@ -114,7 +114,7 @@ public final class KeyringFile {
       LOG.atError()
           .addKeyValue("file", path.map(Path::toString).orElse(""))
           .addKeyValue("error", e.getMessage())
-          .log("Failed to write the keyring file");
+          .log("failed to write the keyring file");
     }
   }
 

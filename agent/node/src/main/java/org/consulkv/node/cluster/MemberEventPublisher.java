@@ -112,7 +112,7 @@ final class MemberEventPublisher {
           .addKeyValue("address", member.address())
           .addKeyValue("pool", inWan ? "WAN" : "LAN")
           .log(
-              "Ignoring a server of HashiCorp Consul, which uses another protocol; check the"
+              "ignoring a server of HashiCorp Consul, which uses another protocol; check the"
                   + " addresses to join");
     }
 

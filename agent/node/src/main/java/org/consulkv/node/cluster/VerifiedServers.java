@@ -295,10 +295,10 @@ public final class VerifiedServers implements ServerDirectory, AddressBook, Auto
       if (late && !entry.warned) {
         entry.warned = true;
         LOG.atWarn()
-            .addKeyValue("member", claim.get().name())
+            .addKeyValue("node", claim.get().name())
             .addKeyValue("address", AddressFormat.hostPort(claim.get().address()))
             .log(
-                "Ignoring a member that does not answer as a server; check its server port and its"
+                "ignoring a member that does not answer as a server; check its server port and its"
                     + " certificate");
       }
     }

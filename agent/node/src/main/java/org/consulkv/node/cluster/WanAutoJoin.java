@@ -99,12 +99,12 @@ final class WanAutoJoin implements AutoCloseable {
   private void joinServer(ServerInfo server) {
     try {
       join.accept(Address.of(AddressFormat.ip(server.address().getAddress()), wanPort(server)));
-      LOG.atInfo().addKeyValue("server", server.name()).log("Joined server to the WAN pool");
+      LOG.atInfo().addKeyValue("server", server.name()).log("joined server to the WAN pool");
     } catch (AgentException e) {
       LOG.atDebug()
           .addKeyValue("server", server.name())
           .addKeyValue("error", e.getMessage())
-          .log("Failed to join server to the WAN pool");
+          .log("failed to join server to the WAN pool");
     }
   }
 

@@ -262,7 +262,7 @@ public final class LeafCache implements AutoCloseable {
             .addKeyValue("service", entry.key.service())
             .addKeyValue("expires", entry.leaf.validBefore())
             .addKeyValue("error", failure.getMessage())
-            .log("Failed to renew a leaf certificate");
+            .log("failed to renew a leaf certificate");
       }
       if (valid(entry).isEmpty() || is(failure, ErrorKind.FORBIDDEN)) {
         fail(entry, failure);
@@ -357,7 +357,7 @@ public final class LeafCache implements AutoCloseable {
       rotating = true;
       LOG.atInfo()
           .addKeyValue("count", rotated.size())
-          .log("Renewing leaf certificates after a rotation");
+          .log("renewing leaf certificates after a rotation");
     }
     rotated.forEach(this::renew);
     reportEndOfRotation();
@@ -373,7 +373,7 @@ public final class LeafCache implements AutoCloseable {
         && renewals.isEmpty()
         && entries.values().stream().noneMatch(this::hasFormerSigner)) {
       rotating = false;
-      LOG.info("Finished renewing leaf certificates after a rotation");
+      LOG.info("finished renewing leaf certificates after a rotation");
     }
   }
 
@@ -386,7 +386,7 @@ public final class LeafCache implements AutoCloseable {
     } else {
       LOG.atWarn()
           .addKeyValue("error", AsyncErrors.cause(failure).getMessage())
-          .log("Failed to watch the root certificates, will retry");
+          .log("failed to watch the root certificates, will retry");
       timers.after(jitter(RETRY_PAUSE), () -> watchRoots(0));
     }
   }

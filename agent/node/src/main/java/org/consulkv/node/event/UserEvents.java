@@ -106,7 +106,7 @@ public final class UserEvents {
       LOG.atDebug()
           .addKeyValue("name", event.name())
           .addKeyValue("error", e.getMessage())
-          .log("Ignoring an event with an invalid filter");
+          .log("ignoring an event with an invalid filter");
       return false;
     }
   }

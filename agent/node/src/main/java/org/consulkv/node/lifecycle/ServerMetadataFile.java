@@ -97,7 +97,7 @@ public final class ServerMetadataFile implements AutoCloseable {
       LOG.atWarn()
           .addKeyValue("file", file)
           .addKeyValue("error", e.getMessage())
-          .log("Failed to write the server metadata, will retry in an hour");
+          .log("failed to write the server metadata, will retry in an hour");
     }
   }
 

@@ -68,7 +68,7 @@ public final class SystemdNotifier {
         LOG.atWarn()
             .addKeyValue("state", state)
             .addKeyValue("error", e.getMessage())
-            .log("Failed to notify systemd");
+            .log("failed to notify systemd");
       }
     });
   }

@@ -71,12 +71,12 @@ public final class RequestLimiter {
             enforced ? "enforcing" : "permissive")
         .add(1);
     if (mayLog()) {
-      LOG.debug(
-          "RPC exceeded allowed rate limit: rpc={} source_addr={} limit_type={} limit_enforced={}",
-          operation,
-          source.get(),
-          type,
-          enforced);
+      LOG.atDebug()
+          .addKeyValue("rpc", operation)
+          .addKeyValue("source_addr", source.get())
+          .addKeyValue("limit_type", type)
+          .addKeyValue("limit_enforced", enforced)
+          .log("RPC exceeded allowed rate limit");
     } else {
       metrics.counter(CounterMetric.RPC_RATE_LIMIT_LOG_DROPPED).add(1);
     }

@@ -109,7 +109,7 @@ final class CatalogAliasWatch implements Waiter<Optional<List<Aliased>>>, AliasS
     LOG.atWarn()
         .addKeyValue("node", target.node())
         .addKeyValue("error", failure.getMessage())
-        .log("Failed to read the checks of an alias check's target, will retry");
+        .log("failed to read the checks of an alias check's target, will retry");
     changed.accept(Optional.empty());
     timers.after(RETRY_PAUSE, () -> Thread.startVirtualThread(() -> query(0)));
   }

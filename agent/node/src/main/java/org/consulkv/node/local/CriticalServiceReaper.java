@@ -50,14 +50,14 @@ public final class CriticalServiceReaper implements AutoCloseable {
     for (String id : state.servicesToDeregister()) {
       LOG.atInfo()
           .addKeyValue("service", id)
-          .log("Deregistering a service whose check has been critical for too long");
+          .log("deregistering a service whose check has been critical for too long");
       try {
         registrations.deregisterService(id);
       } catch (UncheckedIOException e) {
         LOG.atError()
             .addKeyValue("service", id)
             .addKeyValue("error", e.getMessage())
-            .log("Failed to deregister the service, will retry");
+            .log("failed to deregister the service, will retry");
       }
     }
     scheduleNext();

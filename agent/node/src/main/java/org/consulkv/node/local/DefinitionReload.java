@@ -118,7 +118,7 @@ final class DefinitionReload {
       if (!registrations.restore(check)) {
         LOG.atWarn()
             .addKeyValue("check", check.id())
-            .log("Ignoring a saved check that cannot be registered");
+            .log("ignoring a saved check that cannot be registered");
         files.removeCheck(check.id());
       }
     }

@@ -170,7 +170,7 @@ public final class LocalAliasSource implements AliasSource {
       if (!wasDenied) {
         LOG.atWarn()
             .addKeyValue("check", aliasId)
-            .log("The token of an alias check may not read its target");
+            .log("the token of an alias check may not read its target");
       }
       changed.accept(Optional.empty());
     }

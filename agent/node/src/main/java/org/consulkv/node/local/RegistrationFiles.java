@@ -114,7 +114,7 @@ final class RegistrationFiles {
       LOG.atError()
           .addKeyValue("file", file)
           .addKeyValue("error", e.getMessage())
-          .log("Ignoring a saved definition that cannot be read");
+          .log("ignoring a saved definition that cannot be read");
       return Optional.empty();
     }
   }

@@ -286,7 +286,7 @@ public final class Registrations {
     }
     Optional<Set<String>> checks = state.removeService(id);
     if (checks.isEmpty()) {
-      LOG.atWarn().addKeyValue("service", id).log("Failed to deregister service: not registered");
+      LOG.atWarn().addKeyValue("service", id).log("failed to deregister service: not registered");
       return;
     }
     checks.get().forEach(this::stop);
@@ -336,7 +336,7 @@ public final class Registrations {
         files.save(check);
       }
       state.put(check);
-      LOG.atInfo().addKeyValue("check", check.id()).log("Entered maintenance mode");
+      LOG.atInfo().addKeyValue("check", check.id()).log("entered maintenance mode");
     }
   }
 

@@ -73,7 +73,7 @@ final class InitialTokens {
     if (failure != null) {
       LOG.atWarn()
           .addKeyValue("error", AsyncErrors.cause(failure).getMessage())
-          .log("Failed to create the tokens of -secure, will retry");
+          .log("failed to create the tokens of -secure, will retry");
     }
     timers.after(failure == null ? POLL_INTERVAL : RETRY_PAUSE, this::step);
   }

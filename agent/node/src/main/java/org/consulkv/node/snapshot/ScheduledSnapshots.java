@@ -111,7 +111,7 @@ public final class ScheduledSnapshots implements AutoCloseable {
     } catch (IOException | UncheckedIOException | ApiException e) {
       LOG.atError()
           .addKeyValue("error", e.getMessage())
-          .log("Failed to save a scheduled snapshot, will retry at the next interval");
+          .log("failed to save a scheduled snapshot, will retry at the next interval");
     } finally {
       scheduleNext();
     }
@@ -124,7 +124,7 @@ public final class ScheduledSnapshots implements AutoCloseable {
         directory.resolve(
             String.format(Locale.ROOT, "consul-%08d-%s.snap", sequence, TIME.format(now)));
     DurableFiles.writeSecret(target, source::writeTo);
-    LOG.atInfo().addKeyValue("file", target).log("Saved snapshot");
+    LOG.atInfo().addKeyValue("file", target).log("saved snapshot");
     // Deletes all but the newest snapshots, and unfinished files that a crash left behind.
     int kept = 1;
     for (SnapshotFile file : earlier.reversed()) {

@@ -130,7 +130,7 @@ public final class CatalogRpcHandler {
     if (!part.equals(whole)) {
       LOG.atWarn()
           .addKeyValue("node", call.query().node())
-          .log("The services and checks of a node are too large, its agent compares only a part");
+          .log("the services and checks of a node are too large, its agent compares only a part");
     }
     return part;
   }

@@ -82,9 +82,9 @@ final class SyncRound {
       }
     } else if (denied) {
       state.markSynced(step);
-      warn(step, error, "Sync blocked by access control");
+      warning(step, error).log("sync blocked by access control");
     } else {
-      warn(step, error, "Sync failed");
+      warning(step, error).log("sync failed");
     }
     synchronized (this) {
       inFlight--;
@@ -101,12 +101,12 @@ final class SyncRound {
     return AsyncErrors.cause(error) instanceof ApiException api && api.kind() == kind;
   }
 
-  private static void warn(SyncStep step, Throwable error, String message) {
+  private static LoggingEventBuilder warning(SyncStep step, Throwable error) {
     LoggingEventBuilder warning = LOG.atWarn();
     for (CatalogItem item : step.covers().keySet()) {
       warning = warning.addKeyValue(item.kind(), item.id());
     }
-    warning.addKeyValue("error", AsyncErrors.cause(error).getMessage()).log(message);
+    return warning.addKeyValue("error", AsyncErrors.cause(error).getMessage());
   }
 
   private void endIfDone() {

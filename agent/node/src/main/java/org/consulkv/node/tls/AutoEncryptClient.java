@@ -100,7 +100,7 @@ public final class AutoEncryptClient {
       config.process().dataDir().ifPresent(directory -> saveRoot(directory, response.root()));
       tls.install(certificate, keys.getPrivate(), response.verifyHostname());
       Instant expiry = certificate.getNotAfter().toInstant();
-      LOG.atInfo().addKeyValue("expires", expiry).log("Received a certificate");
+      LOG.atInfo().addKeyValue("expires", expiry).log("received a certificate");
       return Duration.between(certificate.getNotBefore().toInstant(), expiry);
     } catch (GeneralSecurityException | IOException e) {
       throw new AgentException("unusable certificate: " + e.getMessage(), e);
@@ -112,7 +112,10 @@ public final class AutoEncryptClient {
     try {
       DurableFiles.write(directory.resolve(ROOT_FILE), root);
     } catch (IOException e) {
-      LOG.atWarn().addKeyValue("error", FileErrors.describe(e)).log("Failed to write " + ROOT_FILE);
+      LOG.atWarn()
+          .addKeyValue("file", ROOT_FILE)
+          .addKeyValue("error", FileErrors.describe(e))
+          .log("failed to write the root certificate");
     }
   }
 

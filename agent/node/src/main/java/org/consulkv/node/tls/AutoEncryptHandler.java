@@ -136,7 +136,7 @@ public final class AutoEncryptHandler {
             CERTIFICATE_LIFE);
     try {
       CertificateAuthority.Signed signed = authority.sign(contents, publicKey(request));
-      LOG.atInfo().addKeyValue("node", request.node()).log("Issued a certificate");
+      LOG.atInfo().addKeyValue("node", request.node()).log("issued a certificate");
       boolean verifyHostname = tls.calls().map(RpcTls::serverName).isPresent();
       return new SignResponse(signed.certificate(), signed.root(), verifyHostname).encode();
     } catch (GeneralSecurityException | ApiException e) {

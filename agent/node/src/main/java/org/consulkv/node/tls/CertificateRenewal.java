@@ -85,7 +85,7 @@ final class CertificateRenewal implements AutoCloseable {
     } catch (RuntimeException e) {
       LOG.atWarn()
           .addKeyValue("error", e.getMessage())
-          .log("Failed to get a certificate from the servers, will retry");
+          .log("failed to get a certificate from the servers, will retry");
       failed();
     }
   }

@@ -196,14 +196,14 @@ class LeafCacheTest {
       ca.delivery = new CompletableFuture<>();
       ca.rotate();
       time.advance(Duration.ofSeconds(2));
-      String start = "Renewing leaf certificates after a rotation";
+      String start = "renewing leaf certificates after a rotation";
       assertThat(logged.list).map(ILoggingEvent::getMessage).containsExactly(start);
 
       ca.delivery.complete(null);
       time.advance(Duration.ofSeconds(2));
       assertThat(logged.list)
           .map(ILoggingEvent::getMessage)
-          .containsExactly(start, "Finished renewing leaf certificates after a rotation");
+          .containsExactly(start, "finished renewing leaf certificates after a rotation");
     } finally {
       logger.detachAppender(logged);
       logger.setLevel(null);

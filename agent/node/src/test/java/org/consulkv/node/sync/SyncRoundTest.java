@@ -66,7 +66,7 @@ class SyncRoundTest {
   @Test
   void logsSyncErrorsWithoutClassNames() {
     sync(CompletableFuture.failedFuture(new CompletionException(new IllegalStateException("no"))));
-    assertLogged("Sync failed", "[service=\"web\", error=\"no\"]");
+    assertLogged("sync failed", "[service=\"web\", error=\"no\"]");
   }
 
   private void sync(CompletableFuture<Void> answer) {

@@ -195,11 +195,17 @@ final class LocalQuestionHandler implements QuestionHandler {
     try {
       found = lookup.answer(snapshot, caller.authorizer(), question);
     } catch (ApiException refused) {
-      LOG.debug("Refused a DNS question: name={} error={}", question.name(), refused.getMessage());
+      LOG.atDebug()
+          .addKeyValue("name", question.name())
+          .addKeyValue("error", refused.getMessage())
+          .log("refused a DNS question");
       responder.reply(responses().refusal(asked.query(), Rcode.SERVFAIL), asked.message());
       return;
     } catch (RuntimeException e) {
-      LOG.error("Failed to answer a DNS question; this is a bug: name={}", question.name(), e);
+      LOG.atError()
+          .addKeyValue("name", question.name())
+          .setCause(e)
+          .log("failed to answer a DNS question; this is a bug");
       responder.reply(responses().refusal(asked.query(), Rcode.SERVFAIL), asked.message());
       return;
     }

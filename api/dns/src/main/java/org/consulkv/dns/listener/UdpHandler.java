@@ -49,7 +49,7 @@ final class UdpHandler extends SimpleChannelInboundHandler<DatagramPacket> {
 
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-    LOG.debug("UDP error: {}", cause.toString());
+    LOG.atDebug().addKeyValue("error", cause.toString()).log("UDP error");
   }
 
   /// Answers one question. The answer is dropped if too many bytes are waiting to be sent.

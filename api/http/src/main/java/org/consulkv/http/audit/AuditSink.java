@@ -75,10 +75,10 @@ final class AuditSink {
   private void writeQueue() {
     Batch batch = takeQueue();
     if (batch.overflow > 0) {
-      LOG.warn(
-          "Audit events dropped because the disk is too slow: sink={} events={}",
-          config.name(),
-          batch.overflow);
+      LOG.atWarn()
+          .addKeyValue("sink", config.name())
+          .addKeyValue("events", batch.overflow)
+          .log("audit events dropped because the disk is too slow");
     }
     try {
       file.reopenIfMissing();
@@ -87,14 +87,17 @@ final class AuditSink {
         file.sync();
       }
       if (failing) {
-        LOG.info("Audit log is writable again: sink={}", config.name());
+        LOG.atInfo().addKeyValue("sink", config.name()).log("audit log is writable again");
       }
       failing = false;
     } catch (IOException | UncheckedIOException e) {
       dropped.add(batch.events);
       if (!failing) {
-        LOG.error(
-            "Failed to write the audit log: sink={} path={}", config.name(), config.path(), e);
+        LOG.atError()
+            .addKeyValue("sink", config.name())
+            .addKeyValue("file", config.path())
+            .setCause(e)
+            .log("failed to write the audit log");
       }
       failing = true;
     }
@@ -109,7 +112,10 @@ final class AuditSink {
           try {
             file.close();
           } catch (IOException e) {
-            LOG.error("Failed to close the audit log: sink={}", config.name(), e);
+            LOG.atError()
+                .addKeyValue("sink", config.name())
+                .setCause(e)
+                .log("failed to close the audit log");
           }
         },
         writer);

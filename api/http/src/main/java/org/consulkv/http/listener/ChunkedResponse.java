@@ -75,10 +75,16 @@ final class ChunkedResponse implements ResponseStream {
       out.flush();
       end();
     } catch (IOException e) {
-      LOG.debug("HTTP response was not sent completely client={}", channel.remoteAddress(), e);
+      LOG.atDebug()
+          .addKeyValue("address", channel.remoteAddress())
+          .setCause(e)
+          .log("HTTP response was not sent completely");
       abort();
     } catch (RuntimeException | OutOfMemoryError e) {
-      LOG.error("failed to write HTTP response client={}", channel.remoteAddress(), e);
+      LOG.atError()
+          .addKeyValue("address", channel.remoteAddress())
+          .setCause(e)
+          .log("failed to write HTTP response");
       abort();
     } finally {
       reply.release();

@@ -395,14 +395,19 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
     if (cause.getCause() instanceof NotSslRecordException) {
       // The exception's message contains the request, with its token.
-      LOG.debug("HTTPS connection failed: not TLS client={}", channel.remoteAddress());
+      LOG.atDebug()
+          .addKeyValue("address", channel.remoteAddress())
+          .log("HTTPS connection failed: not TLS");
     } else if (cause instanceof IOException || cause.getCause() instanceof SSLException) {
-      LOG.debug("HTTP connection failed client={}", channel.remoteAddress(), cause);
+      LOG.atDebug()
+          .addKeyValue("address", channel.remoteAddress())
+          .setCause(cause)
+          .log("HTTP connection failed");
     } else {
-      LOG.error(
-          "closing HTTP connection after an unexpected error client={}",
-          channel.remoteAddress(),
-          cause);
+      LOG.atError()
+          .addKeyValue("address", channel.remoteAddress())
+          .setCause(cause)
+          .log("closing HTTP connection after an unexpected error");
     }
     ChannelWrites.close(channel);
   }

@@ -263,10 +263,11 @@ public final class HttpListener implements AutoCloseable {
     return config
         .input()
         .begin(() -> {
-          LOG.warn(
-              "closing HTTP connection: unfinished requests use too much memory, and this is the"
-                  + " slowest client={}",
-              channel.remoteAddress());
+          LOG.atWarn()
+              .addKeyValue("address", channel.remoteAddress())
+              .log(
+                  "closing HTTP connection: unfinished requests use too much memory, and this is"
+                      + " the slowest");
           ChannelWrites.close(channel);
         });
   }

@@ -27,7 +27,7 @@ final class UnixSockets {
     if (((Integer) mode & 0170000) != 0140000) {
       throw new IOException("listen on unix://" + path + ": the file exists and is not a socket");
     }
-    LOG.warn("replacing the socket of an earlier run path={}", path);
+    LOG.atWarn().addKeyValue("file", path).log("replacing the socket of an earlier run");
     Files.delete(path);
   }
 
@@ -59,7 +59,7 @@ final class UnixSockets {
     try {
       Files.deleteIfExists(path);
     } catch (IOException e) {
-      LOG.warn("failed to remove socket path={}", path, e);
+      LOG.atWarn().addKeyValue("file", path).setCause(e).log("failed to remove socket");
     }
   }
 }

@@ -44,10 +44,9 @@ final class UnsentOutput {
   }
 
   private void close() {
-    LOG.warn(
-        "closing HTTP connection: responses use too much memory, and this client has stalled"
-            + " client={}",
-        channel.remoteAddress());
+    LOG.atWarn()
+        .addKeyValue("address", channel.remoteAddress())
+        .log("closing HTTP connection: responses use too much memory, and this client has stalled");
     ChannelWrites.close(channel);
   }
 }

@@ -181,9 +181,15 @@ public abstract sealed class EventStream implements PendingResponse
         out.flush();
         next = then;
       } catch (IOException e) {
-        LOG.debug("stream was not sent completely client={}", call.clientIp(), e);
+        LOG.atDebug()
+            .addKeyValue("address", call.clientIp())
+            .setCause(e)
+            .log("stream was not sent completely");
       } catch (RuntimeException | OutOfMemoryError e) {
-        LOG.error("failed to write stream client={}", call.clientIp(), e);
+        LOG.atError()
+            .addKeyValue("address", call.clientIp())
+            .setCause(e)
+            .log("failed to write stream");
       } finally {
         reply.release();
       }
@@ -200,7 +206,10 @@ public abstract sealed class EventStream implements PendingResponse
             next.run();
           });
     } catch (RejectedExecutionException e) {
-      LOG.debug("stream ended with the listener client={}", call.clientIp(), e);
+      LOG.atDebug()
+          .addKeyValue("address", call.clientIp())
+          .setCause(e)
+          .log("stream ended with the listener");
     }
   }
 

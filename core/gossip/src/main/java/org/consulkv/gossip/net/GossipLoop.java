@@ -127,7 +127,7 @@ final class GossipLoop {
         metrics.duration(SwimMetrics.TimerName.GOSSIP, clock.nanos() - startNanos);
       }
     } catch (RuntimeException e) {
-      LOG.error("memberlist: Failed to process a gossip event; this is a bug", e);
+      LOG.error("memberlist: failed to process a gossip event; this is a bug", e);
     } catch (Error e) {
       // A broken invariant must stop the agent; Netty would only log it.
       Thread thread = Thread.currentThread();
@@ -191,7 +191,10 @@ final class GossipLoop {
       case SerfEffect.ExchangeState(var with) ->
           exchangeState(with, false, false)
               .exceptionally(e -> {
-                LOG.debug("memberlist: Push/Pull with {} failed: {}", with, reason(e));
+                LOG.atDebug()
+                    .addKeyValue("address", with)
+                    .addKeyValue("error", reason(e))
+                    .log("memberlist: push/pull failed");
                 return null;
               });
       case SerfEffect.EventOccurred(var event) -> onPoolEvent(event);
@@ -218,14 +221,15 @@ final class GossipLoop {
     if (!loggedConflict) {
       loggedConflict = true;
       loop.schedule(() -> loggedConflict = false, LOG_INTERVAL_SECONDS, TimeUnit.SECONDS);
-      LOG.error(
-          "memberlist: Ignoring a member with the {} of another one: member={} address={} known={}"
-              + " known_address={}",
-          known.name().equals(other.name()) ? "node name" : "node ID",
-          other.name(),
-          other.address(),
-          known.name(),
-          known.address());
+      LOG.atError()
+          .addKeyValue("node", other.name())
+          .addKeyValue("address", other.address())
+          .addKeyValue("known_node", known.name())
+          .addKeyValue("known_address", known.address())
+          .log(
+              known.name().equals(other.name())
+                  ? "memberlist: ignoring a member with the node name of another one"
+                  : "memberlist: ignoring a member with the node ID of another one");
     }
   }
 
@@ -248,10 +252,11 @@ final class GossipLoop {
 
   private void onPoolEvent(PoolEvent event) {
     if (event instanceof PoolEvent.NameLost) {
-      LOG.error(
-          "serf: Another member has the same node name, and the majority of members knows that"
-              + " one: node={}; configure a unique node_name",
-          name);
+      LOG.atError()
+          .addKeyValue("node", name)
+          .log(
+              "serf: another member has the same node name, and the majority of members knows that"
+                  + " one; configure a unique node_name");
     }
     listener.onPoolEvent(event);
   }
@@ -317,7 +322,10 @@ final class GossipLoop {
         // operator.
         merge(other, other.join(), false)
             .exceptionally(e -> {
-              LOG.warn("memberlist: Failed push/pull merge: {} from={}", reason(e), from);
+              LOG.atWarn()
+                  .addKeyValue("error", reason(e))
+                  .addKeyValue("address", from)
+                  .log("memberlist: failed push/pull merge");
               return null;
             });
         yield Optional.of(own);

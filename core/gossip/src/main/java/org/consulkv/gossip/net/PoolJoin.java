@@ -75,12 +75,12 @@ final class PoolJoin {
       return;
     }
     Address next = remaining.removeFirst();
-    logRejoin("Attempting re-join", next);
+    logRejoin("serf: attempting re-join to previously known node", next);
     loop.exchangeState(next, true, ignoreOld)
         .whenComplete((_, failure) -> {
           if (failure == null) {
             reached++;
-            logRejoin("Re-joined", next);
+            logRejoin("serf: re-joined to previously known node", next);
           } else {
             failures.add("Failed to join " + next.host() + ": " + GossipLoop.reason(failure));
           }
@@ -88,10 +88,10 @@ final class PoolJoin {
         });
   }
 
-  private void logRejoin(String what, Address address) {
+  private void logRejoin(String message, Address address) {
     String name = previousNames.get(address);
     if (name != null) {
-      LOG.info("serf: {} to previously known node: {}: {}", what, name, address);
+      LOG.atInfo().addKeyValue("node", name).addKeyValue("address", address).log(message);
     }
   }
 

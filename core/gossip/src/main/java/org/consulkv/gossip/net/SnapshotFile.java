@@ -79,7 +79,10 @@ final class SnapshotFile implements AutoCloseable {
         compact();
       }
     } catch (IOException e) {
-      LOG.warn("serf: Failed to write the snapshot file: path={} error={}", path, e.toString());
+      LOG.atWarn()
+          .addKeyValue("file", path)
+          .addKeyValue("error", e.toString())
+          .log("serf: failed to write the snapshot file");
     }
   }
 
@@ -112,7 +115,10 @@ final class SnapshotFile implements AutoCloseable {
         out.close();
       }
     } catch (IOException e) {
-      LOG.warn("serf: Failed to close the snapshot file: path={} error={}", path, e.toString());
+      LOG.atWarn()
+          .addKeyValue("file", path)
+          .addKeyValue("error", e.toString())
+          .log("serf: failed to close the snapshot file");
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }

@@ -315,7 +315,10 @@ final class StreamExchanges {
 
       @Override
       void failed(ChannelHandlerContext context, String reason) {
-        LOG.debug("memberlist: failed to receive: {} from={}", reason, from);
+        LOG.atDebug()
+            .addKeyValue("error", reason)
+            .addKeyValue("address", from)
+            .log("memberlist: failed to receive");
       }
 
       @Override
@@ -328,7 +331,10 @@ final class StreamExchanges {
         context
             .executor()
             .schedule(() -> loggedRecently = false, LOG_INTERVAL_SECONDS, TimeUnit.SECONDS);
-        LOG.error("memberlist: failed to receive: {} from={}", reason, from);
+        LOG.atError()
+            .addKeyValue("error", reason)
+            .addKeyValue("address", from)
+            .log("memberlist: failed to receive");
       }
     }
   }

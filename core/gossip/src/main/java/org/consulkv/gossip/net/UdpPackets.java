@@ -90,17 +90,17 @@ final class UdpPackets {
         Bytes bytes = Bytes.owning(ByteBufUtil.getBytes(packet.content()));
         receiver.accept(Address.of(packet.sender()), codec.decodePacket(bytes));
       } catch (MalformedException e) {
-        LOG.debug(
-            "memberlist: dropped a packet: {} from={}",
-            e.getMessage(),
-            Address.of(packet.sender()));
+        LOG.atDebug()
+            .addKeyValue("error", e.getMessage())
+            .addKeyValue("address", Address.of(packet.sender()))
+            .log("memberlist: dropped a packet");
       }
     }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
       // For example "connection refused", if nothing listens at the address of an earlier packet.
-      LOG.debug("memberlist: UDP error: {}", cause.toString());
+      LOG.atDebug().addKeyValue("error", cause.toString()).log("memberlist: UDP error");
     }
   }
 }

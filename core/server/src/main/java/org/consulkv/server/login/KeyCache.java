@@ -138,7 +138,7 @@ final class KeyCache {
       if (failure == null) {
         LOG.atWarn()
             .addKeyValue("error", cause.getMessage())
-            .log("Failed to fetch the keys of an auth method, will retry at later logins");
+            .log("failed to fetch the keys of an auth method, will retry at later logins");
       }
       failure = cause;
       endedNanos = clock.nanos();

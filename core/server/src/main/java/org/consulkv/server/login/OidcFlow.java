@@ -97,7 +97,10 @@ final class OidcFlow {
     verify(config, login, idToken);
     Jwt merged = withUserInfo(config, idToken, tokens.path("access_token").asText(""));
     if (config.verbose()) {
-      LOG.debug("OIDC login verified: auth_method={} claims={}", method.name(), merged.claims());
+      LOG.atDebug()
+          .addKeyValue("auth_method", method.name())
+          .addKeyValue("claims", merged.claims())
+          .log("OIDC login verified");
     }
     return new Verified(merged.identity(config.idTokens()), login.request());
   }
