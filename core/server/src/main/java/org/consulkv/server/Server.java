@@ -20,6 +20,7 @@ import org.consulkv.server.autopilot.Autopilot;
 import org.consulkv.server.autopilot.AutopilotConfigStore;
 import org.consulkv.server.autopilot.ReplicaComparison;
 import org.consulkv.server.blocking.BlockingQueries;
+import org.consulkv.server.call.CallExecutor;
 import org.consulkv.server.catalog.CatalogWrites;
 import org.consulkv.server.catalog.FailureTimes;
 import org.consulkv.server.configentry.ConfigEntries;
@@ -74,6 +75,7 @@ public final class Server implements AutoCloseable {
   private final BlockingQueries blockingQueries;
   private final Components components = new Components();
   private final OperationExecutor operations;
+  private final CallExecutor calls;
   private final CatalogWrites catalog;
   private final FailureTimes failureTimes;
   private final LockDelays lockDelays;
@@ -133,6 +135,7 @@ public final class Server implements AutoCloseable {
             config.sessionTtlMin(),
             context.observer());
     aclResolver = new AclResolver(clock, config.acl(), context.observer());
+    calls = new CallExecutor(operations, aclResolver, store::snapshot, timers);
     queries =
         new PreparedQueries(
             writes,
@@ -307,6 +310,11 @@ public final class Server implements AutoCloseable {
   /// The only way to the state for callers.
   public OperationExecutor operations() {
     return operations;
+  }
+
+  /// Runs operations for the token of a call between agents.
+  public CallExecutor calls() {
+    return calls;
   }
 
   /// For parts that the agent adds after the start.

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.config.AclConfig;
-import org.consulkv.server.access.AuditTrail;
+import org.consulkv.ports.AuditTrail;
 import org.consulkv.server.access.Caller;
 import org.consulkv.server.access.ResolvedToken;
 import org.consulkv.server.access.TokenSource;

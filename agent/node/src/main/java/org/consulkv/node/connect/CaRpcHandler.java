@@ -81,7 +81,7 @@ final class CaRpcHandler {
         method.equals(CaMessages.SIGN_INTERMEDIATE)
             ? audit.run(
                 new CallAudit.Call(method, "sign", RpcPeer.current(), request.token(), List::of),
-                () -> answer(method, request))
+                _ -> answer(method, request))
             : answer(method, request);
     return method.equals(CaMessages.ROOTS) ? answer : answer.exceptionally(CaRpcHandler::refusal);
   }

@@ -57,7 +57,7 @@ public final class DatacenterKeyrings implements KeyringOperations {
                   RpcPeer.current(),
                   request.token(),
                   List::of);
-          return RpcErrors.translate(() -> rpc.audit().run(call, () -> answer(server, request)));
+          return RpcErrors.translate(() -> rpc.audit().run(call, _ -> answer(server, request)));
         });
   }
 

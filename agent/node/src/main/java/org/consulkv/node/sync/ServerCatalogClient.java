@@ -61,7 +61,7 @@ public final class ServerCatalogClient implements CatalogClient {
     return audit.run(
         new CallAudit.Call(
             CatalogRpcHandler.CHANGE, operation, peer, token, () -> CatalogResources.of(command)),
-        () -> onlyHere ? local.change(command, token) : onLeader(command, token));
+        _ -> onlyHere ? local.change(command, token) : onLeader(command, token));
   }
 
   private CompletableFuture<Void> onLeader(CatalogCommand command, String token) {

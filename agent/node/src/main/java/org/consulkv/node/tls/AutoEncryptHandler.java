@@ -83,7 +83,7 @@ public final class AutoEncryptHandler {
             RpcPeer.current(),
             request.token(),
             () -> List.of("node:" + request.node())),
-        () -> server.withToken(request.token(), () -> answer(request)));
+        _ -> server.withToken(request.token(), () -> answer(request)));
   }
 
   private CompletableFuture<Bytes> answer(SignRequest request) {

@@ -3,12 +3,13 @@ package org.consulkv.http.audit;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.consulkv.node.acl.AccessControl;
 import org.consulkv.ports.AsyncErrors;
+import org.consulkv.ports.AuditTrail;
 import org.consulkv.ports.rpc.CallAudit;
-import org.consulkv.server.error.ApiException;
-import org.consulkv.server.error.ErrorKind;
+import org.consulkv.server.access.PermissionDeniedException;
 import org.jspecify.annotations.Nullable;
 
 /// Records the calls of agents that change something, with the guarantees of HTTP requests.
@@ -18,7 +19,7 @@ public record AuditedCalls(AuditLog log, AccessControl access) implements CallAu
 
   @Override
   public <T extends @Nullable Object> CompletableFuture<T> record(
-      CallAudit.Call call, Supplier<CompletableFuture<T>> action) {
+      CallAudit.Call call, Function<AuditTrail, CompletableFuture<T>> action) {
     Instant arrived = log.now();
     return access
         .accessorOf(call.token())
@@ -26,23 +27,45 @@ public record AuditedCalls(AuditLog log, AccessControl access) implements CallAu
           var event =
               new AuditEvent(
                   log.nextId(), AuditEvent.CALL, arrived, accessor, AuditEvent.requestOf(call));
-          List<String> resources = call.resources().get();
-          return log.append(event.start(resources), false)
+          var trail = new Trail();
+          trail.concerns(call.resources());
+          return log.append(event.start(trail.resources), false)
               .thenAccept(AuditedExchange::requireStored)
-              .thenCompose(_ -> action.get())
+              .thenCompose(_ -> action.apply(trail))
               .whenComplete((_, failure) -> {
-                var _ = log.append(event.complete(log.now(), 0, outcome(failure), resources), true);
+                var _ =
+                    log.append(
+                        event.complete(log.now(), 0, trail.outcome(failure), trail.resources),
+                        true);
               });
         });
   }
 
-  private static String outcome(@Nullable Throwable failure) {
-    if (failure == null) {
-      return "success";
+  /// Threading: thread-safe.
+  private static final class Trail implements AuditTrail {
+    private volatile List<String> resources = List.of();
+    private volatile boolean denied;
+
+    @Override
+    public void concerns(Supplier<List<String>> names) {
+      List<String> found = names.get();
+      if (!found.isEmpty()) {
+        resources = List.copyOf(found);
+      }
     }
-    return AsyncErrors.cause(failure) instanceof ApiException error
-            && error.kind() == ErrorKind.FORBIDDEN
-        ? "denied"
-        : "error";
+
+    @Override
+    public void denied() {
+      denied = true;
+    }
+
+    /// An unknown token, and a denial by the leader, do not pass the trail.
+    String outcome(@Nullable Throwable failure) {
+      if (denied
+          || (failure != null && PermissionDeniedException.isDenial(AsyncErrors.cause(failure)))) {
+        return "denied";
+      }
+      return failure == null ? "success" : "error";
+    }
   }
 }

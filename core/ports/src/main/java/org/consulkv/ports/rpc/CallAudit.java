@@ -2,7 +2,9 @@ package org.consulkv.ports.rpc;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import org.consulkv.ports.AuditTrail;
 import org.jspecify.annotations.Nullable;
 
 /// Passes calls that change something to the audit log, which is opened after the server port.
@@ -13,7 +15,8 @@ public final class CallAudit {
   private volatile boolean enabled;
 
   /// @param token the caller's secret, of which only the accessor is recorded
-  /// @param resources the subjects of the call, as `kind:name`
+  /// @param resources the subjects of the call as `kind:name`, as far as they are known at its
+  ///   start
   public record Call(
       String method,
       String operation,
@@ -29,7 +32,7 @@ public final class CallAudit {
   /// Records the start of a call, runs it, and records its outcome.
   public interface Recorder {
     <T extends @Nullable Object> CompletableFuture<T> record(
-        Call call, Supplier<CompletableFuture<T>> action);
+        Call call, Function<AuditTrail, CompletableFuture<T>> action);
   }
 
   /// Makes calls wait for [#connect], so that none is missed during the start of the agent.
@@ -44,7 +47,9 @@ public final class CallAudit {
 
   /// Runs the action, and records it if the audit log is enabled.
   public <T extends @Nullable Object> CompletableFuture<T> run(
-      Call call, Supplier<CompletableFuture<T>> action) {
-    return enabled ? recorder.thenCompose(log -> log.record(call, action)) : action.get();
+      Call call, Function<AuditTrail, CompletableFuture<T>> action) {
+    return enabled
+        ? recorder.thenCompose(log -> log.record(call, action))
+        : action.apply(AuditTrail.NONE);
   }
 }

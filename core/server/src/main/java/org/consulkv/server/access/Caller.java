@@ -3,6 +3,7 @@ package org.consulkv.server.access;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.consulkv.ports.AuditTrail;
 import org.consulkv.state.radix.Watch;
 
 /// An authenticated client: its permissions when its token was resolved, and its audit event.

@@ -1,4 +1,4 @@
-package org.consulkv.server.access;
+package org.consulkv.ports;
 
 import java.util.List;
 import java.util.function.Supplier;
