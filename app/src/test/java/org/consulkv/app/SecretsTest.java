@@ -186,7 +186,7 @@ class SecretsTest {
 
     assertThat(
             List.of(
-                "Sync blocked",
+                "sync blocked",
                 "OperationComplete",
                 "agent.json",
                 "DebugConfig",

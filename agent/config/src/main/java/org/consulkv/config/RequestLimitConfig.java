@@ -7,7 +7,7 @@ package org.consulkv.config;
 public record RequestLimitConfig(Mode mode, double readRate, double writeRate) {
   public static final RequestLimitConfig DEFAULT = of(ConfigValues.defaults());
 
-  /// What happens to requests above the rate.
+  /// The treatment of requests above the rate.
   public enum Mode {
     DISABLED,
     /// They are counted and logged.

@@ -29,7 +29,7 @@ public record WatchConfig(
     tags = List.copyOf(tags);
   }
 
-  /// What to run for every change.
+  /// The action to run for every change.
   public sealed interface Handler {
 
     /// A program with its arguments.

@@ -83,7 +83,7 @@ class UnsupportedProtectionTest {
         .hasMessageStartingWith("segment (-segment) is not supported");
   }
 
-  /// Whoever adds a key that protects something and has no effect yet must refuse it.
+  /// A new key that protects something and has no effect yet must be refused.
   @Test
   void coversEveryKeyWhoseNamePromisesProtection() {
     var ignored = new TreeSet<String>();

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/// What the recorded scenarios in `connect` do not cover.
+/// Cases that the recorded scenarios in `connect` do not cover.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ConnectRoutesTest {
   private static final String INTENTIONS = "/v1/connect/intentions";

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// What the recorded scenarios about discovery chains and the topology do not cover.
+/// Cases that the recorded scenarios about discovery chains and the topology do not cover.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class DiscoveryChainRoutesTest {
   private static final String CHAIN = "/v1/discovery-chain/";

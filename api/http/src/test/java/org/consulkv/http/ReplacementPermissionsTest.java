@@ -16,8 +16,8 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Whoever replaces or removes a service or a check needs the permission for that, too, however the
-/// request spells its id. Registering a service does not change its node.
+/// Replacing or removing a service or a check needs the permission for the old entry too, however
+/// the request spells its id. Registering a service does not change its node.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ReplacementPermissionsTest {
   private static final String REGISTER = "/v1/catalog/register";

@@ -59,7 +59,7 @@ class RoutePermissionsTest {
   private static final String INTENTION =
       "{\"SourceName\":\"x\",\"DestinationName\":\"web\",\"Action\":\"allow\"}";
 
-  /// What follows the path of a route that needs more than any name.
+  /// The rest of the path, for routes that do not accept an arbitrary name.
   private static final Map<String, String> NAMES =
       Map.ofEntries(
           Map.entry("/v1/kv-rollback/", "x?at=now"),

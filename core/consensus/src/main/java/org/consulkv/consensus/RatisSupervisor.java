@@ -56,7 +56,7 @@ final class RatisSupervisor<R> {
   /// Applying a command failed: no server may be started again.
   private volatile boolean restartPrevented;
 
-  /// What is reported while there is no server.
+  /// The status to report while no Ratis server is running.
   ///
   /// @param soleVoter whether no other server has a vote, so that this server's state is still the
   ///   latest

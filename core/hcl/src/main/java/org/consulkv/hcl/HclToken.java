@@ -4,7 +4,7 @@ package org.consulkv.hcl;
 ///
 /// @param text the identifier, the string's or heredoc's value, or the number as written
 record HclToken(Kind kind, String text, int line, int column) {
-  /// What a token is.
+  /// The lexical class of a token.
   enum Kind {
     IDENT,
     STRING,

@@ -9,7 +9,7 @@ import org.consulkv.server.settings.ServerConfig;
 import org.consulkv.server.settings.ServerObserver;
 import org.consulkv.state.autopilot.AutopilotConfig;
 
-/// What a server needs to work with the other agents of its cluster.
+/// The components that a server needs to work with the other agents of its cluster.
 ///
 /// @param pool the members of this datacenter
 /// @param membership reads and changes the members of the Raft group

@@ -27,7 +27,8 @@ public record Change(
     return table.indexOf().applyAsLong((T) row);
   }
 
-  /// What the change adds to the sum of the hashes of all rows, from which the checksum is made.
+  /// The amount that the change adds to the sum of the hashes of all rows, from which the checksum
+  /// is made.
   long hashDifference(RowHasher hasher) {
     long added = after == null ? 0 : hash(hasher, table, after);
     return before == null ? added : added - hash(hasher, table, before);

@@ -2,7 +2,8 @@ package org.consulkv.state;
 
 import org.jspecify.annotations.Nullable;
 
-/// What the proposing server knew about a command. Only commands that need a stamp have one.
+/// The time and author of a command, as the proposing server saw them. Only commands that need a
+/// stamp have one.
 ///
 /// @param timeMillis the wall-clock time for the history, since 1970; 0 if unknown
 /// @param author the accessor of the caller's token; empty if there is none

@@ -7,7 +7,7 @@ import org.consulkv.state.radix.RowMeter;
 import org.consulkv.state.radix.TreeScan;
 import org.consulkv.state.radix.WatchSet;
 
-/// What queries run on: a snapshot, or the state as a transaction has changed it so far.
+/// The input of queries: a snapshot, or the state as a transaction has changed it so far.
 public abstract sealed class StateView permits Snapshot, Transaction {
   private final Schema schema;
   private final RowMeter meter;

@@ -2,7 +2,7 @@ package org.consulkv.client;
 
 import java.util.List;
 
-/// What one write or transaction changed below a prefix, or the whole state of the prefix. No key
+/// The changes of one write or transaction below a prefix, or the whole state of the prefix. No key
 /// is in both lists.
 ///
 /// @param index the index of the write or the state

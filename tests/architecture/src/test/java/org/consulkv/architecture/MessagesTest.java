@@ -113,6 +113,22 @@ class MessagesTest {
         .isEmpty();
   }
 
+  @Test
+  void noDocCommentStartsWithWhatOrWho() throws IOException {
+    Pattern question = Pattern.compile("\\s*(///|/\\*\\*) (What|Who)(ever|m|se)?\\b.*");
+    List<String> found = new ArrayList<>();
+    for (Path file : Repository.sources()) {
+      String previous = "";
+      for (String line : Files.readAllLines(file)) {
+        if (!previous.strip().startsWith("///") && question.matcher(line).matches()) {
+          found.add(file.getFileName() + ": " + line.strip());
+        }
+        previous = line;
+      }
+    }
+    assertThat(found).isEmpty();
+  }
+
   private static List<String> sourcesThatLog() throws IOException {
     List<String> sources = new ArrayList<>();
     for (Path file : Repository.sources()) {

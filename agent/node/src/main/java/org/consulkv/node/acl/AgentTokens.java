@@ -32,7 +32,7 @@ public final class AgentTokens {
   /// For agents without access control.
   public static final AgentTokens DISABLED = new AgentTokens(AclConfig.DEFAULT, Optional.empty());
 
-  /// What a token is for.
+  /// The purpose of a token.
   public enum Kind {
     /// Requests without a token.
     DEFAULT,

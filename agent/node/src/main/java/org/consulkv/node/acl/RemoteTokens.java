@@ -62,7 +62,7 @@ public final class RemoteTokens implements TokenSource {
         }
       };
 
-  /// What a server said: what the token allows; empty if there is no such token.
+  /// A server's answer: the permissions of the token; empty if there is no such token.
   private record Answer(Optional<ResolvedToken> token) {}
 
   private static final Answer ALLOWS_EVERYTHING =
@@ -70,7 +70,7 @@ public final class RemoteTokens implements TokenSource {
   private static final Answer ALLOWS_NOTHING =
       new Answer(Optional.of(ResolvedToken.of(Authorizer.of(List.of(), false))));
 
-  /// What is known of one secret.
+  /// The cache entry of one secret.
   private static final class Known {
     /// The last answer; null before the first one.
     private @Nullable Answer answer;

@@ -23,7 +23,7 @@ public final class ClusterStateFile {
   private final Optional<Path> path;
   private volatile Content content = new Content(ClusterIdentity.NONE, Stage.SETTLED, "");
 
-  /// What the server was doing when the file was written.
+  /// The step of bootstrap or recovery at which the file was written.
   private enum Stage {
     SETTLED(""),
     BOOTSTRAPPING("founding"),

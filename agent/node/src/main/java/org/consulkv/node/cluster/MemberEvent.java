@@ -2,7 +2,7 @@ package org.consulkv.node.cluster;
 
 /// A change of a member in the LAN pool.
 public record MemberEvent(Kind kind, Member member) {
-  /// What happened.
+  /// The kind of change.
   public enum Kind {
     /// The member is new, or has rejoined.
     JOINED,

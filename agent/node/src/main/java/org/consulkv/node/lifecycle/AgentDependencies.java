@@ -11,7 +11,7 @@ import org.consulkv.ports.Clock;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
 
-/// What an agent needs from its environment.
+/// The components that an agent gets from its environment.
 ///
 /// @param reloaded reads the configuration again, from the same sources
 /// @param reachable whether a server may call this server port; tests use it to cut links

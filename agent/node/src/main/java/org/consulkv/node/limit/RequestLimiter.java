@@ -21,7 +21,7 @@ public final class RequestLimiter {
   private static final Logger LOG = LoggerFactory.getLogger("agent.server.rpc-rate-limit");
   private static final int LOG_LINES_PER_SECOND = 10;
 
-  /// What a request counts as.
+  /// The limit against which a request counts.
   public enum Kind {
     READ,
     WRITE,

@@ -3,7 +3,7 @@ package org.consulkv.node.local;
 import org.consulkv.base.text.FoldedName;
 import org.jspecify.annotations.Nullable;
 
-/// What an agent writes to the catalog: its node, and its services and checks by their ids. Items
+/// An entry that an agent writes to the catalog: its node, or a service or check by its id. Items
 /// with two spellings of one id are equal.
 public sealed interface CatalogItem {
   String id();

@@ -52,7 +52,7 @@ public final class Registrations {
   private ProxyDefaults defaults = ProxyDefaults.NONE;
   private Runnable onProxy = () -> {};
 
-  /// What an earlier process saved; only set while it is being restored.
+  /// The registrations that an earlier process saved; only set while they are being restored.
   private SavedState savedState = SavedState.NONE;
 
   /// @param directory the data directory; empty to save nothing

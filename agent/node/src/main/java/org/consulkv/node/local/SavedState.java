@@ -8,7 +8,7 @@ import org.consulkv.checks.CheckDefinition;
 import org.consulkv.node.local.SavedJson.Heartbeat;
 import org.jspecify.annotations.Nullable;
 
-/// What an earlier process of this agent saved.
+/// The registrations that an earlier process of this agent saved.
 ///
 /// @param checks with the status critical
 /// @param heartbeats the last ones of TTL checks, by the id of the check

@@ -2,7 +2,7 @@ package org.consulkv.node.log;
 
 import org.consulkv.config.LogLevel;
 
-/// What an agent can do with its log, besides writing to it.
+/// Controls the level and the streams of an agent's log.
 public interface LogControl extends LogStream {
   /// Changes the level of the agent's own log; streams keep their levels.
   void setLevel(LogLevel newLevel);

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import org.consulkv.cli.command.Terminal;
 
-/// What is taken over from a snapshot of HashiCorp Consul.
+/// The included and omitted parts of a snapshot of HashiCorp Consul.
 ///
 /// @param included numbers by kind
 /// @param omitted numbers by a description with the reason

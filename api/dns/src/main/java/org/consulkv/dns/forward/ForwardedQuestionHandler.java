@@ -85,7 +85,7 @@ public final class ForwardedQuestionHandler {
     return server.config().datacenter();
   }
 
-  /// What the token of the agent that got the question allows.
+  /// Returns the permissions of the agent that received the question.
   private Authorizer caller(Snapshot snapshot, ForwardedQuestion asked) {
     try {
       return server.aclResolver().resolve(snapshot, asked.token()).authorizer();

@@ -45,7 +45,7 @@ public final class DnsListener implements AutoCloseable {
   private final List<Channel> channels = new ArrayList<>();
   private final ConnectionSlots connections = new ConnectionSlots(DnsLimits.CONNECTIONS);
 
-  /// What the sockets of one event loop share.
+  /// The objects that the sockets of one event loop share.
   private record LoopHandlers(QuestionHandler questions, RandomGenerator random) {}
 
   private DnsListener(

@@ -3,7 +3,7 @@ package org.consulkv.dns.lookup;
 import java.net.InetAddress;
 import org.xbill.DNS.Name;
 
-/// What a DNS query asks for.
+/// The question of a DNS query.
 ///
 /// @param name with the case that the client used, which the answer repeats
 /// @param type the number of a record type, including types that exist only in questions (`ANY`,

@@ -6,7 +6,7 @@ import org.consulkv.dns.TestCatalog;
 import org.junit.jupiter.api.Test;
 import org.xbill.DNS.Type;
 
-/// What the agent's token may not read does not exist in DNS.
+/// Entries that the agent's token may not read do not exist in DNS.
 class LookupPermissionsTest {
   private final TestCatalog catalog =
       new TestCatalog()

@@ -37,7 +37,7 @@ final class AclBody {
   private static final List<String> GRANTS =
       List.of("Policies", "ServiceIdentities", "NodeIdentities", "TemplatedPolicies");
 
-  /// What Go clients send for a time that is not set.
+  /// The value that Go clients send for a time that is not set.
   private static final Instant ZERO_TIME = Instant.parse("0001-01-01T00:00:00Z");
 
   /// Stands for an id that the server will choose.

@@ -17,7 +17,7 @@ import org.consulkv.state.acl.Token;
 
 /// The JSON of tokens, policies, roles, auth methods and binding rules.
 final class AclJson {
-  /// What readers see who may not use the token.
+  /// Replaces the secret for callers that may not use the token.
   private static final String HIDDEN = "<hidden>";
 
   private AclJson() {}

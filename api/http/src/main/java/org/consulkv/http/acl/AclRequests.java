@@ -35,7 +35,7 @@ import org.consulkv.state.acl.AclQueries;
 import org.consulkv.state.acl.Token;
 import org.consulkv.state.radix.WatchSet;
 
-/// What the endpoints of access control do alike: they check the caller, and read or write.
+/// The steps that all endpoints of access control share: check the caller, then read or write.
 ///
 /// Threading: thread-safe.
 final class AclRequests {
@@ -60,7 +60,7 @@ final class AclRequests {
     this.clock = clock;
   }
 
-  /// What a body is decoded with.
+  /// Decodes the body of a request.
   interface Decoder<T> {
     T read(byte[] body) throws JsonDecodeException;
   }
@@ -93,7 +93,7 @@ final class AclRequests {
         .orElseThrow(() -> new ApiException(ErrorKind.REFUSED, failure + ": " + AclId.MALFORMED));
   }
 
-  /// What follows the route's path, which must not be empty.
+  /// Returns the rest of the path after the route, which must not be empty.
   static String required(ApiCall call, String what) {
     String rest = call.restText();
     if (rest.isEmpty()) {

@@ -1,6 +1,6 @@
 package org.consulkv.http.acl;
 
-/// What an agent does without a rule, and without servers.
+/// The settings that decide when no rule matches or no server is reachable.
 ///
 /// @param node the name of the agent
 /// @param defaultPolicy `allow` or `deny`

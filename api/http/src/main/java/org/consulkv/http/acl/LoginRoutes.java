@@ -56,7 +56,7 @@ final class LoginRoutes {
     new OidcRoutes(requests, this, methods, mayBlock).addTo(routes);
   }
 
-  /// What a client sends to log in.
+  /// The body of a login request.
   ///
   /// @param meta shown in the description of the token
   private record Credentials(String authMethod, String bearerToken, Map<String, String> meta) {

@@ -28,7 +28,7 @@ final class TokenReads {
   private static final ResponseFormat<List<ExpandedToken>> EXPANDED =
       ResponseFormat.first(ExpandedToken::write);
 
-  /// Who may not write sees no secrets.
+  /// Hides secrets from callers without write permission.
   static final ResultFilter<List<TokenView>> HIDES_SECRETS =
       new ResultFilter<>(
           AclRequests::mayWrite,

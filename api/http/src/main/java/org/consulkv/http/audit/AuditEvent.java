@@ -15,8 +15,8 @@ import org.consulkv.http.request.QueryString;
 import org.consulkv.ports.rpc.CallAudit;
 import org.consulkv.ports.rpc.RpcPeer;
 
-/// What the audit log records about a request, in the JSON layout of Consul Enterprise. Bodies and
-/// other places that can hold a secret are left out.
+/// The audit log's record of a request, in the JSON layout of Consul Enterprise. Bodies and other
+/// places that can hold a secret are left out.
 ///
 /// @param time when the request arrived
 /// @param accessor of the caller's token; empty if it is unknown

@@ -22,7 +22,7 @@ import org.consulkv.state.radix.TreeScan;
 import org.consulkv.state.radix.WatchSet;
 import org.jspecify.annotations.Nullable;
 
-/// What a stream of changes shows, and how. Streams with equal views get the same bytes.
+/// The selection and format of a stream of changes. Streams with equal views get the same bytes.
 ///
 /// @param restriction the caller's permissions; null if it may read the whole prefix
 /// @param scope see [ChangeId#scope]

@@ -53,7 +53,7 @@ enum EventFormat {
     return mediaType;
   }
 
-  /// What precedes the JSON object of an event.
+  /// Returns the text before the JSON object of an event.
   ///
   /// @param id empty if the event has none
   String prefix(String type, String id) {
@@ -62,7 +62,7 @@ enum EventFormat {
         : "event: " + type + (id.isEmpty() ? "" : "\nid: " + id) + "\ndata: ";
   }
 
-  /// What follows the JSON object of an event.
+  /// Returns the text after the JSON object of an event.
   String suffix() {
     return this == NDJSON ? "\n" : "\n\n";
   }

@@ -91,7 +91,7 @@ public record KeySpec(
     NAMED_BLOCKS
   }
 
-  /// What a key does in this version; `keys.txt` describes each state.
+  /// The support for a key in this version; `keys.txt` describes each state.
   public enum State {
     ACTIVE,
     INACTIVE,

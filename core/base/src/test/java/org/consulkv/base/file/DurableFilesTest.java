@@ -10,7 +10,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What survives a power failure is tested on a disk image, in the module `faults`.
+/// Power failures are tested on a disk image, in the module `faults`.
 class DurableFilesTest {
   @TempDir Path directory;
 

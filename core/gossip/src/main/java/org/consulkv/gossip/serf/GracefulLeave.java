@@ -19,7 +19,7 @@ final class GracefulLeave {
     PROPAGATING
   }
 
-  /// What leaving does to the rest of a [Serf].
+  /// The operations of a [Serf] that leaving needs.
   interface Steps {
     boolean hasOthers();
 

@@ -2,7 +2,7 @@ package org.consulkv.gossip.serf;
 
 import org.consulkv.ports.Bytes;
 
-/// What the agent learns of the pool.
+/// A change in the pool that is reported to the agent.
 public sealed interface PoolEvent {
   record Joined(Member member) implements PoolEvent {}
 

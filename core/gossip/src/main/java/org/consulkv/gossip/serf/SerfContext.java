@@ -10,8 +10,8 @@ import org.consulkv.ports.Bytes;
 import org.consulkv.ports.RandomSource;
 import org.jspecify.annotations.Nullable;
 
-/// What the parts of a [Serf] share: the queued broadcasts and effects, and the time of the current
-/// step.
+/// The state that the parts of a [Serf] share: the queued broadcasts and effects, and the time of
+/// the current step.
 ///
 /// Threading: confined to the gossip loop.
 final class SerfContext {

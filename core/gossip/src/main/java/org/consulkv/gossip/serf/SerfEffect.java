@@ -7,7 +7,7 @@ import org.consulkv.gossip.swim.Node;
 import org.consulkv.gossip.swim.SwimMessage;
 import org.consulkv.ports.Bytes;
 
-/// What the driver of a [Serf] has to do, or is notified of.
+/// An action or notification for the driver of a [Serf].
 public sealed interface SerfEffect {
   /// Send these messages in one UDP packet.
   record SendPacket(Address to, boolean checksum, List<SwimMessage> messages)

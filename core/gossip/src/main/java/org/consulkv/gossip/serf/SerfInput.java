@@ -8,7 +8,7 @@ import org.consulkv.gossip.swim.NodeRecord;
 import org.consulkv.gossip.swim.SwimMessage;
 import org.consulkv.ports.Bytes;
 
-/// What the driver of a [Serf] passes to it.
+/// An event or request that the driver passes to a [Serf].
 public sealed interface SerfInput {
   /// The first input, except for [Restored].
   record Started() implements SerfInput {}

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 import org.consulkv.gossip.swim.Address;
 
-/// What a member restores after a restart: the members through which it can rejoin the pool, and
-/// its clocks. It is stored as lines of text in the format of Serf's snapshot file.
+/// The state that a member restores after a restart: the members through which it can rejoin the
+/// pool, and its clocks. It is stored as lines of text in the format of Serf's snapshot file.
 ///
 /// @param alive the addresses of the members that were alive, this one included, by name
 /// @param left whether the member had left the pool before it stopped

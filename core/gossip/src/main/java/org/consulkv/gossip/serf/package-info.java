@@ -1,5 +1,5 @@
-/// What Serf adds to the membership protocol: intents, tags, user events, queries, the keyring, and
-/// removing members that are gone. Step functions without clock, randomness, IO or threads.
+/// Serf's additions to the membership protocol: intents, tags, user events, queries, the keyring,
+/// and removing members that are gone. Step functions without clock, randomness, IO or threads.
 @NullMarked
 package org.consulkv.gossip.serf;
 

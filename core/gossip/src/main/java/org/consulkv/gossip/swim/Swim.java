@@ -30,7 +30,7 @@ import org.consulkv.ports.RandomSource;
 ///
 /// Threading: confined to the gossip loop.
 public final class Swim {
-  /// What a [Swim] needs besides its configuration.
+  /// The dependencies of a [Swim] besides its configuration.
   ///
   /// @param encodedSize returns the length of an encoded message in bytes
   /// @param admission decides which members may belong to the pool

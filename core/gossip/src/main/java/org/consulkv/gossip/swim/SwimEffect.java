@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import org.consulkv.ports.Bytes;
 
-/// What the driver of a [Swim] has to do, or is notified of.
+/// An action or notification for the driver of a [Swim].
 public sealed interface SwimEffect {
   /// Send these messages in one UDP packet.
   ///

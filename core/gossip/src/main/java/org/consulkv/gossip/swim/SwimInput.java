@@ -3,7 +3,7 @@ package org.consulkv.gossip.swim;
 import java.util.List;
 import org.consulkv.ports.Bytes;
 
-/// What the driver of a [Swim] passes to it.
+/// An event or request that the driver passes to a [Swim].
 public sealed interface SwimInput {
   /// The first input: this member announces itself and starts to probe others.
   record Started() implements SwimInput {}

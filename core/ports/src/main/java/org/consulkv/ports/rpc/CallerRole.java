@@ -1,7 +1,7 @@
 package org.consulkv.ports.rpc;
 
-/// What the certificate of a connection proves about the caller. Each role includes those before
-/// it.
+/// The role that the certificate of a connection proves for the caller. Each role includes those
+/// before it.
 public enum CallerRole {
   /// No trusted certificate.
   ANONYMOUS,

@@ -3,7 +3,7 @@ package org.consulkv.server.access;
 import java.util.Optional;
 import org.consulkv.base.text.Ascii;
 
-/// What a rule grants, from least to most: each level includes those before it.
+/// The level of access that a rule grants, from least to most: each level includes those before it.
 public enum Access {
   /// Nothing. Asking for it is never allowed.
   DENY,
@@ -32,8 +32,8 @@ public enum Access {
     return asked != DENY && compareTo(asked) >= 0;
   }
 
-  /// What holds if several policies have a rule for the same name: the one that denies, else the
-  /// one that grants most.
+  /// Combines the rules of two policies for the same name: a denial wins, otherwise the higher
+  /// level.
   static Access merge(Access a, Access b) {
     if (a == DENY || b == DENY) {
       return DENY;

@@ -19,9 +19,9 @@ import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.radix.TreeScan;
 import org.jspecify.annotations.Nullable;
 
-/// What a caller may do: the rules of all its policies, compiled once. The rule for the very name
-/// decides, else the one with the longest prefix of it, else the default policy. Names are compared
-/// as lookups compare them, so callers pass any spelling; see [NameRules].
+/// The permissions of a caller: the rules of all its policies, compiled once. The rule for the very
+/// name decides, else the one with the longest prefix of it, else the default policy. Names are
+/// compared as lookups compare them, so callers pass any spelling; see [NameRules].
 ///
 /// Authorizers with the same rules are equal, so that blocking queries of callers with equal
 /// permissions share one evaluation.
@@ -44,7 +44,7 @@ public final class Authorizer {
   /// The rules of resources with names.
   private final Map<Resource, NameRules> named = new EnumMap<>(Resource.class);
 
-  /// What is granted for those without.
+  /// The access to resources that have no names.
   private final Map<Resource, Access> single = new EnumMap<>(Resource.class);
 
   private Authorizer(Set<Rule> rules, boolean allowByDefault) {

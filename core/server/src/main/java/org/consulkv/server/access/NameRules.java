@@ -28,7 +28,7 @@ final class NameRules {
   /// For each name the place of the longest proper prefix of it that has a prefix rule.
   private final int[] parents;
 
-  /// What every name is granted at least; null if the default policy decides about some names.
+  /// The least access that any name has; null if the default policy decides about some names.
   private final @Nullable Access least;
 
   /// @param rules of one resource, with at most one for each target
@@ -70,12 +70,12 @@ final class NameRules {
     return rules.stream().map(Rule::access).min(Access::compareTo).orElse(null);
   }
 
-  /// What every name is granted at least; null if the default policy decides about some names.
+  /// The least access that any name has; null if the default policy decides about some names.
   @Nullable Access least() {
     return least;
   }
 
-  /// What the rules grant for a name: the exact rule, else the one with the longest prefix; null if
+  /// Returns the access to a name: the exact rule, else the one with the longest prefix; null if
   /// there is none.
   @Nullable Access find(Bytes name) {
     return search(folded(name));

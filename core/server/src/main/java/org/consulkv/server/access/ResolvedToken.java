@@ -56,7 +56,8 @@ public final class ResolvedToken {
     return new ResolvedToken(Optional.empty(), authorizer, WatchSet.NONE, accessor);
   }
 
-  /// What the agent's recovery token allows: to write to this agent, and to see the nodes.
+  /// Returns the permissions of the agent's recovery token: to write to this agent, and to see the
+  /// nodes.
   public static ResolvedToken forRecovery(String node) {
     return new ResolvedToken(
         Optional.empty(),

@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 import org.consulkv.base.text.FoldedName;
 import org.jspecify.annotations.Nullable;
 
-/// What rules protect.
+/// A kind of object that rules protect.
 public enum Resource {
   ACL("acl", false),
   /// The agent of a node, by the node's name.

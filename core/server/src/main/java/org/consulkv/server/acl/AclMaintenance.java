@@ -27,10 +27,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What the leader does for access control: it creates the built-in policy, the configured
-/// management token and the anonymous token where they are missing, also after a snapshot was
-/// restored, and deletes tokens when they expire. Every server refuses an expired token by its own
-/// clock at once; deleting it ends the requests that wait with it.
+/// The leader's task for access control. It creates the built-in policy, the configured management
+/// token and the anonymous token where they are missing, also after a snapshot was restored, and
+/// deletes tokens when they expire. Every server refuses an expired token by its own clock at once;
+/// deleting it ends the requests that wait with it.
 ///
 /// Threading: guarded by its own lock.
 public final class AclMaintenance {
@@ -125,7 +125,7 @@ public final class AclMaintenance {
         .orElse(LONGEST_PAUSE);
   }
 
-  /// What has to be written now.
+  /// Returns the commands that are due.
   private List<AclCommand> due(Snapshot snapshot) {
     List<AclCommand> due = new ArrayList<>();
     Instant now = clock.now();

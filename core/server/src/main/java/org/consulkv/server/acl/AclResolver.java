@@ -72,7 +72,7 @@ public final class AclResolver {
     this.observer = observer;
   }
 
-  /// What was parsed and compiled of one version of the policies.
+  /// The parsed rules and compiled authorizers for one version of the policies.
   private static final class Compiled {
     private final Map<AclId, List<Rule>> policies = new ConcurrentHashMap<>();
     private final Map<Set<Rule>, Authorizer> authorizers = new ConcurrentHashMap<>();

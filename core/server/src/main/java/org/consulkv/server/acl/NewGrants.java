@@ -5,7 +5,7 @@ import org.consulkv.state.acl.Grants.NodeIdentity;
 import org.consulkv.state.acl.Grants.ServiceIdentity;
 import org.consulkv.state.acl.Grants.TemplatedPolicy;
 
-/// What a client asks for a token or role to be allowed.
+/// The policies and identities that a client requests for a token or role.
 public record NewGrants(
     List<Link> policies,
     List<ServiceIdentity> services,

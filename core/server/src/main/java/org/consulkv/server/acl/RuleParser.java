@@ -286,7 +286,7 @@ public final class RuleParser {
     }
   }
 
-  /// Whoever may see a service may see who may connect to it.
+  /// Permission to read a service implies permission to read its intentions.
   private static Access impliedIntentions(Access service) {
     return service == Access.DENY ? Access.DENY : Access.READ;
   }

@@ -9,7 +9,7 @@ import org.consulkv.server.peer.ClusterMember.ServerPart;
 import org.consulkv.server.peer.ServerReport;
 import org.jspecify.annotations.Nullable;
 
-/// What the leader knows of a server.
+/// The leader's observations of one server.
 ///
 /// Threading: confined to its owner.
 final class ObservedServer {

@@ -275,7 +275,7 @@ final class ConfigEntryNormalizer {
     };
   }
 
-  /// What Go leaves out with `omitempty`: a nested object that was given is no such value.
+  /// Whether Go omits the value with `omitempty`. It does not omit a nested object that was given.
   private static boolean isZero(FieldType type, ConfigValue value) {
     return switch (value) {
       case Absent _ -> true;

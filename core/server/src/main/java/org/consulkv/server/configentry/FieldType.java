@@ -2,7 +2,7 @@ package org.consulkv.server.configentry;
 
 import java.util.List;
 
-/// What a field of a configuration entry may hold.
+/// The type of a field of a configuration entry.
 sealed interface FieldType {
   enum Scalar implements FieldType {
     TEXT,

@@ -258,7 +258,7 @@ public record CaSettings(Fields fields) {
     return without(List.of(PRIVATE_KEY, ROOT_CERT, CLUSTER_ID));
   }
 
-  /// What agents need to pace their renewals.
+  /// Returns the settings that agents need to pace their renewals.
   public Fields forAgents() {
     ConfigValue limit = fields.get(PER_SECOND);
     return limit == null ? Fields.NONE : Fields.NONE.with(PER_SECOND, limit);

@@ -129,7 +129,7 @@ public final class AuthMethods {
     }
   }
 
-  /// What the token of a verified login consists of.
+  /// The contents of the token for a verified login.
   ///
   /// @param bindings the matching rules, with the names that they compute
   public record Accepted(String description, List<BindingRule> bindings) {}

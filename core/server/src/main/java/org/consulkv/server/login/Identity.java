@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 import org.consulkv.server.filter.Selectors;
 
-/// Who logs in, as far as binding rules can refer to it.
+/// The verified attributes of a login, to which binding rules can refer.
 sealed interface Identity {
   /// The value of a variable in the name of a binding rule; empty if the identity lacks it.
   String variable(String name);

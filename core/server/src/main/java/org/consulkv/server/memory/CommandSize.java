@@ -66,7 +66,8 @@ public final class CommandSize {
     return bytes + copied(state, services, checks);
   }
 
-  /// What checks repeat of their services, whether these are stored or written with them.
+  /// Returns the bytes that checks copy from their services, which are stored or in the same
+  /// command.
   private static long copied(StateView state, List<Service> written, List<Check> checks) {
     long largest = written.stream().mapToLong(Service::bytesPerCheck).max().orElse(0);
     long bytes = 0;

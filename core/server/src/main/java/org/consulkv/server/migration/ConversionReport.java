@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// What a conversion from or to Consul's format includes, and what it omits and why. It contains no
-/// secrets.
+/// Lists the included and the omitted parts of a conversion from or to Consul's format, with
+/// reasons. It contains no secrets.
 ///
 /// Threading: confined to one thread.
 public final class ConversionReport {

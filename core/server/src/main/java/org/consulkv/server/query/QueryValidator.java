@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Validates prepared queries, with Consul's error messages.
 final class QueryValidator {
-  /// What clients without permission see instead of the token.
+  /// Replaces the token for clients without permission to see it.
   private static final String HIDDEN = "<hidden>";
 
   private QueryValidator() {}

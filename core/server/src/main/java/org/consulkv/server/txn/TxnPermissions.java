@@ -23,8 +23,8 @@ import org.consulkv.state.txn.TxnOutcome.Committed;
 import org.consulkv.state.txn.TxnOutcome.Failure;
 import org.consulkv.state.txn.TxnOutcome.Result;
 
-/// What a caller may do in a transaction. A denied write or comparison fails the transaction. Reads
-/// are not refused, but results that the caller may not read are left out.
+/// Authorizes the operations of a transaction. A denied write or comparison fails the transaction.
+/// Reads are not refused, but results that the caller may not read are left out.
 public final class TxnPermissions {
   private static final String DENIED = "Permission denied";
 

@@ -12,7 +12,8 @@ import org.consulkv.testkit.seed.SeededTest;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// What [RegexLimits] lets pass must not exhaust the library that compiles and matches it.
+/// An expression that [RegexLimits] accepts must not exhaust the library that compiles and matches
+/// it.
 class AffordableRegexTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 

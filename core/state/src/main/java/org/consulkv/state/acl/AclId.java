@@ -8,7 +8,7 @@ import org.consulkv.state.session.SessionId;
 /// The id of a policy, role or binding rule, or the accessor id of a token. Public, unlike a
 /// token's secret.
 public record AclId(UUID value) {
-  /// What Consul reports for text that is not a UUID, after the name of what was looked up.
+  /// Consul's error for text that is not a UUID. It follows the name of the failed lookup.
   public static final String MALFORMED = "index error: UUID must be 36 characters";
 
   /// Parses a UUID of 36 characters, in either case; empty for any other text.

@@ -2,7 +2,7 @@ package org.consulkv.state.acl;
 
 import java.util.function.UnaryOperator;
 
-/// What a token gets that an auth method creates.
+/// Grants roles or identities to the tokens of logins that match the selector.
 ///
 /// @param selector which identities it is for, as a filter expression; empty for all
 /// @param bindType `service`, `node`, `role`, `policy` or `templated-policy`

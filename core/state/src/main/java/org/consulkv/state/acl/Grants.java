@@ -2,8 +2,8 @@ package org.consulkv.state.acl;
 
 import java.util.List;
 
-/// What a token or role is allowed: links to policies, and identities, which stand for rules that
-/// are derived from a name.
+/// The permissions of a token or role: links to policies, and identities, which stand for rules
+/// that are derived from a name.
 ///
 /// @param policies ids; a policy that was deleted since is skipped by readers
 public record Grants(
@@ -13,7 +13,8 @@ public record Grants(
     List<TemplatedPolicy> templates) {
   public static final Grants NONE = new Grants(List.of(), List.of(), List.of(), List.of());
 
-  /// What a service needs to register itself and its sidecar, and to discover others.
+  /// Grants the permissions that a service needs to register itself and its sidecar, and to
+  /// discover others.
   ///
   /// @param datacenters where it is valid; empty for everywhere
   public record ServiceIdentity(String name, List<String> datacenters) {
@@ -22,7 +23,7 @@ public record Grants(
     }
   }
 
-  /// What an agent needs to register its node.
+  /// Grants the permissions that an agent needs to register its node.
   ///
   /// @param datacenter where it is valid
   public record NodeIdentity(String name, String datacenter) {}

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/// What a caller proves its permissions with.
+/// An ACL token: a secret that a caller presents, and the permissions that it grants.
 ///
 /// @param accessor its public id
 /// @param secret what the caller sends; any text

@@ -26,7 +26,8 @@ public record ServiceCa(
   /// @param trustedUntilMillis when a replaced root is removed, since the epoch; 0 if it is active
   public record Root(String certificate, long trustedUntilMillis) {}
 
-  /// What signs leaf certificates: the active root, or an intermediate in a secondary datacenter.
+  /// The authority that signs leaf certificates: the active root, or an intermediate in a secondary
+  /// datacenter.
   ///
   /// @param chain the certificates that a service presents after its own
   /// @param privateKey in PKCS #8, encrypted unless `encryptionKeyId` is empty
@@ -59,7 +60,7 @@ public record ServiceCa(
     return new ServiceCa(trustDomain, config, roots, other, createIndex, modifyIndex);
   }
 
-  /// What everybody may read: the certificates, without the key and the configuration.
+  /// Returns the public part: the certificates, without the key and the configuration.
   public ServiceCa publicPart() {
     return withConfig(Fields.NONE)
         .withSigner(new Signer(signer.certificate(), signer.chain(), Bytes.EMPTY, ""));

@@ -33,7 +33,7 @@ public final class HistoryUsage {
   private Branch root = new Branch(0);
   private boolean loaded;
 
-  /// What to drop next.
+  /// The rows to drop next.
   sealed interface Eviction {
     record Change(UndoRecord change) implements Eviction {}
 

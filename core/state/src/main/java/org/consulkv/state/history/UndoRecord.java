@@ -4,7 +4,7 @@ import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvEntry;
 import org.jspecify.annotations.Nullable;
 
-/// What one command did to one key. The entry after the change is that before the key's next
+/// One command's change of one key. The entry after the change is that before the key's next
 /// change, or the current one.
 ///
 /// @param sequence counts the changes of the key, without gaps

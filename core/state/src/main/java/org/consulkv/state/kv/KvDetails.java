@@ -2,7 +2,7 @@ package org.consulkv.state.kv;
 
 import java.time.Duration;
 
-/// What is stored about a key in addition to Consul's fields.
+/// The attributes of a key in addition to Consul's fields.
 ///
 /// @param ttl zero if the key does not expire
 /// @param expiresIn the remaining time as of the last logged time

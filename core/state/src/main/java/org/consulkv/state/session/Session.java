@@ -28,7 +28,7 @@ public record Session(
     long createIndex,
     long modifyIndex) {
 
-  /// What happens to its locked keys when the session ends.
+  /// The effect of the session's end on the keys that it has locked.
   public enum Behavior {
     RELEASE("release"),
     DELETE("delete");

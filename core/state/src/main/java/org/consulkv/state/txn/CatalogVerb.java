@@ -2,7 +2,7 @@ package org.consulkv.state.txn;
 
 import java.util.Optional;
 
-/// What an operation of a transaction does with a node, service or check.
+/// The kind of a transaction's operation on a node, service or check.
 public enum CatalogVerb {
   GET("get", false),
   SET("set", true),

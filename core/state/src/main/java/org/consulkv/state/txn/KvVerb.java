@@ -2,7 +2,7 @@ package org.consulkv.state.txn;
 
 import java.util.Optional;
 
-/// What an operation of a transaction does with a key.
+/// The kind of a transaction's operation on a key.
 public enum KvVerb {
   SET("set", true),
   CAS("cas", true),

@@ -41,7 +41,7 @@ public sealed interface TxnOutcome extends Outcome {
   /// @param reason Consul's error message
   record Failure(int operation, String reason) {}
 
-  /// What one operation has returned: a result, or a tree that stands for many.
+  /// The output of one operation: a single result, or a tree with many.
   sealed interface Item {}
 
   /// The entries of `get-tree`. They are not listed when the transaction is applied, but by the

@@ -178,7 +178,7 @@ final class KvModel {
     return keys;
   }
 
-  /// What a listing reports.
+  /// Returns the index that a listing reports.
   long listIndex(String prefix) {
     long last = 0;
     for (String key : keys(prefix)) {

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Who is woken by writes to neighbouring keys.
+/// Tests which watches fire at writes to neighbouring keys.
 class KvQueriesTest {
   private final Store store = new Store();
   private int values;

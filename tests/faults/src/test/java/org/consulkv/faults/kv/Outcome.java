@@ -2,7 +2,7 @@ package org.consulkv.faults.kv;
 
 import java.util.Optional;
 
-/// What a client knows about an operation.
+/// The result of an operation, as the client saw it.
 public sealed interface Outcome<T> {
   /// It succeeded with this result.
   record Done<T>(T value) implements Outcome<T> {}

@@ -1,4 +1,4 @@
-/// What tests with real agents need from the machine: free ports and waiting.
+/// Free ports and waiting for conditions, for tests with real agents.
 @NullMarked
 package org.consulkv.testkit.machine;
 
