@@ -274,8 +274,8 @@ public final class HttpServer implements AutoCloseable {
     new CatalogRoutes(reading, agent::datacenters, agent.metrics()).addTo(routes);
     new HealthRoutes(reading, config.streaming()).addTo(routes);
     new MeshRoutes(reading).addTo(routes);
-    new RegisterRoutes(server.catalog(), routing, config.datacenter()).addTo(routes);
-    new CoordinateRoutes(reading, server.coordinates(), routing, agent::datacenters).addTo(routes);
+    new RegisterRoutes(routing, config.datacenter()).addTo(routes);
+    new CoordinateRoutes(reading, routing, agent::datacenters).addTo(routes);
     new UiRoutes(reading, config.datacenter()).addTo(routes);
     new TopologyRoutes(reading, config.datacenter()).addTo(routes);
     new BrowsingRoutes(reading, server.failureTimes()).addTo(routes);

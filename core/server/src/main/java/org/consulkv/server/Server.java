@@ -21,7 +21,6 @@ import org.consulkv.server.autopilot.AutopilotConfigStore;
 import org.consulkv.server.autopilot.ReplicaComparison;
 import org.consulkv.server.blocking.BlockingQueries;
 import org.consulkv.server.call.CallExecutor;
-import org.consulkv.server.catalog.CatalogWrites;
 import org.consulkv.server.catalog.FailureTimes;
 import org.consulkv.server.configentry.ConfigEntries;
 import org.consulkv.server.coordinate.CoordinateBatcher;
@@ -76,7 +75,6 @@ public final class Server implements AutoCloseable {
   private final Components components = new Components();
   private final OperationExecutor operations;
   private final CallExecutor calls;
-  private final CatalogWrites catalog;
   private final FailureTimes failureTimes;
   private final LockDelays lockDelays;
   private final CoordinateBatcher coordinates;
@@ -122,7 +120,6 @@ public final class Server implements AutoCloseable {
     blockingQueries =
         new BlockingQueries(store::snapshot, Thread::startVirtualThread, config.limits().parked());
     operations = new OperationExecutor(reads, blockingQueries, components);
-    catalog = new CatalogWrites(writes, store::snapshot);
     coordinates = new CoordinateBatcher(writes.automatic(), timers);
     transactions =
         new Transactions(writes, store::snapshot, lockDelays, config.limits().txnOperations());
@@ -229,7 +226,6 @@ public final class Server implements AutoCloseable {
     components.install(Sessions.class, sessions);
     components.install(Transactions.class, transactions);
 
-    components.install(CatalogWrites.class, catalog);
     components.install(FailureTimes.class, failureTimes);
     components.install(CoordinateBatcher.class, coordinates);
 
@@ -322,25 +318,12 @@ public final class Server implements AutoCloseable {
     return components;
   }
 
-  public CatalogWrites catalog() {
-    return catalog;
-  }
-
-  /// Like [#catalog], for the changes of anti-entropy, which agents repeat if they are lost.
-  public CatalogWrites catalogSync() {
-    return new CatalogWrites(writes.automatic(), store::snapshot);
-  }
-
   public LockDelays lockDelays() {
     return lockDelays;
   }
 
   public FailureTimes failureTimes() {
     return failureTimes;
-  }
-
-  public CoordinateBatcher coordinates() {
-    return coordinates;
   }
 
   public Transactions transactions() {

@@ -6,13 +6,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.consulkv.node.local.CatalogView;
+import org.consulkv.ports.AuditTrail;
 import org.consulkv.server.Server;
-import org.consulkv.server.access.Access;
-import org.consulkv.server.access.Authorizer;
-import org.consulkv.server.access.Resource;
+import org.consulkv.server.access.Caller;
 import org.consulkv.server.blocking.BlockingQuery;
 import org.consulkv.server.blocking.ParkedQuery;
 import org.consulkv.server.blocking.Waiter;
+import org.consulkv.server.catalog.CatalogWrites;
+import org.consulkv.server.coordinate.CoordinateOperations;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.log.Consistency;
 import org.consulkv.state.Indexed;
@@ -25,7 +26,6 @@ import org.consulkv.state.catalog.CatalogTables.NodeScopedId;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.configentry.ConfigEntry;
-import org.consulkv.state.coordinate.CoordinateQueries;
 import org.consulkv.state.coordinate.NodeCoordinate;
 import org.consulkv.state.radix.WatchSet;
 
@@ -96,17 +96,15 @@ public final class LeaderCatalogClient implements CatalogClient {
 
   private CompletableFuture<Void> propose(CatalogCommand command, String token) {
     try {
-      return server.catalogSync().change(authorizer(token), command);
+      return server.operations().run(caller(token), new CatalogWrites.Change(command, true));
     } catch (ApiException e) {
       return CompletableFuture.failedFuture(e);
     }
   }
 
-  /// Returns the current permissions of a token.
-  ///
-  /// @throws ApiException if the token does not exist
-  private Authorizer authorizer(String token) {
-    return server.aclResolver().resolve(server.reads().snapshot(), token).authorizer();
+  private Caller caller(String token) {
+    return Caller.of(
+        () -> server.aclResolver().resolve(server.reads().snapshot(), token), AuditTrail.NONE);
   }
 
   /// Does nothing if the token does not permit it.
@@ -116,26 +114,10 @@ public final class LeaderCatalogClient implements CatalogClient {
         server
             .aclResolver()
             .load(server.reads().snapshot(), token)
-            .thenRun(() -> {
-              if (mayWriteNode(coordinate.node(), token) && !isUnchanged(coordinate)) {
-                server.coordinates().update(coordinate);
-              }
-            });
-  }
-
-  private boolean mayWriteNode(String node, String token) {
-    try {
-      return authorizer(token).allows(Resource.NODE, Access.WRITE, node);
-    } catch (ApiException _) {
-      return false; // The token does not exist.
-    }
-  }
-
-  /// Skips unchanged coordinates, because each update is a synced write on all servers.
-  private boolean isUnchanged(NodeCoordinate coordinate) {
-    return CoordinateQueries.ofNode(server.reads().snapshot(), WatchSet.NONE, coordinate.node())
-        .value()
-        .contains(coordinate);
+            .thenCompose(_ ->
+                server
+                    .operations()
+                    .run(caller(token), new CoordinateOperations.Update(coordinate, true)));
   }
 
   /// Whether a node exists, with the ModifyIndex of its entry or its `serfHealth` check. Services

@@ -5,19 +5,16 @@ import org.consulkv.http.call.Guard;
 import org.consulkv.http.call.RequestRouting;
 import org.consulkv.http.call.Route;
 import org.consulkv.http.call.Routes;
-import org.consulkv.server.catalog.CatalogResources;
 import org.consulkv.server.catalog.CatalogWrites;
 import org.consulkv.server.json.JsonDecodeException;
 import org.consulkv.state.catalog.CatalogCommand;
 
 /// The writes of `/v1/catalog`.
 public final class RegisterRoutes {
-  private final CatalogWrites writes;
   private final RequestRouting routing;
   private final String datacenter;
 
-  public RegisterRoutes(CatalogWrites writes, RequestRouting routing, String datacenter) {
-    this.writes = writes;
+  public RegisterRoutes(RequestRouting routing, String datacenter) {
     this.routing = routing;
     this.datacenter = datacenter;
   }
@@ -52,12 +49,9 @@ public final class RegisterRoutes {
     } catch (JsonDecodeException e) {
       throw ApiCall.badRequest("Request decode failed: " + e.getMessage());
     }
-    call.auditResources(() -> CatalogResources.of(body.command()));
+    var change = new CatalogWrites.Change(body.command(), false);
+    call.caller().audit().concerns(change::resources); // also if it is forwarded
     routing.require(body.datacenter());
-    routing.require(call);
-
-    call.follow(
-        writes.change(call.authorizer(), body.command()),
-        done -> call.json(json -> json.writeBoolean(true)));
+    call.run(change, _ -> call.json(json -> json.writeBoolean(true)));
   }
 }

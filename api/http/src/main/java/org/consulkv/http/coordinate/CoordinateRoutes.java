@@ -9,13 +9,9 @@ import org.consulkv.http.call.RequestRouting;
 import org.consulkv.http.call.Route;
 import org.consulkv.http.call.Routes;
 import org.consulkv.http.read.ReadHandler;
-import org.consulkv.http.read.ReadOptions;
+import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.node.coordinate.DatacenterCoordinates;
-import org.consulkv.server.access.Access;
-import org.consulkv.server.access.Resource;
-import org.consulkv.server.access.ResultFilter;
-import org.consulkv.server.catalog.CatalogPermissions;
-import org.consulkv.server.coordinate.CoordinateBatcher;
+import org.consulkv.server.coordinate.CoordinateOperations;
 import org.consulkv.server.json.JsonDecodeException;
 import org.consulkv.server.json.JsonObject;
 import org.consulkv.server.json.JsonReader;
@@ -24,23 +20,21 @@ import org.consulkv.state.coordinate.NodeCoordinate;
 
 /// `/v1/coordinate`.
 public final class CoordinateRoutes {
-  private static final ResultFilter<List<NodeCoordinate>> NODES =
-      ResultFilter.each(
-          (caller, each) -> CatalogPermissions.mayReadNode(caller, each.node()), Resource.NODE);
+  private static final ResponseFormat<List<NodeCoordinate>> LIST =
+      ResponseFormat.list(CoordinateJson::coordinate);
+  private static final ResponseFormat<List<NodeCoordinate>> ONE_NODE =
+      ResponseFormat.nonEmptyList(CoordinateJson::coordinate);
 
   private final ReadHandler reading;
-  private final CoordinateBatcher coordinates;
   private final RequestRouting routing;
   private final Supplier<CompletableFuture<List<DatacenterCoordinates>>> datacenters;
 
   /// @param datacenters the coordinates of the servers of all datacenters
   public CoordinateRoutes(
       ReadHandler reading,
-      CoordinateBatcher coordinates,
       RequestRouting routing,
       Supplier<CompletableFuture<List<DatacenterCoordinates>>> datacenters) {
     this.reading = reading;
-    this.coordinates = coordinates;
     this.routing = routing;
     this.datacenters = datacenters;
   }
@@ -53,25 +47,18 @@ public final class CoordinateRoutes {
         .with(Route.Trait.ERRORS_CARRY_META);
     routes
         .at("/v1/coordinate/node/")
-        .onBlockingGet(Guard.on(Resource.NODE, Access.READ), this::node)
+        .onBlockingGet(Guard.byOperation("node:read"), this::node)
         .with(Route.Trait.ERRORS_CARRY_META);
     routes.at("/v1/coordinate/update").on("PUT", Guard.DECIDED_BY_ENDPOINT, this::update);
   }
 
   private void nodes(ApiCall call) {
-    ReadOptions options = reading.options(call);
-    String segment = call.query().first("segment");
-    reading.answer(call, options, new CoordinateReads.Nodes(segment, call.pretty()), NODES);
+    reading.answer(call, new CoordinateOperations.All(call.query().first("segment")), LIST);
   }
 
   private void node(ApiCall call) {
-    ReadOptions options = reading.options(call);
     String segment = call.query().first("segment");
-    reading.answer(
-        call,
-        options,
-        new CoordinateReads.OneNode(call.restText(), segment, call.pretty()),
-        ResultFilter.none());
+    reading.answer(call, new CoordinateOperations.OfNode(call.restText(), segment), ONE_NODE);
   }
 
   private void datacenters(ApiCall call) {
@@ -102,12 +89,10 @@ public final class CoordinateRoutes {
     } catch (JsonDecodeException e) {
       throw ApiCall.badRequest("Request decode failed: " + e.getMessage());
     }
-    call.auditResources(() -> List.of("node:" + body.coordinate().node()));
+    var update = new CoordinateOperations.Update(body.coordinate(), false);
+    call.caller().audit().concerns(update::resources); // also if it is forwarded
     routing.require(body.datacenter());
-    routing.require(call);
-    call.require(Resource.NODE, Access.WRITE, body.coordinate().node());
-    coordinates.update(body.coordinate());
-    call.ok();
+    call.run(update, _ -> call.ok());
   }
 
   /// The body of `PUT /v1/coordinate/update`.

@@ -1,15 +1,16 @@
 package org.consulkv.server.catalog;
 
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.server.access.Access;
 import org.consulkv.server.access.Authorizer;
+import org.consulkv.server.access.Permission;
 import org.consulkv.server.access.Resource;
-import org.consulkv.server.error.ApiException;
-import org.consulkv.server.error.ErrorKind;
 import org.consulkv.state.StateView;
 import org.consulkv.state.catalog.CatalogCommand.Deregister;
 import org.consulkv.state.catalog.CatalogCommand.Register;
@@ -49,24 +50,11 @@ public final class CatalogWriteAccess {
     return Optional.ofNullable(found.owner());
   }
 
-  /// Returns the registration that the caller may make. A service can be written without permission
-  /// for its node if the node exists and stays as it is.
-  ///
-  /// @throws ApiException if a permission is missing
-  Register authorize(Register request) {
-    Node node = request.node();
-    boolean keepsNode =
-        (request.skipNodeUpdate() || isStored(node))
-            && (!mayWriteNode(node.name()) || !mayTakeId(node));
-    require(keepsNode ? owner(Ownership.Kind.NODE, node.name(), "").isPresent() : mayWrite(node));
-    request.service().ifPresent(service -> require(mayWrite(node.name(), service)));
-    for (Check check : request.checks()) {
-      boolean ofNewService =
-          request.service().filter(it -> FoldedName.same(idOf(it), check.serviceId())).isPresent();
-      require(
-          ofNewService ? mayReplaceCheck(node.name(), check.id()) : mayWrite(node.name(), check));
-    }
-    return keepsNode ? new Register(node, true, request.service(), request.checks()) : request;
+  /// Whether a registration leaves its node as it is, because the caller may not write it. A
+  /// service can be written without permission for its node if the node exists and stays the same.
+  boolean keepsNode(Register request) {
+    return (request.skipNodeUpdate() || isStored(request.node()))
+        && !(node(request.node().name()).isGrantedBy(caller) && mayWrite(request.node()));
   }
 
   /// Only decides whether the node is written, so a later change of it does not matter.
@@ -77,78 +65,100 @@ public final class CatalogWriteAccess {
         .isPresent();
   }
 
+  Permission toRegister(Register request, boolean keepsNode) {
+    String node = request.node().name();
+    List<Permission> needed = new ArrayList<>();
+    if (!keepsNode || owner(Ownership.Kind.NODE, node, "").isEmpty()) {
+      needed.add(toWrite(request.node()));
+    }
+    request.service().ifPresent(service -> needed.add(toWrite(node, service)));
+    for (Check check : request.checks()) {
+      boolean ofNewService =
+          request.service().filter(it -> FoldedName.same(idOf(it), check.serviceId())).isPresent();
+      needed.add(ofNewService ? toReplaceCheck(node, check.id()) : toWrite(node, check));
+    }
+    return Permission.all(needed);
+  }
+
   /// Permission for a node includes removing everything on it.
-  ///
-  /// @throws ApiException if a permission is missing
-  Deregister authorize(Deregister request) {
-    if (!mayWriteNode(request.node())) {
-      Optional<String> service =
-          request.serviceId().isEmpty()
-              ? owner(Ownership.Kind.CHECK, request.node(), request.checkId())
-              : owner(Ownership.Kind.SERVICE, request.node(), request.serviceId());
-      require(!request.serviceId().isEmpty() || !request.checkId().isEmpty());
-      require(service.filter(name -> !name.isEmpty() && mayWriteService(name)).isPresent());
+  Permission toDeregister(Deregister request) {
+    Permission node = node(request.node());
+    if (node.isGrantedBy(caller)
+        || (request.serviceId().isEmpty() && request.checkId().isEmpty())) {
+      return node;
     }
-    return request;
-  }
-
-  private static void require(boolean allowed) {
-    if (!allowed) {
-      throw new ApiException(ErrorKind.FORBIDDEN, "Permission denied");
-    }
-  }
-
-  private boolean mayWriteNode(String name) {
-    return caller.allows(Resource.NODE, Access.WRITE, name);
-  }
-
-  private boolean mayWriteService(String name) {
-    return caller.allows(Resource.SERVICE, Access.WRITE, name);
+    Optional<String> service =
+        request.serviceId().isEmpty()
+            ? owner(Ownership.Kind.CHECK, request.node(), request.checkId())
+            : owner(Ownership.Kind.SERVICE, request.node(), request.serviceId());
+    return serviceOrNode(service.orElse(""), request.node());
   }
 
   public boolean mayWrite(Node node) {
-    return mayWriteNode(node.name()) && mayTakeId(node);
+    return toWrite(node).isGrantedBy(caller);
+  }
+
+  public boolean mayWrite(String node, Service service) {
+    return toWrite(node, service).isGrantedBy(caller);
+  }
+
+  public boolean mayWrite(String node, Check check) {
+    return toWrite(node, check).isGrantedBy(caller);
   }
 
   /// Another node with the same id would be renamed, and lose its services, checks and sessions.
-  private boolean mayTakeId(Node node) {
-    return node.id().isEmpty()
-        || owner(Ownership.Kind.NODE_ID, "", node.id()).map(this::mayWriteNode).orElse(true);
+  private Permission toWrite(Node node) {
+    Optional<String> renamed =
+        node.id().isEmpty() ? Optional.empty() : owner(Ownership.Kind.NODE_ID, "", node.id());
+    return node(node.name()).and(renamed.map(CatalogWriteAccess::node).orElse(Permission.NONE));
   }
 
-  /// Whether a service may be written, and one with the same id that it replaces. One that does not
-  /// exist, and is named by its id only, needs permission for the node.
-  public boolean mayWrite(String node, Service service) {
+  /// Includes the service with the same id that is replaced. One that does not exist, and is named
+  /// by its id only, needs permission for the node.
+  private Permission toWrite(String node, Service service) {
     Optional<String> known = owner(Ownership.Kind.SERVICE, node, idOf(service));
     if (service.name().isEmpty() && known.isEmpty()) {
-      return mayWriteNode(node);
+      return node(node);
     }
-    return (service.name().isEmpty() || mayWriteService(service.name()))
-        && CatalogPermissions.proxiedBy(service).map(this::mayWriteService).orElse(true)
-        && known.map(this::mayWriteService).orElse(true);
+    return Permission.all(
+        Stream.of(
+                Optional.of(service.name()).filter(name -> !name.isEmpty()),
+                CatalogPermissions.proxiedBy(service),
+                known)
+            .flatMap(Optional::stream)
+            .map(CatalogWriteAccess::service)
+            .toList());
+  }
+
+  /// Includes the check with the same id that is replaced. A check needs permission for its service
+  /// or, without one, for the node.
+  private Permission toWrite(String node, Check check) {
+    String service =
+        check.serviceId().isEmpty()
+            ? ""
+            : owner(Ownership.Kind.SERVICE, node, check.serviceId()).orElse("");
+    return serviceOrNode(service, node).and(toReplaceCheck(node, check.id()));
+  }
+
+  private Permission toReplaceCheck(String node, String id) {
+    return owner(Ownership.Kind.CHECK, node, id)
+        .map(service -> serviceOrNode(service, node))
+        .orElse(Permission.NONE);
   }
 
   private static String idOf(Service service) {
     return service.id().isEmpty() ? service.name() : service.id();
   }
 
-  /// Whether a check may be written, and one with the same id that it replaces. A check needs
-  /// permission for its service or, without one, for the node.
-  public boolean mayWrite(String node, Check check) {
-    String service =
-        check.serviceId().isEmpty()
-            ? ""
-            : owner(Ownership.Kind.SERVICE, node, check.serviceId()).orElse("");
-    return mayWriteCheck(node, service) && mayReplaceCheck(node, check.id());
+  private static Permission serviceOrNode(String service, String node) {
+    return service.isEmpty() ? node(node) : service(service);
   }
 
-  private boolean mayReplaceCheck(String node, String id) {
-    return owner(Ownership.Kind.CHECK, node, id)
-        .map(service -> mayWriteCheck(node, service))
-        .orElse(true);
+  private static Permission node(String name) {
+    return Permission.of(Resource.NODE, Access.WRITE, name);
   }
 
-  private boolean mayWriteCheck(String node, String service) {
-    return service.isEmpty() ? mayWriteNode(node) : mayWriteService(service);
+  private static Permission service(String name) {
+    return Permission.of(Resource.SERVICE, Access.WRITE, name);
   }
 }

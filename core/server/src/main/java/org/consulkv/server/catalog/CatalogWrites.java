@@ -1,56 +1,85 @@
 package org.consulkv.server.catalog;
 
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import org.consulkv.server.access.Authorizer;
+import org.consulkv.server.access.Caller;
+import org.consulkv.server.access.Permission;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
 import org.consulkv.server.log.CommandProposer;
+import org.consulkv.server.operation.Action;
+import org.consulkv.server.operation.Context;
 import org.consulkv.state.Command;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.CatalogCommand.Deregister;
 import org.consulkv.state.catalog.CatalogCommand.Register;
+import org.consulkv.state.store.Store;
 
-/// The only way for clients and agents to register and deregister: authorizes a request, validates
-/// it, and builds the command for the log.
-///
-/// Threading: thread-safe.
+/// The only way for clients and agents to register and deregister.
 public final class CatalogWrites {
-  private final CommandProposer writes;
-  private final Supplier<Snapshot> state;
+  private CatalogWrites() {}
 
-  public CatalogWrites(CommandProposer writes, Supplier<Snapshot> state) {
-    this.writes = writes;
-    this.state = state;
-  }
-
-  /// Makes a change, all or nothing. The future completes when the command is durable and applied,
-  /// or fails with an [ApiException].
+  /// Makes a change, all or nothing.
   ///
-  /// @throws ApiException if the request is invalid or not permitted
-  public CompletableFuture<Void> change(Authorizer caller, CatalogCommand request) {
-    if (request instanceof Register register) {
-      RegistrationValidator.requireBounded(register);
+  /// @param automatic whether an agent repeats the change if it is lost, as anti-entropy does; see
+  ///   [CommandProposer#automatic]
+  public record Change(CatalogCommand request, boolean automatic) implements Action<Void> {
+    @Override
+    public void validate() {
+      if (request instanceof Register register) {
+        RegistrationValidator.requireBounded(register);
+      }
     }
-    return CommandProposer.untilOwnersHold(() -> propose(caller, request))
-        .thenAccept(CatalogWrites::requireDone);
-  }
 
-  private CompletableFuture<Outcome> propose(Authorizer caller, CatalogCommand request) {
-    var access = new CatalogWriteAccess(caller, state.get());
-    Command command =
-        switch (request) {
-          case Register register -> RegistrationValidator.checked(access.authorize(register));
-          case Deregister deregister -> RegistrationValidator.checked(access.authorize(deregister));
-        };
-    return writes.propose(command, CommandProposer.NO_AUTHOR, access.owners());
-  }
+    /// The permission depends on the owners of the entries, so each attempt checks it.
+    @Override
+    public Permission permission(Context context) {
+      return Permission.NONE;
+    }
 
-  private static void requireDone(Outcome outcome) {
-    if (outcome instanceof Outcome.Failed failed) {
-      throw new ApiException(ErrorKind.REFUSED, failed.message());
+    @Override
+    public List<String> resources() {
+      return CatalogResources.of(request);
+    }
+
+    @Override
+    public CompletableFuture<Void> run(Context context) {
+      return run(context, context.component(Store.class)::snapshot);
+    }
+
+    CompletableFuture<Void> run(Context context, Supplier<Snapshot> state) {
+      return CommandProposer.untilOwnersHold(() -> propose(context, state.get()))
+          .thenAccept(outcome -> {
+            if (outcome instanceof Outcome.Failed failed) {
+              throw new ApiException(ErrorKind.REFUSED, failed.message());
+            }
+          });
+    }
+
+    private CompletableFuture<Outcome> propose(Context context, Snapshot state) {
+      Caller caller = context.caller();
+      var access = new CatalogWriteAccess(caller.authorizer(), state);
+      Command command =
+          switch (request) {
+            case Register register -> {
+              boolean keepsNode = access.keepsNode(register);
+              caller.require(access.toRegister(register, keepsNode));
+              yield RegistrationValidator.checked(
+                  keepsNode
+                      ? new Register(register.node(), true, register.service(), register.checks())
+                      : register);
+            }
+            case Deregister deregister -> {
+              caller.require(access.toDeregister(deregister));
+              yield RegistrationValidator.checked(deregister);
+            }
+          };
+      CommandProposer writes = context.component(CommandProposer.class);
+      return (automatic ? writes.automatic() : writes)
+          .propose(command, CommandProposer.NO_AUTHOR, access.owners());
     }
   }
 }

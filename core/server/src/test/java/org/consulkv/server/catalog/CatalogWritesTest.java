@@ -7,9 +7,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.consulkv.server.TestServer;
-import org.consulkv.server.access.Authorizer;
 import org.consulkv.server.error.ApiException;
+import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.CatalogCommand.Deregister;
 import org.consulkv.state.catalog.CatalogCommand.Register;
 import org.consulkv.state.catalog.CatalogQueries;
@@ -24,7 +25,6 @@ class CatalogWritesTest {
   private static final Node NODE = new Node("", "web", "10.0.0.1", "dc1", null, null, 0, 0);
 
   private final TestServer server = new TestServer();
-  private final CatalogWrites catalog = server.server.catalog();
 
   @Test
   void registrationNamesItsNodeAndSaysWhereItIs() {
@@ -38,19 +38,15 @@ class CatalogWritesTest {
   @Test
   void registrationGivesAServiceItsWeightsIfItHasNoneOfItsOwn() {
     Service service = Service.of("web", "s", "s", 80);
-    catalog
-        .change(Authorizer.UNRESTRICTED, of(NODE, service.withWeights(new Service.Weights(0, 3))))
-        .join();
+    change(of(NODE, service.withWeights(new Service.Weights(0, 3)))).join();
     assertThat(services()).extracting(Service::weights).containsExactly(Service.Weights.EQUAL);
-    catalog
-        .change(Authorizer.UNRESTRICTED, of(NODE, service.withWeights(new Service.Weights(5, 0))))
-        .join();
+    change(of(NODE, service.withWeights(new Service.Weights(5, 0)))).join();
     assertThat(services()).extracting(Service::weights).containsExactly(new Service.Weights(5, 0));
   }
 
   @Test
   void registrationOfAServiceWithoutNameAndIdIsThatOfItsNodeAlone() {
-    catalog.change(Authorizer.UNRESTRICTED, of(NODE, Service.of("web", "", "", 0))).join();
+    change(of(NODE, Service.of("web", "", "", 0))).join();
     assertThat(services()).isEmpty();
     refused(of(NODE, Service.of("web", "s", "", 0)), "Must provide service name with ID");
   }
@@ -73,26 +69,26 @@ class CatalogWritesTest {
   void registrationChangesNothingIfAPartOfItIsRefused() {
     Check check = Check.of("elsewhere", "c", "c", "passing");
     var register = new Register(NODE, false, Optional.empty(), List.of(check));
-    assertThatThrownBy(() -> catalog.change(Authorizer.UNRESTRICTED, register))
-        .isInstanceOf(ApiException.class);
+    assertThatThrownBy(() -> change(register)).isInstanceOf(ApiException.class);
     assertThat(node()).isEmpty();
   }
 
   @Test
   void registrationIsUndoneByADeregistrationHoweverOften() {
-    catalog.change(Authorizer.UNRESTRICTED, named("web")).join();
-    catalog.change(Authorizer.UNRESTRICTED, new Deregister("web", "", "")).join();
-    catalog.change(Authorizer.UNRESTRICTED, new Deregister("web", "", "")).join();
+    change(named("web")).join();
+    change(new Deregister("web", "", "")).join();
+    change(new Deregister("web", "", "")).join();
     assertThat(node()).isEmpty();
-    assertThatThrownBy(() -> catalog.change(Authorizer.UNRESTRICTED, new Deregister("", "s", "")))
-        .hasMessage("Must provide node");
+    assertThatThrownBy(() -> change(new Deregister("", "s", ""))).hasMessage("Must provide node");
+  }
+
+  private CompletableFuture<Void> change(CatalogCommand request) {
+    return server.run(new CatalogWrites.Change(request, false));
   }
 
   private void refused(Register register, String why) {
     long index = server.store.snapshot().index();
-    assertThatThrownBy(() -> catalog.change(Authorizer.UNRESTRICTED, register))
-        .isInstanceOf(ApiException.class)
-        .hasMessage(why);
+    assertThatThrownBy(() -> change(register)).isInstanceOf(ApiException.class).hasMessage(why);
     assertThat(server.store.snapshot().index()).isEqualTo(index);
   }
 

@@ -7,12 +7,19 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.consulkv.ports.AuditTrail;
 import org.consulkv.server.TestServer;
 import org.consulkv.server.access.Access;
 import org.consulkv.server.access.Authorizer;
+import org.consulkv.server.access.Caller;
+import org.consulkv.server.access.Permission;
+import org.consulkv.server.access.ResolvedToken;
 import org.consulkv.server.access.Resource;
 import org.consulkv.server.access.Rule;
+import org.consulkv.server.operation.Action;
+import org.consulkv.server.operation.Context;
 import org.consulkv.server.txn.Transactions;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.catalog.CatalogCommand;
@@ -46,7 +53,6 @@ class ChangedOwnerTest {
 
   private final TestServer server = new TestServer();
   private final Queue<Snapshot> stale = new ArrayDeque<>();
-  private final CatalogWrites catalog = new CatalogWrites(server.server.writes(), this::state);
 
   private static Register service(String id, String name) {
     return new Register(NODE, true, Optional.of(Service.of("n", id, name, 80)), List.of());
@@ -104,6 +110,26 @@ class ChangedOwnerTest {
     return stale.isEmpty() ? server.store.snapshot() : stale.remove();
   }
 
+  private CompletableFuture<Void> change(CatalogCommand request) {
+    return server
+        .server
+        .operations()
+        .run(
+            Caller.of(() -> ResolvedToken.of(WEB), AuditTrail.NONE),
+            new Action<Void>() {
+              @Override
+              public Permission permission(Context context) {
+                return Permission.NONE;
+              }
+
+              @Override
+              public CompletableFuture<Void> run(Context context) {
+                return new CatalogWrites.Change(request, false)
+                    .run(context, ChangedOwnerTest.this::state);
+              }
+            });
+  }
+
   private List<?> rows() {
     return Stream.of(CatalogTables.NODES, CatalogTables.SERVICES, CatalogTables.CHECKS)
         .map(table -> List.<Object>copyOf(server.store.snapshot().rows(table).toList()))
@@ -116,8 +142,7 @@ class ChangedOwnerTest {
     server.server.writes().propose(concurrent).join();
     List<?> before = rows();
 
-    assertThatThrownBy(() -> catalog.change(WEB, request).join())
-        .hasMessageContaining("Permission denied");
+    assertThatThrownBy(() -> change(request).join()).hasMessageContaining("Permission denied");
     assertThat(rows()).isEqualTo(before);
   }
 
@@ -137,10 +162,7 @@ class ChangedOwnerTest {
   void appliesARequestThatIsStillPermitted() {
     server.server.writes().propose(service("new", "web")).join();
 
-    catalog
-        .change(
-            WEB,
-            new Register(NODE, true, Optional.of(Service.of("n", "new", "web", 81)), List.of()))
+    change(new Register(NODE, true, Optional.of(Service.of("n", "new", "web", 81)), List.of()))
         .join();
 
     assertThat(server.store.snapshot().rows(CatalogTables.SERVICES).toList())
@@ -155,7 +177,7 @@ class ChangedOwnerTest {
         .propose(new Register(NODE.withAddress("10.0.0.7"), false, Optional.empty(), List.of()))
         .join();
 
-    catalog.change(WEB, new Register(NODE, false, Optional.empty(), List.of())).join();
+    change(new Register(NODE, false, Optional.empty(), List.of())).join();
 
     assertThat(server.store.snapshot().rows(CatalogTables.NODES).toList())
         .anyMatch(node -> node.address().equals("10.0.0.7"));

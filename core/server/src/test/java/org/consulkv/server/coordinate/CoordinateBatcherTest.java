@@ -14,7 +14,8 @@ import org.junit.jupiter.api.Test;
 
 class CoordinateBatcherTest {
   private final TestServer node = new TestServer();
-  private final CoordinateBatcher coordinates = node.server.coordinates();
+  private final CoordinateBatcher coordinates =
+      new CoordinateBatcher(node.server.writes(), node.time);
 
   @Test
   void writesTheNewestCoordinateOfEachNodeTogether() {
