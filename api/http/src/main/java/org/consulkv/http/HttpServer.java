@@ -229,7 +229,7 @@ public final class HttpServer implements AutoCloseable {
     agent
         .metrics()
         .gauge(GaugeMetric.RPC_QUERIES_BLOCKING, () -> server.blockingQueries().parked());
-    var kv = new KvRoutes(reading, server, routing);
+    var kv = new KvRoutes(reading);
     Supplier<Routes> kvAndStatus =
         () -> {
           Routes routes = new Routes();
@@ -260,7 +260,6 @@ public final class HttpServer implements AutoCloseable {
       Routes routes) {
     new TxnRoutes(
             reading,
-            server.transactions(),
             routing,
             config.datacenter(),
             config.maxValueBytes(),

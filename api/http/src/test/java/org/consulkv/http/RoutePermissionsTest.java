@@ -62,7 +62,6 @@ class RoutePermissionsTest {
   /// The rest of the path, for routes that do not accept an arbitrary name.
   private static final Map<String, String> NAMES =
       Map.ofEntries(
-          Map.entry("/v1/kv-rollback/", "x?at=now"),
           Map.entry("/v1/session/destroy/", "SESSION"),
           Map.entry("/v1/session/renew/", "SESSION"),
           Map.entry("/v1/session/info/", "SESSION"),

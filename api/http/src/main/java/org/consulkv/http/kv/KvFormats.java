@@ -9,6 +9,7 @@ import java.util.function.ToLongFunction;
 import org.consulkv.http.call.Headers;
 import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.server.json.Json;
+import org.consulkv.server.kv.KvJson;
 import org.consulkv.server.kv.KvPage;
 import org.consulkv.server.kv.ListCursor;
 import org.consulkv.state.history.HistoryQueries;

@@ -6,7 +6,6 @@ import java.util.Optional;
 import org.consulkv.http.call.ApiCall;
 import org.consulkv.http.call.Guard;
 import org.consulkv.http.call.Headers;
-import org.consulkv.http.call.RequestRouting;
 import org.consulkv.http.call.Route;
 import org.consulkv.http.call.Routes;
 import org.consulkv.http.listener.Response;
@@ -15,10 +14,8 @@ import org.consulkv.http.read.ReadOptions;
 import org.consulkv.http.request.QueryString;
 import org.consulkv.http.stream.ChangeFeeds;
 import org.consulkv.ports.Bytes;
-import org.consulkv.server.Server;
-import org.consulkv.server.access.Access;
-import org.consulkv.server.access.Permission;
 import org.consulkv.server.kv.KvListPage;
+import org.consulkv.server.kv.KvPermissions;
 import org.consulkv.server.kv.KvReads;
 import org.consulkv.server.kv.KvWrites;
 import org.consulkv.server.operation.Action;
@@ -33,11 +30,17 @@ public final class KvRoutes {
   private static final Guard READ = Guard.byOperation("key:read");
   private static final Guard WRITE = Guard.byOperation("key:write");
 
+  /// Denies a request before its required parameter is checked.
+  private static final Guard ROLLBACK =
+      Guard.of(
+          "key:write",
+          call -> KvPermissions.write(new Key(call.rest()), call.query().has("recurse")));
+
   private final ReadHandler reading;
   private final ChangeFeeds changes;
 
-  public KvRoutes(ReadHandler reading, Server server, RequestRouting routing) {
-    changes = new ChangeFeeds(reading, routing, server);
+  public KvRoutes(ReadHandler reading) {
+    changes = new ChangeFeeds(reading);
     this.reading = reading;
   }
 
@@ -51,7 +54,7 @@ public final class KvRoutes {
                 .on("DELETE", WRITE, KvRoutes::delete),
             routes.at("/v1/kv-renew/").on("PUT", WRITE, KvRoutes::renew),
             routes.at("/v1/kv-history/").onBlockingGet(READ, this::history),
-            routes.at("/v1/kv-rollback/").on("PUT", WRITE, KvRoutes::rollback),
+            routes.at("/v1/kv-rollback/").on("PUT", ROLLBACK, KvRoutes::rollback),
             routes
                 .at("/v1/kv-purge/")
                 .on("PUT", Guard.byOperation("key:write and operator:write"), KvRoutes::purge))
@@ -65,11 +68,6 @@ public final class KvRoutes {
     if (query.isEmpty()) {
       reading.answer(call, options, new KvReads.Get(key), KvFormats.ENTRY);
     } else if (ChangeFeeds.isPoll(call)) {
-      call.caller()
-          .require(
-              call.api().access().isListRestricted()
-                  ? Permission.of(Access.LIST, key)
-                  : Permission.NONE);
       changes.answer(call, options);
     } else if (query.has("keys") || query.has("recurse")) {
       list(call, options, key);

@@ -10,15 +10,14 @@ import java.util.function.Consumer;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.HeapShare;
 import org.consulkv.server.json.Json;
-import org.consulkv.state.Snapshot;
+import org.consulkv.server.kv.ChangeId;
+import org.consulkv.server.kv.ChangeSet;
 import org.consulkv.state.kv.KvChange;
-import org.consulkv.state.store.PrefixWatch;
-import org.consulkv.state.store.Store;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Watches one prefix for all waiting polls of an event loop that have the same view, and encodes
-/// each change once for all of them.
+/// Watches one prefix for all waiting polls of an event loop that have the same audience, and
+/// encodes each change once for all of them.
 ///
 /// Threading: confined to its event loop, except [#onChange].
 final class ChangeFeed {
@@ -29,14 +28,13 @@ final class ChangeFeed {
 
   private static final long MAX_SHARED_BYTES = HeapShare.SHARED_ANSWER.bytes();
 
-  private final Store store;
   private final EventLoop loop;
-  private final ChangeView view;
+  private final EventFormat format;
   private final Runnable closed;
   private final Set<ChangePoll> polls = new LinkedHashSet<>();
 
-  /// Watches from the last snapshot whose changes all polls have.
-  private PrefixWatch watch;
+  /// Watches from the last state whose changes all polls have.
+  private ChangeSet.Next watch;
 
   /// Encoded changes.
   ///
@@ -46,31 +44,26 @@ final class ChangeFeed {
   record Batch(long firstIndex, Bytes events, ChangeId end, String endText) {}
 
   /// @param closed runs when the last poll has left
-  ChangeFeed(Store store, EventLoop loop, ChangeView view, Snapshot snapshot, Runnable closed) {
-    this.store = store;
+  ChangeFeed(EventLoop loop, ChangeSet seen, EventFormat format, Runnable closed) {
     this.loop = loop;
-    this.view = view;
+    this.format = format;
     this.closed = closed;
-    watch = new PrefixWatch(store, snapshot, view.prefix(), this::onChange);
+    watch = seen.watch(this::onChange);
   }
 
   void add(ChangePoll poll) {
     polls.add(poll);
   }
 
-  /// Removes a poll, and returns an index up to which it has missed nothing.
-  long remove(ChangePoll poll) {
-    long completeIndex = watch.quietIndex();
+  /// Removes a poll, and returns a position up to which it has missed nothing.
+  ChangeId remove(ChangePoll poll) {
+    ChangeId complete = watch.quietUntil();
     polls.remove(poll);
     if (polls.isEmpty()) {
       watch.cancel();
       closed.run();
     }
-    return completeIndex;
-  }
-
-  private void awaitChangeAfter(Snapshot snapshot) {
-    watch = new PrefixWatch(store, snapshot, view.prefix(), this::onChange);
+    return complete;
   }
 
   private void onChange() {
@@ -85,30 +78,27 @@ final class ChangeFeed {
     if (polls.isEmpty()) {
       return;
     }
-    Snapshot snapshot = store.snapshot();
-    List<KvChange> changes =
-        view.changesAfter(view.idAt(watch.quietIndex()), snapshot, store.changes()).orElse(null);
-    if (changes == null || ChangeView.bytesOf(changes) > MAX_SHARED_BYTES) {
-      serve(List.copyOf(polls).iterator(), ChangePoll::answerNow, snapshot);
+    ChangeSet found = watch.read();
+    List<KvChange> changes = found.changes().orElse(null);
+    if (changes == null || found.exceeds(MAX_SHARED_BYTES)) {
+      serve(List.copyOf(polls).iterator(), ChangePoll::answerNow, found);
     } else if (changes.isEmpty()) {
-      awaitChangeAfter(snapshot);
+      watch = found.watch(this::onChange);
     } else {
-      Bytes events = Bytes.owning(Json.bytes(false, json -> view.writeChanges(json, changes)));
-      ChangeId end = view.idAt(snapshot.index());
-      Batch batch = new Batch(changes.getFirst().index(), events, end, end.text());
-      serve(List.copyOf(polls).iterator(), poll -> poll.deliver(batch), snapshot);
+      Bytes events = Bytes.owning(Json.bytes(false, new ChangeEvents(found, format)));
+      Batch batch = new Batch(changes.getFirst().index(), events, found.end(), found.end().text());
+      serve(List.copyOf(polls).iterator(), poll -> poll.deliver(batch), found);
     }
   }
 
-  private void serve(
-      Iterator<ChangePoll> remaining, Consumer<ChangePoll> action, Snapshot snapshot) {
+  private void serve(Iterator<ChangePoll> remaining, Consumer<ChangePoll> action, ChangeSet found) {
     for (int i = 0; i < SLICE && remaining.hasNext(); i++) {
       action.accept(remaining.next());
     }
     if (remaining.hasNext()) {
-      loop.execute(() -> serve(remaining, action, snapshot));
+      loop.execute(() -> serve(remaining, action, found));
     } else if (!polls.isEmpty()) {
-      awaitChangeAfter(snapshot);
+      watch = found.watch(this::onChange);
     }
   }
 }

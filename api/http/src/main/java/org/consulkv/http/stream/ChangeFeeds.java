@@ -4,27 +4,23 @@ import io.netty.channel.EventLoop;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.consulkv.http.call.ApiCall;
-import org.consulkv.http.call.RequestRouting;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
-import org.consulkv.server.Server;
-import org.consulkv.state.Snapshot;
+import org.consulkv.server.kv.ChangeId;
+import org.consulkv.server.kv.ChangeSet;
 
 /// Answers the polls of streams of changes on a server.
 ///
 /// Threading: thread-safe; each feed is added and removed by its own event loop.
 public final class ChangeFeeds {
-  private record FeedKey(EventLoop loop, ChangeView view) {}
+  private record FeedKey(EventLoop loop, Object audience, EventFormat format) {}
 
   private final ReadHandler reading;
-  private final RequestRouting routing;
-  private final Server server;
+
   private final Map<FeedKey, ChangeFeed> feeds = new ConcurrentHashMap<>();
 
-  public ChangeFeeds(ReadHandler reading, RequestRouting routing, Server server) {
+  public ChangeFeeds(ReadHandler reading) {
     this.reading = reading;
-    this.routing = routing;
-    this.server = server;
   }
 
   /// Whether a request to `/v1/kv` is a poll.
@@ -34,23 +30,23 @@ public final class ChangeFeeds {
 
   /// Answers a poll, now or after the next change.
   public void answer(ApiCall call, ReadOptions options) {
-    routing.require(call);
+    call.api().routing().require(call);
     ChangeId after = ChangeId.parse(call.query().first(ChangePoll.AFTER), ChangePoll.AFTER);
     long waitNanos = options.blocks() ? reading.waitNanos(options.maxWait()) : 0;
     // Even for a stale read, a server that is behind the client has to catch up first.
-    boolean isBehind = after.index() > reading.snapshot().index();
+    boolean isBehind = after.index() > call.api().operations().index();
     reading.afterBarrier(
         call,
         isBehind ? ReadOptions.PLAIN : options,
-        () -> new ChangePoll(this, server, call, after, !options.blocks()).start(waitNanos));
+        () -> new ChangePoll(this, call, after, !options.blocks()).start(waitNanos));
   }
 
-  /// Adds a poll that has all changes up to the snapshot to the feed of its view.
-  ChangeFeed subscribe(ChangePoll poll, EventLoop loop, ChangeView view, Snapshot snapshot) {
-    FeedKey key = new FeedKey(loop, view);
+  /// Adds a poll that has these changes to the feed of its audience.
+  ChangeFeed subscribe(ChangePoll poll, EventLoop loop, ChangeSet seen, EventFormat format) {
+    FeedKey key = new FeedKey(loop, seen.audience(), format);
     ChangeFeed feed = feeds.get(key);
     if (feed == null) {
-      feed = new ChangeFeed(server.store(), loop, view, snapshot, () -> feeds.remove(key));
+      feed = new ChangeFeed(loop, seen, format, () -> feeds.remove(key));
       feeds.put(key, feed);
     }
     feed.add(poll);

@@ -5,6 +5,7 @@ import java.util.Set;
 import org.consulkv.http.call.ApiCall;
 import org.consulkv.http.listener.PacedResponse;
 import org.consulkv.http.listener.Response;
+import org.consulkv.server.kv.ChangeId;
 
 /// A stream of the changes below a key prefix. Servers answer its polls with encoded events
 /// ([ChangePoll]).

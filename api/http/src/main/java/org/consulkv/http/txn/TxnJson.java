@@ -2,36 +2,32 @@ package org.consulkv.http.txn;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
-import java.util.List;
 import org.consulkv.http.catalog.CatalogJson;
-import org.consulkv.http.kv.KvJson;
 import org.consulkv.http.listener.HttpLimits;
 import org.consulkv.ports.Bytes;
-import org.consulkv.server.access.Authorizer;
-import org.consulkv.server.txn.TxnPermissions;
+import org.consulkv.server.kv.KvJson;
+import org.consulkv.server.txn.TxnResult;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.txn.TxnOutcome;
 
-/// Writes the outcomes of transactions as JSON, without the results that the caller may not read.
+/// Writes the outcomes of transactions as JSON.
 final class TxnJson {
   private static final int RESULT_BYTES = 128;
 
   private TxnJson() {}
 
   /// Writes the outcome of a transaction with writes.
-  static void written(JsonGenerator json, TxnOutcome outcome, Authorizer caller)
-      throws IOException {
+  static void written(JsonGenerator json, TxnResult outcome) throws IOException {
     json.writeStartObject();
-    outcome(json, outcome, caller);
+    outcome(json, outcome);
     json.writeEndObject();
   }
 
   /// Writes the outcome of a read-only transaction, for which Consul adds the fields of a query.
-  static void read(JsonGenerator json, TxnOutcome outcome, Authorizer caller, long index)
-      throws IOException {
+  static void read(JsonGenerator json, TxnResult outcome, long index) throws IOException {
     json.writeStartObject();
-    outcome(json, outcome, caller);
+    outcome(json, outcome);
     json.writeNumberField("Index", index);
     json.writeNumberField("LastContact", 0);
     json.writeBooleanField("KnownLeader", true);
@@ -43,53 +39,41 @@ final class TxnJson {
 
   /// Estimates the length of the body, so that a long one is not encoded on the event loop first.
   /// It stops counting when the body has to be streamed anyway.
-  static long expectedBytes(TxnOutcome outcome, Authorizer caller) {
+  static long expectedBytes(TxnResult outcome) {
     long[] bytes = {RESULT_BYTES};
-    if (outcome instanceof TxnOutcome.Committed committed) {
-      TxnPermissions.forEachReadable(
-          caller,
-          committed,
-          result -> {
-            bytes[0] += RESULT_BYTES;
-            if (result instanceof TxnOutcome.KvResult(var entry, _)) {
-              bytes[0] += entry.key().encoded().length() + entry.value().length() * 4L / 3;
-            }
-            return bytes[0] <= HttpLimits.WHOLE_ANSWER_BYTES;
-          });
-    }
+    outcome.forEach(result -> {
+      bytes[0] += RESULT_BYTES;
+      if (result instanceof TxnOutcome.KvResult(var entry, _)) {
+        bytes[0] += entry.key().encoded().length() + entry.value().length() * 4L / 3;
+      }
+      return bytes[0] <= HttpLimits.WHOLE_ANSWER_BYTES;
+    });
     return bytes[0];
   }
 
-  private static void outcome(JsonGenerator json, TxnOutcome outcome, Authorizer caller)
-      throws IOException {
-    switch (outcome) {
-      case TxnOutcome.Committed committed -> {
-        Boolean succeeded = committed.succeeded();
-        json.writeArrayFieldStart("Results");
-        TxnPermissions.forEachReadable(
-            caller,
-            committed,
-            result -> {
-              result(json, result);
-              return true;
-            });
-        json.writeEndArray();
-        json.writeNullField("Errors");
-        if (succeeded != null) {
-          json.writeBooleanField("Succeeded", succeeded);
-        }
+  private static void outcome(JsonGenerator json, TxnResult outcome) throws IOException {
+    if (outcome.isCommitted()) {
+      Boolean succeeded = outcome.succeeded();
+      json.writeArrayFieldStart("Results");
+      outcome.forEach(result -> {
+        result(json, result);
+        return true;
+      });
+      json.writeEndArray();
+      json.writeNullField("Errors");
+      if (succeeded != null) {
+        json.writeBooleanField("Succeeded", succeeded);
       }
-      case TxnOutcome.RolledBack(List<TxnOutcome.Failure> failures) -> {
-        json.writeNullField("Results");
-        json.writeArrayFieldStart("Errors");
-        for (TxnOutcome.Failure failure : failures) {
-          json.writeStartObject();
-          json.writeNumberField("OpIndex", failure.operation());
-          json.writeStringField("What", failure.reason());
-          json.writeEndObject();
-        }
-        json.writeEndArray();
+    } else {
+      json.writeNullField("Results");
+      json.writeArrayFieldStart("Errors");
+      for (TxnOutcome.Failure failure : outcome.failures()) {
+        json.writeStartObject();
+        json.writeNumberField("OpIndex", failure.operation());
+        json.writeStringField("What", failure.reason());
+        json.writeEndObject();
       }
+      json.writeEndArray();
     }
   }
 

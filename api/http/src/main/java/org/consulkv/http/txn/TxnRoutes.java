@@ -1,7 +1,6 @@
 package org.consulkv.http.txn;
 
-import java.util.List;
-import org.consulkv.http.audit.AuditResources;
+import java.util.function.Consumer;
 import org.consulkv.http.call.ApiCall;
 import org.consulkv.http.call.Guard;
 import org.consulkv.http.call.RequestRouting;
@@ -11,15 +10,10 @@ import org.consulkv.http.listener.Response;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
 import org.consulkv.node.metrics.Metrics.Sample;
-import org.consulkv.server.access.Authorizer;
 import org.consulkv.server.json.JsonDecodeException;
-import org.consulkv.server.txn.ResultSize;
-import org.consulkv.server.txn.Transactions;
-import org.consulkv.server.txn.TxnPermissions;
-import org.consulkv.state.Snapshot;
+import org.consulkv.server.txn.TxnOperations;
+import org.consulkv.server.txn.TxnResult;
 import org.consulkv.state.txn.TxnCommand;
-import org.consulkv.state.txn.TxnOutcome;
-import org.consulkv.state.txn.TxnOutcome.Failure;
 
 /// `/v1/txn`. A read-only transaction is handled as a read, with the parameters and headers of
 /// reads.
@@ -28,21 +22,20 @@ public final class TxnRoutes {
   private static final long NO_INDEX = 1;
 
   private final ReadHandler reading;
-  private final Transactions transactions;
+
   private final RequestRouting routing;
   private final TxnBody bodies;
   private final Sample readTime;
 
   public TxnRoutes(
       ReadHandler reading,
-      Transactions transactions,
       RequestRouting routing,
       String datacenter,
       long maxValueBytes,
       Sample readTime) {
     this.readTime = readTime;
     this.reading = reading;
-    this.transactions = transactions;
+
     this.routing = routing;
     bodies = new TxnBody(datacenter, maxValueBytes);
   }
@@ -56,11 +49,10 @@ public final class TxnRoutes {
     byte[] body = call.body("txn_max_req_len");
     TxnCommand transaction;
     try {
-      transaction = transactions.check(bodies.read(body, call.query().has("details")));
+      transaction = bodies.read(body, call.query().has("details"));
     } catch (JsonDecodeException e) {
       throw ApiCall.badRequest("Failed to parse body: " + e.getMessage());
     }
-    call.auditResources(() -> transaction.operations().stream().map(AuditResources::of).toList());
     if (transaction.readOnly()) {
       read(call, transaction);
     } else {
@@ -68,65 +60,42 @@ public final class TxnRoutes {
     }
   }
 
-  private void write(ApiCall call, TxnCommand transaction, long requestBytes) {
-    routing.require(call);
-    Authorizer caller = call.authorizer();
-    Snapshot snapshot = reading.snapshot();
-    List<Failure> denied = new TxnPermissions(caller, snapshot).denied(transaction);
-    if (!denied.isEmpty()) {
-      call.caller().audit().denied();
-      answerWrite(call, new TxnOutcome.RolledBack(denied), caller);
-      return;
-    }
-    // After the commit it would be too late to refuse the results, or to ask for a stream.
-    if (ResultSize.mayExceed(HttpLimits.WHOLE_ANSWER_BYTES, snapshot, transaction, requestBytes)) {
-      Response.requireRoom();
-      if (call.exchange().returnForStreaming()) {
-        return;
-      }
-    }
-    call.follow(
-        transactions.write(caller, transaction, call.caller()::accessor),
-        outcome -> answerWrite(call, outcome, caller));
-  }
-
-  private static void answerWrite(ApiCall call, TxnOutcome outcome, Authorizer caller) {
-    call.json(
-        call.reply(status(outcome)),
-        TxnJson.expectedBytes(outcome, caller),
-        json -> TxnJson.written(json, outcome, caller));
+  private static void write(ApiCall call, TxnCommand transaction, long requestBytes) {
+    call.run(
+        new TxnOperations.MayExceed(HttpLimits.WHOLE_ANSWER_BYTES, transaction, requestBytes),
+        isLong -> {
+          if (isLong) {
+            Response.requireRoom();
+            if (call.exchange().returnForStreaming()) {
+              return;
+            }
+          }
+          call.run(
+              new TxnOperations.Run(transaction),
+              result ->
+                  call.json(
+                      reply(call, result),
+                      TxnJson.expectedBytes(result),
+                      json -> TxnJson.written(json, result)));
+        });
   }
 
   private void read(ApiCall call, TxnCommand transaction) {
     long startNanos = System.nanoTime();
     ReadOptions options = reading.options(call);
-    routing.require(call);
-    reading.afterBarrier(
-        call,
-        options,
-        () -> {
-          Snapshot snapshot = reading.snapshot();
-          Authorizer caller = call.authorizer();
-          List<Failure> denied = new TxnPermissions(caller, snapshot).denied(transaction);
-          if (!denied.isEmpty()) {
-            call.caller().audit().denied();
-          }
-          TxnOutcome outcome =
-              denied.isEmpty()
-                  ? transactions.read(snapshot, transaction)
-                  : new TxnOutcome.RolledBack(denied);
+    Consumer<TxnResult> answer =
+        result -> {
           readTime.record(System.nanoTime() - startNanos);
           call.json(
-              reading.leaderHeaders(call.reply(status(outcome)), options).readOnly(),
-              TxnJson.expectedBytes(outcome, caller),
-              json -> TxnJson.read(json, outcome, caller, NO_INDEX));
-        });
+              reading.leaderHeaders(reply(call, result), options).readOnly(),
+              TxnJson.expectedBytes(result),
+              json -> TxnJson.read(json, result, NO_INDEX));
+        };
+    routing.require(call);
+    reading.afterBarrier(call, options, () -> call.run(new TxnOperations.Run(transaction), answer));
   }
 
-  private static int status(TxnOutcome outcome) {
-    return switch (outcome) {
-      case TxnOutcome.Committed _ -> 200;
-      case TxnOutcome.RolledBack _ -> 409;
-    };
+  private static Response reply(ApiCall call, TxnResult result) {
+    return call.reply(result.isCommitted() ? 200 : 409);
   }
 }

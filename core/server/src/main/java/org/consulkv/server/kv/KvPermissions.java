@@ -21,6 +21,11 @@ public final class KvPermissions {
         : Permission.NONE;
   }
 
+  /// Writes one key, or all keys with this prefix.
+  public static Permission write(Key key, boolean recurse) {
+    return recurse ? Permission.under(Access.WRITE, key) : Permission.of(Access.WRITE, key);
+  }
+
   /// For a read that skips unreadable keys itself.
   public static <T> ResultFilter<T> whileReading() {
     return ResultFilter.whileReading(caller -> caller.allows(Resource.KEY, Access.READ));

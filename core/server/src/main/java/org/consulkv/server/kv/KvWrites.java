@@ -46,7 +46,7 @@ public final class KvWrites {
 
     @Override
     default Permission permission(Context context) {
-      return recurse() ? Permission.under(Access.WRITE, key()) : Permission.of(Access.WRITE, key());
+      return KvPermissions.write(key(), recurse());
     }
   }
 

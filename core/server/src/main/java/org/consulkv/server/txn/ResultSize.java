@@ -11,14 +11,14 @@ import org.consulkv.state.txn.TxnCommand;
 import org.consulkv.state.txn.TxnOp;
 
 /// Estimates the results of a transaction before it is proposed, while it can still be refused.
-public final class ResultSize {
+final class ResultSize {
   private ResultSize() {}
 
   /// Whether the results may exceed the limit by what they repeat of stored rows, or of rows that
   /// the transaction itself writes.
   ///
   /// @param requestBytes the length of the request
-  public static boolean mayExceed(
+  static boolean mayExceed(
       long limitBytes, StateView state, TxnCommand transaction, long requestBytes) {
     boolean writesServices =
         transaction.operations().stream()

@@ -5,6 +5,7 @@ import java.util.List;
 import org.consulkv.ports.Bytes;
 import org.consulkv.server.access.Access;
 import org.consulkv.server.access.Authorizer;
+import org.consulkv.server.access.Denial;
 import org.consulkv.server.access.Resource;
 import org.consulkv.server.catalog.CatalogPermissions;
 import org.consulkv.server.catalog.CatalogWriteAccess;
@@ -25,24 +26,23 @@ import org.consulkv.state.txn.TxnOutcome.Result;
 
 /// Authorizes the operations of a transaction. A denied write or comparison fails the transaction.
 /// Reads are not refused, but results that the caller may not read are left out.
-public final class TxnPermissions {
-  private static final String DENIED = "Permission denied";
+final class TxnPermissions {
 
   private final Authorizer caller;
   private final CatalogWriteAccess catalog;
 
   /// @param state the present one, which says whose service an id is
-  public TxnPermissions(Authorizer caller, StateView state) {
+  TxnPermissions(Authorizer caller, StateView state) {
     this.caller = caller;
     catalog = new CatalogWriteAccess(caller, state);
   }
 
   /// The operations that the caller may not do.
-  public List<Failure> denied(TxnCommand transaction) {
+  List<Failure> denied(TxnCommand transaction) {
     List<Failure> failures = new ArrayList<>();
     for (int i = 0; i < transaction.operations().size(); i++) {
       if (!allows(transaction.operations().get(i))) {
-        failures.add(new Failure(i, DENIED));
+        failures.add(new Failure(i, Denial.PHRASE));
       }
     }
     return failures;
@@ -77,16 +77,15 @@ public final class TxnPermissions {
     };
   }
 
-  /// Receives the results of a transaction.
-  public interface ResultSink<E extends Exception> {
-    /// Returns whether it wants more.
-    boolean accept(Result result) throws E;
+  /// Whether the failures are those of [#denied].
+  static boolean isDenial(List<Failure> failures) {
+    return failures.stream().anyMatch(failure -> failure.reason().equals(Denial.PHRASE));
   }
 
   /// Passes on the results that the caller may read, one at a time. Any thread may call it, and
   /// every call yields the same.
-  public static <E extends Exception> void forEachReadable(
-      Authorizer caller, Committed outcome, ResultSink<E> sink) throws E {
+  static <E extends Exception> void forEachReadable(
+      Authorizer caller, Committed outcome, TxnResult.Sink<E> sink) throws E {
     for (TxnOutcome.Item item : outcome.results()) {
       boolean wantsMore =
           switch (item) {
@@ -100,7 +99,7 @@ public final class TxnPermissions {
   }
 
   private static <E extends Exception> boolean passOn(
-      Authorizer caller, TxnOutcome.KvTree tree, ResultSink<E> sink) throws E {
+      Authorizer caller, TxnOutcome.KvTree tree, TxnResult.Sink<E> sink) throws E {
     TreeScan<KvEntry> scan =
         tree.state().prefix(KvTable.ID, tree.prefix().encoded(), WatchSet.NONE);
     for (KvEntry entry = caller.nextReadable(scan);

@@ -1,4 +1,4 @@
-package org.consulkv.http.kv;
+package org.consulkv.server.kv;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.io.SerializedString;
@@ -26,7 +26,7 @@ public final class KvJson {
 
   private KvJson() {}
 
-  static void entries(JsonGenerator json, List<KvEntry> entries) throws IOException {
+  public static void entries(JsonGenerator json, List<KvEntry> entries) throws IOException {
     json.writeStartArray();
     for (KvEntry entry : entries) {
       entry(json, entry);
@@ -81,7 +81,7 @@ public final class KvJson {
     json.writeNumber(entry.modifyIndex());
   }
 
-  static void versions(JsonGenerator json, List<HistoryQueries.Version> versions)
+  public static void versions(JsonGenerator json, List<HistoryQueries.Version> versions)
       throws IOException {
     json.writeStartArray();
     for (HistoryQueries.Version version : versions) {
@@ -104,7 +104,7 @@ public final class KvJson {
     json.writeEndArray();
   }
 
-  static void keys(JsonGenerator json, List<Key> keys) throws IOException {
+  public static void keys(JsonGenerator json, List<Key> keys) throws IOException {
     json.writeStartArray();
     for (Key key : keys) {
       Json.text(json, key.encoded().shared());

@@ -1,9 +1,10 @@
-package org.consulkv.http.stream;
+package org.consulkv.server.kv;
 
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.consulkv.http.call.ApiCall;
+import org.consulkv.server.error.ApiException;
+import org.consulkv.server.error.ErrorKind;
 import org.consulkv.server.text.GoNumberParser;
 import org.consulkv.state.kv.KvChange;
 
@@ -13,18 +14,19 @@ import org.consulkv.state.kv.KvChange;
 /// @param position the last change of the group that the client has, or [#WHOLE_GROUP]
 /// @param scope a hash of the timeline and of the keys that the client could read; empty for the
 ///   index of an ordinary read
-record ChangeId(long index, int position, String scope) {
-  static final int WHOLE_GROUP = -1;
+public record ChangeId(long index, int position, String scope) {
+  public static final int WHOLE_GROUP = -1;
 
   private static final Pattern SYNTAX =
       Pattern.compile("(\\d{1,20})(?:(?:\\.(\\d{1,9}))?-([0-9a-f]{16}))?");
 
   /// @param source the parameter or header, for the error message
   /// @throws org.consulkv.server.error.ApiException if the text is malformed
-  static ChangeId parse(String text, String source) {
+  public static ChangeId parse(String text, String source) {
     Matcher parts = SYNTAX.matcher(text);
     if (!parts.matches() || !GoNumberParser.isUnsigned(parts.group(1))) {
-      throw ApiCall.badRequest(
+      throw new ApiException(
+          ErrorKind.BAD_REQUEST,
           "Invalid "
               + source
               + ": must be an index, or the unchanged ID of an event of this stream");
@@ -50,7 +52,7 @@ record ChangeId(long index, int position, String scope) {
     return change.index() > index || change.position() > position;
   }
 
-  String text() {
+  public String text() {
     return index
         + (position == WHOLE_GROUP ? "" : "." + position)
         + (scope.isEmpty() ? "" : "-" + scope);

@@ -1,0 +1,63 @@
+package org.consulkv.http.stream;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import java.io.IOException;
+import org.consulkv.server.json.Json;
+import org.consulkv.server.kv.ChangeId;
+import org.consulkv.server.kv.ChangeSet;
+import org.consulkv.server.kv.KvJson;
+import org.consulkv.state.kv.KvChange;
+import org.consulkv.state.kv.KvEntry;
+
+/// Writes a [ChangeSet] as events: its changes, or else `reset`, all entries and `sync`.
+record ChangeEvents(ChangeSet set, EventFormat format) implements Json.Content {
+  /// The id of a reset and its entries: a client that resumes from it gets another reset.
+  private static final String INCOMPLETE = "0";
+
+  @Override
+  public void write(JsonGenerator json) throws IOException {
+    if (set.changes().isEmpty()) {
+      writeReset(json);
+      return;
+    }
+    String scope = set.end().scope();
+    for (KvChange change : set.changes().get()) {
+      int position = change.last() ? ChangeId.WHOLE_GROUP : change.position();
+      format.write(
+          json,
+          change.entry() == null ? "delete" : "put",
+          new ChangeId(change.index(), position, scope).text(),
+          fields -> writeFields(fields, change));
+    }
+  }
+
+  private void writeReset(JsonGenerator json) throws IOException {
+    ChangeId end = set.end();
+    Json.Content index = fields -> fields.writeNumberField("Index", end.index());
+    format.write(json, "reset", INCOMPLETE, index);
+    for (KvEntry entry : set.entries()) {
+      format.write(
+          json,
+          "put",
+          INCOMPLETE,
+          fields -> {
+            index.write(fields);
+            KvJson.fields(fields, entry);
+          });
+    }
+    format.write(json, "sync", end.text(), index);
+  }
+
+  private static void writeFields(JsonGenerator json, KvChange change) throws IOException {
+    json.writeNumberField("Index", change.index());
+    json.writeNumberField("Position", change.position());
+    json.writeBooleanField("Last", change.last());
+    json.writeNumberField("PrevIndex", change.previousIndex());
+    if (change.entry() == null) {
+      json.writeFieldName("Key");
+      Json.text(json, change.key().encoded().shared());
+    } else {
+      KvJson.fields(json, change.entry());
+    }
+  }
+}
