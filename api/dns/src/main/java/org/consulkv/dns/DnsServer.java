@@ -18,9 +18,6 @@ import org.consulkv.node.Agent;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.server.Server;
-import org.consulkv.server.access.ResolvedToken;
-import org.consulkv.server.error.ApiException;
-import org.consulkv.state.Snapshot;
 
 /// The DNS interface of an agent, on the addresses in its configuration.
 ///
@@ -56,7 +53,10 @@ public final class DnsServer implements AutoCloseable {
             agent.config().node().name(),
             () -> agent.config().dns(),
             () ->
-                agent.server().map(server -> server.reads().contact().last()).orElse(Duration.ZERO),
+                agent
+                    .server()
+                    .map(server -> server.operations().contact().last())
+                    .orElse(Duration.ZERO),
             clock.nanos());
     return new DnsServer(DnsListener.start(source, addresses, randomSource, clock, metrics));
   }
@@ -66,27 +66,16 @@ public final class DnsServer implements AutoCloseable {
   private static AnswerSource localSource(
       Agent agent, Server server, LongSupplier serial, RemoteServers servers) {
     BiFunction<String, String, QueryExecutor> queries =
-        (node, token) -> new PreparedQueryExecutor(server.queries(), node, () -> token);
+        (node, token) -> new PreparedQueryExecutor(server, node, () -> token);
     new ForwardedQuestionHandler(server, queries, serial, servers).addTo(agent.rpc());
     Supplier<String> token = agent.tokens()::dns;
     return new AnswerSource.Local(
         agent::config,
-        server.reads(),
-        new PreparedQueryExecutor(server.queries(), agent.config().node().name(), token),
-        server.config().acl().enabled()
-            ? snapshot -> caller(server, snapshot, token.get())
-            : _ -> AnswerSource.EVERYTHING,
-        () -> server.aclResolver().load(server.reads().snapshot(), token.get()),
+        server,
+        new PreparedQueryExecutor(server, agent.config().node().name(), token),
+        token,
         serial,
         Optional.of(servers));
-  }
-
-  private static ResolvedToken caller(Server server, Snapshot snapshot, String token) {
-    try {
-      return server.aclResolver().resolve(snapshot, token);
-    } catch (ApiException _) {
-      return AnswerSource.UNKNOWN_TOKEN;
-    }
   }
 
   /// The addresses on which it listens.

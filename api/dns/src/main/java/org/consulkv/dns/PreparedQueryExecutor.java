@@ -8,24 +8,25 @@ import java.util.function.Supplier;
 import org.consulkv.base.text.AddressFormat;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.dns.lookup.QueryExecutor;
+import org.consulkv.server.Server;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.query.ExecuteOptions;
-import org.consulkv.server.query.PreparedQueries;
 import org.consulkv.server.query.QueryResult;
-import org.consulkv.state.Snapshot;
-import org.consulkv.state.query.QueryTable;
 
 /// Executes the prepared queries of this server.
 ///
 /// @param node the node of the agent that received the question, to which `near` can refer
 /// @param token gives the secret of that agent's token for DNS, for queries without one of their
 ///   own
-record PreparedQueryExecutor(PreparedQueries queries, String node, Supplier<String> token)
+record PreparedQueryExecutor(Server server, String node, Supplier<String> token)
     implements QueryExecutor {
   @Override
-  public Optional<Result> run(Snapshot snapshot, String nameOrId, InetAddress asker) {
+  public Optional<Result> run(String nameOrId, InetAddress asker) {
     try {
-      return queries.execute(snapshot, nameOrId, options(asker)).map(PreparedQueryExecutor::result);
+      return server
+          .queries()
+          .execute(server.reads().snapshot(), nameOrId, options(asker))
+          .map(PreparedQueryExecutor::result);
     } catch (ApiException _) {
       // The id of a template, which cannot be executed without a name, or a token that is gone.
       return Optional.empty();
@@ -37,28 +38,14 @@ record PreparedQueryExecutor(PreparedQueries queries, String node, Supplier<Stri
   }
 
   @Override
-  public CompletableFuture<QueryExecutor> ready(
-      Snapshot snapshot, String nameOrId, InetAddress asker) {
+  public CompletableFuture<QueryExecutor> ready(String nameOrId, InetAddress asker) {
     try {
-      return queries
-          .executeAnywhere(snapshot, nameOrId, options(asker))
-          .thenApply(found -> new ExecutedQuery(found.map(PreparedQueryExecutor::result), this));
+      return server
+          .queries()
+          .executeAnywhere(server.reads().snapshot(), nameOrId, options(asker))
+          .thenApply(found -> (_, _) -> found.map(PreparedQueryExecutor::result));
     } catch (ApiException _) {
       return CompletableFuture.completedFuture(this);
-    }
-  }
-
-  /// A query that was already executed.
-  private record ExecutedQuery(Optional<Result> found, QueryExecutor runner)
-      implements QueryExecutor {
-    @Override
-    public Optional<Result> run(Snapshot snapshot, String nameOrId, InetAddress asker) {
-      return found;
-    }
-
-    @Override
-    public long lastIndex(Snapshot snapshot) {
-      return runner.lastIndex(snapshot);
     }
   }
 
@@ -71,10 +58,5 @@ record PreparedQueryExecutor(PreparedQueries queries, String node, Supplier<Stri
         execution.nodes(),
         ttl.isEmpty() ? Optional.<Duration>empty() : Optional.of(GoDuration.parse(ttl)),
         !execution.query().service().near().isEmpty() || execution.failovers() > 0);
-  }
-
-  @Override
-  public long lastIndex(Snapshot snapshot) {
-    return snapshot.lastIndex(QueryTable.TABLE);
   }
 }

@@ -9,20 +9,27 @@ import java.util.Optional;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.config.ConfigInput;
 import org.consulkv.config.ConfigLoader;
+import org.consulkv.dns.listener.AnswerSource;
 import org.consulkv.dns.lookup.Answer;
 import org.consulkv.dns.lookup.Lookup;
 import org.consulkv.dns.lookup.QueryExecutor;
 import org.consulkv.dns.lookup.Question;
 import org.consulkv.dns.lookup.Zone;
+import org.consulkv.ports.AuditTrail;
 import org.consulkv.server.Server;
 import org.consulkv.server.access.Authorizer;
+import org.consulkv.server.access.Caller;
+import org.consulkv.server.access.ResolvedToken;
 import org.consulkv.server.acl.RuleParser;
 import org.consulkv.server.settings.ServerConfig;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.catalog.CatalogCommand;
+import org.consulkv.state.catalog.CatalogQueries;
+import org.consulkv.state.catalog.CatalogQueries.Health;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
+import org.consulkv.state.radix.WatchSet;
 import org.consulkv.state.store.Store;
 import org.consulkv.testkit.log.DirectLog;
 import org.consulkv.testkit.time.SeededRandomSource;
@@ -84,8 +91,13 @@ public final class TestCatalog {
     log.lead(leads);
   }
 
-  public QueryExecutor queries() {
-    return queries;
+  public AnswerSource.Local source() {
+    return new AnswerSource.Local(
+        this::config, server, queries, () -> "", () -> SERIAL, Optional.empty());
+  }
+
+  public List<Health> health(String service) {
+    return CatalogQueries.health(store.snapshot(), WatchSet.NONE, service).value();
   }
 
   public void runQueriesWith(QueryExecutor runner) {
@@ -208,8 +220,12 @@ public final class TestCatalog {
     try {
       Question question =
           new Question(Name.fromString(name, Name.root), type, InetAddress.getByName("10.0.0.9"));
-      return new Lookup(Zone.of(config), queries, SERIAL)
-          .answer(store.snapshot(), caller, question);
+      return server
+          .operations()
+          .read(
+              Caller.of(() -> ResolvedToken.of(caller), AuditTrail.NONE),
+              new Lookup(Zone.of(config), queries, SERIAL).of(question))
+          .value();
     } catch (TextParseException | UnknownHostException e) {
       throw new AssertionError(e);
     }

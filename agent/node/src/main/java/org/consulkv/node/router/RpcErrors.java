@@ -1,6 +1,7 @@
 package org.consulkv.node.router;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Bytes;
@@ -32,6 +33,14 @@ public final class RpcErrors {
     CompletableFuture<Bytes> answer = start(call);
     CompletableFuture<Bytes> result = translated(answer, new CompletableFuture<>());
     var _ = result.whenComplete((_, _) -> answer.cancel(false));
+    return result;
+  }
+
+  /// Encodes the result of a blocking query. Cancelling the answer ends the wait.
+  public static <T> CompletableFuture<Bytes> translateCancellable(
+      CompletableFuture<T> wait, Function<T, Bytes> encode) {
+    CompletableFuture<Bytes> result = translated(wait.thenApply(encode), new CompletableFuture<>());
+    var _ = result.whenComplete((_, _) -> wait.cancel(false));
     return result;
   }
 

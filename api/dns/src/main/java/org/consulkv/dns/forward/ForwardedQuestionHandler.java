@@ -2,8 +2,10 @@ package org.consulkv.dns.forward;
 
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -16,16 +18,14 @@ import org.consulkv.dns.message.DnsQuery;
 import org.consulkv.dns.message.ResponseBuilder;
 import org.consulkv.node.router.CallWorkers;
 import org.consulkv.node.router.RpcErrors;
+import org.consulkv.ports.AuditTrail;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.server.Server;
-import org.consulkv.server.access.Authorizer;
-import org.consulkv.server.error.ApiException;
-import org.consulkv.server.log.ReadBarrier;
-import org.consulkv.state.Snapshot;
-import org.consulkv.state.radix.WatchSet;
+import org.consulkv.server.access.Caller;
+import org.consulkv.server.catalog.CatalogLookup;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.Record;
 
@@ -36,8 +36,12 @@ public final class ForwardedQuestionHandler {
   /// The longest DNS message, and the agent's settings.
   private static final int MAX_REQUEST_BYTES = 128 << 10;
 
+  /// After this time a watch gets the current answer.
+  static final Duration MAX_WAIT = Duration.ofMinutes(5);
+
+  private static final Executor WATCHERS = Thread::startVirtualThread;
+
   private final Server server;
-  private final ReadBarrier reads;
   private final BiFunction<String, String, QueryExecutor> queries;
   private final LongSupplier serial;
   private final RemoteServers servers;
@@ -50,7 +54,7 @@ public final class ForwardedQuestionHandler {
       LongSupplier serial,
       RemoteServers servers) {
     this.server = server;
-    reads = server.reads();
+
     this.queries = queries;
     this.serial = serial;
     this.servers = servers;
@@ -66,32 +70,29 @@ public final class ForwardedQuestionHandler {
   private CompletableFuture<Bytes> watch(Bytes encoded) {
     ServiceWatchMessage call = ServiceWatchMessage.decode(encoded);
     ForwardedQuestion asked = ForwardedQuestion.decode(call.question());
-    return server.withToken(asked.token(), () -> watch(call, asked));
+    var read = new CatalogLookup<>(new ServiceQuestionQuery(asked, datacenter(), serial));
+    if (call.index() == 0) {
+      return when(
+          barrier(asked),
+          _ -> ServiceWatchMessage.answer(server.operations().read(caller(asked), read)));
+    }
+    return RpcErrors.translateCancellable(
+        server.calls().await(asked.token(), read, call.index(), MAX_WAIT, WATCHERS),
+        ServiceWatchMessage::answer);
   }
 
-  private CompletableFuture<Bytes> watch(ServiceWatchMessage call, ForwardedQuestion asked) {
-    ServiceQuestionQuery question =
-        new ServiceQuestionQuery(asked, caller(reads.snapshot(), asked), datacenter(), serial);
-    if (call.index() > 0) {
-      return new ServiceWatchWait(() -> caller(reads.snapshot(), asked).equals(question.caller()))
-          .ask(server.blockingQueries(), question, call.index());
-    }
-    return when(
-        StalenessPolicy.barrier(reads, asked.config()),
-        _ -> ServiceWatchMessage.answer(question.evaluate(reads.snapshot(), WatchSet.NONE)));
+  /// Completes when the state may be used, and the token can be resolved.
+  private CompletableFuture<Void> barrier(ForwardedQuestion asked) {
+    return StalenessPolicy.barrier(server.operations(), asked.config())
+        .thenCompose(_ -> server.calls().load(asked.token()));
   }
 
   private String datacenter() {
     return server.config().datacenter();
   }
 
-  /// Returns the permissions of the agent that received the question.
-  private Authorizer caller(Snapshot snapshot, ForwardedQuestion asked) {
-    try {
-      return server.aclResolver().resolve(snapshot, asked.token()).authorizer();
-    } catch (ApiException e) {
-      throw new RpcException(Reason.REFUSED, String.valueOf(e.getMessage()), e);
-    }
+  private Caller caller(ForwardedQuestion asked) {
+    return server.calls().authenticate(asked.token(), AuditTrail.NONE);
   }
 
   private CompletableFuture<Bytes> answer(Bytes encoded) {
@@ -113,9 +114,7 @@ public final class ForwardedQuestionHandler {
       return servers.ask(otherDatacenter, asked.withoutForwarding().encoded());
     }
     return when(
-        StalenessPolicy.barrier(reads, asked.config())
-            .thenCompose(
-                _ -> server.withToken(asked.token(), () -> ready(lookup, runner, question))),
+        barrier(asked).thenCompose(_ -> ready(lookup, runner, question)),
         ready ->
             answer(
                 new Lookup(zone, ready, serial.getAsLong()), question, query.get(), record, asked));
@@ -124,25 +123,27 @@ public final class ForwardedQuestionHandler {
   /// Answers at once if nothing has to be awaited, and otherwise not on a thread of the log.
   private static <T extends @Nullable Object> CompletableFuture<Bytes> when(
       CompletableFuture<T> ready, Function<T, Bytes> answer) {
-    return ready.isDone()
-        ? ready.thenApply(answer)
-        : RpcErrors.translate(() -> ready.thenApplyAsync(answer, CallWorkers::execute));
+    return RpcErrors.translate(() ->
+        ready.isDone()
+            ? ready.thenApply(answer)
+            : ready.thenApplyAsync(answer, CallWorkers::execute));
   }
 
   private CompletableFuture<QueryExecutor> ready(
       Lookup lookup, QueryExecutor runner, Question question) {
     return lookup
         .query(question)
-        .map(name -> runner.ready(reads.snapshot(), name, question.asker()))
+        .map(name -> runner.ready(name, question.asker()))
         .orElseGet(() -> CompletableFuture.completedFuture(runner));
   }
 
   private Bytes answer(
       Lookup lookup, Question question, DnsQuery query, Record record, ForwardedQuestion asked) {
     boolean recursion = !asked.config().recursors().isEmpty();
-    Snapshot snapshot = reads.snapshot();
-    return lookup
-        .answer(snapshot, caller(snapshot, asked), question)
+    return server
+        .operations()
+        .read(caller(asked), lookup.of(question))
+        .value()
         .map(answer -> new ResponseBuilder(asked.config(), recursion).answer(query, record, answer))
         .map(response -> response.written(asked.message(), ThreadLocalRandom.current()))
         .orElse(Bytes.EMPTY);

@@ -94,7 +94,7 @@ public final class RemoteServers {
 
   private CompletableFuture<Bytes> watch(Bytes question, long index) {
     Bytes request = new ServiceWatchMessage(question, index).encoded();
-    Duration maxWait = index == 0 ? TIMEOUT : TIMEOUT.plus(ServiceWatchWait.WAIT);
+    Duration maxWait = index == 0 ? TIMEOUT : TIMEOUT.plus(ForwardedQuestionHandler.MAX_WAIT);
     return router.toServer(new RoutedCall(WATCH, request, true, maxWait, router.nanos()));
   }
 

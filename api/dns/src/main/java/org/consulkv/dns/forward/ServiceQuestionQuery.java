@@ -2,6 +2,7 @@ package org.consulkv.dns.forward;
 
 import java.net.InetAddress;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.consulkv.dns.lookup.Answer;
 import org.consulkv.dns.lookup.Lookup;
@@ -13,22 +14,15 @@ import org.consulkv.dns.message.ResponseBuilder;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
-import org.consulkv.server.access.Authorizer;
-import org.consulkv.server.blocking.BlockingQuery;
-import org.consulkv.state.Indexed;
-import org.consulkv.state.Snapshot;
-import org.consulkv.state.radix.WatchSet;
+import org.consulkv.server.catalog.CatalogReader;
 import org.xbill.DNS.Record;
 
-/// A blocking query for the encoded response to a question about a service, which other agents
-/// cache.
+/// Looks up the encoded response to a question about a service, which other agents cache and watch.
 ///
-/// @param caller what the asking agent may read
 /// @param datacenter of this server
 /// @param serial returns the current serial number of the zone
-record ServiceQuestionQuery(
-    ForwardedQuestion asked, Authorizer caller, String datacenter, LongSupplier serial)
-    implements BlockingQuery<Bytes> {
+record ServiceQuestionQuery(ForwardedQuestion asked, String datacenter, LongSupplier serial)
+    implements Function<CatalogReader, Bytes> {
   /// @throws RpcException if the question is not about a service
   ServiceQuestionQuery {
     Optional<DnsQuery> query = query(asked);
@@ -41,18 +35,15 @@ record ServiceQuestionQuery(
   }
 
   @Override
-  public Indexed<Bytes> evaluate(Snapshot snapshot, WatchSet watches) {
+  public Bytes apply(CatalogReader catalog) {
     DnsQuery query = query(asked).orElseThrow();
     Record record = java.util.Objects.requireNonNull(query.question());
-    Indexed<Answer> found =
+    Answer found =
         lookup(asked, datacenter, serial.getAsLong())
-            .watched(snapshot, watches, caller, question(query, record));
+            .answer(catalog, question(query, record))
+            .orElseThrow();
     boolean recursion = !asked.config().recursors().isEmpty();
-    return new Indexed<>(
-        found.index(),
-        new ResponseBuilder(asked.config(), recursion)
-            .answer(query, record, found.value())
-            .encoded());
+    return new ResponseBuilder(asked.config(), recursion).answer(query, record, found).encoded();
   }
 
   private static Optional<DnsQuery> query(ForwardedQuestion asked) {

@@ -7,7 +7,8 @@ import java.util.Map;
 import org.consulkv.dns.limit.DnsLimits;
 import org.consulkv.dns.lookup.Zone;
 import org.consulkv.dns.message.DnsResponse;
-import org.consulkv.server.access.ResolvedToken;
+import org.consulkv.server.access.Caller;
+import org.consulkv.state.Indexed;
 import org.jspecify.annotations.Nullable;
 
 /// Caches responses by the bytes of the query, for one version of the data that they were made
@@ -18,9 +19,8 @@ final class AnswerCache {
   /// The data that responses are made from.
   ///
   /// @param caller whose permissions they have
-  /// @param changed the index of the last change of anything that responses depend on
-  /// @param restoreIndex the index of the last restore
-  record Version(Zone zone, ResolvedToken caller, long changed, long restoreIndex) {}
+  /// @param lastChange of anything that responses depend on
+  record Version(Zone zone, Caller caller, Indexed<Long> lastChange) {}
 
   private static final int ID_BYTES = 2;
 
@@ -31,16 +31,15 @@ final class AnswerCache {
 
   /// Selects the version of the data that later calls refer to. Empties the cache if it is another
   /// one.
-  @SuppressWarnings("ReferenceEquality") // another object says that permissions may have changed
-  void setVersion(Zone zone, ResolvedToken caller, long changed, long restoreIndex) {
+  @SuppressWarnings("ReferenceEquality") // each reload creates a new zone
+  void setVersion(Zone zone, Caller caller, Indexed<Long> lastChange) {
     Version held = version;
     if (held == null
         || held.zone() != zone
-        || held.caller() != caller
-        || held.changed() != changed
-        || held.restoreIndex() != restoreIndex) {
+        || !held.caller().isResolvedAs(caller)
+        || !held.lastChange().equals(lastChange)) {
       clear();
-      version = new Version(zone, caller, changed, restoreIndex);
+      version = new Version(zone, caller, lastChange);
     }
   }
 

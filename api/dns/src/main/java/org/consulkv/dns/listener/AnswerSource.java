@@ -1,9 +1,7 @@
 package org.consulkv.dns.listener;
 
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.consulkv.config.AgentConfig;
@@ -11,67 +9,44 @@ import org.consulkv.config.DnsConfig;
 import org.consulkv.dns.forward.RemoteServers;
 import org.consulkv.dns.forward.StalenessPolicy;
 import org.consulkv.dns.lookup.QueryExecutor;
-import org.consulkv.server.access.Authorizer;
-import org.consulkv.server.access.ResolvedToken;
-import org.consulkv.server.log.ReadBarrier;
-import org.consulkv.state.Snapshot;
-import org.consulkv.state.catalog.CatalogTables;
+import org.consulkv.ports.AuditTrail;
+import org.consulkv.server.Server;
+import org.consulkv.server.access.Caller;
+import org.consulkv.server.error.ApiException;
 
 /// Where the answers of an agent come from.
 public sealed interface AnswerSource {
-  /// Without access control.
-  ResolvedToken EVERYTHING = ResolvedToken.of(Authorizer.UNRESTRICTED);
-
-  /// The agent's token for DNS does not exist.
-  ResolvedToken UNKNOWN_TOKEN = ResolvedToken.of(Authorizer.of(List.of(), false));
-
   /// Answers from this server's state.
   ///
   /// @param config returns the agent's current configuration
-  /// @param caller what the agent's token for DNS allows in a state; another object whenever a
-  ///   token, policy or role has changed
-  /// @param tokenLoaded completes when `caller` can resolve the token
+  /// @param token returns the secret of the agent's token for DNS
   /// @param serial returns the current serial number of the zone
   /// @param servers of other datacenters, to which questions about them are forwarded
   record Local(
       Supplier<AgentConfig> config,
-      ReadBarrier reads,
+      Server server,
       QueryExecutor queries,
-      Function<Snapshot, ResolvedToken> caller,
-      Supplier<CompletableFuture<Void>> tokenLoaded,
+      Supplier<String> token,
       LongSupplier serial,
       Optional<RemoteServers> servers)
       implements AnswerSource {
-    /// Without access control and other datacenters.
-    public Local(
-        Supplier<AgentConfig> config,
-        ReadBarrier reads,
-        QueryExecutor queries,
-        LongSupplier serial) {
-      this(
-          config,
-          reads,
-          queries,
-          _ -> EVERYTHING,
-          () -> CompletableFuture.completedFuture(null),
-          serial,
-          Optional.empty());
-    }
+    /// The caller while the agent's token for DNS does not exist.
+    static final Caller UNKNOWN_TOKEN = Caller.unauthenticated(AuditTrail.NONE);
 
-    /// The index of the last change of anything that answers depend on.
-    long changed(Snapshot snapshot) {
-      long nodes = snapshot.lastIndex(CatalogTables.NODES);
-      long services = snapshot.lastIndex(CatalogTables.SERVICES);
-      long checks = snapshot.lastIndex(CatalogTables.CHECKS);
-      return Math.max(Math.max(nodes, services), Math.max(checks, queries.lastIndex(snapshot)));
+    Caller caller() {
+      try {
+        return server.calls().authenticate(token.get(), AuditTrail.NONE);
+      } catch (ApiException _) {
+        return UNKNOWN_TOKEN;
+      }
     }
 
     /// Completes when the present state may be used.
     CompletableFuture<Void> barrier(DnsConfig config) {
-      CompletableFuture<Void> loaded = tokenLoaded.get();
+      CompletableFuture<Void> loaded = server.calls().load(token.get());
       return loaded.isDone()
-          ? StalenessPolicy.barrier(reads, config)
-          : loaded.thenCompose(_ -> StalenessPolicy.barrier(reads, config));
+          ? StalenessPolicy.barrier(server.operations(), config)
+          : loaded.thenCompose(_ -> StalenessPolicy.barrier(server.operations(), config));
     }
   }
 

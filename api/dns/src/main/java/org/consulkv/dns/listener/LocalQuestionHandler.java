@@ -19,9 +19,11 @@ import org.consulkv.dns.message.DnsQuery;
 import org.consulkv.dns.message.DnsResponse;
 import org.consulkv.dns.message.ResponseBuilder;
 import org.consulkv.dns.recursion.Recursor;
-import org.consulkv.server.access.ResolvedToken;
+import org.consulkv.server.access.Caller;
+import org.consulkv.server.catalog.CatalogLookup;
 import org.consulkv.server.error.ApiException;
-import org.consulkv.state.Snapshot;
+import org.consulkv.server.operation.OperationExecutor;
+import org.consulkv.state.Indexed;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,6 +45,10 @@ final class LocalQuestionHandler implements QuestionHandler {
   private @Nullable AgentConfig config;
   private Zone zone;
   private final WaitingQuestions waiting;
+  private Indexed<Long> lastChange = new Indexed<>(0, 0L);
+
+  /// The index of the state in which `lastChange` was read.
+  private long stateIndex = -1;
 
   LocalQuestionHandler(
       AnswerSource.Local source, EventLoop loop, Recursor.Sockets sockets, RandomGenerator random) {
@@ -81,15 +87,24 @@ final class LocalQuestionHandler implements QuestionHandler {
   }
 
   private void answerNow(ByteBuf message, InetAddress sender, boolean tcp, Responder responder) {
-    Snapshot snapshot = source.reads().snapshot();
-    ResolvedToken caller = source.caller().apply(snapshot);
-    cache.setVersion(zone, caller, source.changed(snapshot), snapshot.restoreIndex());
+    Caller caller = source.caller();
+    cache.setVersion(zone, caller, lastChange(caller));
     DnsResponse cached = cache.find(message, tcp);
     if (cached != null) {
       responder.reply(cached, message.getUnsignedShort(message.readerIndex()));
       return;
     }
-    answer(snapshot, ByteBufUtil.getBytes(message), sender, tcp, responder);
+    answer(caller, ByteBufUtil.getBytes(message), sender, tcp, responder);
+  }
+
+  private Indexed<Long> lastChange(Caller caller) {
+    OperationExecutor operations = source.server().operations();
+    long index = operations.index();
+    if (index != stateIndex) {
+      lastChange = operations.read(caller, new CatalogLookup.LastChange());
+      stateIndex = index;
+    }
+    return lastChange;
   }
 
   /// Waits until the leader confirms that the state is up to date.
@@ -107,7 +122,7 @@ final class LocalQuestionHandler implements QuestionHandler {
               if (passed.isCompletedExceptionally()) {
                 fail(message, tcp, responder);
               } else {
-                answer(source.reads().snapshot(), message, sender, tcp, responder);
+                answer(source.caller(), message, sender, tcp, responder);
               }
             });
     if (!waits) {
@@ -125,7 +140,7 @@ final class LocalQuestionHandler implements QuestionHandler {
   }
 
   private void answer(
-      Snapshot snapshot, byte[] message, InetAddress sender, boolean tcp, Responder responder) {
+      Caller caller, byte[] message, InetAddress sender, boolean tcp, Responder responder) {
     Optional<DnsQuery> read = DnsQuery.read(message, tcp);
     if (read.isEmpty()) {
       responder.ignore();
@@ -138,62 +153,62 @@ final class LocalQuestionHandler implements QuestionHandler {
       return;
     }
     Question question = new Question(asked.getName(), asked.getType(), query.asker(sender));
+    var pending = new PendingQuestion(query, asked, message, caller, lastChange(caller));
     Lookup lookup = new Lookup(zone, source.queries(), source.serial().getAsLong());
     Optional<String> datacenter = lookup.otherDatacenter(question);
     if (datacenter.isPresent() && isKnown(datacenter.get())) {
-      askDatacenter(datacenter, new PendingQuestion(query, asked, message), sender, responder);
+      askDatacenter(datacenter, pending, sender, responder);
       return;
     }
     Optional<String> prepared = lookup.query(question);
     if (prepared.isEmpty()) {
-      answer(snapshot, lookup, question, new PendingQuestion(query, asked, message), responder);
+      answer(lookup, question, pending, responder);
       return;
     }
     CompletableFuture<QueryExecutor> ready =
-        source.queries().ready(snapshot, prepared.get(), question.asker());
-    whenReady(snapshot, ready, question, new PendingQuestion(query, asked, message), responder);
+        source.queries().ready(prepared.get(), question.asker());
+    whenReady(ready, question, pending, responder);
   }
 
   /// A question with its message.
+  ///
+  /// @param lastChange from before anything was read for the answer, so that the cache never keeps
+  ///   it for a later state
   @SuppressWarnings("ArrayRecordComponent") // Never compared.
-  private record PendingQuestion(DnsQuery query, Record question, byte[] message) {}
+  private record PendingQuestion(
+      DnsQuery query, Record question, byte[] message, Caller caller, Indexed<Long> lastChange) {}
 
   /// Answers as soon as the prepared query was executed, which may involve other datacenters.
   private void whenReady(
-      Snapshot snapshot,
       CompletableFuture<QueryExecutor> ready,
       Question question,
       PendingQuestion asked,
       Responder responder) {
     if (ready.isDone() && !ready.isCompletedExceptionally()) {
       Lookup lookup = new Lookup(zone, ready.join(), source.serial().getAsLong());
-      answer(snapshot, lookup, question, asked, responder);
+      answer(lookup, question, asked, responder);
     } else if (ready.isDone()
         || !waiting.await(
             WaitingQuestions.QUERIES,
             () -> ready,
-            _ -> whenReady(snapshot, ready, question, asked, responder))) {
+            _ -> whenReady(ready, question, asked, responder))) {
       responder.reply(responses().refusal(asked.query(), Rcode.SERVFAIL), asked.message());
     }
   }
 
   @SuppressWarnings("ReferenceEquality") // there is one object for unknown tokens
   private void answer(
-      Snapshot snapshot,
-      Lookup lookup,
-      Question question,
-      PendingQuestion asked,
-      Responder responder) {
-    // The cache may have seen a later snapshot while this question was waiting.
-    ResolvedToken caller = source.caller().apply(snapshot);
-    cache.setVersion(zone, caller, source.changed(snapshot), snapshot.restoreIndex());
-    if (caller == AnswerSource.UNKNOWN_TOKEN && zone.contains(question.name())) {
+      Lookup lookup, Question question, PendingQuestion asked, Responder responder) {
+    // The cache may have seen a later state while this question was waiting.
+    Caller caller = asked.caller();
+    cache.setVersion(zone, caller, asked.lastChange());
+    if (caller == AnswerSource.Local.UNKNOWN_TOKEN && zone.contains(question.name())) {
       responder.reply(responses().refusal(asked.query(), Rcode.SERVFAIL), asked.message());
       return;
     }
     Optional<Answer> found;
     try {
-      found = lookup.answer(snapshot, caller.authorizer(), question);
+      found = source.server().operations().read(caller, lookup.of(question)).value();
     } catch (ApiException refused) {
       LOG.atDebug()
           .addKeyValue("name", question.name())

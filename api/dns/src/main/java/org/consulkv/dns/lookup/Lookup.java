@@ -16,14 +16,10 @@ import org.consulkv.dns.lookup.ParsedName.OfNode;
 import org.consulkv.dns.lookup.ParsedName.OfQuery;
 import org.consulkv.dns.lookup.ParsedName.OfService;
 import org.consulkv.dns.lookup.ParsedName.Unknown;
-import org.consulkv.server.access.Authorizer;
-import org.consulkv.server.blocking.QueryEvaluator;
-import org.consulkv.server.blocking.QueryEvaluator.Place;
-import org.consulkv.state.Indexed;
-import org.consulkv.state.Snapshot;
+import org.consulkv.server.catalog.CatalogLookup;
+import org.consulkv.server.catalog.CatalogReader;
 import org.consulkv.state.catalog.CatalogQueries.Health;
 import org.consulkv.state.catalog.Service;
-import org.consulkv.state.radix.WatchSet;
 import org.xbill.DNS.AAAARecord;
 import org.xbill.DNS.ARecord;
 import org.xbill.DNS.DClass;
@@ -33,7 +29,7 @@ import org.xbill.DNS.Record;
 import org.xbill.DNS.SOARecord;
 import org.xbill.DNS.Type;
 
-/// Answers questions from one state snapshot.
+/// Answers questions from the catalog as one caller sees it.
 ///
 /// Threading: immutable, so thread-safe.
 public final class Lookup {
@@ -58,32 +54,19 @@ public final class Lookup {
     soa = zone.soa(serial);
   }
 
-  /// Returns the answer; empty if the name is not in the agent's domains.
-  ///
-  /// @param caller what the agent's token for DNS allows
-  /// @throws org.consulkv.server.error.ApiException if the answer needs too many rows
-  public Optional<Answer> answer(Snapshot snapshot, Authorizer caller, Question question) {
-    return QueryEvaluator.bounded(
-        snapshot,
-        Place.OWN_THREAD,
-        state -> answer(new CatalogReader(state, WatchSet.NONE, caller), question));
+  /// The read that returns the [#answer(CatalogReader, Question)].
+  public CatalogLookup<Optional<Answer>> of(Question question) {
+    return new CatalogLookup<>(catalog -> answer(catalog, question));
   }
 
-  private Optional<Answer> answer(CatalogReader catalogReader, Question question) {
+  /// Returns the answer; empty if the name is not in the agent's domains.
+  public Optional<Answer> answer(CatalogReader catalogReader, Question question) {
     if (zone.contains(question.name())) {
       return Optional.of(answer(catalogReader, question, FOLLOWED_ALIASES));
     }
     return Zone.isReverse(question.name())
         ? new ReverseAnswers(zone).answer(catalogReader, question.name())
         : Optional.empty();
-  }
-
-  /// Answers a question for which [#isAboutService] returns true, and watches what it reads.
-  public Indexed<Answer> watched(
-      Snapshot snapshot, WatchSet watches, Authorizer caller, Question question) {
-    CatalogReader catalogReader = new CatalogReader(snapshot, watches, caller);
-    Answer answer = answer(catalogReader, question, FOLLOWED_ALIASES);
-    return new Indexed<>(catalogReader.index(), answer);
   }
 
   /// Whether the question is about a service of this datacenter.
@@ -199,8 +182,7 @@ public final class Lookup {
 
   private Answer query(
       CatalogReader catalogReader, String nameOrId, Question question, InstanceAnswers instances) {
-    Optional<QueryExecutor.Result> found =
-        queries.run(catalogReader.snapshot, nameOrId, question.asker());
+    Optional<QueryExecutor.Result> found = queries.run(nameOrId, question.asker());
     if (found.isEmpty()) {
       return missing();
     }

@@ -5,24 +5,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.consulkv.state.Snapshot;
 import org.consulkv.state.catalog.CatalogQueries.Health;
 
 /// Executes prepared queries.
 public interface QueryExecutor {
   /// There are no prepared queries.
-  QueryExecutor NONE =
-      new QueryExecutor() {
-        @Override
-        public Optional<Result> run(Snapshot snapshot, String nameOrId, InetAddress asker) {
-          return Optional.empty();
-        }
-
-        @Override
-        public long lastIndex(Snapshot snapshot) {
-          return 0;
-        }
-      };
+  QueryExecutor NONE = (_, _) -> Optional.empty();
 
   /// The result of a prepared query.
   ///
@@ -37,15 +25,11 @@ public interface QueryExecutor {
 
   /// @param nameOrId in lower case
   /// @return empty if the query does not exist
-  Optional<Result> run(Snapshot snapshot, String nameOrId, InetAddress asker);
+  Optional<Result> run(String nameOrId, InetAddress asker);
 
   /// Executes the query in other datacenters if that is necessary, and returns an executor that has
   /// the result.
-  default CompletableFuture<QueryExecutor> ready(
-      Snapshot snapshot, String nameOrId, InetAddress asker) {
+  default CompletableFuture<QueryExecutor> ready(String nameOrId, InetAddress asker) {
     return CompletableFuture.completedFuture(this);
   }
-
-  /// The index of the last change of any query.
-  long lastIndex(Snapshot snapshot);
 }

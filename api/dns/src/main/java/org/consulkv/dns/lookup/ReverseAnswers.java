@@ -3,11 +3,7 @@ package org.consulkv.dns.lookup;
 import java.net.InetAddress;
 import java.util.Optional;
 import org.consulkv.dns.lookup.Answer.RecordGroup;
-import org.consulkv.state.catalog.CatalogTables;
-import org.consulkv.state.catalog.Node;
-import org.consulkv.state.catalog.Service;
-import org.consulkv.state.radix.TreeScan;
-import org.consulkv.state.radix.WatchSet;
+import org.consulkv.server.catalog.CatalogReader;
 import org.xbill.DNS.DClass;
 import org.xbill.DNS.Name;
 import org.xbill.DNS.PTRRecord;
@@ -38,24 +34,15 @@ final class ReverseAnswers {
   }
 
   private Optional<Name> node(CatalogReader catalog, InetAddress address) {
-    TreeScan<Node> nodes = catalog.snapshot.everything(CatalogTables.NODE_NAME, WatchSet.NONE);
-    for (Node node = nodes.next(); node != null; node = nodes.next()) {
-      if (is(node.address(), address) && catalog.mayRead(node)) {
-        return zone.nodeName(node.name(), zone.datacenter());
-      }
-    }
-    return Optional.empty();
+    return catalog
+        .nodeAt(text -> is(text, address))
+        .flatMap(node -> zone.nodeName(node.name(), zone.datacenter()));
   }
 
   private Optional<Name> service(CatalogReader catalog, InetAddress address) {
-    TreeScan<Service> services =
-        catalog.snapshot.everything(CatalogTables.SERVICE_NAME, WatchSet.NONE);
-    for (Service service = services.next(); service != null; service = services.next()) {
-      if (is(service.address(), address) && catalog.mayRead(service)) {
-        return zone.serviceName(service.name(), zone.datacenter());
-      }
-    }
-    return Optional.empty();
+    return catalog
+        .serviceAt(text -> is(text, address))
+        .flatMap(service -> zone.serviceName(service.name(), zone.datacenter()));
   }
 
   /// An IPv4 address has one textual form, an IPv6 address has many.

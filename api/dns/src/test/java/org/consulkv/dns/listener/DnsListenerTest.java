@@ -24,10 +24,7 @@ import org.consulkv.dns.limit.DnsLimits;
 import org.consulkv.dns.lookup.QueryExecutor;
 import org.consulkv.ports.SystemClock;
 import org.consulkv.ports.SystemRandomSource;
-import org.consulkv.state.Snapshot;
-import org.consulkv.state.catalog.CatalogQueries;
 import org.consulkv.state.catalog.CatalogQueries.Health;
-import org.consulkv.state.radix.WatchSet;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -111,15 +108,10 @@ class DnsListenerTest {
     catalog.runQueriesWith(
         new QueryExecutor() {
           @Override
-          public Optional<Result> run(Snapshot snapshot, String nameOrId, InetAddress asker) {
-            List<Health> all = CatalogQueries.health(snapshot, WatchSet.NONE, "web").value();
+          public Optional<Result> run(String nameOrId, InetAddress asker) {
+            List<Health> all = catalog.health("web");
             List<Health> found = available.get() ? all : List.of();
             return Optional.of(new Result("web", found, Optional.empty(), true));
-          }
-
-          @Override
-          public long lastIndex(Snapshot snapshot) {
-            return 0;
           }
         });
     try (TestDnsListener other = new TestDnsListener(catalog, SocketTransport.best())) {
@@ -138,21 +130,16 @@ class DnsListenerTest {
     catalog.runQueriesWith(
         new QueryExecutor() {
           @Override
-          public Optional<Result> run(Snapshot snapshot, String nameOrId, InetAddress asker) {
-            List<Health> found = CatalogQueries.health(snapshot, WatchSet.NONE, "web").value();
+          public Optional<Result> run(String nameOrId, InetAddress asker) {
+            List<Health> found = catalog.health("web");
             return Optional.of(new Result("web", found, Optional.empty(), false));
           }
 
           @Override
-          public CompletableFuture<QueryExecutor> ready(
-              Snapshot snapshot, String nameOrId, InetAddress asker) {
+          public CompletableFuture<QueryExecutor> ready(String nameOrId, InetAddress asker) {
+            Optional<Result> found = run(nameOrId, asker);
             asked.complete(null);
-            return executed.thenApply(_ -> this);
-          }
-
-          @Override
-          public long lastIndex(Snapshot snapshot) {
-            return 0;
+            return executed.thenApply(_ -> (_, _) -> found);
           }
         });
     try (TestDnsListener other = new TestDnsListener(catalog, SocketTransport.best())) {
@@ -274,9 +261,7 @@ class DnsListenerTest {
   @Test
   void failsToStartOnAPortThatIsInUse() {
     ListenAddress taken = new ListenAddress.Tcp("127.0.0.1", listening.port());
-    AnswerSource.Local source =
-        new AnswerSource.Local(
-            catalog::config, catalog.server().reads(), catalog.queries(), () -> TestCatalog.SERIAL);
+    AnswerSource.Local source = catalog.source();
 
     assertThatThrownBy(() ->
             DnsListener.start(

@@ -27,9 +27,7 @@ final class TestDnsListener implements AutoCloseable {
 
   TestDnsListener(TestCatalog catalog, SocketTransport transport) {
     this.catalog = catalog;
-    AnswerSource.Local source =
-        new AnswerSource.Local(
-            catalog::config, catalog.server().reads(), catalog.queries(), () -> TestCatalog.SERIAL);
+    AnswerSource.Local source = catalog.source();
     try {
       listener =
           DnsListener.start(

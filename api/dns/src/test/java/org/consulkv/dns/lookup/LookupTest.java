@@ -8,9 +8,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.consulkv.dns.TestCatalog;
-import org.consulkv.state.Snapshot;
-import org.consulkv.state.catalog.CatalogQueries;
-import org.consulkv.state.radix.WatchSet;
 import org.junit.jupiter.api.Test;
 import org.xbill.DNS.Type;
 
@@ -134,20 +131,12 @@ class LookupTest {
     catalog.runQueriesWith(
         new QueryExecutor() {
           @Override
-          public Optional<Result> run(Snapshot snapshot, String nameOrId, InetAddress asker) {
+          public Optional<Result> run(String nameOrId, InetAddress asker) {
             return nameOrId.equals("nearest.web")
                 ? Optional.of(
                     new Result(
-                        "web",
-                        CatalogQueries.health(snapshot, WatchSet.NONE, "web").value(),
-                        Optional.of(Duration.ofSeconds(17)),
-                        true))
+                        "web", catalog.health("web"), Optional.of(Duration.ofSeconds(17)), true))
                 : Optional.empty();
-          }
-
-          @Override
-          public long lastIndex(Snapshot snapshot) {
-            return 0;
           }
         });
 
@@ -165,14 +154,9 @@ class LookupTest {
     catalog.runQueriesWith(
         new QueryExecutor() {
           @Override
-          public Optional<Result> run(Snapshot snapshot, String nameOrId, InetAddress asker) {
+          public Optional<Result> run(String nameOrId, InetAddress asker) {
             asked.add(nameOrId);
             return Optional.empty();
-          }
-
-          @Override
-          public long lastIndex(Snapshot snapshot) {
-            return 0;
           }
         });
 

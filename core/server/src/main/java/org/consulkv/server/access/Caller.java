@@ -76,6 +76,13 @@ public final class Caller {
     return authorizer().equals(other.authorizer());
   }
 
+  /// Whether no token, policy or role has changed between the two authentications. Cheaper than
+  /// [#hasSamePermissionsAs], and may be false without a change.
+  @SuppressWarnings("ReferenceEquality") // resolved tokens are cached until such a change
+  public boolean isResolvedAs(Caller other) {
+    return token == other.token;
+  }
+
   /// Identifies the token without its secret; empty while access control is disabled.
   public String accessor() {
     return token.accessor();

@@ -21,8 +21,8 @@ import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
 import org.jspecify.annotations.Nullable;
 
-/// Authenticates a token with this server's state, and runs operations as its caller. All failures,
-/// also an unknown token and a denial, fail the returned future.
+/// Authenticates a token with this server's state, and runs operations as its caller. An unknown
+/// token and a denial fail the returned future, like all other errors.
 ///
 /// Threading: thread-safe.
 public final class CallExecutor {
@@ -42,17 +42,24 @@ public final class CallExecutor {
     this.timers = timers;
   }
 
-  /// Starts a call as soon as its token can be resolved ([AclResolver#load]), which is usually at
-  /// once. Cancelling the result cancels the call.
+  /// Completes when [#authenticate] knows the token, which is usually at once. Never fails.
+  public CompletableFuture<Void> load(String secret) {
+    return tokens.load(snapshots.get(), secret);
+  }
+
+  /// @throws org.consulkv.server.error.ApiException if the token does not exist
+  public Caller authenticate(String secret, AuditTrail audit) {
+    return Caller.of(() -> tokens.resolve(snapshots.get(), secret), audit);
+  }
+
+  /// Starts a call as soon as its token is loaded. Cancelling the result cancels the call.
   public <T extends @Nullable Object> CompletableFuture<T> asCaller(
       String secret, AuditTrail audit, Function<Caller, CompletableFuture<T>> call) {
     CompletableFuture<Void> ended = new CompletableFuture<>();
     CompletableFuture<T> result =
-        tokens
-            .load(snapshots.get(), secret)
+        load(secret)
             .thenCompose(_ -> {
-              CompletableFuture<T> running =
-                  call.apply(Caller.of(() -> tokens.resolve(snapshots.get(), secret), audit));
+              CompletableFuture<T> running = call.apply(authenticate(secret, audit));
               var _ = ended.thenRun(() -> running.cancel(false));
               return running;
             });

@@ -1,11 +1,11 @@
-package org.consulkv.dns.lookup;
+package org.consulkv.server.catalog;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.consulkv.server.access.Access;
 import org.consulkv.server.access.Authorizer;
 import org.consulkv.server.access.Resource;
-import org.consulkv.server.catalog.CatalogPermissions;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.catalog.CatalogQueries;
@@ -13,17 +13,18 @@ import org.consulkv.state.catalog.CatalogQueries.Health;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
+import org.consulkv.state.radix.TreeScan;
 import org.consulkv.state.radix.WatchSet;
 
-/// Reads the catalog for one question, and records the index of what was read. What the caller may
-/// not read does not exist for it.
+/// The catalog as the caller of a [CatalogLookup] sees it: rows that it may not read do not exist.
+/// Records the index of the rows that were read.
 ///
 /// Threading: confined to one lookup.
-final class CatalogReader {
+public final class CatalogReader {
   /// Aliases can lead to services whose instances are aliases again, which multiplies.
   private static final int MAX_ROWS_FOR_ALIASES = 50_000;
 
-  final Snapshot snapshot;
+  private final Snapshot snapshot;
   private final WatchSet watches;
   private final Authorizer caller;
   private long index = 1;
@@ -40,34 +41,51 @@ final class CatalogReader {
     return index;
   }
 
-  void count(List<Health> instances) {
+  /// Counts instances that the lookup got in another way towards [#mayFollowAlias].
+  public void count(List<Health> instances) {
     rows += instances.size();
   }
 
   /// Counts one more alias, and returns whether it may still be resolved.
-  boolean mayFollowAlias() {
+  public boolean mayFollowAlias() {
     return ++rows <= MAX_ROWS_FOR_ALIASES;
   }
 
-  Optional<Node> node(String name) {
+  /// The node with this name or id.
+  public Optional<Node> node(String name) {
     Optional<Node> node = snapshot.first(CatalogTables.NODE_NAME, name, watches);
     seen(node.map(Node::modifyIndex).orElseGet(() -> snapshot.lastIndex(CatalogTables.NODES)));
-    return node.or(() -> CatalogQueries.nodeById(snapshot, watches, name)).filter(this::mayRead);
+    return node.or(() -> CatalogQueries.nodeById(snapshot, watches, name))
+        .filter(found -> CatalogPermissions.mayRead(caller, found));
   }
 
-  boolean mayRead(Node node) {
-    return CatalogPermissions.mayRead(caller, node);
+  /// The first node by name whose address matches. A blocking query does not watch it.
+  public Optional<Node> nodeAt(Predicate<String> address) {
+    return first(
+        snapshot.everything(CatalogTables.NODE_NAME, WatchSet.NONE),
+        node -> address.test(node.address()) && CatalogPermissions.mayRead(caller, node));
   }
 
-  boolean mayRead(Service service) {
-    return CatalogPermissions.mayRead(caller, service);
+  /// As [#nodeAt], for services that have an address of their own.
+  public Optional<Service> serviceAt(Predicate<String> address) {
+    return first(
+        snapshot.everything(CatalogTables.SERVICE_NAME, WatchSet.NONE),
+        service -> address.test(service.address()) && CatalogPermissions.mayRead(caller, service));
   }
 
-  List<Health> health(String service) {
+  private static <T> Optional<T> first(TreeScan<T> rows, Predicate<T> wanted) {
+    T row = rows.next();
+    while (row != null && !wanted.test(row)) {
+      row = rows.next();
+    }
+    return Optional.ofNullable(row);
+  }
+
+  public List<Health> health(String service) {
     return readable(CatalogQueries.health(snapshot, watches, service));
   }
 
-  List<Health> connectHealth(String service) {
+  public List<Health> connectHealth(String service) {
     List<Health> proxies = readable(CatalogQueries.connectHealth(snapshot, watches, service));
     return caller.allows(Resource.SERVICE, Access.READ, service) ? proxies : List.of();
   }
@@ -75,12 +93,17 @@ final class CatalogReader {
   private List<Health> readable(Indexed<List<Health>> found) {
     seen(found.index());
     count(found.value());
-    if (caller.allows(Resource.NODE, Access.READ) && caller.allows(Resource.SERVICE, Access.READ)) {
+    if (readsAll(caller)) {
       return found.value();
     }
     return found.value().stream()
         .filter(instance -> CatalogPermissions.mayRead(caller, instance))
         .toList();
+  }
+
+  static boolean readsAll(Authorizer caller) {
+    return caller.allows(Resource.NODE, Access.READ)
+        && caller.allows(Resource.SERVICE, Access.READ);
   }
 
   private void seen(long later) {

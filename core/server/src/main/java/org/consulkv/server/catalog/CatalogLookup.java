@@ -1,0 +1,60 @@
+package org.consulkv.server.catalog;
+
+import java.util.function.Function;
+import org.consulkv.server.access.Permission;
+import org.consulkv.server.access.ResultFilter;
+import org.consulkv.server.operation.Context;
+import org.consulkv.server.operation.Read;
+import org.consulkv.server.operation.ReadContext;
+import org.consulkv.state.Indexed;
+import org.consulkv.state.Snapshot;
+import org.consulkv.state.catalog.CatalogTables;
+import org.consulkv.state.query.QueryTable;
+
+/// Several reads of one state that depend on each other, such as those for a DNS question with
+/// aliases. The front end decides what to read, and sees only what its caller may read.
+///
+/// @param lookup a record, if equal blocking queries are to share their evaluation
+public record CatalogLookup<T>(Function<CatalogReader, T> lookup) implements Read<T> {
+  @Override
+  public Permission permission(Context context) {
+    return Permission.NONE;
+  }
+
+  @Override
+  public ResultFilter<T> filter() {
+    return ResultFilter.whileReading(CatalogReader::readsAll);
+  }
+
+  @Override
+  public Indexed<T> evaluate(ReadContext context) {
+    var reader = new CatalogReader(context.snapshot(), context.watches(), context.authorizer());
+    T found = lookup.apply(reader);
+    return new Indexed<>(reader.index(), found);
+  }
+
+  /// The index of the last change of anything that lookups and prepared queries read, with that of
+  /// the last restore as the value. Equal results mean that cached answers are still valid.
+  public record LastChange() implements Read<Long> {
+    @Override
+    public Permission permission(Context context) {
+      return Permission.NONE;
+    }
+
+    @Override
+    public ResultFilter<Long> filter() {
+      return ResultFilter.none();
+    }
+
+    @Override
+    public Indexed<Long> evaluate(ReadContext context) {
+      Snapshot state = context.snapshot();
+      return new Indexed<>(
+          Math.max(
+              Math.max(
+                  state.lastIndex(CatalogTables.NODES), state.lastIndex(CatalogTables.SERVICES)),
+              Math.max(state.lastIndex(CatalogTables.CHECKS), state.lastIndex(QueryTable.TABLE))),
+          state.restoreIndex());
+    }
+  }
+}
