@@ -33,7 +33,6 @@ import org.consulkv.http.call.RequestRouting;
 import org.consulkv.http.call.Routes;
 import org.consulkv.http.catalog.CatalogRoutes;
 import org.consulkv.http.catalog.HealthRoutes;
-import org.consulkv.http.catalog.MeshRoutes;
 import org.consulkv.http.catalog.RegisterRoutes;
 import org.consulkv.http.configentry.ConfigRoutes;
 import org.consulkv.http.connect.AuthorizeRoutes;
@@ -272,7 +271,6 @@ public final class HttpServer implements AutoCloseable {
     new EventRoutes(reading, agent.events(), routing).addTo(routes);
     new CatalogRoutes(reading, agent::datacenters, agent.metrics()).addTo(routes);
     new HealthRoutes(reading, config.streaming()).addTo(routes);
-    new MeshRoutes(reading).addTo(routes);
     new RegisterRoutes(routing, config.datacenter()).addTo(routes);
     new CoordinateRoutes(reading, routing, agent::datacenters).addTo(routes);
     new UiRoutes(reading, config.datacenter()).addTo(routes);

@@ -1,7 +1,13 @@
 package org.consulkv.http.catalog;
 
+import static org.consulkv.http.catalog.CatalogParameters.addresses;
+import static org.consulkv.http.catalog.CatalogParameters.list;
+import static org.consulkv.http.catalog.CatalogParameters.required;
+
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.consulkv.http.call.ApiCall;
@@ -10,20 +16,45 @@ import org.consulkv.http.call.Route;
 import org.consulkv.http.call.Routes;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
-import org.consulkv.http.read.ReadResult;
+import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.node.coordinate.DatacenterCoordinates;
 import org.consulkv.node.metrics.Metrics;
-import org.consulkv.server.access.Authorizer;
-import org.consulkv.server.access.ResultFilter;
-import org.consulkv.server.blocking.BlockingQuery;
+import org.consulkv.server.catalog.CatalogRead;
+import org.consulkv.server.catalog.CatalogReads;
 import org.consulkv.server.catalog.CatalogSelectors;
+import org.consulkv.server.catalog.GatewayJson;
 import org.consulkv.server.filter.Filter;
-import org.consulkv.state.catalog.CatalogTables;
-import org.consulkv.state.radix.WatchSet;
+import org.consulkv.state.catalog.CatalogQueries.Instance;
+import org.consulkv.state.catalog.CatalogQueries.NodeServices;
+import org.consulkv.state.catalog.Node;
+import org.consulkv.state.configentry.GatewayService;
 
-/// The reads of `/v1/catalog`. [RegisterRoutes] has the writes, and [MeshRoutes] the reads about
-/// the service mesh.
+/// The reads of `/v1/catalog`. [RegisterRoutes] has the writes.
 public final class CatalogRoutes {
+  private static final ResponseFormat<Optional<NodeServices>> NODE =
+      ResponseFormat.json((json, found) -> {
+        if (found.isPresent()) {
+          InstanceJson.nodeServices(json, found.get());
+        } else {
+          json.writeNull();
+        }
+      });
+  private static final ResponseFormat<Optional<NodeServices>> NODE_LIST =
+      ResponseFormat.json(InstanceJson::nodeServiceList);
+  private static final ResponseFormat<List<Node>> NODES = ResponseFormat.list(CatalogJson::node);
+  private static final ResponseFormat<List<Instance>> INSTANCES =
+      ResponseFormat.list(InstanceJson::flat);
+  private static final ResponseFormat<Map<String, SortedSet<String>>> SERVICES =
+      ResponseFormat.json(InstanceJson::services);
+  private static final ResponseFormat<Optional<List<GatewayService>>> GATEWAY_SERVICES =
+      ResponseFormat.json((json, found) -> {
+        if (found.isPresent()) {
+          GatewayJson.SERVICE.list().write(json, found.get());
+        } else {
+          json.writeNull();
+        }
+      });
+
   private final ReadHandler reading;
   private final Supplier<CompletableFuture<List<DatacenterCoordinates>>> datacenters;
   private final ServiceCounters counters;
@@ -45,15 +76,25 @@ public final class CatalogRoutes {
         .with(Route.Trait.CACHED);
     Route services =
         routes.at("/v1/catalog/services").onBlockingGet(Guard.FILTERED, this::services);
-    Route service = routes.at("/v1/catalog/service/").onBlockingGet(Guard.FILTERED, this::service);
+    Route service =
+        routes
+            .at("/v1/catalog/service/")
+            .onBlockingGet(Guard.FILTERED, call -> instances(call, false));
     List.of(
             routes.at("/v1/catalog/nodes").onBlockingGet(Guard.FILTERED, this::nodes),
             services.with(Route.Trait.CACHED_AND_REFRESHED, Route.Trait.REFUSES_NAMESPACES),
             service.with(Route.Trait.CACHED_AND_REFRESHED, Route.Trait.REFUSES_NAMESPACES),
-            routes.at("/v1/catalog/node/").onBlockingGet(Guard.FILTERED, call -> node(call, false)),
+            routes.at("/v1/catalog/node/").onBlockingGet(Guard.FILTERED, call -> node(call, NODE)),
+            routes
+                .at("/v1/catalog/connect/")
+                .onBlockingGet(Guard.FILTERED, call -> instances(call, true))
+                .with(Route.Trait.CACHED_AND_REFRESHED),
+            routes
+                .at("/v1/catalog/gateway-services/")
+                .onBlockingGet(Guard.byOperation("service:read"), this::gatewayServices),
             routes
                 .at("/v1/catalog/node-services/")
-                .onBlockingGet(Guard.FILTERED, call -> node(call, true)))
+                .onBlockingGet(Guard.FILTERED, call -> node(call, NODE_LIST)))
         .forEach(
             route -> route.with(Route.Trait.ERRORS_CARRY_META, Route.Trait.REPORTS_CONSISTENCY));
   }
@@ -78,68 +119,45 @@ public final class CatalogRoutes {
 
   private void nodes(ApiCall call) {
     ReadOptions options = reading.options(call);
-    var listOptions = ListOptions.of(call, CatalogSelectors.NODE);
-    reading.answer(
-        call,
-        options,
-        new CatalogReads.Nodes(listOptions, WanAddresses.of(call), call.pretty()),
-        ReadableResults.NODES);
+    var read = new CatalogReads.Nodes(list(call, CatalogSelectors.NODE), addresses(call));
+    reading.answer(call, options, read, NODES);
   }
 
   private void services(ApiCall call) {
     ReadOptions options = reading.options(call);
-    Map<String, String> meta = ListOptions.nodeMeta(call.query());
-    cached(
-        call,
-        options,
-        meta.isEmpty()
-            ? new CatalogReads.Services(call.pretty())
-            : new CatalogReads.ServicesOfNodes(meta, call.pretty(), Authorizer.UNRESTRICTED),
-        ReadableResults.SERVICES);
+    Map<String, String> meta = CatalogParameters.nodeMeta(call.query());
+    CatalogRead<Map<String, SortedSet<String>>> read =
+        meta.isEmpty() ? new CatalogReads.Services() : new CatalogReads.ServicesOfNodes(meta);
+    reading.answer(call, reading.cached(call, options, read), read, SERVICES);
   }
 
-  private void service(ApiCall call) {
+  private void instances(ApiCall call, boolean connect) {
     ReadOptions options = reading.options(call);
-    String name = required(call, "Missing service name");
+    String name = required(call, "service name");
     List<String> tags = call.query().all("tag");
-    var listOptions = ListOptions.of(call, CatalogSelectors.INSTANCE);
-    counters.count(name, tags);
-    cached(
-        call,
-        options,
+    var read =
         new CatalogReads.Instances(
-            name, false, tags, listOptions, WanAddresses.of(call), call.pretty()),
-        ReadableResults.INSTANCES);
-    // Only reached on the server that answers.
-    if (reading.snapshot().all(CatalogTables.SERVICE_NAME, name, WatchSet.NONE).next() == null) {
+            name, connect, tags, list(call, CatalogSelectors.INSTANCE), addresses(call));
+    if (!connect) {
+      counters.count(name, tags);
+    }
+    reading.answer(call, reading.cached(call, options, read), read, INSTANCES);
+    if (!connect
+        && !call.api().operations().read(call.caller(), new CatalogReads.Exists(name)).value()) {
       counters.countNotFound(name);
     }
   }
 
-  private void node(ApiCall call, boolean asList) {
+  private void node(ApiCall call, ResponseFormat<Optional<NodeServices>> format) {
     ReadOptions options = reading.options(call);
-    String name = required(call, "Missing node name");
+    String name = required(call, "node name");
     var filter = Filter.parse(call.query().first("filter"), CatalogSelectors.SERVICE);
-    reading.answer(
-        call,
-        options,
-        new CatalogReads.OneNode(name, filter, WanAddresses.of(call), asList, call.pretty()),
-        ReadableResults.NODE);
+    reading.answer(call, options, new CatalogReads.OneNode(name, filter, addresses(call)), format);
   }
 
-  private <T> void cached(
-      ApiCall call,
-      ReadOptions options,
-      BlockingQuery<ReadResult<T>> query,
-      ResultFilter<T> filter) {
-    reading.answer(call, reading.cached(call, options, query), query, filter);
-  }
-
-  static String required(ApiCall call, String error) {
-    String rest = call.restText();
-    if (rest.isEmpty()) {
-      throw ApiCall.badRequest(error);
-    }
-    return rest;
+  private void gatewayServices(ApiCall call) {
+    ReadOptions options = reading.options(call);
+    var read = new CatalogReads.GatewayServices(required(call, "gateway name"));
+    reading.answer(call, options, read, GATEWAY_SERVICES);
   }
 }

@@ -1,23 +1,65 @@
 package org.consulkv.http.catalog;
 
-import static org.consulkv.http.catalog.CatalogRoutes.required;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.consulkv.http.catalog.CatalogParameters.addresses;
+import static org.consulkv.http.catalog.CatalogParameters.list;
+import static org.consulkv.http.catalog.CatalogParameters.required;
 
+import java.io.IOException;
+import java.io.OutputStream;
 import java.util.List;
 import java.util.Optional;
 import org.consulkv.http.call.ApiCall;
 import org.consulkv.http.call.Guard;
+import org.consulkv.http.call.Headers;
 import org.consulkv.http.call.Route;
 import org.consulkv.http.call.Routes;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
-import org.consulkv.server.access.ResultFilter;
+import org.consulkv.http.read.ResponseFormat;
+import org.consulkv.server.catalog.CatalogReads;
 import org.consulkv.server.catalog.CatalogSelectors;
+import org.consulkv.server.catalog.HealthReads;
+import org.consulkv.server.catalog.HealthReads.Target;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.log.Consistency;
 import org.consulkv.server.text.GoNumberParser;
+import org.consulkv.state.catalog.CatalogQueries.Health;
+import org.consulkv.state.catalog.Check;
 
-/// The reads of `/v1/health`. [MeshRoutes] has those about the service mesh.
+/// The reads of `/v1/health`.
 public final class HealthRoutes {
+  private static final ResponseFormat<List<Check>> CHECKS =
+      ResponseFormat.list((json, check) -> CatalogJson.check(json, check, true));
+  private static final ResponseFormat<List<Health>> INSTANCES =
+      ResponseFormat.list(InstanceJson::health);
+
+  private static final String INVALID_PASSING = "Invalid value for ?passing";
+
+  /// The response to a malformed `?passing`: an error which, as in Consul, has an index.
+  private static final ResponseFormat<Boolean> BAD_REQUEST =
+      new ResponseFormat<>() {
+        @Override
+        public int status(Boolean exists) {
+          return 400;
+        }
+
+        @Override
+        public byte[] headers(Boolean exists) {
+          return Headers.PLAIN_TEXT;
+        }
+
+        @Override
+        public long expectedBytes(Boolean exists) {
+          return INVALID_PASSING.length();
+        }
+
+        @Override
+        public void write(Boolean exists, boolean pretty, OutputStream out) throws IOException {
+          out.write(INVALID_PASSING.getBytes(UTF_8));
+        }
+      };
+
   private final ReadHandler reading;
   private final boolean streaming;
 
@@ -38,83 +80,77 @@ public final class HealthRoutes {
                 Route.Trait.ERRORS_CARRY_META,
                 Route.Trait.REPORTS_CONSISTENCY,
                 Route.Trait.REFUSES_NAMESPACES));
-    routes
-        .at("/v1/health/service/")
-        .onBlockingGet(Guard.FILTERED, this::health)
-        .with(
-            Route.Trait.REPORTS_CONSISTENCY,
-            Route.Trait.REFUSES_NAMESPACES,
-            Route.Trait.CACHED_AND_REFRESHED);
+    List.of(
+            routes
+                .at("/v1/health/service/")
+                .onBlockingGet(Guard.FILTERED, call -> health(call, Target.DIRECT)),
+            routes
+                .at("/v1/health/connect/")
+                .onBlockingGet(Guard.FILTERED, call -> health(call, Target.CONNECT)),
+            routes
+                .at("/v1/health/ingress/")
+                .onBlockingGet(Guard.FILTERED, call -> health(call, Target.INGRESS)))
+        .forEach(route ->
+            route.with(
+                Route.Trait.REPORTS_CONSISTENCY,
+                Route.Trait.REFUSES_NAMESPACES,
+                Route.Trait.CACHED_AND_REFRESHED));
   }
 
   private void nodeChecks(ApiCall call) {
     ReadOptions options = reading.options(call);
-    checks(
-        call, options, new HealthReads.CheckSelection.OnNode(required(call, "Missing node name")));
+    checks(call, options, new HealthReads.CheckSelection.OnNode(required(call, "node name")));
   }
 
   private void serviceChecks(ApiCall call) {
     ReadOptions options = reading.options(call);
-    checks(
-        call,
-        options,
-        new HealthReads.CheckSelection.OfService(required(call, "Missing service name")));
+    checks(call, options, new HealthReads.CheckSelection.OfService(required(call, "service name")));
   }
 
   private void checksInState(ApiCall call) {
     ReadOptions options = reading.options(call);
-    String state = required(call, "Missing check state");
+    String state = required(call, "check state");
     Optional<String> only = state.equals("any") ? Optional.empty() : Optional.of(state);
     checks(call, options, new HealthReads.CheckSelection.InState(only));
   }
 
   private void checks(ApiCall call, ReadOptions options, HealthReads.CheckSelection selection) {
-    var listOptions = ListOptions.of(call, CatalogSelectors.CHECK);
-    reading.answer(
-        call,
-        options,
-        new HealthReads.Checks(selection, listOptions, call.pretty()),
-        ReadableResults.CHECKS);
+    var read = new HealthReads.Checks(selection, list(call, CatalogSelectors.CHECK));
+    reading.answer(call, options, read, CHECKS);
   }
 
-  private void health(ApiCall call) {
+  private void health(ApiCall call, Target target) {
     ReadOptions options = reading.options(call);
-    String name = required(call, "Missing service name");
+    String name = required(call, "service name");
     Optional<Boolean> passing = passingOnly(call);
     if (passing.isEmpty()) {
-      reading.answer(
-          call, ReadOptions.PLAIN, new HealthReads.MalformedPassing(name), ResultFilter.none());
+      reading.answer(call, ReadOptions.PLAIN, new CatalogReads.Exists(name), BAD_REQUEST);
       return;
     }
-    var listOptions = ListOptions.of(call, CatalogSelectors.HEALTH);
-    var query =
+    var read =
         new HealthReads.Instances(
             name,
-            HealthReads.Target.DIRECT,
+            target,
             passing.get(),
             call.query().all("tag"),
-            listOptions,
-            WanAddresses.of(call),
-            call.pretty());
-    ReadOptions cached = reading.cached(call, options, query);
-    reading.answer(
-        call,
-        streams(cached, listOptions) ? cached.streaming() : cached,
-        query,
-        ReadableResults.HEALTH);
+            list(call, CatalogSelectors.HEALTH),
+            addresses(call));
+    ReadOptions cached = reading.cached(call, options, read);
+    reading.answer(call, streams(cached, read) ? cached.streaming() : cached, read, INSTANCES);
   }
 
   /// Whether Consul would use its streaming backend: for blocking and cached queries, unless they
   /// need an order or consistency that it does not support.
-  private boolean streams(ReadOptions options, ListOptions<?> listOptions) {
+  private boolean streams(ReadOptions options, HealthReads.Instances read) {
     return streaming
         && (options.blocks() || options.isCached())
-        && listOptions.isInNaturalOrder()
+        && read.target() == Target.DIRECT
+        && read.options().isInNaturalOrder()
         && options.consistency() != Consistency.CONSISTENT;
   }
 
   /// The value of `?passing`; true if it has no value, and empty if it is malformed.
-  static Optional<Boolean> passingOnly(ApiCall call) {
+  private static Optional<Boolean> passingOnly(ApiCall call) {
     Optional<String> passing = call.query().value("passing");
     try {
       return Optional.of(

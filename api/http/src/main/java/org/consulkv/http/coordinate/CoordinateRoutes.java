@@ -11,19 +11,34 @@ import org.consulkv.http.call.Routes;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.node.coordinate.DatacenterCoordinates;
+import org.consulkv.server.coordinate.CoordinateJson;
 import org.consulkv.server.coordinate.CoordinateOperations;
 import org.consulkv.server.json.JsonDecodeException;
-import org.consulkv.server.json.JsonObject;
-import org.consulkv.server.json.JsonReader;
-import org.consulkv.state.coordinate.Coordinate;
+import org.consulkv.server.json.JsonMapping;
+import org.consulkv.server.json.JsonTypes;
 import org.consulkv.state.coordinate.NodeCoordinate;
 
 /// `/v1/coordinate`.
 public final class CoordinateRoutes {
+  public static final JsonMapping<DatacenterCoordinates> DATACENTER =
+      JsonMapping.of(DatacenterCoordinates.class)
+          .field("Datacenter")
+          .computed("AreaID", JsonTypes.TEXT, _ -> "wan")
+          .field("Coordinates", "servers", CoordinateJson.NODE.list());
+
+  /// @param datacenter the datacenter that the request names; may be empty
+  private record UpdateBody(String datacenter, NodeCoordinate coordinate) {}
+
+  private static final JsonMapping<UpdateBody> UPDATE =
+      JsonMapping.of(UpdateBody.class)
+          .field("Datacenter")
+          .include("coordinate", CoordinateJson.NODE)
+          .accepts("Token");
+
   private static final ResponseFormat<List<NodeCoordinate>> LIST =
-      ResponseFormat.list(CoordinateJson::coordinate);
+      ResponseFormat.list(CoordinateJson.NODE::write);
   private static final ResponseFormat<List<NodeCoordinate>> ONE_NODE =
-      ResponseFormat.nonEmptyList(CoordinateJson::coordinate);
+      ResponseFormat.nonEmptyList(CoordinateJson.NODE::write);
 
   private final ReadHandler reading;
   private final RequestRouting routing;
@@ -62,30 +77,13 @@ public final class CoordinateRoutes {
   }
 
   private void datacenters(ApiCall call) {
-    call.follow(
-        datacenters.get(),
-        all ->
-            call.json(json -> {
-              json.writeStartArray();
-              for (DatacenterCoordinates one : all) {
-                json.writeStartObject();
-                json.writeStringField("Datacenter", one.datacenter());
-                json.writeStringField("AreaID", "wan");
-                json.writeArrayFieldStart("Coordinates");
-                for (NodeCoordinate server : one.servers()) {
-                  CoordinateJson.coordinate(json, server);
-                }
-                json.writeEndArray();
-                json.writeEndObject();
-              }
-              json.writeEndArray();
-            }));
+    call.follow(datacenters.get(), all -> call.json(json -> DATACENTER.list().write(json, all)));
   }
 
   private void update(ApiCall call) {
-    CoordinateBody body;
+    UpdateBody body;
     try {
-      body = CoordinateBody.read(call.body());
+      body = UPDATE.read(call.body());
     } catch (JsonDecodeException e) {
       throw ApiCall.badRequest("Request decode failed: " + e.getMessage());
     }
@@ -93,31 +91,5 @@ public final class CoordinateRoutes {
     call.caller().audit().concerns(update::resources); // also if it is forwarded
     routing.require(body.datacenter());
     call.run(update, _ -> call.ok());
-  }
-
-  /// The body of `PUT /v1/coordinate/update`.
-  ///
-  /// @param datacenter the datacenter that the request names; may be empty
-  private record CoordinateBody(String datacenter, NodeCoordinate coordinate) {
-
-    static CoordinateBody read(byte[] body) throws JsonDecodeException {
-      JsonObject fields = JsonObject.of(JsonReader.read(body));
-      fields.onlyKnows(List.of("Datacenter", "Node", "Segment", "Coord", "Token"));
-      JsonObject coord = fields.object("Coord");
-      if (coord != null) {
-        coord.onlyKnows(List.of("Vec", "Error", "Adjustment", "Height"));
-      }
-      Coordinate coordinate =
-          coord == null
-              ? new Coordinate(List.of(), 0, 0, 0)
-              : new Coordinate(
-                  coord.numbers("Vec"),
-                  coord.number("Error"),
-                  coord.number("Adjustment"),
-                  coord.number("Height"));
-      return new CoordinateBody(
-          fields.text("Datacenter"),
-          new NodeCoordinate(fields.text("Node"), fields.text("Segment"), coordinate));
-    }
   }
 }

@@ -3,6 +3,9 @@ package org.consulkv.http.openapi;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.consulkv.http.coordinate.CoordinateRoutes;
+import org.consulkv.server.catalog.GatewayJson;
+import org.consulkv.server.coordinate.CoordinateJson;
 import org.consulkv.server.json.JsonMapping;
 import org.consulkv.server.session.SessionJson;
 
@@ -17,6 +20,12 @@ final class ApiObjects {
     add("Session", SessionJson.SESSION);
 
     // Catalog
+
+    // Gateways and coordinates
+    add("GatewayService", GatewayJson.SERVICE);
+    add("Coordinate", CoordinateJson.COORDINATE);
+    add("NodeCoordinate", CoordinateJson.NODE);
+    add("DatacenterCoordinates", CoordinateRoutes.DATACENTER);
 
     // Prepared queries
 

@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import org.consulkv.http.catalog.InstanceJson;
-import org.consulkv.http.catalog.WanAddresses;
+import org.consulkv.server.catalog.WanAddresses;
 import org.consulkv.server.query.QueryResult;
 import org.consulkv.state.catalog.CatalogQueries.Health;
 import org.consulkv.state.query.PreparedQuery;

@@ -14,7 +14,7 @@ import org.consulkv.http.call.Headers;
 import org.consulkv.http.call.RequestRouting;
 import org.consulkv.http.call.Route;
 import org.consulkv.http.call.Routes;
-import org.consulkv.http.catalog.WanAddresses;
+import org.consulkv.http.catalog.CatalogParameters;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
@@ -23,6 +23,7 @@ import org.consulkv.node.metrics.SampleMetric;
 import org.consulkv.ports.OutputBudget;
 import org.consulkv.server.access.Access;
 import org.consulkv.server.access.Authorizer;
+import org.consulkv.server.catalog.WanAddresses;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
 import org.consulkv.server.json.Json;
@@ -187,7 +188,7 @@ public final class QueryRoutes {
       return;
     }
     QueryResult result = found.get();
-    WanAddresses addresses = WanAddresses.of(call);
+    WanAddresses addresses = CatalogParameters.addresses(call);
     boolean pretty = call.pretty();
     Json.Content content =
         json -> QueryJson.execution(json, result, addresses, options.effective());

@@ -1,4 +1,4 @@
-/// Changes to the catalog.
+/// The operations on nodes, services and checks.
 @NullMarked
 package org.consulkv.server.catalog;
 

@@ -107,6 +107,13 @@ public final class CatalogQueries {
     return view.indexed(index, instances);
   }
 
+  /// Whether [#serviceNodes] finds an instance, with the same index.
+  public static Indexed<Boolean> serviceExists(StateView view, WatchSet watches, String name) {
+    return view.indexed(
+        serviceIndex(view, watches, name),
+        view.all(CatalogTables.SERVICE_NAME, name, WatchSet.NONE).next() != null);
+  }
+
   /// `GET /v1/health/service/:name`, in the order of nodes and ids.
   public static Indexed<List<Health>> health(StateView view, WatchSet watches, String name) {
     long index = serviceIndex(view, watches, name);

@@ -1,16 +1,14 @@
-package org.consulkv.http.catalog;
+package org.consulkv.server.catalog;
 
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.function.BiFunction;
 import org.consulkv.server.access.Access;
 import org.consulkv.server.access.Authorizer;
 import org.consulkv.server.access.Resource;
 import org.consulkv.server.access.ResultFilter;
-import org.consulkv.server.catalog.CatalogPermissions;
 import org.consulkv.state.catalog.CatalogQueries.Health;
 import org.consulkv.state.catalog.CatalogQueries.Instance;
 import org.consulkv.state.catalog.CatalogQueries.NodeServices;
@@ -20,7 +18,7 @@ import org.consulkv.state.catalog.Service;
 import org.consulkv.state.configentry.GatewayService;
 
 /// Removes from results about the catalog what the caller may not read.
-final class ReadableResults {
+public final class ReadableResults {
   static final ResultFilter<List<Node>> NODES =
       ResultFilter.each(CatalogPermissions::mayRead, Resource.NODE);
 
@@ -53,21 +51,20 @@ final class ReadableResults {
 
   private ReadableResults() {}
 
+  /// For a read that skips unreadable nodes and services itself.
+  public static <T> ResultFilter<T> whileReading() {
+    return ResultFilter.whileReading(HEALTH.passesAll());
+  }
+
   /// Extends a filter for the proxies or gateways of a service: they are hidden unless the caller
   /// may also read that service.
   static <E> ResultFilter<List<E>> proxiesOf(String service, ResultFilter<List<E>> filter) {
-    return new ResultFilter<>(filter.passesAll(), new ProxyFilter<>(service, filter));
-  }
-
-  /// A record, so that equal blocking queries share their evaluation.
-  private record ProxyFilter<E>(String service, ResultFilter<List<E>> filter)
-      implements BiFunction<Authorizer, List<E>, List<E>> {
-    @Override
-    public List<E> apply(Authorizer caller, List<E> found) {
-      return found.isEmpty() || caller.allows(Resource.SERVICE, Access.READ, service)
-          ? filter.keep().apply(caller, found)
-          : List.of();
-    }
+    return new ResultFilter<>(
+        filter.passesAll(),
+        (caller, found) ->
+            found.isEmpty() || caller.allows(Resource.SERVICE, Access.READ, service)
+                ? filter.keep().apply(caller, found)
+                : List.of());
   }
 
   private static Optional<NodeServices> node(Authorizer caller, Optional<NodeServices> found) {

@@ -1,17 +1,10 @@
-package org.consulkv.http.catalog;
+package org.consulkv.server.catalog;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import java.io.IOException;
-import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
-import org.consulkv.http.call.Headers;
-import org.consulkv.http.read.ReadResult;
-import org.consulkv.http.read.ResponseFormat;
-import org.consulkv.server.blocking.BlockingQuery;
+import org.consulkv.server.access.ResultFilter;
+import org.consulkv.server.operation.ReadContext;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.catalog.CatalogQueries;
@@ -22,17 +15,12 @@ import org.consulkv.state.configentry.GatewayQueries;
 import org.consulkv.state.radix.WatchSet;
 import org.jspecify.annotations.Nullable;
 
-/// The queries of `GET /v1/health`.
-final class HealthReads {
-  private static final ResponseFormat<List<Check>> CHECKS =
-      ResponseFormat.list((json, check) -> CatalogJson.check(json, check, true));
-  private static final ResponseFormat<List<Health>> INSTANCES =
-      ResponseFormat.list(InstanceJson::health);
-
+/// The operations that read checks, and instances with their checks.
+public final class HealthReads {
   private HealthReads() {}
 
   /// Selects checks: those of a node, of a service, or with a status.
-  sealed interface CheckSelection {
+  public sealed interface CheckSelection {
     Indexed<List<Check>> in(Snapshot snapshot, WatchSet watches);
 
     record OnNode(String node) implements CheckSelection {
@@ -58,32 +46,36 @@ final class HealthReads {
     }
   }
 
-  record Checks(CheckSelection selection, ListOptions<Check> listOptions, boolean pretty)
-      implements BlockingQuery<ReadResult<List<Check>>> {
+  public record Checks(CheckSelection selection, ListOptions<Check> options)
+      implements CatalogRead<List<Check>> {
     @Override
-    public Indexed<ReadResult<List<Check>>> evaluate(Snapshot snapshot, WatchSet watches) {
-      Indexed<List<Check>> found = selection.in(snapshot, watches);
-      List<Check> checks =
-          listOptions.of(
+    public Indexed<List<Check>> evaluate(ReadContext context) {
+      Snapshot snapshot = context.snapshot();
+      Indexed<List<Check>> found = selection.in(snapshot, context.watches());
+      long nodes = ListOptions.watchNodeMeta(snapshot, context.watches(), options.nodeMeta());
+      return new Indexed<>(
+          Math.max(found.index(), nodes),
+          options.of(
               snapshot,
               found.value(),
-              check -> CatalogQueries.nodeOf(snapshot, check).orElse(null));
-      long index =
-          Math.max(
-              found.index(), ListOptions.watchNodeMeta(snapshot, watches, listOptions.nodeMeta()));
-      return new Indexed<>(index, new ReadResult<>(checks, CHECKS, pretty));
+              check -> CatalogQueries.nodeOf(snapshot, check).orElse(null)));
+    }
+
+    @Override
+    public ResultFilter<List<Check>> filter() {
+      return ReadableResults.CHECKS;
     }
 
     @Override
     public @Nullable Object version(Snapshot snapshot) {
-      return listOptions.isInNaturalOrder() && listOptions.nodeMeta().isEmpty()
+      return options.isInNaturalOrder() && options.nodeMeta().isEmpty()
           ? snapshot.version(CatalogTables.CHECKS)
           : null;
     }
   }
 
   /// Which instances a request for a service returns.
-  enum Target {
+  public enum Target {
     /// The instances of the service.
     DIRECT,
     /// The instances that the service mesh uses to reach it: proxies, and services with native
@@ -93,40 +85,44 @@ final class HealthReads {
     INGRESS
   }
 
-  record Instances(
+  /// The instances of a service that have all of the tags.
+  public record Instances(
       String service,
       Target target,
       boolean passingOnly,
       List<String> tags,
-      ListOptions<Health> listOptions,
-      WanAddresses addresses,
-      boolean pretty)
-      implements BlockingQuery<ReadResult<List<Health>>> {
+      ListOptions<Health> options,
+      WanAddresses addresses)
+      implements CatalogRead<List<Health>> {
     @Override
-    public Indexed<ReadResult<List<Health>>> evaluate(Snapshot snapshot, WatchSet watches) {
+    public Indexed<List<Health>> evaluate(ReadContext context) {
+      Snapshot snapshot = context.snapshot();
+      WatchSet watches = context.watches();
       Indexed<List<Health>> found =
           switch (target) {
             case DIRECT -> CatalogQueries.health(snapshot, watches, service);
             case CONNECT -> CatalogQueries.connectHealth(snapshot, watches, service);
             case INGRESS -> GatewayQueries.ingressHealth(snapshot, watches, service);
           };
-      Stream<Health> instances = found.value().stream();
-      if (!tags.isEmpty()) {
-        snapshot.visit((long) tags.size() * found.value().size());
-        instances = instances.filter(health -> CatalogReads.tagged(health.service(), tags));
-      }
-      List<Health> selected = listOptions.of(snapshot, instances.toList(), Health::node);
+      List<Health> tagged = CatalogReads.tagged(snapshot, found.value(), Health::service, tags);
+      List<Health> selected = options.of(snapshot, tagged, Health::node);
       if (passingOnly) {
         selected =
-            listOptions.isInNaturalOrder() ? passingAsConsul(selected) : passingInOrder(selected);
+            options.isInNaturalOrder() ? passingAsConsul(selected) : passingInOrder(selected);
       }
-      return new Indexed<>(
-          found.index(), new ReadResult<>(addresses.health(selected), INSTANCES, pretty));
+      return new Indexed<>(found.index(), addresses.health(selected));
+    }
+
+    @Override
+    public ResultFilter<List<Health>> filter() {
+      return target == Target.DIRECT
+          ? ReadableResults.HEALTH
+          : ReadableResults.proxiesOf(service, ReadableResults.HEALTH);
     }
 
     @Override
     public @Nullable Object version(Snapshot snapshot) {
-      return listOptions.isInNaturalOrder() && target == Target.DIRECT
+      return options.isInNaturalOrder() && target == Target.DIRECT
           ? CatalogQueries.serviceVersion(snapshot, service)
           : null;
     }
@@ -156,37 +152,4 @@ final class HealthReads {
       return health.checks().stream().allMatch(check -> check.status().equals(Check.PASSING));
     }
   }
-
-  /// The response to a malformed `?passing`: an error which, as in Consul, has an index.
-  record MalformedPassing(String service) implements BlockingQuery<ReadResult<String>> {
-    @Override
-    public Indexed<ReadResult<String>> evaluate(Snapshot snapshot, WatchSet watches) {
-      long index = CatalogQueries.serviceNodes(snapshot, watches, service).index();
-      return new Indexed<>(
-          index, new ReadResult<>("Invalid value for ?passing", BAD_REQUEST, false));
-    }
-  }
-
-  private static final ResponseFormat<String> BAD_REQUEST =
-      new ResponseFormat<>() {
-        @Override
-        public int status(String message) {
-          return 400;
-        }
-
-        @Override
-        public byte[] headers(String message) {
-          return Headers.PLAIN_TEXT;
-        }
-
-        @Override
-        public long expectedBytes(String message) {
-          return message.length();
-        }
-
-        @Override
-        public void write(String message, boolean pretty, OutputStream out) throws IOException {
-          out.write(message.getBytes(UTF_8));
-        }
-      };
 }

@@ -1,4 +1,4 @@
-package org.consulkv.http.catalog;
+package org.consulkv.server.catalog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,10 +6,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.consulkv.http.read.ReadResult;
-import org.consulkv.server.blocking.BlockingQuery;
-import org.consulkv.server.catalog.CatalogSelectors;
+import org.consulkv.server.TestServer;
+import org.consulkv.server.access.Caller;
 import org.consulkv.server.filter.Filter;
+import org.consulkv.server.operation.Read;
 import org.consulkv.state.Command;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
@@ -18,9 +18,7 @@ import org.consulkv.state.catalog.CatalogCommand.Register;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
-import org.consulkv.state.radix.WatchSet;
 import org.consulkv.state.store.CommandCodec;
-import org.consulkv.state.store.Store;
 import org.consulkv.testkit.seed.Gen;
 import org.consulkv.testkit.seed.SeededTest;
 
@@ -31,38 +29,38 @@ class CatalogReadsTest {
   private static final String[] SERVICES = {"web", "db"};
   private static final WanAddresses AS_THEY_ARE = new WanAddresses("", "dc1");
 
-  private final Store store = new Store();
-  private final Map<BlockingQuery<?>, Seen> seen = new HashMap<>();
+  private final TestServer server = new TestServer();
+  private final Map<Read<?>, Seen> seen = new HashMap<>();
 
   private record Seen(Object version, long index, Object value) {}
 
   @SeededTest(runs = 200)
   void resultIsUnchangedWhileTheVersionIsTheSame(Gen gen) {
-    List<BlockingQuery<? extends ReadResult<?>>> questions = questions();
+    List<Read<?>> questions = questions();
     for (int step = 0; step < 10 + gen.size(); step++) {
-      store.apply(List.of(CommandCodec.encode(command(gen))));
+      server.log.propose(CommandCodec.encode(command(gen))).join();
       questions.forEach(this::compare);
     }
   }
 
   @SuppressWarnings("ReferenceEquality") // versions are compared by identity
-  private <R extends ReadResult<?>> void compare(BlockingQuery<R> question) {
-    Snapshot snapshot = store.snapshot();
+  private <R> void compare(Read<R> question) {
+    Snapshot snapshot = server.store.snapshot();
     Object version = question.version(snapshot);
-    Indexed<R> answer = question.evaluate(snapshot, WatchSet.NONE);
+    Indexed<R> answer = server.server.operations().read(Caller.SYSTEM, question);
     Seen before = seen.get(question);
     if (before != null && before.version() == version) {
       assertThat(answer.index()).as("index of %s", question).isEqualTo(before.index());
-      assertThat(answer.value().value()).as("answer of %s", question).isEqualTo(before.value());
+      assertThat(answer.value()).as("answer of %s", question).isEqualTo(before.value());
     }
     if (version == null) {
       seen.remove(question);
     } else {
-      seen.put(question, new Seen(version, answer.index(), answer.value().value()));
+      seen.put(question, new Seen(version, answer.index(), answer.value()));
     }
   }
 
-  private static List<BlockingQuery<? extends ReadResult<?>>> questions() {
+  private static List<Read<?>> questions() {
     return List.of(
         new HealthReads.Instances(
             "web",
@@ -70,26 +68,23 @@ class CatalogReadsTest {
             true,
             List.of(),
             all(CatalogSelectors.HEALTH),
-            AS_THEY_ARE,
-            false),
+            AS_THEY_ARE),
         new HealthReads.Instances(
             "db",
             HealthReads.Target.DIRECT,
             false,
             List.of("a"),
             all(CatalogSelectors.HEALTH),
-            AS_THEY_ARE,
-            false),
+            AS_THEY_ARE),
         new CatalogReads.Instances(
-            "web", false, List.of(), all(CatalogSelectors.INSTANCE), AS_THEY_ARE, false),
-        new CatalogReads.Nodes(all(CatalogSelectors.NODE), AS_THEY_ARE, false),
-        new CatalogReads.Services(false),
+            "web", false, List.of(), all(CatalogSelectors.INSTANCE), AS_THEY_ARE),
+        new CatalogReads.Nodes(all(CatalogSelectors.NODE), AS_THEY_ARE),
+        new CatalogReads.Services(),
         new HealthReads.Checks(
             new HealthReads.CheckSelection.InState(Optional.of(Check.PASSING)),
-            all(CatalogSelectors.CHECK),
-            false),
+            all(CatalogSelectors.CHECK)),
         new HealthReads.Checks(
-            new HealthReads.CheckSelection.OnNode("n1"), all(CatalogSelectors.CHECK), false));
+            new HealthReads.CheckSelection.OnNode("n1"), all(CatalogSelectors.CHECK)));
   }
 
   private static <T> ListOptions<T> all(org.consulkv.server.filter.Selectors<T> selectors) {

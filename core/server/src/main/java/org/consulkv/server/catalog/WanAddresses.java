@@ -1,8 +1,7 @@
-package org.consulkv.http.catalog;
+package org.consulkv.server.catalog;
 
 import java.util.List;
 import java.util.Map;
-import org.consulkv.http.call.ApiCall;
 import org.consulkv.state.catalog.CatalogQueries.Health;
 import org.consulkv.state.catalog.CatalogQueries.Instance;
 import org.consulkv.state.catalog.CatalogQueries.NodeServices;
@@ -18,11 +17,6 @@ import org.jspecify.annotations.Nullable;
 /// @param here the datacenter of nodes that do not name theirs
 public record WanAddresses(String reader, String here) {
   private static final String TAG = "wan";
-
-  /// The settings for the client of this request.
-  public static WanAddresses of(ApiCall call) {
-    return new WanAddresses(call.settings().translatesFor(), call.api().config().datacenter());
-  }
 
   List<Node> nodes(List<Node> nodes) {
     return isOff() ? nodes : nodes.stream().map(this::of).toList();

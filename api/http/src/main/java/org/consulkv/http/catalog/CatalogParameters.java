@@ -1,0 +1,57 @@
+package org.consulkv.http.catalog;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.consulkv.http.call.ApiCall;
+import org.consulkv.http.request.QueryString;
+import org.consulkv.server.catalog.ListOptions;
+import org.consulkv.server.catalog.WanAddresses;
+import org.consulkv.server.filter.Filter;
+import org.consulkv.server.filter.Selectors;
+
+/// Parses the parameters that the reads of the catalog share.
+public final class CatalogParameters {
+  private static final String THIS_AGENT = "_agent";
+
+  private CatalogParameters() {}
+
+  /// @throws org.consulkv.server.error.ApiException if the filter is malformed
+  static <T> ListOptions<T> list(ApiCall call, Selectors<T> selectors) {
+    QueryString query = call.query();
+    if (query.isEmpty()) {
+      return new ListOptions<>(Map.of(), Filter.parse("", selectors), "");
+    }
+    String near = query.first("near");
+    return new ListOptions<>(
+        nodeMeta(query),
+        Filter.parse(query.first("filter"), selectors),
+        near.equals(THIS_AGENT) ? call.nodeName() : near);
+  }
+
+  /// The key-value pairs of `?node-meta=key:value`, all of which must match.
+  static Map<String, String> nodeMeta(QueryString query) {
+    Map<String, String> meta = new LinkedHashMap<>();
+    for (String pair : query.all("node-meta")) {
+      int colon = pair.indexOf(':');
+      meta.put(
+          colon < 0 ? pair : pair.substring(0, colon), colon < 0 ? "" : pair.substring(colon + 1));
+    }
+    return meta;
+  }
+
+  /// The translation of addresses for the client of this request.
+  public static WanAddresses addresses(ApiCall call) {
+    return new WanAddresses(call.settings().translatesFor(), call.api().config().datacenter());
+  }
+
+  /// The name at the end of the path.
+  ///
+  /// @param what completes the error `Missing …`
+  public static String required(ApiCall call, String what) {
+    String rest = call.restText();
+    if (rest.isEmpty()) {
+      throw ApiCall.badRequest("Missing " + what);
+    }
+    return rest;
+  }
+}
