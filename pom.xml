@@ -334,6 +334,84 @@
   </build>
 
   <profiles>
+    <!-- protoc checks a module's schemas and writes their descriptors, from which CodecGenerator generates the codecs (ADR 0400). -->
+    <profile>
+      <id>schemas</id>
+      <activation>
+        <file>
+          <exists>${basedir}/src/main/proto</exists>
+        </file>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>io.github.ascopes</groupId>
+            <artifactId>protobuf-maven-plugin</artifactId>
+            <version>3.10.3</version>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>generate</goal>
+                </goals>
+                <configuration>
+                  <protocVersion>${protobuf.version}</protocVersion>
+                  <sourceDirectories>
+                    <sourceDirectory>${project.basedir}/src/main/proto</sourceDirectory>
+                  </sourceDirectories>
+                  <importPaths>
+                    <importPath>${project.basedir}/../../core/state/src/main/proto</importPath>
+                  </importPaths>
+                  <javaEnabled>false</javaEnabled>
+                  <fatalWarnings>true</fatalWarnings>
+                  <incrementalCompilation>false</incrementalCompilation>
+                  <!-- Only for descriptor.proto. The other modules of this build may not be packaged yet. -->
+                  <ignoreProjectDependencies>true</ignoreProjectDependencies>
+                  <importDependencies>
+                    <importDependency>
+                      <groupId>com.google.protobuf</groupId>
+                      <artifactId>protobuf-java</artifactId>
+                      <version>${protobuf.version}</version>
+                    </importDependency>
+                  </importDependencies>
+                  <outputDescriptorFile>${project.build.directory}/schemas.binpb</outputDescriptorFile>
+                  <outputDescriptorIncludeImports>true</outputDescriptorIncludeImports>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>generate-codecs</id>
+                <phase>generate-sources</phase>
+                <goals>
+                  <goal>exec</goal>
+                </goals>
+                <configuration>
+                  <executable>${java.home}/bin/java</executable>
+                  <classpathScope>compile</classpathScope>
+                  <arguments>
+                    <argument>-XX:+UseSerialGC</argument>
+                    <argument>-XX:TieredStopAtLevel=1</argument>
+                    <argument>-classpath</argument>
+                    <classpath>
+                      <dependency>com.google.protobuf:protobuf-java</dependency>
+                    </classpath>
+                    <argument>${project.basedir}/../../core/state/src/build/java/org/consulkv/generator/CodecGenerator.java</argument>
+                    <argument>${project.build.directory}/schemas.binpb</argument>
+                    <argument>${project.build.directory}/generated-sources/codecs</argument>
+                    <argument>${project.basedir}/src/main/proto</argument>
+                  </arguments>
+                  <sourceRoot>${project.build.directory}/generated-sources/codecs</sourceRoot>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- -Dtest=SomeTest runs that test, whatever its tier, and none in the modules that it depends on. -->
     <profile>
       <id>named-tests</id>

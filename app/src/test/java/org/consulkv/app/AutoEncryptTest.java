@@ -23,6 +23,7 @@ import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientConfig;
 import org.consulkv.cli.client.Response;
 import org.consulkv.node.tls.AgentTls;
+import org.consulkv.node.tls.AutoEncryptCalls;
 import org.consulkv.node.tls.TlsFiles;
 import org.consulkv.pki.Issuer;
 import org.consulkv.ports.AsyncErrors;
@@ -34,7 +35,6 @@ import org.consulkv.rpc.RpcConnections;
 import org.consulkv.rpc.RpcLimits;
 import org.consulkv.rpc.RpcServer;
 import org.consulkv.rpc.RpcTls;
-import org.consulkv.state.codec.ProtobufFields;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.AfterAll;
@@ -239,15 +239,9 @@ class AutoEncryptTest {
     byte[] key = Issuer.newKeys().getPublic().getEncoded();
     return call(
         "auto-encrypt.sign",
-        Bytes.owning(
-            ProtobufFields.message(
-                256,
-                out -> {
-                  out.writeString(1, node);
-                  out.writeString(2, token);
-                  out.writeByteArray(3, key);
-                  out.writeString(4, dnsName);
-                })));
+        AutoEncryptCalls.SIGN.encodeRequest(
+            new AutoEncryptCalls.SignRequest(
+                node, token, Bytes.owning(key), List.of(dnsName), List.of())));
   }
 
   /// Returns `ok` and the response, or the error message.

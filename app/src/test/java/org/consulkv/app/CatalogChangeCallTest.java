@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
+import org.consulkv.node.sync.CatalogCalls;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.state.Command;
@@ -22,7 +23,6 @@ import org.consulkv.state.catalog.MeshSettings;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Proxy;
 import org.consulkv.state.catalog.Service;
-import org.consulkv.state.codec.ProtobufFields;
 import org.consulkv.state.store.CommandCodec;
 import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.AfterAll;
@@ -134,16 +134,11 @@ class CatalogChangeCallTest {
 
   /// Returns the reason of a refusal; empty if the change was made.
   private String send(Bytes command) {
-    byte[] request =
-        ProtobufFields.message(
-            command.length() + 64,
-            out -> {
-              ProtobufFields.bytes(out, 1, command);
-              ProtobufFields.text(out, 3, token);
-            });
+    Bytes request =
+        CatalogCalls.CHANGE.encodeRequest(new CatalogCalls.CatalogChange(command, false, token));
     try {
       var handler = secured.agent.agent.rpc().handler("catalog.change").orElseThrow();
-      return handler.answer(Bytes.owning(request)).join().toUtf8();
+      return CatalogCalls.CHANGE.decodeResponse(handler.answer(request).join()).denial();
     } catch (RpcException | CompletionException e) {
       return String.valueOf(e.getMessage());
     }

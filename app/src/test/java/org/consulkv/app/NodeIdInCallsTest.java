@@ -3,8 +3,8 @@ package org.consulkv.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import org.consulkv.node.sync.CatalogCalls;
 import org.consulkv.ports.Bytes;
-import org.consulkv.state.codec.ProtobufFields;
 import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -43,14 +43,8 @@ class NodeIdInCallsTest {
   }
 
   private static Bytes call(SecuredServer secured, String method, String node, String token) {
-    byte[] request =
-        ProtobufFields.message(
-            128,
-            out -> {
-              ProtobufFields.text(out, 1, node);
-              ProtobufFields.text(out, 4, token);
-            });
+    Bytes request = CatalogCalls.NODE_QUERY.toBytes(new CatalogCalls.NodeQuery(node, "", 0, token));
     var handler = secured.agent.agent.rpc().handler(method).orElseThrow();
-    return handler.answer(Bytes.owning(request)).join();
+    return handler.answer(request).join();
   }
 }

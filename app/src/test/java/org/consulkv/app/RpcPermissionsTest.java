@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.consulkv.pki.Issuer;
 import org.consulkv.ports.AsyncErrors;
@@ -35,10 +36,10 @@ import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.CatalogQueries;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.Node;
-import org.consulkv.state.codec.ProtobufFields;
+import org.consulkv.state.codec.MessageWriter;
 import org.consulkv.state.connect.ServiceCa;
 import org.consulkv.state.query.PreparedQuery;
-import org.consulkv.state.query.QueryCommand;
+import org.consulkv.state.query.QueryCodec;
 import org.consulkv.state.query.QueryQueries;
 import org.consulkv.state.radix.WatchSet;
 import org.consulkv.state.store.CommandCodec;
@@ -82,6 +83,10 @@ class RpcPermissionsTest {
   private static final String GOSSIP_KEY = "pUqJrVyVRj5jsiYEkM/tFQYfWyJIv4s3XkvDwy7Cu5s=";
   private static final String READ_KEY = "key \"key\" { policy = \"read\" }";
   private static final String REFUSED = "refused: ";
+
+  /// Finds an encoded `Rule` with the resource `KEY`.
+  private static final Predicate<String> KEY_RULE =
+      Pattern.compile("(?s)\\x12.\\x08\\x05[\\x12\\x18]").asPredicate();
 
   /// 10.0.0.9 in a DNS record.
   private static final String ADDRESS = "\n\0\0\t";
@@ -127,9 +132,11 @@ class RpcPermissionsTest {
     return switch (method) {
       case "api", "api.stream" -> new Call(READ_KEY, RpcPermissionsTest::http, "protected");
       case "members.is-agent" ->
-          new Call("operator = \"write\"", secret -> message(1, secret, 2, "node1"), "yes");
-      case "acl.resolve" -> new Call(READ_KEY, Bytes::utf8, "key");
-      case "acl.global-token" -> new Call(READ_KEY, secret -> message(1, secret, 7, "dc2"), "key");
+          new Call(
+              "operator = \"write\"", secret -> message(1, secret, 2, "node1"), "\b\1"::equals);
+      case "acl.resolve" -> new Call(READ_KEY, secret -> message(1, secret), KEY_RULE);
+      case "acl.global-token" ->
+          new Call(READ_KEY, secret -> message(1, secret, 2, "dc2"), KEY_RULE);
       case "acl.changes" ->
           new Call("acl = \"write\"", secret -> message(1, secret, 2, 1), "Master Token");
       case "catalog.view", "catalog.alias" ->
@@ -265,19 +272,16 @@ class RpcPermissionsTest {
 
   /// A protobuf message of alternating field numbers and values.
   private static Bytes message(Object... fields) {
-    return Bytes.owning(
-        ProtobufFields.message(
-            256,
-            out -> {
-              for (int i = 0; i < fields.length; i += 2) {
-                int field = (Integer) fields[i];
-                switch (fields[i + 1]) {
-                  case Number number -> out.writeUInt64(field, number.longValue());
-                  case Bytes bytes -> out.writeByteArray(field, bytes.shared());
-                  case Object text -> out.writeString(field, text.toString());
-                }
-              }
-            }));
+    var out = new MessageWriter();
+    for (int i = 0; i < fields.length; i += 2) {
+      int field = (Integer) fields[i];
+      switch (fields[i + 1]) {
+        case Number number -> out.number(field, number.longValue());
+        case Bytes bytes -> out.bytes(field, bytes);
+        case Object text -> out.text(field, text.toString());
+      }
+    }
+    return Bytes.owning(out.toByteArray());
   }
 
   private static Bytes http(String secret) {
@@ -299,7 +303,7 @@ class RpcPermissionsTest {
 
   private Bytes query(String secret) {
     PreparedQuery query = QueryQueries.named(secured.server.reads().snapshot(), "q").orElseThrow();
-    return message(1, CommandCodec.encode(new QueryCommand.Put(query)), 4, secret);
+    return message(1, QueryCodec.PREPARED_QUERY.toBytes(query), 4, secret);
   }
 
   private static Bytes question(String secret) {
@@ -314,6 +318,6 @@ class RpcPermissionsTest {
   }
 
   private static Bytes listKeys(String secret) {
-    return Bytes.utf8("\1\0\4LIST\0\0\0\0" + (char) secret.length() + secret);
+    return message(1, 1, 5, secret);
   }
 }

@@ -1,12 +1,14 @@
 package org.consulkv.node;
 
-import com.google.protobuf.CodedInputStream;
-import java.io.IOException;
+import static org.consulkv.node.cluster.MemberCalls.IS_AGENT;
+
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.consulkv.node.cluster.ClusterMembership;
+import org.consulkv.node.cluster.MemberCalls.AgentFound;
+import org.consulkv.node.cluster.MemberCalls.AgentQuery;
 import org.consulkv.node.cluster.ServerInfo;
 import org.consulkv.node.lifecycle.AgentException;
 import org.consulkv.node.router.RoutedCall;
@@ -21,16 +23,14 @@ import org.consulkv.server.access.Access;
 import org.consulkv.server.access.Resource;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.membership.AbsentMembers;
-import org.consulkv.state.codec.ProtobufFields;
 
 /// Declares a failed member to have left. An agent does not know the members that failed before it
 /// started, so it looks for other names in the catalog.
 ///
 /// Threading: immutable.
 final class ForceLeave {
-  private static final String METHOD = "members.is-agent";
+
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
-  private static final Bytes YES = Bytes.utf8("yes");
 
   private final ClusterMembership cluster;
   private final Router router;
@@ -45,49 +45,15 @@ final class ForceLeave {
   /// Registers the handler for calls of client agents, which pass the token of their caller.
   static void addMethod(RpcMethods methods, Server server) {
     methods.on(
-        METHOD,
+        IS_AGENT.name(),
         encoded -> {
-          Request request = Request.decode(encoded);
+          AgentQuery request = IS_AGENT.decodeRequest(encoded);
           return server.withToken(
               request.token(),
               () ->
                   CompletableFuture.completedFuture(
                       answer(server, request.token(), request.node())));
         });
-  }
-
-  private record Request(String token, String node) {
-    private static final int TOKEN = 1;
-    private static final int NODE = 2;
-
-    Bytes encode() {
-      return Bytes.owning(
-          ProtobufFields.message(
-              128,
-              out -> {
-                ProtobufFields.text(out, TOKEN, token);
-                ProtobufFields.text(out, NODE, node);
-              }));
-    }
-
-    static Request decode(Bytes encoded) {
-
-      String token = "";
-      String node = "";
-      try {
-        CodedInputStream in = CodedInputStream.newInstance(encoded.shared());
-        for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
-          switch (ProtobufFields.field(tag)) {
-            case TOKEN -> token = in.readString();
-            case NODE -> node = in.readString();
-            default -> in.skipField(tag);
-          }
-        }
-      } catch (IOException e) {
-        throw new RpcException(Reason.REFUSED, "malformed request", e);
-      }
-      return new Request(token, node);
-    }
   }
 
   private static Bytes answer(Server server, String token, String node) {
@@ -103,7 +69,8 @@ final class ForceLeave {
     } catch (ApiException e) {
       throw new RpcException(Reason.REFUSED, String.valueOf(e.getMessage()), e);
     }
-    return AbsentMembers.agentNode(snapshot, node).isPresent() ? YES : Bytes.EMPTY;
+    return IS_AGENT.encodeResponse(
+        new AgentFound(AbsentMembers.agentNode(snapshot, node).isPresent()));
   }
 
   /// Blocks.
@@ -126,10 +93,10 @@ final class ForceLeave {
     if (cluster.servers().servers().stream().noneMatch(ServerInfo::alive)) {
       return false;
     }
-    Bytes request = new Request(token, node).encode();
+    Bytes request = IS_AGENT.encodeRequest(new AgentQuery(token, node));
+    var call = new RoutedCall(IS_AGENT.name(), request, true, TIMEOUT, router.nanos());
     try {
-      return YES.equals(
-          router.toServer(new RoutedCall(METHOD, request, true, TIMEOUT, router.nanos())).join());
+      return IS_AGENT.decodeResponse(router.toServer(call).join()).found();
     } catch (CompletionException e) {
       throw new AgentException(
           "Failed to look for node '"

@@ -4,14 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.config.AclConfig;
 import org.consulkv.config.AclTokensConfig;
+import org.consulkv.node.acl.AclCalls;
 import org.consulkv.node.acl.RemoteTokens;
 import org.consulkv.ports.Bytes;
 import org.consulkv.server.access.Access;
-import org.consulkv.server.access.Authorizer;
-import org.consulkv.server.access.AuthorizerCodec;
 import org.consulkv.server.access.Resource;
 import org.consulkv.server.acl.RuleParser;
 import org.consulkv.server.error.ApiException;
@@ -28,8 +29,9 @@ class RemoteTokensTest {
   private long nanos;
 
   private static Bytes permission(String access) {
-    return AuthorizerCodec.encode(
-        Authorizer.of(RuleParser.parse("operator = \"" + access + "\""), false));
+    var rules = List.copyOf(RuleParser.parse("operator = \"" + access + "\""));
+    return AclCalls.RESOLVE.encodeResponse(
+        new AclCalls.Resolution(Optional.of(new AclCalls.Permissions(false, rules)), ""));
   }
 
   private RemoteTokens tokens(String downPolicy) {

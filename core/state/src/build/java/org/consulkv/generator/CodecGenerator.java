@@ -5,12 +5,12 @@ import static java.util.stream.Collectors.joining;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.DescriptorProtos.FileDescriptorSet;
 import com.google.protobuf.Descriptors.Descriptor;
-import com.google.protobuf.Descriptors.DescriptorValidationException;
 import com.google.protobuf.Descriptors.EnumDescriptor;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.Descriptors.GenericDescriptor;
+import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Message;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,32 +19,32 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.StringJoiner;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Generates a class for each schema, such as `CatalogCodec` for `catalog.proto`, that writes and
-/// reads the records themselves (ADR 0400). `options.proto` has the rules.
+/// reads the records themselves (ADR 0400, 0436). `options.proto` has the rules.
 ///
 /// Maven starts this file with its own JVM, so it must be valid Java 17 and use no other source.
 public final class CodecGenerator {
-  // The numbers of the options for messages and for fields in options.proto.
+  // The numbers of the options in options.proto.
   private static final int KIND = 50001;
   private static final int TABLE = 50002;
-  private static final int NESTED_IN = 50003;
+  private static final int JAVA_TYPE = 50003;
   private static final int SHARES_NONE = 50004;
   private static final int MAX_DEPTH = 50005;
   private static final int HAND_WRITTEN = 50006;
   private static final int KEY = 50001;
   private static final int JAVA_OPTIONAL = 50002;
   private static final int LIMIT = 50003;
+  private static final int METHOD = 50001;
 
   private final StringBuilder code = new StringBuilder();
   private int depth;
 
-  private CodecGenerator() {}
-
-  /// @param arguments the descriptor set that `protoc` wrote, and the directory for the sources
-  public static void main(String[] arguments) throws IOException, DescriptorValidationException {
+  /// @param arguments the descriptors from `protoc`, the output directory, and the module's schemas
+  public static void main(String[] arguments) throws Exception {
     List<FileDescriptor> files = new ArrayList<>();
     List<Path> generated = new ArrayList<>();
     Path root = Path.of(arguments[1]);
@@ -53,17 +53,16 @@ public final class CodecGenerator {
       var file = FileDescriptor.buildFrom(proto, files.toArray(FileDescriptor[]::new));
       files.add(file);
       List<Descriptor> messages = messages(file.getMessageTypes()).toList();
-      if (file.getPackage().startsWith("org.consulkv") && !messages.isEmpty()) {
+      if (Files.exists(Path.of(arguments[2], file.getName())) && !messages.isEmpty()) {
         Path target = root.resolve(codecClass(file).replace('.', '/') + ".java");
         update(target, new CodecGenerator().generate(file, messages));
         generated.add(target);
       }
     }
     try (Stream<Path> all = Files.walk(root)) {
-      for (Path stale : all.filter(Files::isRegularFile).toList()) {
-        if (!generated.contains(stale)) {
-          Files.delete(stale);
-        }
+      for (Path stale :
+          all.filter(f -> Files.isRegularFile(f) && !generated.contains(f)).toList()) {
+        Files.delete(stale);
       }
     }
   }
@@ -90,23 +89,24 @@ public final class CodecGenerator {
   private String generate(FileDescriptor file, List<Descriptor> messages) {
     line("// Generated from " + file.getName() + ". Do not edit.");
     line("package " + file.getPackage() + ";");
-    line("import java.io.IOException;");
-    line("import org.consulkv.state.codec.*;");
+    line("import java.io.IOException;", "import org.consulkv.state.codec.*;");
     String name = codecClass(file).substring(file.getPackage().length() + 1);
     line("public final class " + name + "<T> extends MessageCodec<T> {");
-    constants(name, messages.stream().filter(m -> kind(m) != 0 || !table(m).isEmpty()).toList());
+    constants(name, messages.stream().filter(CodecGenerator::hasConstant).toList());
+    file.getServices().forEach(service -> service.getMethods().forEach(this::method));
+    messages.stream().filter(m -> javaName(m).contains("." + name + ".")).forEach(this::record);
     for (Descriptor message : messages) {
       String type = javaName(message);
-      line(
-          "public static void write" + path(message) + "(" + type + " value, MessageWriter out) {");
+      String path = path(message);
+      line(format("public static void write%s(%s value, MessageWriter out) {", path, type));
       if (message.getRealOneofs().isEmpty()) {
         components(message).forEach(this::writeComponent);
       } else {
         writeAlternatives(message);
       }
-      line("}");
-      line("public static " + type + " read" + path(message) + "(MessageReader in)");
-      line("    throws IOException {");
+      line(
+          "}",
+          format("public static %s read%s(MessageReader in) throws IOException {", type, path));
       if (message.getRealOneofs().isEmpty()) {
         readRecord(message);
       } else {
@@ -118,28 +118,62 @@ public final class CodecGenerator {
     return code.toString();
   }
 
-  /// The codecs of commands and rows. They are instances of one class, which loads faster than a
-  /// class or lambda for each.
+  private static boolean hasConstant(Descriptor message) {
+    return !isStored(message.getFile()) || kind(message) != 0 || !table(message).isEmpty();
+  }
+
+  private static String constant(Descriptor message) {
+    return codecClass(message.getFile()) + "." + constantName(path(message));
+  }
+
+  private void method(MethodDescriptor method) {
+    Descriptor in = method.getInputType();
+    Descriptor out = method.getOutputType();
+    line("public static final CallMethod<" + javaName(in) + ", " + javaName(out) + ">");
+    line(constantName(method.getName()) + " = new CallMethod<>(");
+    line(
+        format("\"%s\", %s, %s);", text(method.getOptions(), METHOD), constant(in), constant(out)));
+  }
+
+  private void record(Descriptor message) {
+    var declared = new StringJoiner(", ");
+    var shown = new StringJoiner(" + \", \" + ").setEmptyValue("\"\"");
+    for (FieldDescriptor field : message.getFields()) {
+      String name = camelCase(field.getName());
+      declared.add(componentType(field) + " " + name);
+      shown.add(field.getOptions().getDebugRedact() ? "\"(hidden)\"" : name);
+    }
+    line("public record " + message.getName() + "(" + declared + ") {");
+    line("@Override public String toString() { return \"[\" + " + shown + " + \"]\"; }", "}");
+  }
+
+  private static String componentType(FieldDescriptor field) {
+    if (field.isMapField()) {
+      return "java.util.Map<String, "
+          + typeOf(field.getMessageType().getFields().get(1)).boxed()
+          + ">";
+    }
+    String container = field.isRepeated() ? "java.util.List<" : "java.util.Optional<";
+    Type type = typeOf(field);
+    return field.isRepeated() || isOptional(field) ? container + type.boxed() + ">" : type.java();
+  }
+
+  /// The codecs are instances of one class, which loads faster than a class or lambda for each.
   private void constants(String name, List<Descriptor> roots) {
-    List<String> commands = new ArrayList<>();
     List<String> writes = new ArrayList<>();
     List<String> reads = new ArrayList<>();
     for (Descriptor root : roots) {
       String type = javaName(root);
-      String constant = constantName(path(root));
+
       int id = roots.indexOf(root);
-      line("public static final MessageCodec<" + type + "> " + constant + " =");
-      line(
-          format(
-              "    new %s<>(%d, %s.class, %d, \"%s\");", name, id, type, kind(root), table(root)));
+      line("public static final MessageCodec<" + type + "> " + constantName(path(root)) + " =");
+      line(format("new %s<>(%d, %s.class, %d, \"%s\");", name, id, type, kind(root), table(root)));
       writes.add(format("case %d -> write%s((%s) value, out);", id, path(root), type));
       reads.add(format("case %d -> { return type().cast(read%s(in)); }", id, path(root)));
-      if (kind(root) != 0) {
-        commands.add(constant);
-      }
     }
+    var commands = roots.stream().filter(root -> kind(root) != 0).map(CodecGenerator::constant);
     line("public static final java.util.List<MessageCodec<? extends org.consulkv.state.Command>>");
-    line("    COMMANDS = java.util.List.of(" + String.join(", ", commands) + ");");
+    line("    COMMANDS = java.util.List.of(" + commands.collect(joining(", ")) + ");");
     line("private final int id;");
     line("private " + name + "(int id, Class<T> type, int kind, String table) {");
     line("super(type, kind, table);", "this.id = id;", "}");
@@ -164,9 +198,7 @@ public final class CodecGenerator {
     String value = "value." + camelCase(field.getName()) + "()";
     if (field.isRepeated()) {
       Optional<FieldDescriptor> presence = presence(field);
-      if (presence.isPresent()) {
-        line("if (" + value + " != null) {");
-      }
+      presence.ifPresent(flag -> line("if (" + value + " != null) {"));
       if (field.isMapField()) {
         List<FieldDescriptor> entry = field.getMessageType().getFields();
         line("for (var entry : " + value + ".entrySet()) {");
@@ -203,56 +235,45 @@ public final class CodecGenerator {
 
   private void readAlternatives(Descriptor message) {
     long maxDepth = number(message.getOptions(), MAX_DEPTH);
-    if (maxDepth != 0) {
-      line("in.descend(" + maxDepth + ");");
-    }
+    line(maxDepth == 0 ? "" : "in.descend(" + maxDepth + ");");
     line(javaName(message) + " value = null;");
     readLoop(() ->
         message.getFields().forEach(field -> line(caseOf(field) + read(field, "value = %s;"))));
-    if (maxDepth != 0) {
-      line("in.ascend();");
-    }
+    line(maxDepth == 0 ? "" : "in.ascend();");
     line("return value != null ? value : MessageReader.unknown(\"" + message.getName() + "\");");
   }
 
   private void readRecord(Descriptor message) {
     for (FieldDescriptor field : message.getFields()) {
-      Type type = typeOf(field);
-      if (field.isMapField()) {
-        String values = typeOf(field.getMessageType().getFields().get(1)).boxed();
-        line(format("var %s = new java.util.LinkedHashMap<String, %s>();", local(field), values));
-      } else if (field.isRepeated()) {
-        line(format("var %s = new java.util.ArrayList<%s>();", local(field), type.boxed()));
-      } else {
-        line(type.java() + " " + local(field) + " = " + initial(field) + ";");
-      }
+      String type = field.isRepeated() ? componentType(field) : typeOf(field).java();
+      String empty =
+          "new java.util." + (field.isMapField() ? "LinkedHashMap<>()" : "ArrayList<>()");
+      line(type + " " + local(field) + " = " + (field.isRepeated() ? empty : initial(field)) + ";");
     }
     readLoop(() -> message.getFields().forEach(this::readField));
-    line("return new " + javaName(message) + "(");
-    line(
-        components(message).map(field -> "    " + result(field)).collect(joining(",\n    "))
-            + ");");
+    String arguments = components(message).map(CodecGenerator::result).collect(joining(",\n    "));
+    line("return new " + javaName(message) + "(" + arguments + ");");
   }
 
   private void readField(FieldDescriptor field) {
     String name = local(field);
     String limit = text(field.getOptions(), LIMIT);
+    String most = limit.matches("\\d*") ? limit : javaName(field.getContainingType()) + "." + limit;
+    String check = "MessageReader.requireRoom(%s.size(), %s, \"%s\");";
+    line(caseOf(field) + "{", limit.isEmpty() ? "" : format(check, name, most, field.getName()));
     if (field.isMapField()) {
       List<FieldDescriptor> entry = field.getMessageType().getFields();
-      line(caseOf(field) + "{", "int outer = in.enter();");
+      line("int outer = in.enter();");
       entry.forEach(
           part -> line(format("%s %s = %s;", typeOf(part).java(), part.getName(), initial(part))));
       line("for (int inner = in.tag(); inner != 0; inner = in.tag()) {", "switch (inner) {");
       entry.forEach(part -> line(caseOf(part) + read(part, part.getName() + " = %s;")));
       line("default -> in.skip(inner);", "}", "}");
-      line(name + ".put(key, " + orDefault(entry.get(1), "value") + ");", "in.leave(outer);", "}");
-    } else if (!limit.isEmpty()) {
-      String most = javaName(field.getContainingType()) + "." + limit;
-      String add = format("ProtobufFields.add(%s, %%s, %s, \"%s\");", name, most, field.getName());
-      line(caseOf(field) + read(field, add));
+      line(name + ".put(key, " + orDefault(entry.get(1), "value") + ");", "in.leave(outer);");
     } else {
-      line(caseOf(field) + read(field, name + (field.isRepeated() ? ".add(%s);" : " = %s;")));
+      line(read(field, name + (field.isRepeated() ? ".add(%s);" : " = %s;")));
     }
+    line("}");
   }
 
   private void readLoop(Runnable cases) {
@@ -339,8 +360,7 @@ public final class CodecGenerator {
           new Type("double", "0", "Double.compare(%s, 0) != 0", "real(%d, %s)", "in.real()");
       case ENUM -> enumType(field.getEnumType());
       case MESSAGE -> messageType(field.getMessageType());
-      default ->
-          throw new IllegalArgumentException(field.getFullName() + " has an unsupported type");
+      default -> throw new IllegalArgumentException("unsupported type: " + field.getFullName());
     };
   }
 
@@ -364,18 +384,18 @@ public final class CodecGenerator {
 
   private static Type enumType(EnumDescriptor type) {
     String java = javaName(type);
+    int prefix = constantName(type.getName()).length() + 1;
     String writes = "";
     String reads = "";
     for (EnumValueDescriptor value : type.getValues()) {
-      String constant = value.getName().substring(constantName(type.getName()).length() + 1);
+      String constant = value.getName().substring(prefix);
       if (!constant.equals("UNSPECIFIED")) {
         writes += format("case %s -> %d; ", constant, value.getNumber());
         reads += format("case %d -> %s.%s; ", value.getNumber(), java, constant);
       }
     }
     String unknown = "MessageReader.<" + java + ">unknown(\"" + type.getName() + "\")";
-    String zero =
-        type.getValues().get(0).getName().substring(constantName(type.getName()).length() + 1);
+    String zero = type.getValues().get(0).getName().substring(prefix);
     boolean hasDefault = !zero.equals("UNSPECIFIED");
     return new Type(
         java,
@@ -410,9 +430,8 @@ public final class CodecGenerator {
   }
 
   private static long number(Message options, int option) {
-    return options.getUnknownFields().getField(option).getVarintList().stream()
-        .findAny()
-        .orElse(0L);
+    List<Long> values = options.getUnknownFields().getField(option).getVarintList();
+    return values.isEmpty() ? 0 : values.get(0);
   }
 
   private static String text(Message options, int option) {
@@ -422,23 +441,31 @@ public final class CodecGenerator {
   }
 
   private static String javaName(GenericDescriptor type) {
-    String outer = type instanceof Descriptor message ? text(message.getOptions(), NESTED_IN) : "";
-    return outer.isEmpty()
-        ? type.getFullName()
-        : type.getFile().getPackage() + "." + outer + "." + type.getName();
+    Message options =
+        type instanceof Descriptor m ? m.getOptions() : ((EnumDescriptor) type).getOptions();
+    String generated = codecClass(type.getFile()) + "." + type.getName();
+    String declared = text(options, JAVA_TYPE);
+    return !declared.isEmpty()
+        ? declared
+        : isStored(type.getFile()) ? type.getFullName() : generated;
+  }
+
+  private static boolean isStored(FileDescriptor file) {
+    return file.getPackage().startsWith("org.consulkv.state");
   }
 
   /// The name of a message with those of the enclosing ones, such as `ServiceWeights`.
   private static String path(Descriptor message) {
-    return message
-        .getFullName()
-        .substring(message.getFile().getPackage().length())
-        .replace(".", "");
+    int start = message.getFile().getPackage().length();
+    return message.getFullName().substring(start).replace(".", "");
   }
 
   private static String codecClass(FileDescriptor file) {
     String name = camelCase(file.getName().replace(".proto", ""));
-    return file.getPackage() + "." + capitalized(name) + "Codec";
+    return file.getPackage()
+        + "."
+        + capitalized(name)
+        + (file.getServices().isEmpty() ? "Codec" : "");
   }
 
   private static String local(FieldDescriptor field) {
@@ -463,7 +490,7 @@ public final class CodecGenerator {
   }
 
   private void line(String... lines) {
-    for (String line : lines) {
+    for (String line : Stream.of(lines).filter(each -> !each.isEmpty()).toList()) {
       depth -= line.startsWith("}") ? 1 : 0;
       code.append("  ".repeat(depth)).append(line).append('\n');
       depth += line.endsWith("{") ? 1 : 0;

@@ -4,17 +4,17 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.consulkv.config.AclConfig;
+import org.consulkv.node.acl.AclCalls.Resolution;
+import org.consulkv.node.acl.AclCalls.TokenSecret;
 import org.consulkv.node.router.RoutedCall;
 import org.consulkv.ports.Bytes;
 import org.consulkv.server.access.Authorizer;
-import org.consulkv.server.access.AuthorizerCodec;
 import org.consulkv.server.access.ResolvedToken;
 import org.consulkv.server.access.TokenSource;
 import org.consulkv.server.acl.AclResolver;
@@ -32,9 +32,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threading: thread-safe; the answers are guarded by its own lock.
 public final class RemoteTokens implements TokenSource {
-  /// The method that a server answers: with an encoded authorizer, or nothing if there is no such
-  /// token.
-  static final String METHOD = "acl.resolve";
 
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
@@ -68,7 +65,7 @@ public final class RemoteTokens implements TokenSource {
   private static final Answer ALLOWS_EVERYTHING =
       new Answer(Optional.of(ResolvedToken.of(Authorizer.UNRESTRICTED)));
   private static final Answer ALLOWS_NOTHING =
-      new Answer(Optional.of(ResolvedToken.of(Authorizer.of(List.of(), false))));
+      new Answer(Optional.of(ResolvedToken.of(AclMessages.ALLOWS_NOTHING)));
 
   /// The cache entry of one secret.
   private static final class Known {
@@ -190,8 +187,9 @@ public final class RemoteTokens implements TokenSource {
       }
       token.asking = done;
     }
+    Bytes request = AclCalls.RESOLVE.encodeRequest(new TokenSecret(secret));
     RoutedCall question =
-        new RoutedCall(METHOD, Bytes.utf8(secret), true, TIMEOUT, clock.getAsLong())
+        new RoutedCall(AclCalls.RESOLVE.name(), request, true, TIMEOUT, clock.getAsLong())
             .withoutWaiting();
     var _ =
         servers
@@ -237,8 +235,11 @@ public final class RemoteTokens implements TokenSource {
   /// An authorizer that this release does not understand allows nothing.
   private static Answer decode(Bytes answer) {
     try {
+      Resolution found = AclCalls.RESOLUTION.decode(answer.shared());
       return new Answer(
-          answer.isEmpty() ? Optional.empty() : Optional.of(AuthorizerCodec.decodeToken(answer)));
+          found
+              .permissions()
+              .map(rules -> ResolvedToken.of(AclMessages.authorizer(rules), found.accessor())));
     } catch (IOException _) {
       return ALLOWS_NOTHING;
     }

@@ -1,8 +1,12 @@
 package org.consulkv.node.acl;
 
+import static org.consulkv.node.acl.AclCalls.CHANGES;
+import static org.consulkv.node.acl.AclCalls.GLOBAL_TOKEN;
+
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.consulkv.node.acl.AclCalls.AclChangesRequest;
 import org.consulkv.node.router.CallWorkers;
 import org.consulkv.node.router.RoutedCall;
 import org.consulkv.node.router.Router;
@@ -22,13 +26,13 @@ import org.consulkv.server.acl.PrimaryDatacenter.TokenRequest;
 import org.consulkv.server.acl.PrimaryTokenCache;
 import org.consulkv.server.acl.ReplicationSource;
 import org.consulkv.server.settings.AclSettings;
+import org.consulkv.state.codec.CallMethod;
 
 /// Carries the calls of secondary datacenters to the primary one.
 ///
 /// Threading: immutable.
 public final class ReplicationRpc implements PrimaryDatacenter {
-  private static final String CHANGES = "acl.changes";
-  private static final String GLOBAL_TOKEN = "acl.global-token";
+
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   /// The longest request with the hashes of a replica. Decoded, it takes several times as much.
@@ -58,8 +62,9 @@ public final class ReplicationRpc implements PrimaryDatacenter {
     var source = new ReplicationSource(server, clock, timers, CallWorkers::execute);
     methods
         .accepting(MAX_DIGEST_BYTES)
-        .on(CHANGES, request -> RpcErrors.translate(() -> answerChanges(source, request)));
-    methods.on(GLOBAL_TOKEN, request -> RpcErrors.translate(() -> answerToken(source, request)));
+        .on(CHANGES.name(), request -> RpcErrors.translate(() -> answerChanges(source, request)));
+    methods.on(
+        GLOBAL_TOKEN.name(), request -> RpcErrors.translate(() -> answerToken(source, request)));
     if (settings.secondary().isPresent()) {
       var client = new ReplicationRpc(router, settings.secondary().get().primary());
       server.aclResolver().connect(new PrimaryTokenCache(client, clock, timers, settings));
@@ -70,33 +75,46 @@ public final class ReplicationRpc implements PrimaryDatacenter {
     }
   }
 
-  private static CompletableFuture<Bytes> answerChanges(ReplicationSource source, Bytes request) {
+  private static CompletableFuture<Bytes> answerChanges(ReplicationSource source, Bytes encoded) {
+    AclChangesRequest request = CHANGES.decodeRequest(encoded);
     return source
-        .admit(ReplicationCodec.secret(request))
-        .thenCompose(_ -> source.changes(ReplicationCodec.changesRequest(request)))
-        .thenApply(ReplicationCodec::encode);
+        .admit(request.secret())
+        .thenApply(_ -> AclMessages.digest(request.digest()))
+        .thenCompose(digest ->
+            source.changes(
+                new ChangesRequest(
+                    request.secret(), request.withTokens(), request.blocks(), digest)))
+        .thenApply(CHANGES::encodeResponse);
   }
 
   private static CompletableFuture<Bytes> answerToken(ReplicationSource source, Bytes request) {
     return source
-        .resolve(ReplicationCodec.tokenRequest(request))
-        .thenApply(ReplicationCodec::encode);
+        .resolve(GLOBAL_TOKEN.decodeRequest(request))
+        .thenApply(found -> GLOBAL_TOKEN.encodeResponse(AclMessages.result(found)));
   }
 
   @Override
   public CompletableFuture<Changes> changes(ChangesRequest request) {
-    return call(CHANGES, ReplicationCodec.encode(request), ReplicationSource.MAX_WAIT.plus(TIMEOUT))
-        .thenApply(ReplicationCodec::changes);
+    var message =
+        new AclChangesRequest(
+            request.secret(),
+            request.withTokens(),
+            request.blocks(),
+            AclMessages.encode(request.replica()));
+    return call(CHANGES, message, ReplicationSource.MAX_WAIT.plus(TIMEOUT));
   }
 
   @Override
   public CompletableFuture<Optional<GlobalToken>> resolve(TokenRequest request) {
-    return call(GLOBAL_TOKEN, ReplicationCodec.encode(request), TIMEOUT)
-        .thenApply(ReplicationCodec::token);
+    return call(GLOBAL_TOKEN, request, TIMEOUT).thenApply(AclMessages::token);
   }
 
-  private CompletableFuture<Bytes> call(String method, Bytes request, Duration timeout) {
-    return router.toDatacenter(
-        primary, new RoutedCall(method, request, true, timeout, router.nanos()));
+  private <Q, R> CompletableFuture<R> call(CallMethod<Q, R> method, Q request, Duration timeout) {
+    return router
+        .toDatacenter(
+            primary,
+            new RoutedCall(
+                method.name(), method.encodeRequest(request), true, timeout, router.nanos()))
+        .thenApply(method::decodeResponse);
   }
 }

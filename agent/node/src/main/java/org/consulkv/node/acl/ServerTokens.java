@@ -1,15 +1,12 @@
 package org.consulkv.node.acl;
 
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.consulkv.ports.Bytes;
+import org.consulkv.node.acl.AclCalls.Resolution;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.server.Server;
-import org.consulkv.server.access.Authorizer;
-import org.consulkv.server.access.AuthorizerCodec;
 import org.consulkv.server.access.ResolvedToken;
 import org.consulkv.server.access.TokenSource;
 import org.consulkv.server.error.ApiException;
@@ -31,13 +28,15 @@ public final class ServerTokens implements TokenSource {
   /// Answers [RemoteTokens], with what the leader knows.
   public void addTo(RpcMethods services) {
     services.on(
-        RemoteTokens.METHOD,
-        secret ->
-            server
-                .reads()
-                .barrier(Consistency.DEFAULT)
-                .thenCompose(_ -> reloadFromPrimary(secret.toUtf8()))
-                .handle((_, failure) -> answer(secret.toUtf8(), failure)));
+        AclCalls.RESOLVE.name(),
+        request -> {
+          String secret = AclCalls.RESOLVE.decodeRequest(request).secret();
+          return server
+              .reads()
+              .barrier(Consistency.DEFAULT)
+              .thenCompose(_ -> reloadFromPrimary(secret))
+              .handle((_, failure) -> AclCalls.RESOLVE.encodeResponse(answer(secret, failure)));
+        });
   }
 
   /// Bypasses this server's cache, because its time to live would add to that of the caller's.
@@ -51,17 +50,19 @@ public final class ServerTokens implements TokenSource {
     return server.aclResolver().usesPrimary(server.reads().snapshot());
   }
 
-  private Bytes answer(String secret, @Nullable Throwable failure) {
+  private Resolution answer(String secret, @Nullable Throwable failure) {
     if (failure != null) {
       throw new RpcException(Reason.NO_LEADER, String.valueOf(failure.getMessage()), failure);
     }
     try {
-      return AuthorizerCodec.encode(resolve(secret));
+      ResolvedToken token = resolve(secret);
+      return new Resolution(
+          Optional.of(AclMessages.permissions(token.authorizer())), token.accessor());
     } catch (ApiException e) {
       // A policy that cannot be read may be one that denies.
       return e.kind() == ErrorKind.FORBIDDEN
-          ? Bytes.EMPTY
-          : AuthorizerCodec.encode(Authorizer.of(List.of(), false));
+          ? new Resolution(Optional.empty(), "")
+          : new Resolution(Optional.of(AclMessages.permissions(AclMessages.ALLOWS_NOTHING)), "");
     }
   }
 

@@ -1,17 +1,26 @@
 package org.consulkv.node.bootstrap;
 
-import java.io.IOException;
+import static org.consulkv.node.bootstrap.ClusterCalls.ADOPT;
+import static org.consulkv.node.bootstrap.ClusterCalls.CHECKSUMS;
+import static org.consulkv.node.bootstrap.ClusterCalls.COMPARE;
+import static org.consulkv.node.bootstrap.ClusterCalls.LEAVE;
+import static org.consulkv.node.bootstrap.ClusterCalls.RELEASE;
+import static org.consulkv.node.bootstrap.ClusterCalls.REPORT;
+import static org.consulkv.node.bootstrap.ClusterCalls.VOTE;
+
 import java.net.InetSocketAddress;
-import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.consulkv.node.bootstrap.ClusterCalls.ChecksumSample;
+import org.consulkv.node.bootstrap.ClusterCalls.Decision;
+import org.consulkv.node.bootstrap.ClusterCalls.Identity;
+import org.consulkv.node.bootstrap.ClusterCalls.ServerId;
 import org.consulkv.node.bootstrap.RecoveryDetector.ClusterIdentityClient;
 import org.consulkv.node.cluster.ServerDirectory;
+import org.consulkv.node.router.CallsCodec.Empty;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.rpc.RpcClient;
 import org.consulkv.ports.rpc.RpcException;
@@ -21,29 +30,19 @@ import org.consulkv.server.peer.ServerClient;
 import org.consulkv.server.peer.ServerReport;
 import org.consulkv.state.Checksum;
 import org.consulkv.state.ChecksumHistory;
+import org.consulkv.state.codec.CallMethod;
 
 /// The methods `cluster.*` for calls between servers: client and handlers.
 ///
 /// Threading: thread-safe.
 public final class ClusterRpc implements BootstrapClient, ServerClient, ClusterIdentityClient {
-  private static final String REPORT = "cluster.report";
-  private static final String VOTE = "cluster.promise";
-  private static final String RELEASE = "cluster.release";
-  private static final String ADOPT = "cluster.adopt";
-  private static final String LEAVE = "cluster.leave";
 
-  /// A release that computes checksums differently must use another name.
-  private static final String CHECKSUMS = "cluster.checksums";
-
-  private static final String IDENTITY = "cluster.identity";
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   /// A server does not vote before this timeout, so it is not longer than an election.
   private static final Duration IDENTITY_TIMEOUT = Duration.ofSeconds(1);
 
   private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(10);
-  private static final Bytes YES = Bytes.utf8("yes");
-  private static final Bytes NO = Bytes.utf8("no");
 
   private final RpcClient rpc;
   private final ServerDirectory servers;
@@ -68,80 +67,93 @@ public final class ClusterRpc implements BootstrapClient, ServerClient, ClusterI
       ChecksumHistory checksums,
       Function<String, CompletableFuture<Void>> leave) {
     rpcMethods
-        .on(REPORT, _ -> CompletableFuture.completedFuture(report.get().encode()))
-        .on(CHECKSUMS, _ -> CompletableFuture.completedFuture(encode(checksums.sample())))
-        .on(VOTE, candidate -> answer(file.cluster().isEmpty() && vote.give(candidate.toUtf8())))
+        .on(REPORT.name(), _ -> answer(REPORT, report.get()))
+        .on(CHECKSUMS.name(), _ -> answer(CHECKSUMS, new ChecksumSample(checksums.sample())))
         .on(
-            RELEASE,
-            candidate -> {
-              vote.release(candidate.toUtf8());
-              return answer(true);
+            VOTE.name(),
+            request -> {
+              String candidate = VOTE.decodeRequest(request).id();
+              return answer(VOTE, new Decision(file.cluster().isEmpty() && vote.give(candidate)));
             })
-        .on(ADOPT, cluster -> answer(file.adopt(identity(cluster).toString())))
-        .on(LEAVE, id -> leave.apply(id.toUtf8()).thenApply(_ -> YES));
+        .on(
+            RELEASE.name(),
+            request -> {
+              vote.release(RELEASE.decodeRequest(request).id());
+              return answer(RELEASE, new Empty());
+            })
+        .on(
+            ADOPT.name(),
+            request -> {
+              ClusterIdentity cluster = identity(ADOPT.decodeRequest(request));
+              return answer(ADOPT, new Decision(file.adopt(cluster.toString())));
+            })
+        .on(
+            LEAVE.name(),
+            request ->
+                leave
+                    .apply(LEAVE.decodeRequest(request).id())
+                    .thenCompose(_ -> answer(LEAVE, new Empty())));
   }
 
   /// Registers the handler for servers that compare their cluster identity with this server's.
   public static void addIdentityMethod(
       RpcMethods rpcMethods, ClusterStateFile file, RecoveryDetector recovery) {
     rpcMethods.on(
-        IDENTITY,
+        COMPARE.name(),
         other -> {
-          recovery.received(identity(other));
-          return CompletableFuture.completedFuture(Bytes.utf8(file.cluster()));
+          recovery.received(identity(COMPARE.decodeRequest(other)));
+          return answer(COMPARE, new Identity(file.cluster()));
         });
   }
 
   @Override
   public CompletableFuture<ClusterIdentity> exchange(
       InetSocketAddress server, ClusterIdentity own) {
-    return rpc.call(server, IDENTITY, Bytes.utf8(own.toString()), IDENTITY_TIMEOUT)
-        .thenApply(answer -> ClusterIdentity.parse(answer.toUtf8()));
+    return call(server, COMPARE, new Identity(own.toString()), IDENTITY_TIMEOUT)
+        .thenApply(answer -> ClusterIdentity.parse(answer.cluster()));
   }
 
-  private static ClusterIdentity identity(Bytes received) {
+  private static ClusterIdentity identity(Identity received) {
     try {
-      return ClusterIdentity.parse(received.toUtf8());
+      return ClusterIdentity.parse(received.cluster());
     } catch (IllegalArgumentException e) {
       throw new RpcException(RpcException.Reason.REFUSED, "malformed cluster identity", e);
     }
   }
 
-  private static CompletableFuture<Bytes> answer(boolean granted) {
-    return CompletableFuture.completedFuture(granted ? YES : NO);
+  private static <R> CompletableFuture<Bytes> answer(CallMethod<?, R> method, R response) {
+    return CompletableFuture.completedFuture(method.encodeResponse(response));
+  }
+
+  private <Q, R> CompletableFuture<R> call(
+      InetSocketAddress server, CallMethod<Q, R> method, Q request, Duration timeout) {
+    return rpc.call(server, method.name(), method.encodeRequest(request), timeout)
+        .thenApply(method::decodeResponse);
   }
 
   @Override
   public CompletableFuture<ServerReport> report(InetSocketAddress server) {
-    return rpc.call(server, REPORT, Bytes.EMPTY, TIMEOUT).thenApply(ClusterRpc::read);
-  }
-
-  private static ServerReport read(Bytes encoded) {
-    try {
-      return ServerReport.decode(encoded);
-    } catch (IOException e) {
-      throw new CompletionException("malformed server report", e);
-    }
+    return call(server, REPORT, new Empty(), TIMEOUT);
   }
 
   @Override
   public CompletableFuture<Boolean> vote(InetSocketAddress server, String candidate) {
-    return rpc.call(server, VOTE, Bytes.utf8(candidate), TIMEOUT).thenApply(YES::equals);
+    return call(server, VOTE, new ServerId(candidate), TIMEOUT).thenApply(Decision::granted);
   }
 
   @Override
   public CompletableFuture<Void> release(InetSocketAddress server, String candidate) {
-    return rpc.call(server, RELEASE, Bytes.utf8(candidate), TIMEOUT).thenAccept(_ -> {});
+    return call(server, RELEASE, new ServerId(candidate), TIMEOUT).thenAccept(_ -> {});
   }
 
   @Override
   public CompletableFuture<Boolean> adopt(InetSocketAddress server, String cluster) {
-    return rpc.call(server, ADOPT, Bytes.utf8(cluster), TIMEOUT).thenApply(YES::equals);
+    return call(server, ADOPT, new Identity(cluster), TIMEOUT).thenApply(Decision::granted);
   }
 
   /// Asks the leader to remove a server from the Raft group.
   public CompletableFuture<Void> leave(InetSocketAddress leader, String id) {
-    return rpc.call(leader, LEAVE, Bytes.utf8(id), LEAVE_TIMEOUT).thenApply(_ -> null);
+    return call(leader, LEAVE, new ServerId(id), LEAVE_TIMEOUT).thenApply(_ -> null);
   }
 
   @Override
@@ -152,23 +164,8 @@ public final class ClusterRpc implements BootstrapClient, ServerClient, ClusterI
   @Override
   public CompletableFuture<List<Checksum>> checksums(ClusterMember server) {
     return address(server)
-        .thenCompose(address -> rpc.call(address, CHECKSUMS, Bytes.EMPTY, TIMEOUT))
-        .thenApply(ClusterRpc::decode);
-  }
-
-  private static Bytes encode(List<Checksum> checksums) {
-    ByteBuffer encoded = ByteBuffer.allocate(checksums.size() * 2 * Long.BYTES);
-    checksums.forEach(one -> encoded.putLong(one.index()).putLong(one.value()));
-    return Bytes.owning(encoded.array());
-  }
-
-  private static List<Checksum> decode(Bytes encoded) {
-    ByteBuffer in = ByteBuffer.wrap(encoded.shared());
-    List<Checksum> checksums = new ArrayList<>();
-    while (in.remaining() >= 2 * Long.BYTES) {
-      checksums.add(new Checksum(in.getLong(), in.getLong()));
-    }
-    return checksums;
+        .thenCompose(address -> call(address, CHECKSUMS, new Empty(), TIMEOUT))
+        .thenApply(ChecksumSample::checksums);
   }
 
   @Override

@@ -3,7 +3,6 @@ package org.consulkv.node.cluster;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
@@ -16,7 +15,7 @@ public interface KeyringOperations {
   /// not fail; errors are in the reports.
   CompletableFuture<List<KeyringReport>> run(KeyringRequest request);
 
-  /// The answers of the members of one pool.
+  /// The answers of the members of one pool. Its maps are sorted.
   ///
   /// @param wan whether it is the WAN pool
   /// @param datacenter the datacenter of the LAN pool, or the one from which the WAN pool was
@@ -30,9 +29,9 @@ public interface KeyringOperations {
       boolean wan,
       String datacenter,
       int nodes,
-      SortedMap<String, Integer> keys,
-      SortedMap<String, Integer> primaries,
-      SortedMap<String, String> messages,
+      Map<String, Integer> keys,
+      Map<String, Integer> primaries,
+      Map<String, String> messages,
       String error) {
     public KeyringReport {
       keys = copied(keys);
@@ -40,7 +39,7 @@ public interface KeyringOperations {
       messages = copied(messages);
     }
 
-    private static <T> SortedMap<String, T> copied(Map<String, T> map) {
+    private static <T> Map<String, T> copied(Map<String, T> map) {
       return Collections.unmodifiableSortedMap(new TreeMap<>(map));
     }
 

@@ -1,18 +1,17 @@
 package org.consulkv.node.cluster;
 
+import static org.consulkv.node.cluster.MemberCalls.DESCRIBE;
+
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import org.consulkv.gossip.serf.TagCodec;
+import org.consulkv.node.cluster.MemberCalls.ServerDescription;
 import org.consulkv.ports.Bytes;
-import org.consulkv.ports.msgpack.MalformedException;
-import org.consulkv.ports.msgpack.MsgMap;
-import org.consulkv.ports.msgpack.MsgReader;
-import org.consulkv.ports.msgpack.MsgWriter;
 import org.consulkv.ports.rpc.RpcClient;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
@@ -23,7 +22,7 @@ import org.consulkv.ports.rpc.RpcMethods;
 ///
 /// Threading: stateless.
 final class ServerDescriptions {
-  private static final String METHOD = "cluster.describe";
+
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   private ServerDescriptions() {}
@@ -31,7 +30,7 @@ final class ServerDescriptions {
   /// @param self empty until this server has started its gossip pool
   static void addMethod(RpcMethods methods, Supplier<Optional<ServerInfo>> self) {
     methods.on(
-        METHOD,
+        DESCRIBE.name(),
         _ ->
             self.get()
                 .map(server -> CompletableFuture.completedFuture(encode(server)))
@@ -41,25 +40,23 @@ final class ServerDescriptions {
   }
 
   static CompletableFuture<ServerInfo> request(RpcClient rpc, InetSocketAddress server) {
-    return rpc.call(server, METHOD, Bytes.EMPTY, TIMEOUT).thenApply(ServerDescriptions::decode);
+    return rpc.call(server, DESCRIBE.name(), Bytes.EMPTY, TIMEOUT)
+        .thenApply(ServerDescriptions::decode);
   }
 
   private static Bytes encode(ServerInfo server) {
-    MsgWriter out = new MsgWriter().map(4);
-    out.text("Name").text(server.name());
-    out.text("Addr").raw(Bytes.owning(server.address().getAddress().getAddress()));
-    out.text("Alive").bool(server.alive());
-    return out.text("Tags").raw(TagCodec.encode(server.tags())).toBytes();
+    Bytes address = Bytes.owning(server.address().getAddress().getAddress());
+    return DESCRIBE.encodeResponse(
+        new ServerDescription(server.name(), address, server.alive(), server.tags()));
   }
 
   private static ServerInfo decode(Bytes encoded) {
+    ServerDescription server = DESCRIBE.decodeResponse(encoded);
     try {
-      MsgMap map = new MsgReader(encoded).map();
-      InetAddress ip = InetAddress.getByAddress(map.raw("Addr").toArray());
-      return MemberTags.server(
-              map.text("Name"), ip, map.bool("Alive"), TagCodec.decode(map.raw("Tags")))
-          .orElseThrow(() -> new MalformedException("incomplete tags"));
-    } catch (MalformedException | UnknownHostException e) {
+      InetAddress ip = InetAddress.getByAddress(server.address().toArray());
+      return MemberTags.server(server.name(), ip, server.alive(), new TreeMap<>(server.tags()))
+          .orElseThrow(() -> new RpcException(Reason.REFUSED, "malformed server description"));
+    } catch (UnknownHostException e) {
       throw new RpcException(Reason.REFUSED, "malformed server description", e);
     }
   }

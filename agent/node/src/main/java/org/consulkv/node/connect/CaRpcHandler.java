@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
-import org.consulkv.node.connect.CaMessages.Request;
+import org.consulkv.node.connect.CaCalls.CaRequest;
 import org.consulkv.node.router.RoutedCall;
 import org.consulkv.node.router.Router;
 import org.consulkv.node.router.RpcErrors;
@@ -66,7 +66,7 @@ final class CaRpcHandler {
 
   void addTo(RpcMethods methods) {
     for (String method :
-        List.of(CaMessages.ROOTS, CaMessages.SIGN_LEAF, CaMessages.SIGN_INTERMEDIATE)) {
+        List.of(CaCalls.ROOTS.name(), CaCalls.SIGN_LEAF.name(), CaCalls.SIGN_INTERMEDIATE.name())) {
       methods.on(method, request -> RpcErrors.translate(() -> answer(method, request)));
     }
   }
@@ -76,14 +76,16 @@ final class CaRpcHandler {
       return CompletableFuture.failedFuture(
           new ApiException(ErrorKind.REFUSED, ServiceIdentities.DISABLED));
     }
-    Request request = CaMessages.request(encoded);
+    CaRequest request = CaCalls.CA_REQUEST.decodeRequest(encoded);
     CompletableFuture<Bytes> answer =
-        method.equals(CaMessages.SIGN_INTERMEDIATE)
+        method.equals(CaCalls.SIGN_INTERMEDIATE.name())
             ? audit.run(
                 new CallAudit.Call(method, "sign", RpcPeer.current(), request.token(), List::of),
                 _ -> answer(method, request))
             : answer(method, request);
-    return method.equals(CaMessages.ROOTS) ? answer : answer.exceptionally(CaRpcHandler::refusal);
+    return method.equals(CaCalls.ROOTS.name())
+        ? answer
+        : answer.exceptionally(CaRpcHandler::refusal);
   }
 
   private static Bytes refusal(Throwable failure) {
@@ -94,43 +96,48 @@ final class CaRpcHandler {
     throw new CompletionException(cause);
   }
 
-  private CompletableFuture<Bytes> answer(String method, Request request) {
+  private CompletableFuture<Bytes> answer(String method, CaRequest request) {
     return server
         .reads()
         .barrier(Consistency.DEFAULT)
         .thenCompose(_ -> {
           Supplier<CompletableFuture<Bytes>> work = () -> runOrForward(method, request);
-          return method.equals(CaMessages.ROOTS)
+          return method.equals(CaCalls.ROOTS.name())
               ? awaitChange(request.index()).thenCompose(_ -> work.get())
               : server.withToken(request.token(), work);
         });
   }
 
-  private CompletableFuture<Bytes> runOrForward(String method, Request request) {
+  private CompletableFuture<Bytes> runOrForward(String method, CaRequest request) {
     return CompletableFuture.supplyAsync(() -> run(method, request), MAY_BLOCK)
         .exceptionallyComposeAsync(failure -> forward(method, request, failure), MAY_BLOCK);
   }
 
   /// Forwards a call that only the leader can answer, and passes other failures on.
-  private CompletableFuture<Bytes> forward(String method, Request request, Throwable failure) {
+  private CompletableFuture<Bytes> forward(String method, CaRequest request, Throwable failure) {
     if (request.forwarded()
         || !(AsyncErrors.cause(failure) instanceof ApiException error)
         || error.kind() != ErrorKind.NO_LEADER) {
       return CompletableFuture.failedFuture(failure);
     }
+    var forwarded = new CaRequest(request.token(), request.subject(), request.publicKey(), 0, true);
     var call =
         new RoutedCall(
-            method, request.forward().encode(), true, CaRpcClient.TIMEOUT, router.nanos());
+            method,
+            CaCalls.CA_REQUEST.toBytes(forwarded),
+            true,
+            CaRpcClient.TIMEOUT,
+            router.nanos());
     return router
         .toLeader(call)
         .thenApplyAsync(answer -> answer.orElseGet(() -> run(method, request)), MAY_BLOCK);
   }
 
-  private Bytes run(String method, Request request) {
-    if (method.equals(CaMessages.ROOTS)) {
+  private Bytes run(String method, CaRequest request) {
+    if (method.equals(CaCalls.ROOTS.name())) {
       return CaMessages.encode(authority.getOrCreate());
     }
-    if (method.equals(CaMessages.SIGN_LEAF)) {
+    if (method.equals(CaCalls.SIGN_LEAF.name())) {
       requireWrite(request.token(), Resource.SERVICE, request.subject());
       return CaMessages.encode(authority.signLeaf(request.subject(), request.publicKey()));
     }

@@ -1,5 +1,7 @@
 package org.consulkv.node.keyring;
 
+import static org.consulkv.node.cluster.MemberCalls.KEYRING;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,7 +31,6 @@ import org.consulkv.server.error.ErrorKind;
 ///
 /// Threading: immutable.
 public final class DatacenterKeyrings implements KeyringOperations {
-  private static final String METHOD = "keyring";
 
   /// Longer than a query takes in a pool of any size.
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -47,12 +48,12 @@ public final class DatacenterKeyrings implements KeyringOperations {
   /// Registers the handler for calls from other datacenters, which need a token of this one.
   public void addTo(RpcMethods rpc, Server server) {
     rpc.on(
-        METHOD,
+        KEYRING.name(),
         encoded -> {
-          KeyringRequest request = KeyringCodec.request(encoded);
+          KeyringRequest request = KEYRING.decodeRequest(encoded);
           var call =
               new CallAudit.Call(
-                  METHOD,
+                  KEYRING.name(),
                   Ascii.lower(request.action().name()),
                   RpcPeer.current(),
                   request.token(),
@@ -66,12 +67,12 @@ public final class DatacenterKeyrings implements KeyringOperations {
         request.token(),
         () -> {
           requireAllowed(server, request);
-          if (request.relays() > KeyringRequest.MAX_RELAYS) {
+          if (request.relays() < 0 || request.relays() > KeyringRequest.MAX_RELAYS) {
             throw new ApiException(
                 ErrorKind.BAD_REQUEST,
                 "the relay factor must be at most " + KeyringRequest.MAX_RELAYS);
           }
-          return cluster.keyring(request, false).thenApply(KeyringCodec::encode);
+          return cluster.keyring(request, false).thenApply(KEYRING::encodeResponse);
         });
   }
 
@@ -103,12 +104,12 @@ public final class DatacenterKeyrings implements KeyringOperations {
   }
 
   private CompletableFuture<KeyringReport> otherDatacenter(String other, KeyringRequest request) {
-    Bytes encoded = KeyringCodec.encode(request);
+    Bytes encoded = KEYRING.encodeRequest(request);
     // Repeating the call is harmless: installing an existing key has no effect.
-    RoutedCall routedCall = new RoutedCall(METHOD, encoded, true, TIMEOUT, router.nanos());
+    RoutedCall routedCall = new RoutedCall(KEYRING.name(), encoded, true, TIMEOUT, router.nanos());
     return router
         .toDatacenter(other, routedCall)
-        .thenApply(KeyringCodec::report)
+        .thenApply(KEYRING::decodeResponse)
         .exceptionally(e -> {
           Throwable cause = e.getCause() == null ? e : e.getCause();
           return KeyringReport.failed(false, other, String.valueOf(cause.getMessage()));

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.consulkv.node.coordinate.DatacenterCoordinates;
-import org.consulkv.node.query.RemoteQueryHandler.RemoteQueryMessage;
+import org.consulkv.node.query.QueryCalls.RemoteQuery;
 import org.consulkv.node.router.RoutedCall;
 import org.consulkv.node.router.Router;
 import org.consulkv.server.query.ExecuteOptions;
@@ -48,14 +48,18 @@ public final class RemoteQueryClient implements RemoteDatacenters {
   @Override
   public CompletableFuture<List<Health>> execute(
       String datacenter, PreparedQuery query, ExecuteOptions options) {
+    var request =
+        new RemoteQuery(query, Math.max(0, options.limit()), options.connect(), options.token());
     RoutedCall routedCall =
         new RoutedCall(
-                RemoteQueryMessage.METHOD,
-                new RemoteQueryMessage(query, options).encoded(),
+                QueryCalls.EXECUTE.name(),
+                QueryCalls.EXECUTE.encodeRequest(request),
                 true,
                 TIMEOUT,
                 router.nanos())
             .withoutWaiting();
-    return router.toDatacenter(datacenter, routedCall).thenApply(RemoteQueryMessage::decodeAnswer);
+    return router
+        .toDatacenter(datacenter, routedCall)
+        .thenApply(found -> QueryCalls.EXECUTE.decodeResponse(found).instances());
   }
 }

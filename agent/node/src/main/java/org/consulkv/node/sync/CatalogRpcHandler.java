@@ -1,5 +1,10 @@
 package org.consulkv.node.sync;
 
+import static org.consulkv.node.sync.CatalogCalls.ALIAS;
+import static org.consulkv.node.sync.CatalogCalls.CHANGE;
+import static org.consulkv.node.sync.CatalogCalls.ENTRY;
+import static org.consulkv.node.sync.CatalogCalls.PROXY_DEFAULTS;
+import static org.consulkv.node.sync.CatalogCalls.VIEW;
 import static org.consulkv.state.configentry.ConfigEntry.SERVICE_DEFAULTS;
 
 import java.io.IOException;
@@ -13,6 +18,11 @@ import org.consulkv.node.limit.RequestLimiter;
 import org.consulkv.node.local.CatalogView;
 import org.consulkv.node.router.CallWorkers;
 import org.consulkv.node.router.RpcErrors;
+import org.consulkv.node.sync.CatalogCalls.CatalogChange;
+import org.consulkv.node.sync.CatalogCalls.ChangeResult;
+import org.consulkv.node.sync.CatalogCalls.DefaultEntries;
+import org.consulkv.node.sync.CatalogCalls.EntryIndex;
+import org.consulkv.node.sync.CatalogCalls.NodeQuery;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.HeapShare;
@@ -48,13 +58,9 @@ import org.slf4j.LoggerFactory;
 public final class CatalogRpcHandler {
   private static final Logger LOG = LoggerFactory.getLogger("agent");
 
-  static final String VIEW = "catalog.view";
-  static final String CHANGE = "catalog.change";
-  static final String ALIAS = "catalog.alias";
-  static final String ENTRY = "catalog.entry";
-  static final String PROXY_DEFAULTS = "catalog.proxy-defaults";
-
   private static final int MAX_COORDINATE_BYTES = 2_048;
+
+  private static final Bytes CHANGED = CHANGE.encodeResponse(new ChangeResult(""));
 
   private final Server server;
   private final LeaderCatalogClient catalog;
@@ -73,38 +79,36 @@ public final class CatalogRpcHandler {
 
   public void addTo(RpcMethods methods) {
     methods.on(
-        VIEW,
-        request ->
-            RpcErrors.translate(
-                () -> withToken(NodeChecksMessage.decodeView(request), this::view)));
+        VIEW.name(),
+        request -> RpcErrors.translate(() -> withToken(VIEW.decodeRequest(request), this::view)));
     methods
         .accepting(LogLimits.DEFAULT.commandBytes())
         .on(
-            CHANGE,
+            CHANGE.name(),
             request ->
                 RpcErrors.translate(() ->
-                    admit(CatalogChangeMessage.decode(request))
+                    admit(CHANGE.decodeRequest(request))
                         .exceptionallyCompose(CatalogRpcHandler::denied)));
     methods.on(
-        ALIAS,
+        ALIAS.name(),
         request ->
             withToken(
-                NodeChecksMessage.decode(request),
+                ALIAS.decodeRequest(request),
                 call -> new NodeChecksResponder(server, timers, call).answer()));
     methods.on(
-        ENTRY,
+        ENTRY.name(),
         request ->
             RpcErrors.translateCancellable(
-                () -> withToken(NodeChecksMessage.decode(request), this::entry)));
+                () -> withToken(ENTRY.decodeRequest(request), this::entry)));
     methods.on(
-        PROXY_DEFAULTS,
+        PROXY_DEFAULTS.name(),
         request ->
             RpcErrors.translateCancellable(
-                () -> withToken(NodeChecksMessage.decode(request), this::proxyDefaults)));
+                () -> withToken(PROXY_DEFAULTS.decodeRequest(request), this::proxyDefaults)));
   }
 
   private CompletableFuture<Bytes> withToken(
-      NodeChecksMessage call, Function<NodeChecksMessage, CompletableFuture<Bytes>> handler) {
+      NodeQuery call, Function<NodeQuery, CompletableFuture<Bytes>> handler) {
     return server.withToken(call.token(), () -> handler.apply(call));
   }
 
@@ -115,21 +119,21 @@ public final class CatalogRpcHandler {
     return server.aclResolver().resolve(server.reads().snapshot(), token).authorizer();
   }
 
-  private CompletableFuture<Bytes> view(NodeChecksMessage call) {
-    limiter.admit(RequestLimiter.Kind.READ, VIEW, () -> "agent");
+  private CompletableFuture<Bytes> view(NodeQuery call) {
+    limiter.admit(RequestLimiter.Kind.READ, VIEW.name(), () -> "agent");
     return server
         .reads()
         .barrier(Consistency.DEFAULT)
-        .thenApplyAsync(_ -> CatalogViewCodec.encode(bounded(call)), CallWorkers::execute);
+        .thenApplyAsync(_ -> VIEW.encodeResponse(bounded(call)), CallWorkers::execute);
   }
 
   /// A token for any service can add entries to any node, and the answer is encoded in memory.
-  private CatalogView bounded(NodeChecksMessage call) {
+  private CatalogView bounded(NodeQuery call) {
     CatalogView whole = readable(call);
     CatalogView part = whole.within(HeapShare.OUTPUT.bytes());
     if (!part.equals(whole)) {
       LOG.atWarn()
-          .addKeyValue("node", call.query().node())
+          .addKeyValue("node", call.node())
           .log("the services and checks of a node are too large, its agent compares only a part");
     }
     return part;
@@ -137,7 +141,7 @@ public final class CatalogRpcHandler {
 
   /// As in the HTTP API, a token that may not read the node reads nothing on it. This is not an
   /// error, so that the agent continues and registers services that have tokens of their own.
-  private CatalogView readable(NodeChecksMessage call) {
+  private CatalogView readable(NodeQuery call) {
     CatalogView nothing = new CatalogView(Optional.empty(), List.of(), List.of());
     Authorizer caller;
     try {
@@ -145,10 +149,10 @@ public final class CatalogRpcHandler {
     } catch (ApiException _) {
       return nothing; // The token does not exist.
     }
-    if (!CatalogPermissions.mayReadNode(caller, call.query().node())) {
+    if (!CatalogPermissions.mayReadNode(caller, call.node())) {
       return nothing;
     }
-    CatalogView found = catalog.read(call.query().node());
+    CatalogView found = catalog.read(call.node());
     return new CatalogView(
         found.node(),
         found.services().stream()
@@ -159,15 +163,15 @@ public final class CatalogRpcHandler {
             .toList());
   }
 
-  private CompletableFuture<Bytes> entry(NodeChecksMessage call) {
+  private CompletableFuture<Bytes> entry(NodeQuery call) {
     NodeChecksResponder.requireRead(server, call);
-    CompletableFuture<Long> found = catalog.awaitEntryChange(call.query().node(), call.index());
+    CompletableFuture<Long> found = catalog.awaitEntryChange(call.node(), call.index());
     Scheduled expiry =
         timers.after(NodeChecksResponder.MAX_WAIT, () -> found.complete(call.index()));
     CompletableFuture<Bytes> answer =
         found.thenApply(index -> {
           NodeChecksResponder.requireRead(server, call);
-          return NodeChecksMessage.encodeAnswer(new Indexed<>(index, Optional.empty()));
+          return ENTRY.encodeResponse(new EntryIndex(index));
         });
     var _ =
         answer.whenComplete((_, _) -> {
@@ -177,7 +181,7 @@ public final class CatalogRpcHandler {
     return answer;
   }
 
-  private CompletableFuture<Bytes> proxyDefaults(NodeChecksMessage call) {
+  private CompletableFuture<Bytes> proxyDefaults(NodeQuery call) {
     Authorizer _ = authorizer(call.token());
     CompletableFuture<Indexed<List<ConfigEntry>>> found = catalog.awaitProxyDefaults(call.index());
     Scheduled expiry =
@@ -188,7 +192,7 @@ public final class CatalogRpcHandler {
             });
     CompletableFuture<Bytes> answer =
         found.thenApplyAsync(
-            all -> ProxyDefaultsQuery.encode(readable(authorizer(call.token()), all)),
+            all -> PROXY_DEFAULTS.encodeResponse(readable(authorizer(call.token()), all)),
             CallWorkers::execute);
     var _ =
         answer.whenComplete((_, _) -> {
@@ -199,9 +203,8 @@ public final class CatalogRpcHandler {
   }
 
   /// `service-defaults` need read permission for the service. Everybody may read `proxy-defaults`.
-  private static Indexed<List<ConfigEntry>> readable(
-      Authorizer caller, Indexed<List<ConfigEntry>> found) {
-    return new Indexed<>(
+  private static DefaultEntries readable(Authorizer caller, Indexed<List<ConfigEntry>> found) {
+    return new DefaultEntries(
         found.index(),
         found.value().stream()
             .filter(entry ->
@@ -211,13 +214,13 @@ public final class CatalogRpcHandler {
   }
 
   /// A long change is decoded only for a token that may write some node or service.
-  private CompletableFuture<Bytes> admit(CatalogChangeMessage request) {
+  private CompletableFuture<Bytes> admit(CatalogChange request) {
     if (request.onlyLeader() && !server.leads()) {
       throw new RpcException(Reason.NO_LEADER, "not the leader");
     }
     limiter.admit(
         server.leads() ? RequestLimiter.Kind.LEADER_WRITE : RequestLimiter.Kind.WRITE,
-        CHANGE,
+        CHANGE.name(),
         () -> "agent");
     RpcPeer peer = RpcPeer.current();
     if (request.command().length() <= MemoryBudget.SMALL_BYTES) {
@@ -239,16 +242,16 @@ public final class CatalogRpcHandler {
             CallWorkers::execute);
   }
 
-  private CompletableFuture<Bytes> change(RpcPeer peer, CatalogChangeMessage request) {
+  private CompletableFuture<Bytes> change(RpcPeer peer, CatalogChange request) {
     return switch (command(request)) {
       case CatalogCommand change ->
           cluster
               .change(peer, change, request.token(), request.onlyLeader())
-              .thenApply(_ -> Bytes.EMPTY);
+              .thenApply(_ -> CHANGED);
       case CoordinateCommand.Update(var coordinates) when coordinates.size() == 1 -> {
         CatalogClient client = request.onlyLeader() ? catalog : cluster;
         client.updateCoordinate(coordinates.getFirst(), request.token());
-        yield CompletableFuture.completedFuture(Bytes.EMPTY);
+        yield CompletableFuture.completedFuture(CHANGED);
       }
       default -> throw new RpcException(Reason.REFUSED, "a call may update only one coordinate");
     };
@@ -259,11 +262,12 @@ public final class CatalogRpcHandler {
   private static CompletableFuture<Bytes> denied(Throwable failure) {
     Throwable cause = AsyncErrors.cause(failure);
     return cause instanceof ApiException api && api.kind() == ErrorKind.FORBIDDEN
-        ? CompletableFuture.completedFuture(Bytes.utf8(String.valueOf(api.getMessage())))
+        ? CompletableFuture.completedFuture(
+            CHANGE.encodeResponse(new ChangeResult(String.valueOf(api.getMessage()))))
         : CompletableFuture.failedFuture(cause);
   }
 
-  private static Command command(CatalogChangeMessage request) {
+  private static Command command(CatalogChange request) {
     try {
       return CommandCodec.readRequest(
           request.command(),

@@ -6,6 +6,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.consulkv.checks.AliasSource.Aliased;
+import org.consulkv.node.local.AliasTarget;
+import org.consulkv.node.sync.CatalogCalls.AliasedChecks;
+import org.consulkv.node.sync.CatalogCalls.NodeQuery;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.Timers.Scheduled;
@@ -24,20 +27,30 @@ final class NodeChecksResponder implements Waiter<Optional<List<Aliased>>> {
 
   private final Server server;
   private final Timers timers;
-  private final NodeChecksMessage call;
+  private final NodeQuery call;
   private final CompletableFuture<Bytes> answer = new CompletableFuture<>();
 
-  NodeChecksResponder(Server server, Timers timers, NodeChecksMessage call) {
+  NodeChecksResponder(Server server, Timers timers, NodeQuery call) {
     this.server = server;
     this.timers = timers;
     this.call = call;
   }
 
   /// @throws RpcException if the caller's token does not permit reading the node or service
-  static void requireRead(Server server, NodeChecksMessage call) {
-    if (!call.query().isReadable(server, server.reads().snapshot(), call.token())) {
+  static void requireRead(Server server, NodeQuery call) {
+    if (!target(call).isReadable(server, server.reads().snapshot(), call.token())) {
       throw denied();
     }
+  }
+
+  private static AliasTarget target(NodeQuery call) {
+    return new AliasTarget(call.node(), call.serviceId());
+  }
+
+  private static Bytes encode(Indexed<Optional<List<Aliased>>> found) {
+    return CatalogCalls.ALIAS.encodeResponse(
+        new AliasedChecks(
+            found.index(), found.value().isPresent(), found.value().orElse(List.of())));
   }
 
   private static RpcException denied() {
@@ -46,7 +59,7 @@ final class NodeChecksResponder implements Waiter<Optional<List<Aliased>>> {
 
   CompletableFuture<Bytes> answer() {
     requireRead(server, call);
-    ParkedQuery parked = server.blockingQueries().ask(call.query(), call.index(), this);
+    ParkedQuery parked = server.blockingQueries().ask(target(call), call.index(), this);
     Scheduled expiry = timers.after(MAX_WAIT, parked::expire);
     var _ =
         answer.whenComplete((_, _) -> {
@@ -65,10 +78,10 @@ final class NodeChecksResponder implements Waiter<Optional<List<Aliased>>> {
 
   @Override
   public void answer(Indexed<Optional<List<Aliased>>> result) {
-    call.query()
+    target(call)
         .read(server, call.token())
         .ifPresentOrElse(
-            current -> answer.complete(NodeChecksMessage.encodeAnswer(current)),
+            current -> answer.complete(encode(current)),
             () -> answer.completeExceptionally(denied()));
   }
 

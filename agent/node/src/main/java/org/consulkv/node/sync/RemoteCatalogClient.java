@@ -5,14 +5,19 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.consulkv.node.local.AliasTarget;
 import org.consulkv.node.local.CatalogView;
 import org.consulkv.node.router.RoutedCall;
 import org.consulkv.node.router.Router;
+import org.consulkv.node.sync.CatalogCalls.CatalogChange;
+import org.consulkv.node.sync.CatalogCalls.EntryIndex;
+import org.consulkv.node.sync.CatalogCalls.NodeQuery;
 import org.consulkv.ports.Bytes;
+import org.consulkv.server.error.ApiException;
+import org.consulkv.server.error.ErrorKind;
 import org.consulkv.state.Command;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.catalog.CatalogCommand;
+import org.consulkv.state.codec.CallMethod;
 import org.consulkv.state.configentry.ConfigEntry;
 import org.consulkv.state.coordinate.CoordinateCommand;
 import org.consulkv.state.coordinate.NodeCoordinate;
@@ -40,38 +45,39 @@ public final class RemoteCatalogClient implements CatalogClient {
 
   @Override
   public CompletableFuture<CatalogView> view(String node) {
-    // Without a token, the name alone, which is all that earlier releases understand.
-    Bytes request = token.get().isEmpty() ? Bytes.utf8(node) : query(node, 0);
+    Bytes request = CatalogCalls.VIEW.encodeRequest(new NodeQuery(node, "", 0, token.get()));
     return router
-        .toServer(routedCall(router, CatalogRpcHandler.VIEW, request, true))
-        .thenApply(CatalogViewCodec::decode);
+        .toServer(routedCall(router, CatalogCalls.VIEW.name(), request))
+        .thenApply(CatalogCalls.VIEW::decodeResponse);
   }
 
   @Override
   public CompletableFuture<Long> awaitEntryChange(String node, long after) {
-    return waiting(
-        CatalogRpcHandler.ENTRY,
-        query(node, after),
-        found -> NodeChecksMessage.decodeAnswer(found).index());
-  }
-
-  private Bytes query(String node, long index) {
-    return new NodeChecksMessage(new AliasTarget(node, ""), index, token.get()).encoded();
+    return waiting(CatalogCalls.ENTRY, node, after, EntryIndex::index);
   }
 
   @Override
   public CompletableFuture<Indexed<List<ConfigEntry>>> awaitProxyDefaults(long index) {
-    return waiting(CatalogRpcHandler.PROXY_DEFAULTS, query("", index), ProxyDefaultsQuery::decode);
+    return waiting(
+        CatalogCalls.PROXY_DEFAULTS,
+        "",
+        index,
+        found -> new Indexed<>(found.index(), found.entries()));
   }
 
   /// Sends a blocking query.
-  private <T> CompletableFuture<T> waiting(
-      String method, Bytes request, Function<Bytes, T> decode) {
+  private <R, T> CompletableFuture<T> waiting(
+      CallMethod<NodeQuery, R> method, String node, long index, Function<R, T> toResult) {
+    Bytes request = method.encodeRequest(new NodeQuery(node, "", index, token.get()));
     CompletableFuture<Bytes> answer =
         router.toServer(
             new RoutedCall(
-                method, request, true, NodeChecksResponder.MAX_WAIT.plus(TIMEOUT), router.nanos()));
-    CompletableFuture<T> decoded = answer.thenApply(decode);
+                method.name(),
+                request,
+                true,
+                NodeChecksResponder.MAX_WAIT.plus(TIMEOUT),
+                router.nanos()));
+    CompletableFuture<T> decoded = answer.thenApply(toResult.compose(method::decodeResponse));
     var _ = decoded.whenComplete((_, _) -> answer.cancel(false));
     return decoded;
   }
@@ -92,15 +98,29 @@ public final class RemoteCatalogClient implements CatalogClient {
             });
   }
 
-  /// All commands of the catalog are idempotent, so they can be retried.
   private CompletableFuture<Void> send(Command command, String secret) {
-    Bytes request = new CatalogChangeMessage(CommandCodec.encode(command), false, secret).encoded();
     return router
-        .toServer(routedCall(router, CatalogRpcHandler.CHANGE, request, true))
-        .thenAccept(CatalogChangeMessage::requireAllowed);
+        .toServer(changeCall(router, command, false, secret))
+        .thenAccept(RemoteCatalogClient::requireAllowed);
   }
 
-  static RoutedCall routedCall(Router router, String method, Bytes request, boolean repeatable) {
-    return new RoutedCall(method, request, repeatable, TIMEOUT, router.nanos());
+  /// @param onlyLeader whether the receiver must be the leader
+  static RoutedCall changeCall(Router router, Command command, boolean onlyLeader, String secret) {
+    var change = new CatalogChange(CommandCodec.encode(command), onlyLeader, secret);
+    return routedCall(
+        router, CatalogCalls.CHANGE.name(), CatalogCalls.CHANGE.encodeRequest(change));
+  }
+
+  /// @throws ApiException if the response says that the token does not permit the change
+  static void requireAllowed(Bytes response) {
+    String denial = CatalogCalls.CHANGE.decodeResponse(response).denial();
+    if (!denial.isEmpty()) {
+      throw new ApiException(ErrorKind.FORBIDDEN, denial);
+    }
+  }
+
+  /// All commands of the catalog are idempotent, so they can be retried.
+  private static RoutedCall routedCall(Router router, String method, Bytes request) {
+    return new RoutedCall(method, request, true, TIMEOUT, router.nanos());
   }
 }

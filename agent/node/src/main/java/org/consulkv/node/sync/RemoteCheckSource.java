@@ -13,9 +13,10 @@ import org.consulkv.node.local.AliasTarget;
 import org.consulkv.node.local.CatalogCheckSource;
 import org.consulkv.node.router.RoutedCall;
 import org.consulkv.node.router.Router;
+import org.consulkv.node.sync.CatalogCalls.AliasedChecks;
+import org.consulkv.node.sync.CatalogCalls.NodeQuery;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.Timers;
-import org.consulkv.state.Indexed;
 import org.jspecify.annotations.Nullable;
 
 /// Watches the checks of other nodes for a client agent, with blocking queries on a server.
@@ -66,8 +67,9 @@ public final class RemoteCheckSource implements CatalogCheckSource {
         answer =
             router.toServer(
                 new RoutedCall(
-                    CatalogRpcHandler.ALIAS,
-                    new NodeChecksMessage(target, index, token.get()).encoded(),
+                    CatalogCalls.ALIAS.name(),
+                    CatalogCalls.ALIAS.encodeRequest(
+                        new NodeQuery(target.node(), target.serviceId(), index, token.get())),
                     true,
                     NodeChecksResponder.MAX_WAIT.plus(RemoteCatalogClient.TIMEOUT),
                     router.nanos()));
@@ -90,8 +92,8 @@ public final class RemoteCheckSource implements CatalogCheckSource {
         timers.after(RETRY_PAUSE, () -> query(0));
         return;
       }
-      Indexed<Optional<List<Aliased>>> latest = NodeChecksMessage.decodeAnswer(found);
-      changed.accept(latest.value());
+      AliasedChecks latest = CatalogCalls.ALIAS.decodeResponse(found);
+      changed.accept(latest.exists() ? Optional.of(latest.checks()) : Optional.empty());
       query(latest.index());
     }
 

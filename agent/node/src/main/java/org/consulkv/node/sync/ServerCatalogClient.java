@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.node.local.CatalogView;
 import org.consulkv.node.router.Router;
-import org.consulkv.ports.Bytes;
 import org.consulkv.ports.rpc.CallAudit;
 import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.server.Server;
@@ -15,7 +14,6 @@ import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.configentry.ConfigEntry;
 import org.consulkv.state.coordinate.CoordinateCommand;
 import org.consulkv.state.coordinate.NodeCoordinate;
-import org.consulkv.state.store.CommandCodec;
 
 /// Accesses the catalog of a cluster from one of its servers: reads are local, changes go to the
 /// leader.
@@ -60,7 +58,7 @@ public final class ServerCatalogClient implements CatalogClient {
     String operation = command instanceof CatalogCommand.Register ? "register" : "deregister";
     return audit.run(
         new CallAudit.Call(
-            CatalogRpcHandler.CHANGE, operation, peer, token, () -> CatalogResources.of(command)),
+            CatalogCalls.CHANGE.name(), operation, peer, token, () -> CatalogResources.of(command)),
         _ -> onlyHere ? local.change(command, token) : onLeader(command, token));
   }
 
@@ -84,11 +82,11 @@ public final class ServerCatalogClient implements CatalogClient {
 
   /// Returns whether the leader made the change; false if this server has become the leader.
   private CompletableFuture<Boolean> toLeader(Command command, String token) {
-    Bytes request = new CatalogChangeMessage(CommandCodec.encode(command), true, token).encoded();
+
     return router
-        .toLeader(RemoteCatalogClient.routedCall(router, CatalogRpcHandler.CHANGE, request, true))
+        .toLeader(RemoteCatalogClient.changeCall(router, command, true, token))
         .thenApply(answer -> {
-          answer.ifPresent(CatalogChangeMessage::requireAllowed);
+          answer.ifPresent(RemoteCatalogClient::requireAllowed);
           return answer.isPresent();
         });
   }

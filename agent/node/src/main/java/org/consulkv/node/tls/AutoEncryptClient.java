@@ -1,5 +1,7 @@
 package org.consulkv.node.tls;
 
+import static org.consulkv.node.tls.AutoEncryptCalls.SIGN;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
@@ -23,6 +25,8 @@ import org.consulkv.node.cluster.ServerDirectory;
 import org.consulkv.node.cluster.ServerInfo;
 import org.consulkv.node.lifecycle.AgentDependencies;
 import org.consulkv.node.lifecycle.AgentException;
+import org.consulkv.node.tls.AutoEncryptCalls.SignRequest;
+import org.consulkv.node.tls.AutoEncryptCalls.SignResponse;
 import org.consulkv.pki.Issuer;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Bytes;
@@ -95,7 +99,8 @@ public final class AutoEncryptClient {
               Bytes.owning(keys.getPublic().getEncoded()),
               names.dnsNames(),
               names.addresses());
-      SignResponse response = SignResponse.decode(askAnyServer(request.encode()));
+      SignResponse response =
+          SIGN.response().decode(askAnyServer(SIGN.encodeRequest(request)).shared());
       X509Certificate certificate = Issuer.parse(response.certificate());
       config.process().dataDir().ifPresent(directory -> saveRoot(directory, response.root()));
       tls.install(certificate, keys.getPrivate(), response.verifyHostname());
@@ -130,7 +135,7 @@ public final class AutoEncryptClient {
     try (RpcClient rpc = RpcConnections.start("auto-encrypt", tls::calls, RpcLimits.DEFAULT)) {
       for (ServerInfo server : known) {
         try {
-          return rpc.call(server.address(), SignRequest.METHOD, request, TIMEOUT).join();
+          return rpc.call(server.address(), SIGN.name(), request, TIMEOUT).join();
         } catch (CompletionException e) {
           errors.add(server.name() + ": " + AsyncErrors.cause(e).getMessage());
         }

@@ -1,6 +1,7 @@
 package org.consulkv.node.tls;
 
-import java.io.IOException;
+import static org.consulkv.node.tls.AutoEncryptCalls.SIGN;
+
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PublicKey;
@@ -14,6 +15,8 @@ import org.consulkv.config.AutoEncryptConfig;
 import org.consulkv.config.ConfigException;
 import org.consulkv.config.NodeConfig;
 import org.consulkv.node.router.RpcErrors;
+import org.consulkv.node.tls.AutoEncryptCalls.SignRequest;
+import org.consulkv.node.tls.AutoEncryptCalls.SignResponse;
 import org.consulkv.pki.CertificateRequest;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.Clock;
@@ -61,24 +64,17 @@ public final class AutoEncryptHandler {
     tls.trust(authority);
     methods
         .openTo(CallerRole.ANONYMOUS)
-        .on(
-            SignRequest.METHOD,
-            request -> RpcErrors.translate(() -> answer(methods.audit(), request)));
+        .on(SIGN.name(), request -> RpcErrors.translate(() -> answer(methods.audit(), request)));
   }
 
   private CompletableFuture<Bytes> answer(CallAudit audit, Bytes encoded) {
     if (!tls.autoEncrypt().allowTls()) {
       throw refused("auto_encrypt.allow_tls is not set on this server");
     }
-    SignRequest request;
-    try {
-      request = SignRequest.decode(encoded);
-    } catch (IOException e) {
-      throw new RpcException(RpcException.Reason.REFUSED, "malformed certificate request", e);
-    }
+    SignRequest request = SIGN.decodeRequest(encoded);
     return audit.run(
         new CallAudit.Call(
-            SignRequest.METHOD,
+            SIGN.name(),
             "sign",
             RpcPeer.current(),
             request.token(),
@@ -138,7 +134,8 @@ public final class AutoEncryptHandler {
       CertificateAuthority.Signed signed = authority.sign(contents, publicKey(request));
       LOG.atInfo().addKeyValue("node", request.node()).log("issued a certificate");
       boolean verifyHostname = tls.calls().map(RpcTls::serverName).isPresent();
-      return new SignResponse(signed.certificate(), signed.root(), verifyHostname).encode();
+      return SIGN.encodeResponse(
+          new SignResponse(signed.certificate(), signed.root(), verifyHostname));
     } catch (GeneralSecurityException | ApiException e) {
       throw refused("cannot sign the certificate: " + e.getMessage());
     }

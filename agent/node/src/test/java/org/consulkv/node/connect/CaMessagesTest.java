@@ -12,12 +12,13 @@ class CaMessagesTest {
   @Test
   void decodesTheCertificateThatItEncoded() {
     var signed = new Signed(List.of("leaf", "intermediate"), "uri", "id", 7);
-    assertThat(CaMessages.signed(CaMessages.encode(signed))).isEqualTo(signed);
+    assertThat(CaMessages.signed(CaCalls.SIGN_LEAF.decodeResponse(CaMessages.encode(signed))))
+        .isEqualTo(signed);
   }
 
   @Test
   void refusesAResponseWithoutACertificate() {
-    assertThatThrownBy(() -> CaMessages.signed(Bytes.EMPTY))
+    assertThatThrownBy(() -> CaMessages.signed(CaCalls.SIGN_LEAF.decodeResponse(Bytes.EMPTY)))
         .hasMessage("malformed certificate message");
   }
 }

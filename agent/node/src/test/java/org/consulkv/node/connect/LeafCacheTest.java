@@ -89,7 +89,7 @@ class LeafCacheTest {
                       1,
                       index))
               .thenApply(CaMessages::encode)
-              .thenApply(CaMessages::roots);
+              .thenApply(CaCalls.ROOTS::decodeResponse);
     }
 
     @Override

@@ -3,11 +3,9 @@ package org.consulkv.node.sync;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import org.consulkv.node.local.SimulatedAgent;
 import org.consulkv.server.access.Authorizer;
-import org.consulkv.state.Indexed;
 import org.consulkv.state.catalog.Service;
 import org.consulkv.state.configentry.ConfigEntry;
 import org.consulkv.state.configentry.ConfigValue.Fields;
@@ -63,14 +61,5 @@ class ProxyDefaultsWatchTest {
     assertThat(config()).isEmpty();
     agent.registrations.onProxy(watch::start);
     assertThat(config()).isEqualTo("{\"protocol\":\"grpc\"}");
-  }
-
-  @Test
-  void decodesEncodedAnswers() {
-    for (List<ConfigEntry> entries :
-        List.of(List.<ConfigEntry>of(), List.of(defaults("ä", "http"), defaults("b", "")))) {
-      Indexed<List<ConfigEntry>> answer = new Indexed<>(7, entries);
-      assertThat(ProxyDefaultsQuery.decode(ProxyDefaultsQuery.encode(answer))).isEqualTo(answer);
-    }
   }
 }

@@ -52,7 +52,7 @@ public final class ResolvedToken {
   }
 
   /// A token that another agent looked up, with its accessor.
-  static ResolvedToken of(Authorizer authorizer, String accessor) {
+  public static ResolvedToken of(Authorizer authorizer, String accessor) {
     return new ResolvedToken(Optional.empty(), authorizer, WatchSet.NONE, accessor);
   }
 

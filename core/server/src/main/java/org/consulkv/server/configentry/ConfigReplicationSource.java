@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import org.consulkv.ports.Bytes;
+import java.util.function.Supplier;
 import org.consulkv.ports.Timers;
 import org.consulkv.server.Server;
 import org.consulkv.server.access.Access;
@@ -43,7 +43,8 @@ public final class ConfigReplicationSource implements ConfigReplicator.Primary {
   }
 
   @Override
-  public CompletableFuture<Indexed<Replicate>> changes(String token, Bytes digest, boolean blocks) {
+  public CompletableFuture<Indexed<Replicate>> changes(
+      String token, Supplier<ConfigDigest> digest, boolean blocks) {
     return server
         .reads()
         .barrier(Consistency.DEFAULT)
@@ -59,11 +60,10 @@ public final class ConfigReplicationSource implements ConfigReplicator.Primary {
             worker);
   }
 
-  private Indexed<Replicate> compare(String token, Bytes digest) {
+  private Indexed<Replicate> compare(String token, Supplier<ConfigDigest> digest) {
     Snapshot state = server.reads().snapshot();
     requireReadAll(server.aclResolver().resolve(state, token).authorizer());
-    return state.indexed(
-        state.lastIndex(ConfigTable.TABLE), ConfigDigest.decode(digest).changesTo(state));
+    return state.indexed(state.lastIndex(ConfigTable.TABLE), digest.get().changesTo(state));
   }
 
   /// A filtered result would delete intentions from the replica. A token with `acl:write` can grant

@@ -6,7 +6,6 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.consulkv.base.time.Durations;
 import org.consulkv.ports.AsyncErrors;
-import org.consulkv.ports.Bytes;
 import org.consulkv.ports.Timers;
 import org.consulkv.server.Server;
 import org.consulkv.state.Indexed;
@@ -47,7 +46,9 @@ public final class ConfigReplicator implements AutoCloseable {
     /// Returns the next changes for a replica, with the index of the primary datacenter's entries.
     ///
     /// @param blocks whether to wait for a change if there is no difference
-    CompletableFuture<Indexed<Replicate>> changes(String token, Bytes digest, boolean blocks);
+    /// @param digest called only after the token was checked, because decoding it needs much memory
+    CompletableFuture<Indexed<Replicate>> changes(
+        String token, Supplier<ConfigDigest> digest, boolean blocks);
   }
 
   /// @param token returns the secret of the replication token; empty if there is none
@@ -88,9 +89,8 @@ public final class ConfigReplicator implements AutoCloseable {
       return;
     }
     var _ =
-        CompletableFuture.supplyAsync(
-                () -> ConfigDigest.of(server.reads().snapshot()).encode(), worker)
-            .thenCompose(digest -> primary.changes(token.get(), digest, blocks))
+        CompletableFuture.supplyAsync(() -> ConfigDigest.of(server.reads().snapshot()), worker)
+            .thenCompose(digest -> primary.changes(token.get(), () -> digest, blocks))
             .thenComposeAsync(this::apply, worker)
             .whenComplete((changes, failure) -> {
               if (failure == null) {

@@ -1,7 +1,5 @@
 package org.consulkv.server.autopilot;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -79,11 +77,7 @@ final class FakeServers implements LogMembership, ServerClient {
             3,
             storeCapacities.getOrDefault(server.name(), 0L),
             StateVersion.latest());
-    try {
-      return CompletableFuture.completedFuture(ServerReport.decode(report.encode()));
-    } catch (IOException e) {
-      throw new UncheckedIOException("a report of its own", e);
-    }
+    return CompletableFuture.completedFuture(report);
   }
 
   @Override

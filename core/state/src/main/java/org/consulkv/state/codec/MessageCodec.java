@@ -1,8 +1,10 @@
 package org.consulkv.state.codec;
 
 import java.io.IOException;
+import org.consulkv.ports.Bytes;
+import org.consulkv.ports.rpc.RpcException;
 
-/// Writes and reads one kind of command, or the rows of one table. The build generates the
+/// Writes and reads one kind of command, row or message between agents. The build generates the
 /// implementations from the `.proto` files.
 public abstract class MessageCodec<T> {
   private final Class<T> type;
@@ -19,12 +21,12 @@ public abstract class MessageCodec<T> {
     return type;
   }
 
-  /// The number of the command in the log; 0 for a row.
+  /// The number of the command in the log; 0 for other messages.
   public final int kind() {
     return kind;
   }
 
-  /// The name of the row's table in snapshots; empty for a command.
+  /// The name of the row's table in snapshots; empty for other messages.
   public final String table() {
     return table;
   }
@@ -48,6 +50,22 @@ public abstract class MessageCodec<T> {
     var out = new MessageWriter();
     write(value, out);
     return out.toByteArray();
+  }
+
+  public final Bytes toBytes(T value) {
+    return Bytes.owning(encode(value));
+  }
+
+  /// Decodes a request of another agent, or a part of one.
+  ///
+  /// @throws RpcException with the reason `REFUSED` if it is malformed
+  public final T decodeRequest(Bytes encoded) {
+    try {
+      return decode(encoded.shared());
+    } catch (IOException e) {
+      throw new RpcException(
+          RpcException.Reason.REFUSED, "malformed request: " + e.getMessage(), e);
+    }
   }
 
   /// @throws IOException like [#read]

@@ -69,6 +69,13 @@ public final class MessageReader {
     depth--;
   }
 
+  /// Fails if a list or map of this size is full.
+  public static void requireRoom(int size, int limit, String name) throws IOException {
+    if (size >= limit) {
+      throw new IOException("more than " + limit + " " + name);
+    }
+  }
+
   /// Fails at a value of an enum, or a field of a `oneof`, that a later release has added. Servers
   /// that know it would apply it, so skipping it would make the states differ.
   @SuppressWarnings("TypeParameterUnusedInFormals") // it stands in place of any value

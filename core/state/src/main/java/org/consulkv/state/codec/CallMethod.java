@@ -1,0 +1,32 @@
+package org.consulkv.state.codec;
+
+import java.io.IOException;
+import org.consulkv.ports.Bytes;
+import org.consulkv.ports.rpc.RpcException;
+
+/// A method that agents call on each other. The build generates a constant for each `rpc` of a
+/// schema.
+public record CallMethod<Q, R>(String name, MessageCodec<Q> request, MessageCodec<R> response) {
+  public Bytes encodeRequest(Q value) {
+    return request.toBytes(value);
+  }
+
+  /// @throws RpcException with the reason `REFUSED` if it is malformed
+  public Q decodeRequest(Bytes encoded) {
+    return request.decodeRequest(encoded);
+  }
+
+  public Bytes encodeResponse(R value) {
+    return response.toBytes(value);
+  }
+
+  /// @throws RpcException with the reason `LOST` if it is malformed: the call may have been
+  ///   executed
+  public R decodeResponse(Bytes encoded) {
+    try {
+      return response.decode(encoded.shared());
+    } catch (IOException e) {
+      throw new RpcException(RpcException.Reason.LOST, "malformed response: " + e.getMessage(), e);
+    }
+  }
+}
