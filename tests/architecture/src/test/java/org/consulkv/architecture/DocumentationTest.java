@@ -54,19 +54,21 @@ class DocumentationTest {
   }
 
   @Test
-  void everyClassNamedInTheArchitectureExists() throws IOException {
+  void everyClassNamedInTheInternalsExists() throws IOException {
     String sources = Repository.sources().toString();
-
-    assertThat(
-            CLASS
-                .matcher(
-                    Files.readString(
-                        Repository.ROOT.resolve("docs/internals/architecture.md"), UTF_8))
-                .results()
-                .map(name -> name.group(1))
-                .filter(name -> !sources.contains("/" + name.replace('.', '/') + ".java")))
-        .as("classes that docs/internals/architecture.md names and that do not exist")
-        .isEmpty();
+    List<String> missing = new ArrayList<>();
+    for (Path page :
+        Repository.filesUnder(Repository.ROOT.resolve("docs/internals"), ".md").toList()) {
+      CLASS
+          .matcher(Files.readString(page, UTF_8))
+          .results()
+          .map(name -> name.group(1))
+          .filter(name ->
+              sources.contains("/org/consulkv/" + name.substring(0, name.indexOf('.')) + "/"))
+          .filter(name -> !sources.contains("/" + name.replace('.', '/') + ".java"))
+          .forEach(name -> missing.add(page.getFileName() + ": " + name));
+    }
+    assertThat(missing).as("classes that a page names and that do not exist").isEmpty();
   }
 
   @Test
