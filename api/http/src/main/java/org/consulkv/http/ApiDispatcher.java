@@ -21,7 +21,7 @@ import org.consulkv.http.listener.RequestHandlers;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.request.RequestPath;
 import org.consulkv.http.ui.UiFiles;
-import org.consulkv.node.acl.AccessControl;
+import org.consulkv.node.acl.Authenticator;
 import org.consulkv.node.limit.RequestLimiter;
 
 /// Finds the handler of a request: a route of the API, the web interface, or a redirect.
@@ -52,7 +52,7 @@ public final class ApiDispatcher implements RequestHandlers {
     return config;
   }
 
-  AccessControl access() {
+  Authenticator access() {
     return api.access();
   }
 

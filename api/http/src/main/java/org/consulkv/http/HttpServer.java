@@ -69,7 +69,7 @@ import org.consulkv.http.ui.RuleRoutes;
 import org.consulkv.http.ui.TopologyRoutes;
 import org.consulkv.http.ui.UiRoutes;
 import org.consulkv.node.Agent;
-import org.consulkv.node.acl.AccessControl;
+import org.consulkv.node.acl.Authenticator;
 import org.consulkv.node.acl.RemoteTokens;
 import org.consulkv.node.acl.ServerTokens;
 import org.consulkv.node.metrics.CounterMetric;
@@ -196,8 +196,8 @@ public final class HttpServer implements AutoCloseable {
     RequestRouting routing =
         new RequestRouting(config.datacenter(), agentConfig.node().primaryDatacenter(), forwarder);
     Server server = agent.server().orElseGet(DetachedServer::of);
-    AccessControl access =
-        new AccessControl(
+    Authenticator access =
+        new Authenticator(
             agentConfig.acl().enabled() || server.config().acl().enabled(),
             agent
                 .server()

@@ -16,12 +16,12 @@ import org.consulkv.checks.AliasSource;
 import org.consulkv.checks.CheckDefinition;
 import org.consulkv.checks.CheckStatus;
 import org.consulkv.checks.Probe;
+import org.consulkv.ports.AuditTrail;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.Timers.Scheduled;
-import org.consulkv.server.access.Access;
-import org.consulkv.server.access.Authorizer;
-import org.consulkv.server.access.Resource;
+import org.consulkv.server.access.Caller;
 import org.consulkv.server.access.TokenSource;
+import org.consulkv.server.catalog.AgentPermissions;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.state.catalog.Check;
 import org.jspecify.annotations.Nullable;
@@ -177,19 +177,19 @@ public final class LocalAliasSource implements AliasSource {
 
     /// The checks are tested too, because the service may have been replaced since they were read.
     private boolean mayRead(String token, List<LocalCheck> checks) {
-      Authorizer caller;
+      Caller caller;
       try {
-        caller = permissions.orElseThrow().resolve(token).authorizer();
+        caller = permissions.orElseThrow().authenticate(token, AuditTrail.NONE);
       } catch (ApiException _) {
         return false; // The token does not exist, or is not known here yet.
       }
       if (serviceId.isEmpty()) {
-        return caller.allows(Resource.NODE, Access.READ, state.node().name());
+        return caller.has(AgentPermissions.toReadNode(state.node().name()));
       }
       return Stream.concat(
               state.service(serviceId).map(it -> it.service().name()).stream(),
               checks.stream().map(it -> it.check().serviceName()))
-          .allMatch(name -> caller.allows(Resource.SERVICE, Access.READ, name));
+          .allMatch(name -> caller.has(AgentPermissions.toReadService(name)));
     }
 
     private List<Aliased> withoutAlias(List<LocalCheck> checks) {

@@ -16,13 +16,12 @@ import org.consulkv.http.call.Routes;
 import org.consulkv.http.listener.Response;
 import org.consulkv.node.Agent;
 import org.consulkv.node.AgentSelf;
-import org.consulkv.node.acl.AccessControl;
 import org.consulkv.node.acl.AgentTokens;
+import org.consulkv.node.acl.Authenticator;
 import org.consulkv.node.cluster.Member;
 import org.consulkv.node.lifecycle.AgentException;
-import org.consulkv.server.access.Access;
-import org.consulkv.server.access.Resource;
 import org.consulkv.server.access.ResultFilter;
+import org.consulkv.server.catalog.AgentPermissions;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
 import org.consulkv.server.filter.Filter;
@@ -35,6 +34,8 @@ import org.consulkv.server.json.JsonReader;
 /// `host`, `version`, `reload`, `leave` and `token`.
 public final class AgentRoutes {
   private static final String PROMETHEUS = "text/plain; version=0.0.4; charset=utf-8";
+
+  private static final ResultFilter<List<Member>> READABLE = AgentPermissions.byNode(Member::name);
 
   private static final Selectors<Member> MEMBER =
       Selectors.<Member>builder()
@@ -86,10 +87,7 @@ public final class AgentRoutes {
           ErrorKind.REFUSED, "Network segments are not supported in this version of Consul");
     }
     List<Member> members =
-        ResultFilter.readable(
-            call.authorizer(),
-            agent.members(MembershipRoutes.namesWan(call)),
-            (caller, member) -> caller.allows(Resource.NODE, Access.READ, member.name()));
+        call.caller().readable(READABLE, agent.members(MembershipRoutes.namesWan(call)));
     call.follow(
         filters.select(call.query().first("filter"), text -> Filter.parse(text, MEMBER), members),
         selected -> call.json(json -> AgentJson.members(json, selected)));
@@ -154,7 +152,7 @@ public final class AgentRoutes {
 
   /// Changes one of the agent's own tokens at run time.
   private void setToken(ApiCall call) {
-    AccessControl access = call.api().access();
+    Authenticator access = call.api().access();
     if (!access.isEnabled()) {
       DisabledAclRoutes.refuse(call);
       return;

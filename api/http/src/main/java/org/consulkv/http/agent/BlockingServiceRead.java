@@ -10,8 +10,7 @@ import org.consulkv.http.listener.PendingResponse;
 import org.consulkv.node.local.LocalChangeNotifier.Subscription;
 import org.consulkv.node.local.LocalService;
 import org.consulkv.node.local.LocalState;
-import org.consulkv.server.access.Access;
-import org.consulkv.server.access.Resource;
+import org.consulkv.server.catalog.AgentPermissions;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
 import org.consulkv.state.catalog.Service;
@@ -79,7 +78,7 @@ final class BlockingServiceRead implements PendingResponse {
   }
 
   private void send(Service service) {
-    call.require(Resource.SERVICE, Access.READ, service.name());
+    call.caller().require(AgentPermissions.toReadService(service.name()));
     String hash = serviceJson.hash(service);
     call.json(
         call.reply(200).header(Headers.CONTENT_HASH, hash),

@@ -14,8 +14,10 @@ import org.consulkv.http.call.Routes;
 import org.consulkv.http.catalog.CatalogJson;
 import org.consulkv.http.definition.DefinitionBodyReader;
 import org.consulkv.node.local.LocalCheck;
+import org.consulkv.node.local.LocalPermissions;
 import org.consulkv.node.local.LocalState;
 import org.consulkv.node.local.Registrations;
+import org.consulkv.server.catalog.AgentPermissions;
 import org.consulkv.server.catalog.CatalogSelectors;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
@@ -68,10 +70,9 @@ public final class CheckRoutes {
 
   private void checks(ApiCall call) {
     List<Check> readable =
-        state.checks().stream()
-            .map(LocalCheck::check)
-            .filter(check -> LocalPermissions.mayRead(call.authorizer(), check))
-            .toList();
+        call.caller()
+            .readable(
+                AgentPermissions.CHECKS, state.checks().stream().map(LocalCheck::check).toList());
     String filter = call.query().first("filter");
     call.follow(
         filters.select(filter, text -> Filter.parse(text, CatalogSelectors.CHECK, ""), readable),
@@ -91,13 +92,15 @@ public final class CheckRoutes {
 
   private void register(ApiCall call) {
     CheckDefinition definition = DefinitionBodyReader.check(call);
-    call.auditResources(() ->
-        definition.serviceId().isEmpty()
-            ? List.of("check:" + definition.id())
-            : List.of("check:" + definition.id(), "service:" + definition.serviceId()));
+    call.caller()
+        .audit()
+        .concerns(() ->
+            definition.serviceId().isEmpty()
+                ? List.of("check:" + definition.id())
+                : List.of("check:" + definition.id(), "service:" + definition.serviceId()));
     changes.apply(
         call,
-        () -> permissions.requireWrite(call, definition),
+        () -> permissions.toRegister(definition),
         () -> registrations.register(definition, Origin.REMOTE));
   }
 
@@ -107,7 +110,7 @@ public final class CheckRoutes {
       throw new ApiException(ErrorKind.REFUSED, "CheckID missing");
     }
     changes.apply(
-        call, () -> permissions.requireCheckId(call, id), () -> registrations.deregisterCheck(id));
+        call, () -> permissions.toChangeCheck(id), () -> registrations.deregisterCheck(id));
   }
 
   private void report(ApiCall call, CheckStatus status) {
@@ -134,7 +137,7 @@ public final class CheckRoutes {
   private void heartbeat(ApiCall call, CheckStatus status, String output) {
     String id = call.restText();
     Optional<Check> before = state.check(id).map(LocalCheck::check);
-    before.ifPresent(check -> permissions.requireCheck(call, check));
+    before.ifPresent(check -> call.caller().require(permissions.toChange(check)));
     if (before.isEmpty() || !registrations.heartbeat(id, status, output)) {
       throw new ApiException(
           ErrorKind.REFUSED, "CheckID " + Quoting.go(id) + " does not have associated TTL");

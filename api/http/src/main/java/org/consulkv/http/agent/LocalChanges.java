@@ -3,8 +3,11 @@ package org.consulkv.http.agent;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.consulkv.http.call.ApiCall;
 import org.consulkv.node.Agent;
+import org.consulkv.server.access.Caller;
+import org.consulkv.server.access.Permission;
 
 /// Answers requests that change this agent's services and checks. The response waits for the
 /// catalog, so that the client finds its change there. It reports success even if the servers
@@ -27,7 +30,9 @@ public final class LocalChanges {
   /// services and checks that the change replaces.
   ///
   /// @param change may block
-  void apply(ApiCall call, Runnable authorization, Runnable change) {
+  void apply(ApiCall call, Supplier<Permission> needed, Runnable change) {
+    Caller caller = call.caller();
+    Runnable authorization = () -> caller.require(needed.get());
     authorization.run();
     apply(call, () -> agent.registrations().authorized(authorization, change));
   }

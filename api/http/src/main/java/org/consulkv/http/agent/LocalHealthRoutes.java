@@ -15,6 +15,7 @@ import org.consulkv.node.local.LocalService;
 import org.consulkv.node.local.LocalState;
 import org.consulkv.server.access.Access;
 import org.consulkv.server.access.Resource;
+import org.consulkv.server.catalog.AgentPermissions;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
 import org.consulkv.state.catalog.Service;
@@ -47,7 +48,7 @@ public final class LocalHealthRoutes {
       unknownId(call, "ServiceId " + id + " not found");
       return;
     }
-    call.require(Resource.SERVICE, Access.READ, service.get().name());
+    call.caller().require(AgentPermissions.toReadService(service.get().name()));
     LocalHealth health = LocalHealth.of(state, service.get());
     if (wantsText(call)) {
       text(call, health.status().http(), health.status().text());

@@ -15,9 +15,12 @@ import org.consulkv.http.call.Route;
 import org.consulkv.http.call.Routes;
 import org.consulkv.http.definition.DefinitionBodyReader;
 import org.consulkv.http.read.WaitTimes;
+import org.consulkv.node.local.LocalPermissions;
 import org.consulkv.node.local.LocalService;
 import org.consulkv.node.local.LocalState;
 import org.consulkv.node.local.Registrations;
+import org.consulkv.server.access.Permission;
+import org.consulkv.server.catalog.AgentPermissions;
 import org.consulkv.server.catalog.CatalogResources;
 import org.consulkv.server.catalog.CatalogSelectors;
 import org.consulkv.server.error.ApiException;
@@ -75,10 +78,10 @@ public final class ServiceRoutes {
 
   private void services(ApiCall call) {
     List<Service> readable =
-        state.services().stream()
-            .map(LocalService::service)
-            .filter(service -> LocalPermissions.mayRead(call.authorizer(), service))
-            .toList();
+        call.caller()
+            .readable(
+                AgentPermissions.SERVICES,
+                state.services().stream().map(LocalService::service).toList());
     String filter = call.query().first("filter");
     call.follow(
         filters.select(filter, text -> Filter.parse(text, CatalogSelectors.SERVICE), readable),
@@ -101,16 +104,18 @@ public final class ServiceRoutes {
 
   private void register(ApiCall call) {
     ServiceDefinition definition = DefinitionBodyReader.service(call);
-    call.auditResources(() ->
-        Stream.of(
-                CatalogResources.of(definition.service()).stream(),
-                definition.checks().stream().map(check -> "check:" + check.id()),
-                definition
-                    .sidecar()
-                    .map(_ -> "service:" + Sidecar.idFor(definition.service().id()))
-                    .stream())
-            .flatMap(names -> names)
-            .toList());
+    call.caller()
+        .audit()
+        .concerns(() ->
+            Stream.of(
+                    CatalogResources.of(definition.service()).stream(),
+                    definition.checks().stream().map(check -> "check:" + check.id()),
+                    definition
+                        .sidecar()
+                        .map(_ -> "service:" + Sidecar.idFor(definition.service().id()))
+                        .stream())
+                .flatMap(names -> names)
+                .toList());
 
     Optional<String> replace = call.query().value("replace-existing-checks");
     boolean replaces =
@@ -119,7 +124,7 @@ public final class ServiceRoutes {
                 || GoNumberParser.bool("replace-existing-checks", replace.get()));
     changes.apply(
         call,
-        () -> permissions.requireWrite(call, definition),
+        () -> permissions.toRegister(definition),
         () -> registrations.register(definition, Origin.REMOTE, replaces));
   }
 
@@ -128,10 +133,15 @@ public final class ServiceRoutes {
     if (id.isEmpty()) {
       throw new ApiException(ErrorKind.REFUSED, "ServiceID missing");
     }
-    changes.apply(
-        call,
-        () -> permissions.requireRemoval(call, id),
-        () -> registrations.deregisterService(id));
+    changes.apply(call, () -> toDeregister(call, id), () -> registrations.deregisterService(id));
+  }
+
+  /// With access control an unknown service is an error, as in Consul.
+  private Permission toDeregister(ApiCall call, String id) {
+    if (call.isAuthenticated() && state.service(id).isEmpty()) {
+      throw new ApiException(ErrorKind.REFUSED, "Unknown service " + Quoting.go(id));
+    }
+    return permissions.toDeregisterService(id);
   }
 
   private void maintainService(ApiCall call) {
@@ -143,7 +153,7 @@ public final class ServiceRoutes {
     String reason = call.query().first("reason");
     changes.apply(
         call,
-        () -> permissions.requireServiceId(call, id),
+        () -> permissions.toChangeService(id),
         () -> registrations.maintainService(id, enable, reason, call.token()));
   }
 

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.consulkv.node.acl.AccessControl;
+import org.consulkv.node.acl.Authenticator;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.ports.rpc.CallAudit;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// Records the calls of agents that change something, with the guarantees of HTTP requests.
 ///
 /// Threading: thread-safe.
-public record AuditedCalls(AuditLog log, AccessControl access) implements CallAudit.Recorder {
+public record AuditedCalls(AuditLog log, Authenticator access) implements CallAudit.Recorder {
 
   @Override
   public <T extends @Nullable Object> CompletableFuture<T> record(

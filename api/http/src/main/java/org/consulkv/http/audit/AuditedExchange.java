@@ -103,11 +103,12 @@ public final class AuditedExchange implements Exchange, AuditTrail {
   private CompletableFuture<AuditEvent> event() {
     ObjectNode request = AuditEvent.requestOf(call);
     // A token that is revoked during a blocking query can no longer be looked up.
-    return call.resolvedToken()
-        .map(token -> CompletableFuture.completedFuture(token.accessor()))
-        .orElseGet(() -> call.api().access().accessorOf(call.effectiveToken()))
-        .thenApply(
-            accessor -> new AuditEvent(log.nextId(), AuditEvent.HTTP, arrived, accessor, request));
+    CompletableFuture<String> known =
+        call.isAuthenticated()
+            ? CompletableFuture.completedFuture(call.caller().accessor())
+            : call.api().access().accessorOf(call.effectiveToken());
+    return known.thenApply(
+        accessor -> new AuditEvent(log.nextId(), AuditEvent.HTTP, arrived, accessor, request));
   }
 
   private void complete(Response reply) {

@@ -7,7 +7,7 @@ import java.util.Optional;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.http.listener.HttpLimits;
 import org.consulkv.http.listener.Response;
-import org.consulkv.node.acl.AccessControl;
+import org.consulkv.node.acl.Authenticator;
 import org.consulkv.server.acl.AclResolver;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
@@ -19,7 +19,7 @@ import org.consulkv.server.operation.OperationExecutor;
 public final class Api {
   private final ApiConfig config;
   private final RequestRouting routing;
-  private final AccessControl access;
+  private final Authenticator access;
   private final Optional<OperationExecutor> operations;
   private final byte[] commonHeaders;
 
@@ -27,7 +27,7 @@ public final class Api {
   public Api(
       ApiConfig config,
       RequestRouting routing,
-      AccessControl access,
+      Authenticator access,
       Optional<OperationExecutor> operations) {
     this.config = config;
     this.routing = routing;
@@ -45,7 +45,7 @@ public final class Api {
     return routing;
   }
 
-  public AccessControl access() {
+  public Authenticator access() {
     return access;
   }
 

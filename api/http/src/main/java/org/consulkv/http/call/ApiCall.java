@@ -169,7 +169,7 @@ public final class ApiCall {
       caller = Caller.unauthenticated(audit());
     } else {
       caller = api.access().authenticate(effectiveToken(), audit());
-      RequestBudget.authorize(this, caller.token());
+      RequestBudget.authorize(this, caller);
       caller.require(guard.permission().apply(this));
     }
   }

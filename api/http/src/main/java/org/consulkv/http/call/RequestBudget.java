@@ -1,23 +1,17 @@
 package org.consulkv.http.call;
 
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 import org.consulkv.http.listener.HttpLimits;
-import org.consulkv.node.acl.AccessControl;
-import org.consulkv.server.access.Access;
-import org.consulkv.server.access.Authorizer;
+import org.consulkv.node.acl.Authenticator;
+import org.consulkv.ports.AuditTrail;
+import org.consulkv.server.access.Caller;
 import org.consulkv.server.access.Denial;
-import org.consulkv.server.access.ResolvedToken;
-import org.consulkv.server.access.Resource;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
 import org.consulkv.server.json.JsonReader;
-import org.consulkv.state.acl.Token;
 
 /// Decides how much input a request may have. A request of more than
-/// [HttpLimits#SMALL_REQUEST_BYTES] or [#SMALL_VALUES] needs a token that grants some permission.
-/// The anonymous token must grant a write, because it often may read the catalog for DNS.
+/// [HttpLimits#SMALL_REQUEST_BYTES] or [#SMALL_VALUES] needs [Caller#hasAnyPermission].
 ///
 /// Threading: the request's event loop.
 public final class RequestBudget {
@@ -41,7 +35,7 @@ public final class RequestBudget {
   ///
   /// @return fails with an [ApiException] if the caller is known to have no permission
   public static CompletableFuture<Void> admitLarge(ApiCall call, Guard permission) {
-    AccessControl access = call.api().access();
+    Authenticator access = call.api().access();
     String secret = call.effectiveToken();
     if (!access.isEnabled()
         || permission.kind() == Guard.Kind.OPEN
@@ -54,29 +48,22 @@ public final class RequestBudget {
         .orElse(GRANTED)
         .handle((_, failure) -> failure == null)
         .thenCompose(isCurrent ->
-            isCurrent && !hasPermission(access.resolve(secret))
+            isCurrent && !access.authenticate(secret, AuditTrail.NONE).hasAnyPermission()
                 ? access.confirm(secret).thenAccept(RequestBudget::refuseIf)
                 : GRANTED);
   }
 
-  private static boolean isKnownToHavePermission(AccessControl access, String secret) {
+  private static boolean isKnownToHavePermission(Authenticator access, String secret) {
     try {
-      return hasPermission(access.resolve(secret));
+      return access.authenticate(secret, AuditTrail.NONE).hasAnyPermission();
     } catch (ApiException _) {
       return false; // reported if the token is still unknown after a refresh
     }
   }
 
   /// @throws ApiException if the request is too large for its caller
-  static void authorize(ApiCall call, ResolvedToken caller) {
-    refuseIf(isLarge(call) && !hasPermission(caller));
-  }
-
-  private static boolean hasPermission(ResolvedToken caller) {
-    Access needed = caller.accessor().equals(Token.ANONYMOUS.text()) ? Access.WRITE : Access.READ;
-    Authorizer rules = caller.authorizer();
-    return Stream.of(Resource.values())
-        .anyMatch(it -> it.isNamed() ? rules.allowsAny(it, needed) : rules.allows(it, needed));
+  static void authorize(ApiCall call, Caller caller) {
+    refuseIf(isLarge(call) && !caller.hasAnyPermission());
   }
 
   private static void refuseIf(boolean exceeded) {
@@ -116,12 +103,11 @@ public final class RequestBudget {
     byte[] body = rawBody(call, limitName);
     int values = JsonReader.countValues(body);
     if (values > SMALL_VALUES && call.api().access().isEnabled()) {
-      Optional<ResolvedToken> caller = call.resolvedToken();
-      if (caller.isEmpty()) {
+      if (!call.isAuthenticated()) {
         throw new ApiException(
             ErrorKind.TOO_LARGE, "Request body has more than " + SMALL_VALUES + " JSON values");
       }
-      refuseIf(!hasPermission(caller.get()));
+      refuseIf(!call.caller().hasAnyPermission());
     }
     long built = Math.min(values, JsonReader.MAX_VALUES);
     if (!call.exchange().reserve(2L * body.length + built * BYTES_PER_VALUE)) {

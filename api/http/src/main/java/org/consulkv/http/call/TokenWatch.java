@@ -1,7 +1,7 @@
 package org.consulkv.http.call;
 
-import org.consulkv.server.access.Authorizer;
-import org.consulkv.server.access.ResolvedToken;
+import org.consulkv.ports.AuditTrail;
+import org.consulkv.server.access.Caller;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.state.radix.Watch;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 public final class TokenWatch {
   private final ApiCall call;
   private final Runnable onChange;
-  private @Nullable Authorizer permissions;
+  private @Nullable Caller watched;
   private @Nullable Watch watch;
   private boolean cancelled;
 
@@ -26,28 +26,32 @@ public final class TokenWatch {
   public void start() {
     if (call.api().access().isEnabled()) {
       // A route that needs no permission has not resolved the token.
-      call.resolvedToken().ifPresentOrElse(this::watch, this::check);
+      if (call.isAuthenticated()) {
+        watch(call.caller());
+      } else {
+        check();
+      }
     }
   }
 
-  private void watch(ResolvedToken token) {
-    permissions = token.authorizer();
-    watch = token.onChange(() -> call.exchange().loop().execute(this::check));
+  private void watch(Caller caller) {
+    watched = caller;
+    watch = caller.onChange(() -> call.exchange().loop().execute(this::check));
   }
 
   private void check() {
     if (cancelled) {
       return;
     }
-    ResolvedToken token;
+    Caller current;
     try {
-      token = call.api().access().resolve(call.effectiveToken());
+      current = call.api().access().authenticate(call.effectiveToken(), AuditTrail.NONE);
     } catch (ApiException e) {
       onChange.run(); // its authorization reports the error
       return;
     }
-    if (permissions == null || permissions.equals(token.authorizer())) {
-      watch(token);
+    if (watched == null || watched.hasSamePermissionsAs(current)) {
+      watch(current);
     } else {
       onChange.run();
     }

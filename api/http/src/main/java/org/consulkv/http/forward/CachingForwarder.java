@@ -15,7 +15,7 @@ import org.consulkv.http.call.Route;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.read.CacheControl;
 import org.consulkv.http.read.ReadOptions;
-import org.consulkv.node.acl.AccessControl;
+import org.consulkv.node.acl.Authenticator;
 import org.consulkv.node.cache.AgentCache;
 import org.consulkv.node.cache.CacheKey;
 import org.consulkv.node.cache.CacheLimits;
@@ -144,7 +144,7 @@ final class CachingForwarder {
   /// With access control, cached answers are not used longer than cached permissions.
   private static Freshness freshness(ApiCall call) {
     CacheControl control = control(call);
-    AccessControl access = call.api().access();
+    Authenticator access = call.api().access();
     if (!access.isEnabled() && !control.mustRevalidate() && control.maxAge().isEmpty()) {
       return Freshness.ANY_AGE;
     }

@@ -3,7 +3,9 @@ package org.consulkv.server.access;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.consulkv.ports.AuditTrail;
+import org.consulkv.state.acl.Token;
 import org.consulkv.state.radix.Watch;
 
 /// An authenticated client: its permissions when its token was resolved, and its audit event.
@@ -65,6 +67,13 @@ public final class Caller {
 
   public boolean has(Permission permission) {
     return permission.isGrantedBy(authorizer());
+  }
+
+  /// Whether the token grants anything. The anonymous token must grant a write, because it often
+  /// may read the catalog for DNS.
+  public boolean hasAnyPermission() {
+    Access needed = accessor().equals(Token.ANONYMOUS.text()) ? Access.WRITE : Access.READ;
+    return Stream.of(Resource.values()).anyMatch(kind -> has(Permission.any(kind, needed)));
   }
 
   /// Removes from a result what this caller may not read. Operations declare their filter instead.

@@ -2,6 +2,7 @@ package org.consulkv.server.access;
 
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.consulkv.ports.AuditTrail;
 import org.consulkv.server.error.ApiException;
 
 /// Resolves tokens locally on servers, and through a server on client agents.
@@ -11,6 +12,11 @@ public interface TokenSource {
   /// @param secret empty for none
   /// @throws ApiException if there is no such token
   ResolvedToken resolve(String secret);
+
+  /// As [#resolve], for a caller whose permissions can be resolved again.
+  default Caller authenticate(String secret, AuditTrail audit) {
+    return Caller.of(() -> resolve(secret), audit);
+  }
 
   /// Completes when newer data may be available here, also after a failure; empty if there is no
   /// other source.

@@ -10,10 +10,11 @@ import org.consulkv.server.access.ResolvedToken;
 import org.consulkv.server.access.TokenSource;
 import org.consulkv.server.error.ApiException;
 
-/// Finds out what the tokens of requests to this agent allow.
+/// Authenticates the callers of this agent, with the tokens of a [TokenSource] and its recovery
+/// token.
 ///
 /// Threading: thread-safe.
-public final class AccessControl {
+public final class Authenticator {
   private final boolean enabled;
   private final TokenSource source;
   private final AgentTokens tokens;
@@ -21,7 +22,7 @@ public final class AccessControl {
   private final ResolvedToken recovery;
 
   /// @param node the agent's
-  public AccessControl(
+  public Authenticator(
       boolean enabled, TokenSource source, AgentTokens tokens, AclConfig config, String node) {
     this.enabled = enabled;
     this.source = source;

@@ -1,0 +1,57 @@
+package org.consulkv.server.catalog;
+
+import java.util.List;
+import java.util.function.Function;
+import org.consulkv.server.access.Access;
+import org.consulkv.server.access.Denial;
+import org.consulkv.server.access.Permission;
+import org.consulkv.server.access.Resource;
+import org.consulkv.server.access.ResultFilter;
+import org.consulkv.state.catalog.Check;
+import org.consulkv.state.catalog.Service;
+
+/// The permissions for an agent's own services, checks and members. Unlike in the catalog, a
+/// service and its checks need no permission for their node.
+public final class AgentPermissions {
+  public static final ResultFilter<List<Service>> SERVICES =
+      ResultFilter.each(CatalogPermissions::mayRead, Resource.SERVICE);
+
+  public static final ResultFilter<List<Check>> CHECKS =
+      ResultFilter.each(
+          (caller, check) ->
+              check.serviceName().isEmpty()
+                  ? CatalogPermissions.mayReadNode(caller, check.node())
+                  : caller.allows(Resource.SERVICE, Access.READ, check.serviceName()),
+          Resource.NODE,
+          Resource.SERVICE);
+
+  private AgentPermissions() {}
+
+  /// Keeps the elements whose node the caller may read.
+  public static <E> ResultFilter<List<E>> byNode(Function<E, String> node) {
+    return ResultFilter.each(
+        (caller, element) -> CatalogPermissions.mayReadNode(caller, node.apply(element)),
+        Resource.NODE);
+  }
+
+  public static Permission toReadNode(String name) {
+    return Permission.of(Resource.NODE, Access.READ, name);
+  }
+
+  public static Permission toReadService(String name) {
+    return Permission.of(Resource.SERVICE, Access.READ, name);
+  }
+
+  public static Permission toWriteNode(String name) {
+    return toWrite(Resource.NODE, name);
+  }
+
+  public static Permission toWriteService(String name) {
+    return toWrite(Resource.SERVICE, name);
+  }
+
+  private static Permission toWrite(Resource resource, String name) {
+    return Permission.of(resource, Access.WRITE, name)
+        .deniedWith(Denial.PHRASE + ": Missing " + resource.word() + ":write on " + name);
+  }
+}
