@@ -10,10 +10,10 @@ public interface AliasSource {
   /// An aliased check with its current status.
   record Aliased(String id, String name, CheckStatus status, String output) {}
 
-  /// Passes on the checks of the target now and after each change, until the watch is closed; an
+  /// Reports the checks of the target now and after each change, until the watch is closed; an
   /// empty value if the service or node does not exist. Of a service, these are its own checks. The
-  /// alias check itself is omitted, and all but the worst one may be. Calls come from any thread,
-  /// one at a time, and must not block.
+  /// alias check itself is omitted. A source may report only the worst check. Calls come from any
+  /// thread, one at a time, and must not block.
   ///
   /// @param check the alias check, whose token may be needed
   /// @param target with an empty node for this agent

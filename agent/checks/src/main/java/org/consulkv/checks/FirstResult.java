@@ -4,7 +4,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Passes on the first result and ignores all others.
+/// Forwards the first result and ignores all others.
 ///
 /// Threading: thread-safe.
 final class FirstResult implements Consumer<CheckResult> {

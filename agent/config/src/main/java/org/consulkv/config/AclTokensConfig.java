@@ -3,7 +3,8 @@ package org.consulkv.config;
 /// `acl.tokens`: secrets of tokens. Empty where none is configured.
 ///
 /// @param initialManagement created by the leader, with all rights
-/// @param standard `default`: for requests without a token, and for whatever the others are missing
+/// @param standard `default`: for requests without a token, and in place of other tokens that are
+///   not set
 /// @param agent for what the agent does by itself
 /// @param agentRecovery accepted by this agent without asking the servers
 /// @param configFileRegistration for services and checks of configuration files

@@ -35,7 +35,7 @@ final class ConfigValues {
     prefix = "";
     this.settings = settings;
     this.dev = dev;
-    // The role selects other defaults, and so cannot select its own.
+    // Read first, because the defaults of other keys depend on the role.
     server =
         find("server", Kind.BOOL) instanceof Boolean set
             ? set

@@ -67,7 +67,7 @@ public record DnsConfig(
   private static final int FLAG_META = 16;
   private static final int FLAG_RECURSION = 32;
 
-  /// Stands for the recursors of the agent that received the question; only their existence
+  /// A placeholder for the recursors of the agent that received the question; only their existence
   /// matters.
   private static final List<String> SOME_RECURSOR = List.of("recursor");
 

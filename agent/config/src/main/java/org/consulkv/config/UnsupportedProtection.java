@@ -10,7 +10,7 @@ import org.consulkv.config.Settings.Setting;
 /// Refuses settings that protect something and have no effect yet. An agent that ignored them would
 /// be open where its operator believes it is closed.
 final class UnsupportedProtection {
-  /// Texts that ask for nothing: the only namespace there is.
+  /// Values that request no protection, because they name the only namespace.
   private static final List<String> NEUTRAL = List.of("", "default");
 
   private UnsupportedProtection() {}
@@ -39,7 +39,7 @@ final class UnsupportedProtection {
   }
 
   /// Before there was `acl.enabled`, naming the datacenter that keeps the tokens enabled access
-  /// control. Who denies by default expects it, too.
+  /// control. An operator who sets a default policy of `deny` also expects access control.
   private static void refuseImpliedAcl(Settings settings) {
     settings
         .all()

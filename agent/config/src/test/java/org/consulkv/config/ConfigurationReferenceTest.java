@@ -72,7 +72,7 @@ class ConfigurationReferenceTest {
 
       `consul reload`, SIGHUP and `PUT /v1/agent/reload` read the same sources again, and apply the keys that have "yes" in
       the column "reload". Keys with "no" keep their values until a restart. If you have set, changed or removed such a
-      key since the start, or one with "DNS only", each reload logs the warning `Changed configuration keys need a restart of
+      key since the start, or one with "DNS only", each reload logs the warning `changed configuration keys need a restart of
       the agent` with their names. If a file is invalid, or a key with "fails" has changed, the reload fails and changes
       nothing.
       """;

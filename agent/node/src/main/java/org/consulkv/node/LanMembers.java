@@ -113,8 +113,8 @@ final class LanMembers implements ClusterMembers {
     return member.name().equals(config.node().name());
   }
 
-  /// Whether gossip about a member counts. It does not if the member claims to be a running server,
-  /// or has the name or the id of one. A server that is gone can return as a client agent.
+  /// Whether gossip about a member is trusted. It is not if the member claims to be a running
+  /// server, or has the name or the id of one. A server that is gone can return as a client agent.
   private static boolean isCredible(ClusterMember member, List<ClusterMember> verified) {
     if (member.server().isPresent() && isRunning(member)) {
       return false;
@@ -175,7 +175,7 @@ final class LanMembers implements ClusterMembers {
     return member(member.name(), member.address(), member.tags(), status(member.status()), 0);
   }
 
-  /// The server itself says whether it runs; gossip says why it does not.
+  /// Calls to the server decide whether it is alive; gossip only distinguishes failed from left.
   private ClusterMember member(ServerInfo server, @Nullable ClusterMember inPool) {
     Status claimed =
         inPool != null && inPool.id().equals(server.id()) ? inPool.status() : Status.FAILED;

@@ -134,8 +134,8 @@ public final class RunningAgent implements Agent {
     return agent;
   }
 
-  /// A server that works with its cluster is no newcomer: another member took its name while it was
-  /// stopped.
+  /// A server that is in contact with its cluster keeps running: the other member took its name
+  /// while it was stopped.
   private void nameLost() {
     if (node.server()
         .filter(server -> server.leader().isPresent() && server.status().peers().size() > 1)

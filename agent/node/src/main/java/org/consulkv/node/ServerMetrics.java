@@ -13,7 +13,7 @@ import org.consulkv.server.settings.ServerObserver;
 final class ServerMetrics implements ServerObserver {
   private final Metrics metrics;
 
-  // Kept, because every request with an unknown token records them.
+  // Cached, because every request with an unknown token records them.
   private final Counter tokenMisses;
   private final Sample tokenTime;
 

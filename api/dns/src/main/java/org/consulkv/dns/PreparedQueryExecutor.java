@@ -16,7 +16,7 @@ import org.consulkv.server.query.QueryResult;
 /// Executes the prepared queries of this server.
 ///
 /// @param node the node of the agent that received the question, to which `near` can refer
-/// @param token gives the secret of that agent's token for DNS, for queries without one of their
+/// @param token returns the secret of that agent's token for DNS, for queries without one of their
 ///   own
 record PreparedQueryExecutor(Server server, String node, Supplier<String> token)
     implements QueryExecutor {

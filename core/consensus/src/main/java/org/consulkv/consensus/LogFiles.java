@@ -70,7 +70,7 @@ final class LogFiles {
     return new Range(first, last, term);
   }
 
-  /// Completes what a killed process may have left undone.
+  /// Completes the deletions and syncs that a crash may have interrupted.
   ///
   /// A log that ends before the snapshot is deleted, because Ratis cannot append to it. Otherwise
   /// its end is synced, because Ratis acknowledges all entries that it finds.

@@ -24,8 +24,8 @@ import org.slf4j.LoggerFactory;
 /// Ratis 3.3.0 replaces these files even if it could not write the new ones: when the disk is full,
 /// they are empty or truncated afterwards. A server that forgot its vote could vote twice in a
 /// term; one that forgot the members could elect itself. Therefore a vote is saved here before it
-/// leaves this server, and the members before the log drops the entry that has them. What is not
-/// here is in the log.
+/// leaves this server, and the members before the log drops the entry that has them. Later
+/// configurations are still in the log.
 ///
 /// Threading: thread-safe. [#restore] is to be used while Ratis is stopped.
 final class RaftMetadataBackup {
@@ -84,7 +84,7 @@ final class RaftMetadataBackup {
     DurableFiles.delete(savedMembers);
   }
 
-  /// Forgets the members, on a server that has no entries.
+  /// Deletes the saved members, on a server that has no entries.
   synchronized void deleteMembers() throws IOException {
     DurableFiles.delete(members);
     DurableFiles.delete(savedMembers);
@@ -129,7 +129,7 @@ final class RaftMetadataBackup {
     }
   }
 
-  /// Of two votes in one term, the one that was saved is the one that others know of.
+  /// Of two votes in one term, the saved one wins, because only that one can have been sent.
   private static boolean isLater(RaftStorageMetadata found, RaftStorageMetadata saved) {
     return found.getTerm() > saved.getTerm()
         || (found.getTerm() == saved.getTerm() && saved.getVotedFor().equals(NOBODY));

@@ -50,7 +50,7 @@ final class RaftReceiver {
     if (request.getEntriesCount() == 0) {
       return pass(request);
     }
-    // Ratis would take it for a copy, and acknowledge all its entries without storing them.
+    // Ratis would treat it as a duplicate, and acknowledge all its entries without storing them.
     if (isWriting(request.getEntries(0).getIndex())) {
       throw new IOException(STILL_WRITING);
     }

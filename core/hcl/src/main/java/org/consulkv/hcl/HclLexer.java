@@ -2,7 +2,7 @@ package org.consulkv.hcl;
 
 import org.consulkv.hcl.HclToken.Kind;
 
-/// Splits HCL (version 1) into tokens. Comments start with `#` or `//`, or stand in `/* */`.
+/// Splits HCL (version 1) into tokens. Comments start with `#` or `//`, or are enclosed in `/* */`.
 ///
 /// Threading: confined to one thread.
 final class HclLexer {
@@ -146,7 +146,7 @@ final class HclLexer {
         || c == '.';
   }
 
-  /// A heredoc: `<<NAME`, lines, `NAME`. With `<<-` the closing line's indentation is taken off
+  /// A heredoc: `<<NAME`, lines, `NAME`. With `<<-` the closing line's indentation is removed from
   /// every line, provided that every line has it.
   private String heredoc() throws SyntaxException {
     skipTo(position + 2);

@@ -1,6 +1,6 @@
 package org.consulkv.hcl;
 
-/// Reads a quoted string of HCL. `${…}` is kept as it stands, quotes inside it included.
+/// Reads a quoted string of HCL. `${…}` is kept unchanged, including the quotes inside it.
 ///
 /// Threading: confined to one thread.
 final class HclStringParser {

@@ -1,6 +1,6 @@
 package org.consulkv.hcl;
 
-/// Text that is not HCL or JSON. The message says where.
+/// Text that is not HCL or JSON. The message has the position.
 public final class SyntaxException extends Exception {
   SyntaxException(String message) {
     super(message);

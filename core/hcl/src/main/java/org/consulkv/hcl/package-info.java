@@ -1,5 +1,5 @@
-/// Reads HCL and JSON, the languages of configuration files and ACL rules, as a tree that knows its
-/// lines.
+/// Reads HCL and JSON, the languages of configuration files and ACL rules, as a tree with line
+/// numbers.
 @NullMarked
 package org.consulkv.hcl;
 

@@ -81,8 +81,8 @@ public final class Issuer {
     return pem("CERTIFICATE", encoder().sign(request, subject, clock.instant()));
   }
 
-  /// Certifies the name and key of another root, so that those who trust this authority accept the
-  /// certificates of that root. Returns PEM.
+  /// Certifies the name and key of another root, so that clients that trust this authority accept
+  /// the certificates of that root. Returns PEM.
   ///
   /// @param uri the only alternative name of the new certificate
   public String crossSign(X509Certificate root, String uri) throws GeneralSecurityException {

@@ -23,7 +23,7 @@ public final class OutputBudget {
   public static final OutputBudget PROCESS =
       new OutputBudget(HeapShare.OUTPUT.bytes(), new SystemClock());
 
-  /// A client that has taken nothing for this long counts as stalled.
+  /// A client that has read nothing for this long counts as stalled.
   static final Duration STALLED = Duration.ofSeconds(1);
 
   private static final long POLL_MILLIS = 100;
@@ -168,7 +168,7 @@ public final class OutputBudget {
       }
     }
 
-    /// A response that does not wait finds out at its next [#beginWait].
+    /// A response that is not waiting is closed at its next [#beginWait].
     private void close() {
       boolean waits = waiting.contains(this);
       end();

@@ -8,13 +8,13 @@ import java.util.Map;
 import java.util.Set;
 
 /// Limits the memory of the calls of client agents, from the arrival of a request until its
-/// response was sent. At the limit, the caller that holds the most gives way: of the address with
-/// the most memory, the connection with the most.
+/// response was sent. At the limit, one connection is closed: the one with the most memory among
+/// those of the address with the most memory.
 ///
 /// Threading: thread-safe; guarded by its own lock.
 final class CallMemory {
   /// The calls of all servers in this process, which share one heap. Most are blocking queries,
-  /// which are part of the working set and not a buffer, so this is no `HeapShare`.
+  /// which are part of the working set and not a buffer, so this is not a `HeapShare`.
   static final CallMemory PROCESS = new CallMemory(Runtime.getRuntime().maxMemory() / 6);
 
   private final long limitBytes;

@@ -21,7 +21,8 @@ public abstract sealed class StateView permits Snapshot, Transaction {
     return schema;
   }
 
-  /// Counts work that is worth so many rows, for queries that multiply what they read.
+  /// Counts additional work in units of rows, for queries whose work exceeds the rows that they
+  /// read.
   ///
   /// @throws RowMeter.Exceeded if this view is [metered][Snapshot#metered], and the limit exceeded
   public final void visit(long rows) {

@@ -60,8 +60,8 @@ public final class Transaction extends StateView {
     scratch = null;
   }
 
-  /// Returns the object in which the current command remembers its work. It is created at the first
-  /// call, and again after a rollback.
+  /// Returns the temporary state of the current command. It is created at the first call, and again
+  /// after a rollback.
   public <T> T scratch(Class<T> type, Supplier<T> create) {
     if (scratch == null) {
       scratch = create.get();

@@ -66,8 +66,8 @@ final class LockSession {
     }
   }
 
-  /// A failed node ends its sessions before their TTL, and the holder may learn nothing of it. That
-  /// is safe only if the lock delay covers the rest of the TTL.
+  /// A failed node ends its sessions before their TTL, and the holder may not notice that. That is
+  /// safe only if the lock delay covers the rest of the TTL.
   private List<String> nodeChecks() {
     return settings.lockDelay().compareTo(settings.ttl()) >= 0 ? List.of("serfHealth") : List.of();
   }

@@ -21,8 +21,8 @@ import org.consulkv.hcl.SyntaxException;
 import org.consulkv.hcl.SyntaxNode;
 import org.consulkv.node.lifecycle.AgentException;
 
-/// The secrets of the agent's own tokens: those of the configuration, until others are set while it
-/// runs. If asked for (`acl.enable_token_persistence`), the latter are kept in a file that only the
+/// The secrets of the agent's own tokens: from the configuration, unless they are replaced through
+/// the API. With `acl.enable_token_persistence`, replacements are saved in a file that only the
 /// agent's user can read, and take precedence after a restart.
 ///
 /// Threading: thread-safe. Setting a token blocks.
@@ -46,7 +46,7 @@ public final class AgentTokens {
     CONFIG_FILE_SERVICE_REGISTRATION,
     DNS;
 
-    /// The kind with this name in the API, be it an older one.
+    /// Returns the kind with this current or deprecated name in the API.
     public static Optional<Kind> parse(String name) {
       return switch (name) {
         case "default", "acl_token" -> Optional.of(DEFAULT);
@@ -72,7 +72,7 @@ public final class AgentTokens {
   private Map<Kind, String> configured;
   private volatile Map<Kind, String> secrets;
 
-  /// @param file where to keep tokens that are set; empty to forget them
+  /// @param file where to save tokens that are set through the API; empty to save none
   /// @throws AgentException if the file cannot be read
   public AgentTokens(AclConfig config, Optional<Path> file) {
     enabled = config.enabled();
@@ -191,7 +191,7 @@ public final class AgentTokens {
 
   /// Replaces a token.
   ///
-  /// @throws AgentException if it cannot be kept; nothing changes then
+  /// @throws AgentException if it cannot be saved; nothing changes then
   public void set(Kind kind, String secret) {
     replace(kind, secret);
     listeners.forEach(Runnable::run);

@@ -22,7 +22,7 @@ import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
 import org.jspecify.annotations.Nullable;
 
-/// Asks servers what tokens allow, for an agent that is none, and keeps the answers for
+/// Resolves tokens on a client agent by calling servers, and caches the answers for
 /// `acl.token_ttl`. While no server answers, `acl.down_policy` decides:
 ///
 /// - `allow` permits everything, `deny` nothing.
@@ -38,7 +38,7 @@ public final class RemoteTokens implements TokenSource {
   /// An answer can be used by the request that asked for it, whatever the TTL is.
   private static final Duration SHORTEST_TTL = Duration.ofSeconds(1);
 
-  /// How long requests do not wait for servers after none answered.
+  /// After no server answered, requests apply the down policy at once for this long.
   private static final Duration PAUSE = Duration.ofSeconds(5);
 
   private static final int MOST_TOKENS = 10_000;
@@ -48,7 +48,8 @@ public final class RemoteTokens implements TokenSource {
   private final String downPolicy;
   private final long ttlNanos;
 
-  /// At least the memory of the known rules: replaced answers count until the next eviction.
+  /// An upper bound of the memory of the cached rules: replaced answers count until the next
+  /// eviction.
   private long answeredBytes;
 
   private final Map<String, Known> known =
@@ -74,7 +75,7 @@ public final class RemoteTokens implements TokenSource {
 
     private long answeredNanos;
 
-    /// Whether the last question got no answer, and when.
+    /// Whether the last call to a server failed, and when.
     private boolean failed;
 
     private long failedNanos;

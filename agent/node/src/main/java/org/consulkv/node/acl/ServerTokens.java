@@ -15,7 +15,7 @@ import org.consulkv.server.log.Consistency;
 import org.jspecify.annotations.Nullable;
 
 /// Resolves tokens with this server's state, which may be behind that of the leader, for its own
-/// API and for agents that have no state.
+/// API and for client agents.
 ///
 /// Threading: thread-safe.
 public final class ServerTokens implements TokenSource {
@@ -25,7 +25,7 @@ public final class ServerTokens implements TokenSource {
     this.server = server;
   }
 
-  /// Answers [RemoteTokens], with what the leader knows.
+  /// Answers [RemoteTokens] with a consistent read.
   public void addTo(RpcMethods services) {
     services.on(
         AclCalls.RESOLVE.name(),

@@ -189,7 +189,7 @@ public final class RecoveryDetector implements RaftPeerFilter, AutoCloseable {
     }
   }
 
-  /// Tells the operator of an outdated server what to do.
+  /// Returns the error with instructions for the operator of an outdated server.
   static String instructions(String own, String newer) {
     return "the cluster was recovered without this server, whose data is outdated and must not be"
         + " used; to add the server to the recovered cluster, move the directory \"raft\" and the"

@@ -245,7 +245,7 @@ public final class AgentCache<A> implements AutoCloseable {
     } else if (entry.watched) {
       Duration pause = pause(entry.failures);
       entry.serverLost(nowNanos);
-      // Not a blocking query: its answer says at once that the server is back.
+      // Not a blocking query: it returns at once when the server is reachable again.
       deferred.add(() -> fetchAfter(pause, entry, 0));
     } else {
       entry.fail(failure, nowNanos, deferred);

@@ -15,7 +15,7 @@ public record CachedResponse<A>(A answer, boolean hit, Duration age) {
   public record Freshness(Duration maxAge, Duration ifError) {
     private static final Duration ANY = Duration.ofSeconds(Long.MAX_VALUE);
 
-    /// No answer is as fresh, so that it is always fetched again.
+    /// Accepts no cached answer, so every read fetches a new one.
     public static final Duration NEW = Duration.ofNanos(-1);
 
     /// Accepts any cached answer.

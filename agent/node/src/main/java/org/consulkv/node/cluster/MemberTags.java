@@ -24,7 +24,7 @@ public final class MemberTags {
   private static final String RECONNECT_TIMEOUT = "rc_tm";
 
   /// Marks the servers of this program, whose server port speaks another protocol than Consul's.
-  /// Consul's agents take no member for a server if one of its tags `ft_…` is not a number.
+  /// Consul's agents do not treat a member as a server if one of its tags `ft_…` is not a number.
   private static final String OWN_PROTOCOL = "ft_consul_kv";
 
   private MemberTags() {}

@@ -188,7 +188,7 @@ final class Pool implements AutoCloseable {
     return running().map(pool -> pool.stats().healthScore()).orElse(0);
   }
 
-  /// Leaves the pool; completes when other members know.
+  /// Leaves the pool; completes when that was broadcast.
   CompletableFuture<Void> leave() {
     return started.thenCompose(GossipPool::leave);
   }

@@ -32,11 +32,11 @@ import org.slf4j.LoggerFactory;
 /// only causes a call to the server port, and the answer decides (ADR 0346):
 ///
 /// - A member counts as a server once it has described itself at the address that it advertises.
-/// - While a server answers at its known address, its own description counts, whatever gossip says.
+/// - While a server answers at its known address, its own description takes precedence over gossip.
 /// - A server gets a new address only if the known one does not answer.
 ///
-/// Thousands of client agents must not all call a server that starts. So they believe gossip about
-/// a new server, and about one that is alive at its known address.
+/// Thousands of client agents must not all call a server that starts. So they trust gossip about a
+/// new server, and about one that is alive at its known address.
 ///
 /// Threading: guarded by its own lock, which is not held during calls or while listeners run.
 /// Readers of the verified servers take no lock.
@@ -134,7 +134,7 @@ public final class VerifiedServers implements ServerDirectory, AddressBook, Auto
         parts.timers());
   }
 
-  /// No other member can change what the pool says about this one.
+  /// The pool's entry for this agent is trusted, because no other member can change it.
   private Optional<ServerInfo> own() {
     return gossip.servers().stream()
         .filter(server -> server.name().equals(self.name()))
@@ -331,7 +331,7 @@ public final class VerifiedServers implements ServerDirectory, AddressBook, Auto
         .toList();
   }
 
-  /// Servers of other datacenters prove themselves in each call (ADR 0166).
+  /// Servers of other datacenters are verified in each call (ADR 0166).
   @Override
   public List<ServerInfo> servers(String datacenter) {
     return datacenter.equals(self.datacenter()) ? servers() : gossip.servers(datacenter);

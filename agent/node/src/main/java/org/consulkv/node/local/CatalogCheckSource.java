@@ -13,8 +13,8 @@ import org.consulkv.server.Server;
 /// Watches the checks of other nodes in the catalog.
 @FunctionalInterface
 public interface CatalogCheckSource {
-  /// Passes on the checks of a node or of a service on it, now and after each change, until the
-  /// watch is closed; empty if it does not exist. Calls come one at a time.
+  /// Reports the checks of a node or of a service on it, now and after each change, until the watch
+  /// is closed; empty if it does not exist. Calls come one at a time.
   ///
   /// @param token returns the secret of the token that must permit reading them
   AliasWatch watch(

@@ -17,8 +17,8 @@ public record CatalogView(Optional<Node> node, List<Service> services, List<Chec
     checks = List.copyOf(checks);
   }
 
-  /// Omits the services and checks for which so much memory is not enough, checks first. An agent
-  /// writes its own ones again, and removes foreign ones over several comparisons.
+  /// Omits the services and checks that exceed a memory limit, checks first. An agent writes its
+  /// own ones again, and removes foreign ones over several comparisons.
   public CatalogView within(long limitBytes) {
     List<Service> keptServices = new ArrayList<>();
     List<Check> keptChecks = new ArrayList<>();

@@ -48,7 +48,7 @@ public final class LocalState {
     this(node, clock, deferrals, AgentTokens.DISABLED);
   }
 
-  /// @param node this agent's, as the catalog is to have it
+  /// @param node this agent's node, as it should be in the catalog
   /// @param tokens with which the catalog is written
   public LocalState(Node node, Clock clock, DeferredOutputs deferrals, AgentTokens tokens) {
     this.node = node;

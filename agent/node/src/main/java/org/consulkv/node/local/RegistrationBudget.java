@@ -27,7 +27,8 @@ final class RegistrationBudget {
   private final long limitBytes;
   private final int outputBytes;
 
-  /// At least the memory in use: what was replaced or removed counts until the limit is reached.
+  /// An upper bound of the memory in use: replaced and removed entries count until the limit is
+  /// reached.
   private long admittedBytes;
 
   /// @param outputBytes the longest output of a check

@@ -46,7 +46,8 @@ public final class Router implements AutoCloseable {
   private final Map<String, ServerSelector> selectors = new ConcurrentHashMap<>();
   private final AtomicInteger waiting = new AtomicInteger();
 
-  /// Counted apart, so that a datacenter that is down cannot take the places of local requests.
+  /// Counted separately, so that requests for a datacenter that is down cannot exhaust the limit
+  /// for local ones.
   private final AtomicInteger waitingForRemote = new AtomicInteger();
 
   private final List<AgentCache<?>> caches = new ArrayList<>();

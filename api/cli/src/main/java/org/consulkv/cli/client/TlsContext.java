@@ -43,7 +43,7 @@ final class TlsContext {
         .getKeyManagers();
   }
 
-  /// Accepts any certificate: what CONSUL_HTTP_SSL_VERIFY=false asks for.
+  /// Accepts any certificate: for CONSUL_HTTP_SSL_VERIFY=false.
   static final class TrustAllCertificates extends X509ExtendedTrustManager {
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type) {}

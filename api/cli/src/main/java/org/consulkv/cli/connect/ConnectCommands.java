@@ -14,7 +14,7 @@ import org.consulkv.cli.json.JsonReader;
 import org.consulkv.cli.json.JsonWriter;
 import org.jspecify.annotations.Nullable;
 
-/// The commands of this package, by name, and what they share.
+/// The commands of this package, by name, and their common code.
 public final class ConnectCommands {
   private ConnectCommands() {}
 

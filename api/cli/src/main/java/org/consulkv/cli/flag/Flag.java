@@ -148,7 +148,7 @@ public final class Flag {
       Duration _ = GoDuration.parse(value);
       return "";
     } catch (IllegalArgumentException e) {
-      // The recorded command line compares this text as a whole; the help follows it.
+      // The conformance tests compare this whole text, which precedes the help.
       String recorded = "time: invalid duration " + Quoting.go(value);
       String message = String.valueOf(e.getMessage());
       return message.startsWith(recorded) ? recorded : message;

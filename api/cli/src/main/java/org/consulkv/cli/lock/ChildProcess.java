@@ -165,7 +165,7 @@ final class ChildProcess implements AutoCloseable {
     };
   }
 
-  /// Dismisses the watchdog if the program has ended; otherwise the watchdog stops the program.
+  /// Ends the watchdog if the program has ended; otherwise the watchdog stops the program.
   @Override
   public void close() {
     if (!process.isAlive()) {

@@ -37,7 +37,7 @@ public final class RemoteServers {
   private final AgentCache<Bytes> cache;
   private final Supplier<String> token;
 
-  /// @param token gives the secret of the agent's token for DNS
+  /// @param token returns the secret of the agent's token for DNS
   public RemoteServers(Router router, Supplier<AgentConfig> config, Supplier<String> token) {
     this.router = router;
     this.token = token;

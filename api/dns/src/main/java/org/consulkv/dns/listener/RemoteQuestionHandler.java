@@ -77,7 +77,7 @@ final class RemoteQuestionHandler implements QuestionHandler {
     }
   }
 
-  /// A question with its message, and the way to answer it.
+  /// A question with its message, and the callback for its response.
   @SuppressWarnings("ArrayRecordComponent") // Never compared.
   private record PendingQuestion(
       DnsQuery query, Record record, byte[] message, InetAddress sender, Responder responder) {
@@ -98,7 +98,8 @@ final class RemoteQuestionHandler implements QuestionHandler {
     }
   }
 
-  /// With access control nothing is kept here: answers would outlive the permission for them.
+  /// Not cached with access control, because a cached answer would remain after its permission was
+  /// revoked.
   private boolean isCacheable(PendingQuestion asked) {
     InetAddress asker = asked.query().asker(asked.sender());
     return zone.config().useCache()

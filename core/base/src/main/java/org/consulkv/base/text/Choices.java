@@ -5,7 +5,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 
-/// Tells the reader of an error which words are allowed.
+/// Lists or suggests the allowed words in an error message.
 public final class Choices {
   private static final int MAX_EDITS = 3;
 

@@ -40,8 +40,8 @@ import org.consulkv.ports.Clock;
 import org.consulkv.ports.RandomSource;
 import org.jspecify.annotations.Nullable;
 
-/// This agent's membership in a pool of agents that use Serf's protocol. This is what the agent
-/// uses of this module.
+/// This agent's membership in a pool of agents that use Serf's protocol. This is the entry point of
+/// the module.
 ///
 /// Threading: thread-safe. All work is done on one event loop that belongs to the pool.
 @SuppressWarnings("FutureReturnValueIgnored") // Failed steps are logged by the loop.
@@ -188,7 +188,7 @@ public final class GossipPool implements AutoCloseable {
     return onLoop(() -> PoolJoin.join(loop, addresses, ignoreOld)).thenCompose(joined -> joined);
   }
 
-  /// Leaves the pool. Completes when others know; then the pool must be closed.
+  /// Leaves the pool. Completes when that was broadcast; then the pool must be closed.
   public CompletableFuture<Void> leave() {
     eventLoop.execute(() -> loop.step(new SerfInput.Leave()));
     return loop.left().thenAccept(_ -> {});

@@ -66,7 +66,7 @@ public final class CoordinateStore {
         metrics.count(SwimMetrics.CounterName.COORDINATE_REJECTED, 1);
       }
     } catch (MalformedException _) {
-      // The member sends something else than a coordinate, so it has none for us.
+      // The payload is not a coordinate, so none is stored for the member.
     }
   }
 

@@ -4,7 +4,7 @@ import java.time.Duration;
 import org.consulkv.gossip.serf.SerfMessage.LeaveIntent;
 
 /// Leaves the pool in three stages: broadcast the intent to leave, then broadcast that this member
-/// has left, then wait until others have passed that on. Each of the broadcasts has a time limit.
+/// has left, then wait until others have propagated that. Each of the broadcasts has a time limit.
 ///
 /// Threading: confined to the gossip loop.
 final class GracefulLeave {
@@ -27,7 +27,7 @@ final class GracefulLeave {
 
     void applyIntent(LeaveIntent intent);
 
-    /// Announces that this member has left; [#leftBroadcast] is called when others know.
+    /// Announces that this member has left; [#leftBroadcast] is called when that was broadcast.
     void broadcastLeft();
 
     void finish();

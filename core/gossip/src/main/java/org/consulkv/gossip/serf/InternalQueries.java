@@ -66,7 +66,7 @@ final class InternalQueries {
   }
 
   /// Returns the member that this one knows under the name. If it is this member's own name, it
-  /// does not answer, because it is a party to the conflict.
+  /// does not answer, because it must not vote in its own conflict.
   private Result memberNamed(String name) {
     if (name.equals(context.self)) {
       return new NoAnswer();

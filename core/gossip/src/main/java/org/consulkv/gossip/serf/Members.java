@@ -16,9 +16,9 @@ import org.consulkv.gossip.serf.SerfMessage.LeaveIntent;
 import org.consulkv.gossip.swim.Node;
 import org.consulkv.gossip.swim.SwimMetrics;
 
-/// The members with their status. The membership protocol says who is alive; the members' intents
-/// say whether a member that is gone has left or failed. Both arrive in any order. Of two intents
-/// of a member, the one with the higher time counts.
+/// The members with their status. The membership protocol reports which members are alive; their
+/// intents determine whether a member that is gone has left or failed. Both arrive in any order. Of
+/// two intents of a member, the one with the higher time counts.
 ///
 /// Threading: confined to the gossip loop.
 final class Members {

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// they know for the name, and reports that this member must stop if the majority names the other
 /// one.
 ///
-/// Only a newcomer stops: a member that found the other one in the pool when it first joined. Votes
+/// Only a new member stops: one that found the other one in the pool when it first joined. Votes
 /// can be forged, so they must not stop a member that the pool has accepted.
 ///
 /// Threading: confined to the gossip loop.

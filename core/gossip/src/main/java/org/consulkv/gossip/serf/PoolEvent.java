@@ -25,7 +25,7 @@ public sealed interface PoolEvent {
   /// @param coalesce whether only the last of several events with this name matters
   record User(long time, String name, Bytes payload, boolean coalesce) implements PoolEvent {}
 
-  /// Another member asks something; [SerfInput.Answer] answers it.
+  /// A query of another member; [SerfInput.Answer] answers it.
   record QueryReceived(IncomingQuery query) implements PoolEvent {}
 
   /// Another member uses this one's name, and the majority of members knows it by that name. This

@@ -19,7 +19,7 @@ import org.consulkv.gossip.swim.SwimConfig;
 /// @param tombstoneTimeout time after which a member that left is removed
 /// @param intentTimeout how long intents of unknown members are stored
 /// @param broadcastTimeout how long a leaving member tries to announce that it leaves
-/// @param leavePropagateDelay how long it then waits until others have passed that on
+/// @param leavePropagateDelay how long it then waits until others have propagated that
 /// @param buffer how many of the latest event and query times are remembered to detect duplicates
 /// @param eventLimitBytes maximum length of a user event's name and payload
 /// @param queryLimitBytes maximum length of a query's name and payload

@@ -51,7 +51,7 @@ public sealed interface SerfInput {
   /// Answer a query of another member.
   record Answer(IncomingQuery query, Bytes payload) implements SerfInput {}
 
-  /// Leave the pool; [SerfEffect.LeftPool] follows when others know.
+  /// Leave the pool; [SerfEffect.LeftPool] follows when that was broadcast.
   record Leave() implements SerfInput {}
 
   /// Declare a failed member to have left.

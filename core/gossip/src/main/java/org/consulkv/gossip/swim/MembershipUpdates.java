@@ -118,7 +118,7 @@ final class MembershipUpdates {
             && entry.isInStateFor(context.config.deadNameReclaim().toNanos(), context.nowNanos()));
   }
 
-  /// Refutes what others still believe of this member from before it restarted.
+  /// Refutes outdated updates about this member from before it restarted.
   private void receiveAboutSelf(Alive update) {
     MemberEntry entry = self();
     boolean same =
@@ -235,7 +235,7 @@ final class MembershipUpdates {
   }
 
   /// Applies the member list of another member. A member that is dead there becomes only suspect
-  /// here, so that it has the chance to refute.
+  /// here, so that it can refute that.
   void merge(List<NodeRecord> nodes, ConflictChecks conflicts) {
     for (NodeRecord record : nodes) {
       String name = record.node().name();

@@ -111,7 +111,7 @@ public final class Swim {
     return context.memberList.any(context::isOtherAlive);
   }
 
-  /// The number of known members, including this one and those that went recently.
+  /// The number of known members, including this one and those that failed or left recently.
   public int size() {
     return context.memberList.size();
   }

@@ -2,7 +2,7 @@ package org.consulkv.ports.rpc;
 
 /// Why a call to another agent failed.
 public final class RpcException extends RuntimeException {
-  /// Says whether the other side may have executed the request.
+  /// The reason shows whether the other side may have executed the request.
   public enum Reason {
     /// The request was not sent; nothing was done.
     UNREACHABLE,

@@ -33,8 +33,8 @@ public final class RpcMethods {
   /// Handles calls of a method. Called on a network thread, which must not be blocked.
   @FunctionalInterface
   public interface RpcHandler {
-    /// Returns the response. The future is cancelled if the caller gives up. If it fails with an
-    /// [RpcException], the caller receives its reason and message.
+    /// Returns the response. The future is cancelled if the caller cancels the call or times out.
+    /// If it fails with an [RpcException], the caller receives its reason and message.
     CompletableFuture<Bytes> answer(Bytes request);
   }
 
@@ -114,7 +114,7 @@ public final class RpcMethods {
     return audit;
   }
 
-  /// Whether a caller may call a method, should it exist.
+  /// Whether a caller may call a method, which need not exist.
   public boolean permits(CallerRole caller, String method) {
     return caller == CallerRole.SERVER
         || caller.compareTo(admissions.getOrDefault(method, Admission.SERVERS).role()) >= 0;

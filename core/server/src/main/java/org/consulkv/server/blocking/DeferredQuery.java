@@ -20,7 +20,7 @@ final class DeferredQuery<R> implements ParkedQuery, Waiter<R> {
     this.waiter = waiter;
   }
 
-  /// Asks the query, unless it was cancelled meanwhile.
+  /// Evaluates the query, unless it was cancelled meanwhile.
   void start(Function<Waiter<R>, ParkedQuery> ask) {
     if (cancelled) {
       return;

@@ -38,7 +38,8 @@ final class QueryGroup<R> {
   private long armedIndex;
   private @Nullable Watch registration;
 
-  /// The result for waits that ended without a change. No budget counts it, so it must give way.
+  /// The result for waits that ended without a change. No budget counts its memory, so the garbage
+  /// collector must be able to reclaim it.
   private @Nullable SoftReference<Indexed<R>> shared;
 
   private long sharedIndex;

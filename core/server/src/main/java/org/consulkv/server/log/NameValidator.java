@@ -27,8 +27,8 @@ import org.consulkv.state.session.SessionCommand;
 import org.consulkv.state.txn.TxnCommand;
 import org.consulkv.state.txn.TxnOp;
 
-/// Knows which fields of a row are names, and applies [FoldedName#problem] to them.
-/// [CommandProposer] calls it for every client's command, so no endpoint has to.
+/// Validates the fields of a row that are names with [FoldedName#problem]. [CommandProposer] calls
+/// it for every client's command, so no endpoint has to.
 public final class NameValidator {
   /// Fields of configuration entries that name a service or a part of one.
   private static final Set<String> ENTRY_NAMES = Set.of("Name", "Service", "ServiceSubset");

@@ -28,7 +28,7 @@ final class DepartedNodes {
     this.grace = grace;
   }
 
-  /// Forgets everything, because another server may have been the leader in between.
+  /// Clears its state, because another server may have been the leader in between.
   void forget() {
     sinceNanos.clear();
   }

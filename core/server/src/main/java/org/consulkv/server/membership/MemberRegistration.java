@@ -130,7 +130,7 @@ final class MemberRegistration {
         CatalogTables.CHECK_ID, new NodeScopedId(node, Check.SERF_HEALTH), WatchSet.NONE);
   }
 
-  /// Keeps what the pool does not know as the node itself registered it.
+  /// Keeps the fields that gossip does not carry as the node registered them.
   private static Node node(
       ClusterMember member, String address, @Nullable Node known, String datacenter) {
     return new Node(

@@ -48,7 +48,7 @@ final class MembershipPolicy {
     this.datacenter = datacenter;
   }
 
-  /// Forgets everything, because another server may have been the leader in between.
+  /// Clears its state, because another server may have been the leader in between.
   void forget() {
 
     departedNodes.forget();

@@ -79,8 +79,8 @@ public final class MemoryGuard {
     admit(MemoryDemand.DATA, bytes);
   }
 
-  /// Counts an admitted command until it has its outcome, so that concurrent ones cannot all be
-  /// promised the same memory.
+  /// Counts an admitted command until it has its outcome, so that concurrent ones are not all
+  /// admitted against the same free memory.
   public void reserve(long bytes, CompletableFuture<?> outcome) {
     if (bytes > SMALL_BYTES) {
       pendingBytes.addAndGet(bytes);

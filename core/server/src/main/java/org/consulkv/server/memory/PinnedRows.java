@@ -4,7 +4,7 @@ import org.consulkv.ports.OutputBudget;
 import org.consulkv.state.Change;
 
 /// Reports replaced rows to the [OutputBudget] if they are older than a response that is being
-/// streamed: its snapshot keeps them in memory, although the state has no more use for them.
+/// streamed: its snapshot keeps them in memory, although the state no longer contains them.
 ///
 /// Threading: confined to the apply thread.
 public final class PinnedRows {

@@ -10,8 +10,8 @@ import org.slf4j.LoggerFactory;
 
 /// Estimates how many bytes of rows this server can store.
 ///
-/// The state knows the size of its rows at any time, but not what else is on the heap. This is
-/// estimated after each garbage collection: the live heap at that time, minus the rows.
+/// The size of the rows is always known. The rest of the heap is estimated after each garbage
+/// collection: the live heap at that time, minus the rows.
 ///
 /// Threading: guarded by its own lock.
 public final class StoreCapacity {
@@ -97,8 +97,8 @@ public final class StoreCapacity {
   }
 
   /// Updates the estimate after a garbage collection. The rows may have grown since, so the smaller
-  /// of both sizes is the safe one. A collection before the first call says nothing, because the
-  /// size of the rows at that time is unknown.
+  /// of both sizes is the safe one. A collection before the first call is ignored, because the size
+  /// of the rows at that time is unknown.
   private void observe(long rows) {
     long live = heap.liveBytes();
     if (observed && live != liveBefore) {

@@ -50,8 +50,8 @@ import org.consulkv.state.store.Tables;
 ///
 /// Threading: confined to one thread.
 public final class ConsulImport {
-  /// The new state continues this far above the index of the snapshot. The old cluster usually runs
-  /// on after the snapshot, and clients bring its later indexes with them.
+  /// The new state continues this far above the index of the snapshot. The old cluster usually
+  /// keeps running after the snapshot, and clients then send its later indexes to the new one.
   public static final long INDEX_GAP = 1_000_000;
 
   private static final OutputStream DISCARD = OutputStream.nullOutputStream();

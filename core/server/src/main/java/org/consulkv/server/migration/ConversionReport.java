@@ -24,7 +24,7 @@ public final class ConversionReport {
     keptTables.add(table);
   }
 
-  /// Reports that what clients have changed is discarded.
+  /// Reports that the changes of clients are discarded.
   ///
   /// @param what such as `keys`
   public void overwrite(String what) {

@@ -4,8 +4,8 @@ import java.time.Instant;
 import java.util.List;
 import org.consulkv.state.Command;
 
-/// A change to access control. Names, limits and rules were checked before it was proposed; what
-/// depends on other entries is checked when it is applied.
+/// A change to access control. Names, limits and rules were checked before it was proposed;
+/// conditions on other entries are checked when it is applied.
 public sealed interface AclCommand extends Command {
 
   /// Creates the first management token. After that it is refused, unless `resetIndex` is the index
@@ -18,7 +18,8 @@ public sealed interface AclCommand extends Command {
   /// `global-management` counts as the result of bootstrapping.
   record Create(AclEntry entry) implements AclCommand {}
 
-  /// Replaces an entry, which must exist: an update never brings back what was deleted meanwhile.
+  /// Replaces an entry, which must exist: an update never recreates an entry that was deleted
+  /// meanwhile.
   record Update(AclEntry entry) implements AclCommand {}
 
   /// Removes a token. One that does not exist counts as removed, here and below.

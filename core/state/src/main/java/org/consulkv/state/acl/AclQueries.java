@@ -59,7 +59,7 @@ public final class AclQueries {
     return of(view, AclTables.POLICIES, view.everything(AclTables.POLICY_NAME, watches).toList());
   }
 
-  /// The policies behind links, without those that were deleted.
+  /// Returns the policies with these ids, without those that were deleted.
   public static List<Policy> linkedPolicies(StateView view, WatchSet watches, List<AclId> ids) {
     return ids.stream()
         .flatMap(id -> view.first(AclTables.POLICY_ID, id, watches).stream())
@@ -84,7 +84,7 @@ public final class AclQueries {
     return of(view, AclTables.ROLES, roles);
   }
 
-  /// The roles behind links, without those that were deleted.
+  /// Returns the roles with these ids, without those that were deleted.
   public static List<Role> linkedRoles(StateView view, WatchSet watches, List<AclId> ids) {
     return ids.stream().flatMap(id -> view.first(AclTables.ROLE_ID, id, watches).stream()).toList();
   }

@@ -8,7 +8,7 @@ import org.consulkv.state.configentry.ConfigValue.Fields;
 /// @param type such as `jwt`
 /// @param maxTokenTtl after which its tokens expire; zero for never
 /// @param tokenLocality `local` or `global`; empty for local
-/// @param config what its type needs; may hold credentials
+/// @param config the settings of its type; may contain credentials
 public record AuthMethod(
     String name,
     String type,

@@ -6,7 +6,8 @@ import java.util.function.UnaryOperator;
 ///
 /// @param selector which identities it is for, as a filter expression; empty for all
 /// @param bindType `service`, `node`, `role`, `policy` or `templated-policy`
-/// @param bindName the name of that; may contain `${…}`, which stands for a claim of the identity
+/// @param bindName the name of the identity, role or policy; may contain `${…}`, which stands for a
+///   claim of the identity
 /// @param bindVariable the variable `name` of a templated policy, or empty; may contain `${…}`
 public record BindingRule(
     AclId id,

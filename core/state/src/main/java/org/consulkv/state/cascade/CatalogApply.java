@@ -16,7 +16,7 @@ import org.consulkv.state.catalog.Service;
 
 /// Applies catalog commands, and the operations on the catalog within transactions.
 public final class CatalogApply {
-  /// The most that the checks of one command may repeat of their services.
+  /// The maximum number of bytes that the checks of one command may copy from their services.
   public static final long MAX_COPIED_BYTES = 16L << 20;
 
   private CatalogApply() {}

@@ -1,7 +1,7 @@
 package org.consulkv.state.cascade;
 
-/// A change that the catalog refuses, with Consul's error message. Whoever catches it rolls back
-/// what was changed before.
+/// A change that the catalog refuses, with Consul's error message. The code that catches it must
+/// roll back the earlier changes of the command.
 public final class CatalogConflict extends Exception {
   CatalogConflict(String message) {
     super(message, null, false, false);

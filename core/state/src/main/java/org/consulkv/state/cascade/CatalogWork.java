@@ -14,8 +14,8 @@ import org.consulkv.state.radix.WatchSet;
 import org.consulkv.state.session.Session;
 import org.consulkv.state.session.SessionTable;
 
-/// Remembers what one command has done to the catalog, so that its work is the sum of its checks
-/// and of the rows of their node, and not their product.
+/// Caches the intermediate results of one command on the catalog. Its time then grows with the
+/// number of its checks plus the rows of their node, and not with their product.
 ///
 /// Threading: confined to the apply thread.
 final class CatalogWork {
@@ -55,7 +55,7 @@ final class CatalogWork {
     return byCheck;
   }
 
-  /// Counts what one more check repeats of its service.
+  /// Counts the bytes that one more check copies from its service.
   ///
   /// @throws CatalogConflict if the command copies too much
   void copy(Service service) throws CatalogConflict {

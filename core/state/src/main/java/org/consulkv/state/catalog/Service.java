@@ -106,7 +106,7 @@ public record Service(
         : Optional.empty();
   }
 
-  /// The memory of the name and the tags, which each check of the service repeats.
+  /// The memory of the name and the tags, which each check of the service copies.
   public long bytesPerCheck() {
     return HeapSize.of(name) + HeapSize.of(tags);
   }

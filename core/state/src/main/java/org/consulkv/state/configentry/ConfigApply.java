@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Applies commands on configuration entries: the only code that changes them.
 public final class ConfigApply {
-  /// Validating a change may visit so many rows, and [#ROWS_PER_ENTRY] more for each stored entry.
-  /// Each chain is checked separately, so long or dense ones would take quadratic time.
+  /// Validating a change may visit this many rows, and [#ROWS_PER_ENTRY] more for each stored
+  /// entry. Each chain is checked separately, so long or dense ones would take quadratic time.
   private static final long BASE_ROWS = 250_000;
 
   private static final long ROWS_PER_ENTRY = 100;

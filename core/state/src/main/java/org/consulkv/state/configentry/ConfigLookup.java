@@ -24,7 +24,7 @@ record ConfigLookup(
     ConfigEntry.@Nullable Key changed,
     @Nullable ConfigEntry after) {
 
-  /// Comparing so many characters of a name costs as much as visiting a row.
+  /// Comparing this many characters of a name costs as much as visiting a row.
   private static final int CHARS_PER_ROW = 64;
 
   static ConfigLookup of(StateView view, WatchSet watches) {

@@ -30,7 +30,7 @@ public final class GatewayQueries {
   private static final String ANY = "*";
   private static final String CONSUL = "consul";
 
-  /// A [GatewayService] takes the memory of so many references to rows.
+  /// A [GatewayService] takes the memory of this many references to rows.
   private static final long ROWS_PER_RESULT = 16;
 
   private GatewayQueries() {}

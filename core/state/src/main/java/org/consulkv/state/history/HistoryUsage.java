@@ -99,7 +99,7 @@ public final class HistoryUsage {
     return position < key.length() ? key.at(position) : end;
   }
 
-  /// Forgets everything, after the rows were replaced or deleted.
+  /// Clears the trie, after the rows were replaced or deleted.
   public void clear() {
     root = new Branch(0);
     loaded = false;

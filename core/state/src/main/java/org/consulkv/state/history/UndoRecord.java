@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /// change, or the current one.
 ///
 /// @param sequence counts the changes of the key, without gaps
-/// @param previousIndex the index since which the key was as `before` says; 0 if it was missing
+/// @param previousIndex the index since which the key had the value `before`; 0 if it was missing
 ///   since the start of the history or since a [Gap]
 /// @param author the accessor of a token, or empty
 /// @param before null if the key did not exist

@@ -1,6 +1,6 @@
 package org.consulkv.state.radix;
 
-/// Counts the rows that one evaluation visits, and stops it at a limit. The count stands for both
+/// Counts the rows that one evaluation visits, and stops it at a limit. The count estimates both
 /// its time and the memory of its result, and is the same on all servers.
 ///
 /// Threading: confined to the evaluating thread until it is stopped; then it changes no more.

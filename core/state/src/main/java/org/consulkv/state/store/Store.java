@@ -107,12 +107,13 @@ public final class Store implements StateMachine<Outcome> {
     observer = changeObserver;
   }
 
-  /// Sets what runs on the apply thread when a snapshot replaces the whole state.
+  /// Sets the action that runs on the apply thread when a snapshot replaces the whole state.
   public void observeRestores(Runnable action) {
     restoreObserver = action;
   }
 
-  /// Sets what runs on the apply thread when the clock of expiring keys has a new reading.
+  /// Sets the action that runs on the apply thread when the clock of expiring keys has a new
+  /// reading.
   public void observeClock(Consumer<ExpiryTables.LoggedClock> action) {
     clockObserver = action;
   }

@@ -28,7 +28,7 @@ public enum KvVerb {
     this.writes = writes;
   }
 
-  /// The number in the encoding, which no other verb may ever get. The name in the API.
+  /// The verb's name in the API.
   public String word() {
     return word;
   }

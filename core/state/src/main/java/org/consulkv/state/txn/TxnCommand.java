@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 /// @param details whether results include TTLs and fencing numbers
 public record TxnCommand(List<TxnOp> operations, @Nullable Branches branches, boolean details)
     implements Command {
-  /// Divides the operations into conditions, those for when all hold, and those for when one fails.
+  /// Divides the operations into conditions, the branch that runs if all of them hold, and the
+  /// branch that runs otherwise.
   public record Branches(int thenStart, int elseStart) {
     /// Whether they are within the operations, and the conditions only read.
     boolean fit(List<TxnOp> operations) {
