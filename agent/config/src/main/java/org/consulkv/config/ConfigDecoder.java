@@ -17,8 +17,8 @@ import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.Choices;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.config.Settings.Setting;
-import org.consulkv.config.definition.DefinitionFields;
 import org.consulkv.hcl.SyntaxNode;
+import org.consulkv.server.json.FieldSource;
 import org.jspecify.annotations.Nullable;
 
 /// Converts the syntax tree of one source to settings, and checks it against [KeySchema]. Collects
@@ -78,9 +78,9 @@ final class ConfigDecoder {
     if (spec != null || !(prefix.startsWith("service") || prefix.startsWith("check"))) {
       return spec;
     }
-    String inApi = DefinitionFields.normalizedName(name);
+    String inApi = FieldSource.normalizedName(name);
     return keys.values().stream()
-        .filter(key -> DefinitionFields.normalizedName(key.name()).equals(inApi))
+        .filter(key -> FieldSource.normalizedName(key.name()).equals(inApi))
         .findFirst()
         .orElse(null);
   }

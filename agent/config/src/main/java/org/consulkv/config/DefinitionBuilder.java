@@ -2,12 +2,16 @@ package org.consulkv.config;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.consulkv.checks.CheckDefinition;
-import org.consulkv.config.definition.CheckDefinitionReader;
+import org.consulkv.config.definition.CheckJson;
 import org.consulkv.config.definition.Definitions;
 import org.consulkv.config.definition.ServiceDefinition;
 import org.consulkv.config.definition.ServiceDefinitionReader;
 import org.consulkv.config.definition.Sidecar.SidecarPorts;
+import org.consulkv.server.json.FieldSource;
+import org.consulkv.server.json.JsonDecodeException;
+import org.consulkv.server.json.JsonType;
 
 /// Builds the services and checks that the configuration defines.
 final class DefinitionBuilder {
@@ -50,7 +54,7 @@ final class DefinitionBuilder {
   }
 
   private static ServiceDefinition service(SettingsFields fields) {
-    ServiceDefinition service = ServiceDefinitionReader.read(fields);
+    ServiceDefinition service = read(ServiceDefinitionReader::read, fields);
     service
         .fault()
         .ifPresent(fault -> {
@@ -60,17 +64,25 @@ final class DefinitionBuilder {
   }
 
   private static CheckDefinition check(SettingsFields fields) {
-    CheckDefinition read = CheckDefinitionReader.read(fields);
+    CheckDefinition read = read(CheckJson.DEFINITION::read, fields);
     CheckDefinition check = read.id().isEmpty() ? read.toBuilder().id(read.name()).build() : read;
     String fault =
         check.id().isEmpty()
             ? "Missing check name"
-            : CheckDefinitionReader.hasInvalidStatus(fields)
+            : read.status() == null && !fields.text("status").isEmpty()
                 ? "Bad check status"
                 : check.fault().orElse("");
     if (!fault.isEmpty()) {
       throw new ConfigException("check \"" + check.id() + "\": " + fault);
     }
     return check;
+  }
+
+  private static <T> T read(JsonType.Decoder<FieldSource, T> reader, SettingsFields fields) {
+    try {
+      return Objects.requireNonNull(reader.decode(fields));
+    } catch (JsonDecodeException e) {
+      throw new ConfigException("invalid definition: " + e.getMessage());
+    }
   }
 }

@@ -6,7 +6,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.consulkv.config.definition.DefinitionFields;
+import org.consulkv.server.json.FieldSource;
 import org.consulkv.server.json.JsonDocument;
 import org.jspecify.annotations.Nullable;
 
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// [ConfigDecoder] has checked the types, except in values that accept anything.
 ///
 /// Threading: immutable, so thread-safe.
-final class SettingsFields implements DefinitionFields<RuntimeException> {
+final class SettingsFields implements FieldSource {
   private final Map<String, Object> values;
 
   SettingsFields(Settings block) {
@@ -31,43 +31,62 @@ final class SettingsFields implements DefinitionFields<RuntimeException> {
     return path.substring(path.lastIndexOf("].") + 2);
   }
 
+  /// The key for a name of the API, such as `tls_skip_verify` for `TLSSkipVerify`.
+  private String key(String name) {
+    String wanted = FieldSource.normalizedName(name);
+    for (String key : names()) {
+      if (FieldSource.normalizedName(key).equals(wanted)) {
+        return key;
+      }
+    }
+    return name;
+  }
+
+  @Override
+  public List<String> names() {
+    return values.keySet().stream()
+        .map(path -> path.contains(".") ? path.substring(0, path.indexOf('.')) : path)
+        .distinct()
+        .toList();
+  }
+
   @Override
   public boolean has(String name) {
-    return values.containsKey(name);
+    return values.containsKey(key(name)) || object(name) != null;
   }
 
   @Override
   public String text(String name) {
-    return values.get(name) instanceof String text ? text : "";
+    return values.get(key(name)) instanceof String text ? text : "";
   }
 
   @Override
   public boolean flag(String name) {
-    return values.get(name) instanceof Boolean flag && flag;
+    return values.get(key(name)) instanceof Boolean flag && flag;
   }
 
   @Override
-  public int integer(String name) {
-    long value = values.get(name) instanceof Long number ? number : 0;
+  public long integer(String name) {
+    return values.get(key(name)) instanceof Long number ? number : 0;
+  }
+
+  @Override
+  public int int32(String name) {
+    long value = integer(name);
     if (value != (int) value) {
-      throw new ConfigException(name + " cannot be " + value + ". It is out of range");
+      throw new ConfigException(key(name) + " cannot be " + value + ". It is out of range");
     }
     return (int) value;
   }
 
   @Override
-  public int omittedWeight() {
-    return 1;
-  }
-
-  @Override
   public Duration duration(String name) {
-    return values.get(name) instanceof Duration duration ? duration : Duration.ZERO;
+    return values.get(key(name)) instanceof Duration duration ? duration : Duration.ZERO;
   }
 
   @Override
   public @Nullable List<String> texts(String name) {
-    return values.get(name) instanceof List<?> list ? texts(list) : null;
+    return values.get(key(name)) instanceof List<?> list ? texts(list) : null;
   }
 
   private static List<String> texts(List<?> list) {
@@ -76,7 +95,7 @@ final class SettingsFields implements DefinitionFields<RuntimeException> {
 
   @Override
   public @Nullable Map<String, String> textMap(String name) {
-    if (!(values.get(name) instanceof Map<?, ?> map)) {
+    if (!(values.get(key(name)) instanceof Map<?, ?> map)) {
       return null;
     }
     Map<String, String> texts = new LinkedHashMap<>();
@@ -85,9 +104,9 @@ final class SettingsFields implements DefinitionFields<RuntimeException> {
   }
 
   @Override
-  public Map<String, List<String>> lists(String name) {
+  public Map<String, List<String>> textLists(String name) {
     Map<String, List<String>> lists = new LinkedHashMap<>();
-    for (Map.Entry<String, Object> entry : merged(values.get(name)).entrySet()) {
+    for (Map.Entry<String, Object> entry : merged(values.get(key(name))).entrySet()) {
       Object value = entry.getValue();
       lists.put(
           entry.getKey(),
@@ -111,19 +130,19 @@ final class SettingsFields implements DefinitionFields<RuntimeException> {
 
   @Override
   public String document(String name) {
-    return JsonDocument.of(merged(values.get(name)));
+    return JsonDocument.of(merged(values.get(key(name))));
   }
 
   @Override
   public @Nullable SettingsFields object(String name) {
-    Object value = values.get(name);
+    Object value = values.get(key(name));
     if (value != null) {
       return value instanceof Map<?, ?> || value instanceof List<?>
           ? new SettingsFields(merged(value))
           : null;
     }
     Map<String, Object> nested = new HashMap<>();
-    String prefix = name + ".";
+    String prefix = key(name) + ".";
     values.forEach((path, inner) -> {
       if (path.startsWith(prefix)) {
         nested.put(path.substring(prefix.length()), inner);
@@ -133,14 +152,14 @@ final class SettingsFields implements DefinitionFields<RuntimeException> {
   }
 
   @Override
-  public List<DefinitionFields<RuntimeException>> blocks(String name) {
+  public List<FieldSource> blocks(String name) {
     return objects(name);
   }
 
   @Override
-  public List<DefinitionFields<RuntimeException>> objects(String name) {
-    List<DefinitionFields<RuntimeException>> objects = new ArrayList<>();
-    if (values.get(name) instanceof List<?> list) {
+  public List<FieldSource> objects(String name) {
+    List<FieldSource> objects = new ArrayList<>();
+    if (values.get(key(name)) instanceof List<?> list) {
       for (Object element : list) {
         if (element instanceof Settings block) {
           objects.add(new SettingsFields(block));
@@ -151,9 +170,9 @@ final class SettingsFields implements DefinitionFields<RuntimeException> {
   }
 
   @Override
-  public Map<String, DefinitionFields<RuntimeException>> objectMap(String name) {
-    Map<String, DefinitionFields<RuntimeException>> objects = new LinkedHashMap<>();
-    merged(values.get(name))
+  public Map<String, FieldSource> objectMap(String name) {
+    Map<String, FieldSource> objects = new LinkedHashMap<>();
+    merged(values.get(key(name)))
         .forEach((key, value) -> objects.put(key, new SettingsFields(merged(value))));
     return objects;
   }

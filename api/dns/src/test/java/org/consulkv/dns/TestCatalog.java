@@ -143,21 +143,11 @@ public final class TestCatalog {
       String address,
       List<String> tags,
       Service.Weights weights) {
-    return new Service(
-        node,
-        service + "-" + port,
-        service,
-        "",
-        tags,
-        address,
-        null,
-        null,
-        port,
-        "",
-        weights,
-        false,
-        0,
-        0);
+    return Service.of(node, service + "-" + port, service, port).toBuilder()
+        .tags(tags)
+        .address(address)
+        .weights(weights)
+        .build();
   }
 
   /// Registers a check of the instance with this port.

@@ -1,115 +1,107 @@
 package org.consulkv.config.definition;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import java.io.IOException;
+import static org.consulkv.server.json.FieldOption.INPUT_ONLY;
+import static org.consulkv.server.json.FieldOption.OMIT_EMPTY;
+import static org.consulkv.server.json.FieldOption.alias;
+import static org.consulkv.server.json.FieldOption.orElse;
+import static org.consulkv.server.json.FieldOption.readBy;
+import static org.consulkv.server.json.JsonTypes.TEXT;
+
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import org.consulkv.base.text.GoDuration;
+import java.util.Objects;
 import org.consulkv.checks.CheckDefinition;
+import org.consulkv.checks.CheckStatus;
+import org.consulkv.server.json.FieldOption;
+import org.consulkv.server.json.FieldSource;
+import org.consulkv.server.json.JsonDecodeException;
+import org.consulkv.server.json.JsonMapping;
+import org.consulkv.server.json.JsonType;
 
-/// Writes the definition of a check in the API's format, without fields that are not set;
-/// [CheckDefinitionReader] reads it.
+/// The JSON of a check's definition, in requests, configuration files and saved files.
 public final class CheckJson {
-  private final JsonGenerator json;
+  /// A value that is neither a string nor a number counts as missing.
+  private static final FieldOption LOOSE =
+      readBy((in, name) -> Objects.requireNonNullElse(in.looseDuration(name), Duration.ZERO));
 
-  private CheckJson(JsonGenerator json) {
-    this.json = json;
+  /// An invalid status is read as none; see [#hasInvalidStatus].
+  private static final JsonType<CheckStatus> STATUS =
+      TEXT.as(CheckStatus::text, text -> CheckStatus.of(text).orElse(null));
+
+  /// The form of files. Fields that are missing, such as the id, stay empty.
+  public static final JsonMapping<CheckDefinition> DEFINITION =
+      JsonMapping.of(CheckDefinition.class)
+          .field("CheckID", "id")
+          .field("ID", INPUT_ONLY, readBy(CheckJson::id))
+          .field("Name")
+          .field("Notes")
+          .field("ServiceID", alias("service_id"))
+          .field("Token")
+          .field("Status", STATUS)
+          .field("TTL", LOOSE)
+          .field("Interval", LOOSE)
+          .field("Timeout", LOOSE)
+          .field(
+              "DeregisterCriticalServiceAfter",
+              "deregisterAfter",
+              LOOSE,
+              alias("deregister_critical_service_after"))
+          .field("SuccessBeforePassing")
+          .field("FailuresBeforeWarning")
+          .field("FailuresBeforeCritical")
+          .field("OutputMaxSize")
+          .field("HTTP")
+          .field("Method")
+          .field("Header")
+          .field("Body")
+          .field("DisableRedirects")
+          .field("TCP")
+          .field("TCPUseTLS")
+          .field("UDP")
+          .field("GRPC")
+          .field("GRPCUseTLS", alias("grpc_use_tls"))
+          .field("H2PING")
+          .field("H2PingUseTLS", orElse(true))
+          .field("TLSServerName", alias("tls_server_name"))
+          .field("TLSSkipVerify", alias("tls_skip_verify"))
+          .field("ProxyHTTP")
+          .field("Args", INPUT_ONLY)
+          .field("ScriptArgs", "args", alias("script_args"), readBy(CheckJson::args))
+          .field("Shell")
+          .field("DockerContainerID", alias("docker_container_id"))
+          .field("OSService")
+          .field("AliasNode")
+          .field("AliasService")
+          .changeAll(_ -> OMIT_EMPTY)
+          .always("H2PingUseTLS");
+
+  /// A check that a request registers separately has an `ID`.
+  public static final JsonMapping<CheckDefinition> REQUEST =
+      DEFINITION
+          .without("CheckID", "ProxyHTTP")
+          .change("DisableRedirects", alias("disable_redirects"));
+
+  /// A check in a request that registers a service has a `CheckID`.
+  static final JsonMapping<CheckDefinition> IN_SERVICE_REQUEST =
+      DEFINITION.without("ID", "Token").accepts("ProxyGRPC");
+
+  private CheckJson() {}
+
+  /// Whether the definition has a status that does not exist.
+  public static boolean hasInvalidStatus(FieldSource fields) throws JsonDecodeException {
+    String status = fields.text("Status");
+    return !status.isEmpty() && CheckStatus.of(status).isEmpty();
   }
 
-  public static void write(JsonGenerator json, CheckDefinition check) throws IOException {
-    json.writeStartObject();
-    new CheckJson(json).fields(check);
-    json.writeEndObject();
+  private static String id(FieldSource in, String name) throws JsonDecodeException {
+    String preferred = in.text("CheckID");
+    return preferred.isEmpty() ? in.text(name) : preferred;
   }
 
-  private void fields(CheckDefinition check) throws IOException {
-    text("CheckID", check.id());
-    text("Name", check.name());
-    text("Notes", check.notes());
-    text("ServiceID", check.serviceId());
-    text("Token", check.token());
-    if (check.status() != null) {
-      text("Status", check.status().text());
-    }
-    duration("TTL", check.ttl());
-    duration("Interval", check.interval());
-    duration("Timeout", check.timeout());
-    duration("DeregisterCriticalServiceAfter", check.deregisterAfter());
-    number("SuccessBeforePassing", check.successBeforePassing());
-    number("FailuresBeforeWarning", check.failuresBeforeWarning());
-    number("FailuresBeforeCritical", check.failuresBeforeCritical());
-    number("OutputMaxSize", check.outputMaxSize());
-    network(check);
-    list("ScriptArgs", check.args());
-    text("Shell", check.shell());
-    text("DockerContainerID", check.dockerContainerId());
-    text("OSService", check.osService());
-    text("AliasNode", check.aliasNode());
-    text("AliasService", check.aliasService());
-  }
-
-  private void network(CheckDefinition check) throws IOException {
-    text("HTTP", check.http());
-    text("Method", check.method());
-    header(check.header());
-    text("Body", check.body());
-    flag("DisableRedirects", check.disableRedirects());
-    text("TCP", check.tcp());
-    flag("TCPUseTLS", check.tcpUseTls());
-    text("UDP", check.udp());
-    text("GRPC", check.grpc());
-    flag("GRPCUseTLS", check.grpcUseTls());
-    text("H2PING", check.h2ping());
-    if (!check.h2ping().isEmpty()) {
-      json.writeBooleanField("H2PingUseTLS", check.h2pingUseTls());
-    }
-    text("TLSServerName", check.tlsServerName());
-    flag("TLSSkipVerify", check.tlsSkipVerify());
-    text("ProxyHTTP", check.proxyHttp());
-  }
-
-  private void text(String name, String value) throws IOException {
-    if (!value.isEmpty()) {
-      json.writeStringField(name, value);
-    }
-  }
-
-  private void flag(String name, boolean value) throws IOException {
-    if (value) {
-      json.writeBooleanField(name, true);
-    }
-  }
-
-  private void number(String name, int value) throws IOException {
-    if (value != 0) {
-      json.writeNumberField(name, value);
-    }
-  }
-
-  private void duration(String name, Duration value) throws IOException {
-    if (!value.isZero()) {
-      json.writeStringField(name, GoDuration.format(value));
-    }
-  }
-
-  private void list(String name, List<String> values) throws IOException {
-    if (!values.isEmpty()) {
-      json.writeArrayFieldStart(name);
-      for (String value : values) {
-        json.writeString(value);
-      }
-      json.writeEndArray();
-    }
-  }
-
-  private void header(Map<String, List<String>> header) throws IOException {
-    if (!header.isEmpty()) {
-      json.writeObjectFieldStart("Header");
-      for (Map.Entry<String, List<String>> entry : header.entrySet()) {
-        list(entry.getKey(), entry.getValue());
-      }
-      json.writeEndObject();
-    }
+  private static List<String> args(FieldSource in, String name) throws JsonDecodeException {
+    List<String> preferred = in.texts("Args");
+    return preferred == null || preferred.isEmpty()
+        ? Objects.requireNonNullElse(in.texts(name), List.of())
+        : preferred;
   }
 }

@@ -1,29 +1,48 @@
 package org.consulkv.config.definition;
 
+import static org.consulkv.server.json.FieldOption.alias;
+import static org.consulkv.server.json.FieldOption.readBy;
+
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.consulkv.checks.CheckDefinition;
+import org.consulkv.server.catalog.CatalogJson;
+import org.consulkv.server.json.FieldSource;
+import org.consulkv.server.json.JsonDecodeException;
+import org.consulkv.server.json.JsonMapping;
 import org.consulkv.state.catalog.Service;
-import org.consulkv.state.catalog.ServiceBuilder;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the definition of a service.
+/// Reads the definition of a service from a request or a configuration file.
 public final class ServiceDefinitionReader {
   private static final CheckDefinition EMPTY_CHECK =
       CheckDefinition.builder().h2pingUseTls(true).build();
+
+  /// The fields of a definition that describe the service itself.
+  public static final JsonMapping<Service> SERVICE =
+      CatalogJson.SERVICE
+          .without("CreateIndex", "ModifyIndex")
+          .rename("Service", "Name")
+          .change(
+              "TaggedAddresses",
+              alias("tagged_addresses"),
+              readBy(ServiceDefinitionReader::addresses))
+          .change("Weights", readBy(ServiceDefinitionReader::weights))
+          .change("EnableTagOverride", alias("enable_tag_override"))
+          .accepts("Token", "Check", "Checks");
 
   private ServiceDefinitionReader() {}
 
   /// Reads a service without validating it, and fills in what it leaves out. Checks without any
   /// field are ignored.
-  public static <E extends Exception> ServiceDefinition read(DefinitionFields<E> fields) throws E {
-    List<DefinitionFields<E>> sidecars = sidecars(fields);
+  public static ServiceDefinition read(FieldSource fields) throws JsonDecodeException {
+    Service service = SERVICE.read(fields);
+    List<? extends FieldSource> sidecars = sidecars(fields);
     return ServiceDefinition.completed(
-        service(fields),
-        fields.text("token"),
+        service,
+        fields.text("Token"),
         checks(fields),
         sidecars.isEmpty() ? Optional.empty() : Optional.of(sidecar(sidecars.getFirst())),
         sidecars.size() > 1
@@ -31,54 +50,39 @@ public final class ServiceDefinitionReader {
             : fieldError(fields));
   }
 
-  private static <E extends Exception> Service service(DefinitionFields<E> fields) throws E {
-    return new ServiceBuilder()
-        .id(fields.text("id"))
-        .name(fields.text("name"))
-        .kind(fields.text("kind"))
-        .tags(fields.texts("tags"))
-        .address(fields.text("address"))
-        .taggedAddresses(addresses(fields))
-        .meta(fields.textMap("meta"))
-        .port(fields.integer("port"))
-        .socketPath(fields.text("socket_path"))
-        .weights(weights(fields.object("weights")))
-        .enableTagOverride(fields.flag("enable_tag_override"))
-        .mesh(MeshDefinitionReader.read(fields))
-        .build();
+  private static List<? extends FieldSource> sidecars(FieldSource fields)
+      throws JsonDecodeException {
+    FieldSource connect = fields.object("Connect");
+    return connect == null
+        ? List.of()
+        : connect.blocks(connect.has("SidecarService") ? "SidecarService" : "sidecar_service");
   }
 
-  private static <E extends Exception> List<DefinitionFields<E>> sidecars(
-      DefinitionFields<E> fields) throws E {
-    DefinitionFields<E> connect = fields.object("connect");
-    return connect == null ? List.of() : connect.blocks("sidecar_service");
-  }
-
-  private static <E extends Exception> Sidecar sidecar(DefinitionFields<E> fields) throws E {
+  private static Sidecar sidecar(FieldSource fields) throws JsonDecodeException {
+    Service service = SERVICE.read(fields);
     Optional<String> fieldError =
-        !fields.text("id").isEmpty()
+        !service.id().isEmpty()
             ? Optional.of("ID cannot be set, it follows from the service")
             : sidecars(fields).isEmpty()
                 ? fieldError(fields)
                 : Optional.of("A SidecarService cannot have a nested SidecarService");
-    return new Sidecar(service(fields), fields.text("token"), checks(fields), fieldError);
+    return new Sidecar(service, fields.text("Token"), checks(fields), fieldError);
   }
 
-  private static <E extends Exception> Optional<String> fieldError(DefinitionFields<E> fields)
-      throws E {
-    for (DefinitionFields<E> check : checkFields(fields)) {
-      if (CheckDefinitionReader.hasInvalidStatus(check)) {
+  private static Optional<String> fieldError(FieldSource fields) throws JsonDecodeException {
+    for (FieldSource check : checkFields(fields)) {
+      if (CheckJson.hasInvalidStatus(check)) {
         return Optional.of("Status for checks must 'passing', 'warning', 'critical'");
       }
     }
     return Optional.empty();
   }
 
-  private static <E extends Exception> List<CheckDefinition> checks(DefinitionFields<E> fields)
-      throws E {
+  private static List<CheckDefinition> checks(FieldSource fields) throws JsonDecodeException {
+    var mapping = fields.isRequest() ? CheckJson.IN_SERVICE_REQUEST : CheckJson.DEFINITION;
     List<CheckDefinition> checks = new ArrayList<>();
-    for (DefinitionFields<E> check : checkFields(fields)) {
-      CheckDefinition read = CheckDefinitionReader.read(check);
+    for (FieldSource check : checkFields(fields)) {
+      CheckDefinition read = mapping.read(check);
       if (!read.equals(EMPTY_CHECK)) {
         checks.add(read);
       }
@@ -86,31 +90,26 @@ public final class ServiceDefinitionReader {
     return checks;
   }
 
-  private static <E extends Exception> List<DefinitionFields<E>> checkFields(
-      DefinitionFields<E> fields) throws E {
-    List<DefinitionFields<E>> all = new ArrayList<>(fields.blocks("check"));
-    all.addAll(fields.objects("checks"));
+  private static List<FieldSource> checkFields(FieldSource fields) throws JsonDecodeException {
+    List<FieldSource> all = new ArrayList<>(fields.blocks("Check"));
+    all.addAll(fields.objects("Checks"));
     return all;
   }
 
-  private static <E extends Exception> @Nullable Map<String, Service.Address> addresses(
-      DefinitionFields<E> fields) throws E {
-    Map<String, Service.Address> addresses = new LinkedHashMap<>();
-    for (Map.Entry<String, DefinitionFields<E>> entry :
-        fields.objectMap("tagged_addresses").entrySet()) {
-      DefinitionFields<E> address = entry.getValue();
-      addresses.put(
-          entry.getKey(), new Service.Address(address.text("address"), address.integer("port")));
-    }
-    return addresses.isEmpty() ? null : addresses;
+  private static @Nullable Map<String, Service.Address> addresses(FieldSource in, String name)
+      throws JsonDecodeException {
+    Map<String, Service.Address> addresses = CatalogJson.ADDRESS.map().read(in, name);
+    return addresses == null || addresses.isEmpty() ? null : addresses;
   }
 
-  private static <E extends Exception> Service.Weights weights(@Nullable DefinitionFields<E> fields)
-      throws E {
-    return fields == null
-        ? Service.Weights.EQUAL
-        : new Service.Weights(
-            fields.has("passing") ? fields.integer("passing") : fields.omittedWeight(),
-            fields.has("warning") ? fields.integer("warning") : fields.omittedWeight());
+  /// A weight that the object omits is 0 in a request, and 1 in a file.
+  private static Service.Weights weights(FieldSource in, String name) throws JsonDecodeException {
+    FieldSource weights = in.object(name);
+    if (weights == null) {
+      return Service.Weights.EQUAL;
+    }
+    return in.isRequest()
+        ? CatalogJson.WEIGHTS.read(weights)
+        : CatalogJson.WEIGHTS.readOver(Service.Weights.EQUAL, weights);
   }
 }

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.consulkv.hcl.JsonSyntaxParser;
 import org.consulkv.server.configentry.ConfigEntries;
+import org.consulkv.server.json.SyntaxFields;
 import org.consulkv.state.catalog.Proxy;
 import org.consulkv.state.catalog.Proxy.Upstream;
 import org.consulkv.state.catalog.Service;
@@ -22,7 +23,7 @@ class ProxyDefaultsTest {
           + "\"DestinationServiceName\":\"web\"%s}}";
 
   private static Service service(String json) throws Exception {
-    return ServiceDefinitionReader.read(new JsonFields(JsonSyntaxParser.parse(json))).service();
+    return ServiceDefinitionReader.read(new SyntaxFields(JsonSyntaxParser.parse(json))).service();
   }
 
   private static ProxyDefaults defaults(String... entries) throws Exception {

@@ -13,8 +13,7 @@ import org.consulkv.checks.CheckRunners;
 import org.consulkv.checks.CheckSettings;
 import org.consulkv.checks.CheckSettings.Origin;
 import org.consulkv.checks.CheckStatus;
-import org.consulkv.config.definition.CheckDefinitionReader;
-import org.consulkv.config.definition.JsonFields;
+import org.consulkv.config.definition.CheckJson;
 import org.consulkv.config.definition.ServiceDefinition;
 import org.consulkv.config.definition.ServiceDefinitionReader;
 import org.consulkv.hcl.JsonSyntaxParser;
@@ -23,6 +22,8 @@ import org.consulkv.node.sync.AntiEntropy;
 import org.consulkv.node.sync.LeaderCatalogClient;
 import org.consulkv.node.sync.SyncIntervals;
 import org.consulkv.server.Server;
+import org.consulkv.server.json.JsonDecodeException;
+import org.consulkv.server.json.SyntaxFields;
 import org.consulkv.server.settings.ServerConfig;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.catalog.CatalogCommand;
@@ -116,7 +117,11 @@ public final class SimulatedAgent {
   }
 
   public static ServiceDefinition serviceOf(String json) {
-    return ServiceDefinitionReader.read(fields(json));
+    try {
+      return ServiceDefinitionReader.read(fields(json));
+    } catch (JsonDecodeException e) {
+      throw new IllegalArgumentException(e);
+    }
   }
 
   /// Registers a check through the API, by its JSON.
@@ -125,12 +130,16 @@ public final class SimulatedAgent {
   }
 
   public static CheckDefinition checkOf(String json) {
-    return CheckDefinitionReader.read(fields(json));
+    try {
+      return CheckJson.DEFINITION.read(fields(json));
+    } catch (JsonDecodeException e) {
+      throw new IllegalArgumentException(e);
+    }
   }
 
-  private static JsonFields fields(String json) {
+  private static SyntaxFields fields(String json) {
     try {
-      return new JsonFields(JsonSyntaxParser.parse(json));
+      return new SyntaxFields(JsonSyntaxParser.parse(json));
     } catch (SyntaxException e) {
       throw new AssertionError(e);
     }

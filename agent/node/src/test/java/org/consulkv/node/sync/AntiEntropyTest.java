@@ -134,21 +134,10 @@ class AntiEntropyTest {
 
   private void retag(String id, boolean override, String tag) {
     Service service =
-        new Service(
-            "node1",
-            id,
-            id,
-            "",
-            List.of(tag),
-            "",
-            null,
-            null,
-            0,
-            "",
-            Service.Weights.EQUAL,
-            override,
-            0,
-            0);
+        Service.of("node1", id, id, 0).toBuilder()
+            .tags(List.of(tag))
+            .enableTagOverride(override)
+            .build();
     agent.changeCatalog(new Register(agent.state.node(), true, Optional.of(service), List.of()));
   }
 

@@ -6,6 +6,7 @@ import java.util.List;
 import org.consulkv.node.AgentSelf;
 import org.consulkv.node.cluster.Member;
 import org.consulkv.node.metrics.MetricsDump;
+import org.consulkv.server.json.Json;
 
 /// Writes the JSON of `/v1/agent/self`, `/members` and `/metrics`.
 final class AgentJson {
@@ -14,17 +15,17 @@ final class AgentJson {
   static void self(JsonGenerator json, AgentSelf self) throws IOException {
     json.writeStartObject();
     json.writeFieldName("Config");
-    ValueWriter.write(json, self.config());
+    Json.value(json, self.config());
     json.writeFieldName("DebugConfig");
-    ValueWriter.write(json, self.debugConfig());
+    Json.value(json, self.debugConfig());
     json.writeFieldName("Coord");
-    ValueWriter.write(json, self.coordinate());
+    Json.value(json, self.coordinate());
     json.writeFieldName("Member");
     member(json, self.member());
     json.writeFieldName("Stats");
-    ValueWriter.write(json, self.stats());
+    Json.value(json, self.stats());
     json.writeFieldName("Meta");
-    ValueWriter.write(json, self.meta());
+    Json.value(json, self.meta());
     json.writeEndObject();
   }
 
@@ -42,7 +43,7 @@ final class AgentJson {
     json.writeStringField("Addr", member.address());
     json.writeNumberField("Port", member.port());
     json.writeFieldName("Tags");
-    ValueWriter.write(json, member.tags());
+    Json.value(json, member.tags());
     json.writeNumberField("Status", member.status());
     json.writeNumberField("ProtocolMin", member.protocolMin());
     json.writeNumberField("ProtocolMax", member.protocolMax());
@@ -62,7 +63,7 @@ final class AgentJson {
       json.writeStringField("Name", gauge.name());
       json.writeNumberField("Value", gauge.value());
       json.writeFieldName("Labels");
-      ValueWriter.write(json, gauge.labels());
+      Json.value(json, gauge.labels());
       json.writeEndObject();
     }
     json.writeEndArray();
@@ -87,7 +88,7 @@ final class AgentJson {
       json.writeNumberField("Mean", summary.mean());
       json.writeNumberField("Stddev", summary.stddev());
       json.writeFieldName("Labels");
-      ValueWriter.write(json, summary.labels());
+      Json.value(json, summary.labels());
       json.writeEndObject();
     }
     json.writeEndArray();

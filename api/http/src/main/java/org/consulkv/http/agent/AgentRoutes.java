@@ -26,6 +26,7 @@ import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
 import org.consulkv.server.filter.Filter;
 import org.consulkv.server.filter.Selectors;
+import org.consulkv.server.json.Json;
 import org.consulkv.server.json.JsonDecodeException;
 import org.consulkv.server.json.JsonObject;
 import org.consulkv.server.json.JsonReader;
@@ -119,7 +120,7 @@ public final class AgentRoutes {
   private void host(ApiCall call) {
     call.follow(
         CompletableFuture.supplyAsync(HostInfo::gather, mayBlock),
-        facts -> call.json(json -> ValueWriter.write(json, facts)));
+        facts -> call.json(json -> Json.value(json, facts)));
   }
 
   private void version(ApiCall call) {

@@ -11,13 +11,13 @@ import org.consulkv.http.call.ApiCall;
 import org.consulkv.http.call.Guard;
 import org.consulkv.http.call.Route;
 import org.consulkv.http.call.Routes;
-import org.consulkv.http.catalog.CatalogJson;
 import org.consulkv.http.definition.DefinitionBodyReader;
 import org.consulkv.node.local.LocalCheck;
 import org.consulkv.node.local.LocalPermissions;
 import org.consulkv.node.local.LocalState;
 import org.consulkv.node.local.Registrations;
 import org.consulkv.server.catalog.AgentPermissions;
+import org.consulkv.server.catalog.CatalogJson;
 import org.consulkv.server.catalog.CatalogSelectors;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
@@ -84,7 +84,7 @@ public final class CheckRoutes {
       json.writeStartObject();
       for (Check check : checks) {
         json.writeFieldName(check.id());
-        CatalogJson.check(json, check, true);
+        CatalogJson.CHECK.write(json, check);
       }
       json.writeEndObject();
     });

@@ -1,12 +1,18 @@
 package org.consulkv.http.agent;
 
+import static org.consulkv.server.json.FieldOption.EMPTY_AS_NULL;
+import static org.consulkv.server.json.JsonTypes.DOCUMENT;
+import static org.consulkv.server.json.JsonTypes.INT32;
+import static org.consulkv.server.json.JsonTypes.TEXT;
+
 import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.node.local.LocalState;
+import org.consulkv.server.catalog.CatalogJson;
+import org.consulkv.server.json.JsonMapping;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Service;
 
@@ -72,51 +78,27 @@ record LocalHealth(Service service, List<Check> checks, Status status) {
     serviceJson.write(json, service);
     json.writeArrayFieldStart("Checks");
     for (Check check : checks) {
-      check(json, check);
+      CHECK.write(json, check);
     }
     json.writeEndArray();
     json.writeEndObject();
   }
 
-  private static void check(JsonGenerator json, Check check) throws IOException {
-    json.writeStartObject();
-    json.writeStringField("Node", check.node());
-    json.writeStringField("CheckID", check.id());
-    json.writeStringField("Name", check.name());
-    json.writeStringField("Status", check.status());
-    json.writeStringField("Notes", check.notes());
-    json.writeStringField("Output", check.output());
-    json.writeStringField("ServiceID", check.serviceId());
-    json.writeStringField("ServiceName", check.serviceName());
-    List<String> tags = check.serviceTags();
-    json.writeFieldName("ServiceTags");
-    ValueWriter.write(json, tags == null || tags.isEmpty() ? null : tags);
-    json.writeStringField("Type", "");
-    json.writeFieldName("Definition");
-    ValueWriter.write(json, NO_DEFINITION);
-    json.writeNumberField("CreateIndex", 0);
-    json.writeNumberField("ModifyIndex", 0);
-    json.writeEndObject();
-  }
-
   /// Consul returns the definition of a check with zero values here.
-  private static final Map<String, @org.jspecify.annotations.Nullable Object> NO_DEFINITION =
-      noDefinition();
+  private static final String NO_DEFINITION =
+      """
+      {"HTTP":"","Header":null,"Method":"","Body":"","TLSServerName":"","TLSSkipVerify":false,
+      "TCP":"","GRPC":"","GRPCUseTLS":false,"Interval":"0s","Timeout":"0s",
+      "DeregisterCriticalServiceAfter":"0s"}\
+      """;
 
-  private static Map<String, @org.jspecify.annotations.Nullable Object> noDefinition() {
-    Map<String, @org.jspecify.annotations.Nullable Object> fields = new java.util.LinkedHashMap<>();
-    fields.put("HTTP", "");
-    fields.put("Header", null);
-    fields.put("Method", "");
-    fields.put("Body", "");
-    fields.put("TLSServerName", "");
-    fields.put("TLSSkipVerify", false);
-    fields.put("TCP", "");
-    fields.put("GRPC", "");
-    fields.put("GRPCUseTLS", false);
-    fields.put("Interval", "0s");
-    fields.put("Timeout", "0s");
-    fields.put("DeregisterCriticalServiceAfter", "0s");
-    return fields;
-  }
+  private static final JsonMapping<Check> CHECK =
+      CatalogJson.STORED_CHECK
+          .without("Type", "Interval", "Timeout", "ExposedPort", "Definition")
+          .without("CreateIndex", "ModifyIndex")
+          .change("ServiceTags", EMPTY_AS_NULL)
+          .computed("Type", TEXT, _ -> "")
+          .computed("Definition", DOCUMENT, _ -> NO_DEFINITION)
+          .computed("CreateIndex", INT32, _ -> 0)
+          .computed("ModifyIndex", INT32, _ -> 0);
 }

@@ -1,22 +1,51 @@
 package org.consulkv.http.agent;
 
+import static org.consulkv.server.json.FieldOption.NULL_AS_EMPTY;
+import static org.consulkv.server.json.FieldOption.OMIT_EMPTY;
+import static org.consulkv.server.json.FieldOption.OMIT_NULL;
+
 import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
-import org.consulkv.config.definition.MeshJson;
+import org.consulkv.server.catalog.CatalogJson;
 import org.consulkv.server.catalog.MeshValidator;
+import org.consulkv.server.catalog.ProxyJson;
 import org.consulkv.server.json.Json;
+import org.consulkv.server.json.JsonMapping;
+import org.consulkv.state.catalog.Proxy;
 import org.consulkv.state.catalog.Service;
+import org.jspecify.annotations.Nullable;
 
 /// Writes the JSON of local services.
 ///
 /// @param datacenter the agent's datacenter
-record ServiceJson(String datacenter) {
+public record ServiceJson(String datacenter) {
   private static final int HASH_BYTES = 8;
+
+  /// A service as an agent shows it.
+  public record Shown(Service service, String contentHash, String datacenter) {}
+
+  public static final JsonMapping<Shown> LOCAL_SERVICE =
+      JsonMapping.of(Shown.class)
+          .include(
+              "service",
+              CatalogJson.SERVICE
+                  .without("Proxy", "CreateIndex", "ModifyIndex")
+                  .after("Tags", "Meta", "Port", "Address", "SocketPath")
+                  .always("Port")
+                  .change("Meta", NULL_AS_EMPTY)
+                  .change("Connect", OMIT_EMPTY)
+                  .computed("Proxy", ProxyJson.LOCAL_PROXY, ServiceJson::proxy, OMIT_NULL)
+                  .after("EnableTagOverride", "Proxy"))
+          .field("ContentHash", OMIT_EMPTY)
+          .field("Datacenter");
+
+  private static @Nullable Proxy proxy(Service service) {
+    return MeshValidator.isProxyOrGateway(service) ? service.mesh().proxy() : null;
+  }
 
   void write(JsonGenerator json, Service service) throws IOException {
     write(json, service, "");
@@ -24,63 +53,7 @@ record ServiceJson(String datacenter) {
 
   /// @param hash the value of `ContentHash`; empty to omit the field
   void write(JsonGenerator json, Service service, String hash) throws IOException {
-    json.writeStartObject();
-    if (!service.kind().isEmpty()) {
-      json.writeStringField("Kind", service.kind());
-    }
-    json.writeStringField("ID", service.id());
-    json.writeStringField("Service", service.name());
-    json.writeArrayFieldStart("Tags");
-    for (String tag : service.tags() == null ? List.<String>of() : service.tags()) {
-      json.writeString(tag);
-    }
-    json.writeEndArray();
-    json.writeObjectFieldStart("Meta");
-    if (service.meta() != null) {
-      for (Map.Entry<String, String> pair : service.meta().entrySet()) {
-        json.writeStringField(pair.getKey(), pair.getValue());
-      }
-    }
-    json.writeEndObject();
-    json.writeNumberField("Port", service.port());
-    json.writeStringField("Address", service.address());
-    if (!service.socketPath().isEmpty()) {
-      json.writeStringField("SocketPath", service.socketPath());
-    }
-    addresses(json, service);
-    json.writeObjectFieldStart("Weights");
-    json.writeNumberField("Passing", service.weights().passing());
-    json.writeNumberField("Warning", service.weights().warning());
-    json.writeEndObject();
-    json.writeBooleanField("EnableTagOverride", service.enableTagOverride());
-    if (MeshValidator.isProxyOrGateway(service)) {
-      json.writeFieldName("Proxy");
-      MeshJson.proxy(json, service.mesh().proxy(), false);
-    }
-    if (service.mesh().connectNative()) {
-      json.writeObjectFieldStart("Connect");
-      json.writeBooleanField("Native", true);
-      json.writeEndObject();
-    }
-    if (!hash.isEmpty()) {
-      json.writeStringField("ContentHash", hash);
-    }
-    json.writeStringField("Datacenter", datacenter);
-    json.writeEndObject();
-  }
-
-  private static void addresses(JsonGenerator json, Service service) throws IOException {
-    if (service.taggedAddresses() == null || service.taggedAddresses().isEmpty()) {
-      return;
-    }
-    json.writeObjectFieldStart("TaggedAddresses");
-    for (Map.Entry<String, Service.Address> entry : service.taggedAddresses().entrySet()) {
-      json.writeObjectFieldStart(entry.getKey());
-      json.writeStringField("Address", entry.getValue().address());
-      json.writeNumberField("Port", entry.getValue().port());
-      json.writeEndObject();
-    }
-    json.writeEndObject();
+    LOCAL_SERVICE.write(json, new Shown(service, hash, datacenter));
   }
 
   /// The hash of the service's definition.

@@ -19,11 +19,14 @@ import org.consulkv.http.read.ReadOptions;
 import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.node.coordinate.DatacenterCoordinates;
 import org.consulkv.node.metrics.Metrics;
+import org.consulkv.server.catalog.CatalogJson;
 import org.consulkv.server.catalog.CatalogRead;
 import org.consulkv.server.catalog.CatalogReads;
 import org.consulkv.server.catalog.CatalogSelectors;
 import org.consulkv.server.catalog.GatewayJson;
+import org.consulkv.server.catalog.InstanceJson;
 import org.consulkv.server.filter.Filter;
+import org.consulkv.server.json.Json;
 import org.consulkv.state.catalog.CatalogQueries.Instance;
 import org.consulkv.state.catalog.CatalogQueries.NodeServices;
 import org.consulkv.state.catalog.Node;
@@ -34,18 +37,19 @@ public final class CatalogRoutes {
   private static final ResponseFormat<Optional<NodeServices>> NODE =
       ResponseFormat.json((json, found) -> {
         if (found.isPresent()) {
-          InstanceJson.nodeServices(json, found.get());
+          InstanceJson.NODE_SERVICES.write(json, found.get());
         } else {
           json.writeNull();
         }
       });
   private static final ResponseFormat<Optional<NodeServices>> NODE_LIST =
-      ResponseFormat.json(InstanceJson::nodeServiceList);
-  private static final ResponseFormat<List<Node>> NODES = ResponseFormat.list(CatalogJson::node);
+      ResponseFormat.json(InstanceJson.NODE_SERVICE_LIST::write);
+  private static final ResponseFormat<List<Node>> NODES =
+      ResponseFormat.list(CatalogJson.NODE::write);
   private static final ResponseFormat<List<Instance>> INSTANCES =
-      ResponseFormat.list(InstanceJson::flat);
+      ResponseFormat.list(InstanceJson.FLAT::write);
   private static final ResponseFormat<Map<String, SortedSet<String>>> SERVICES =
-      ResponseFormat.json(InstanceJson::services);
+      ResponseFormat.json(Json::value);
   private static final ResponseFormat<Optional<List<GatewayService>>> GATEWAY_SERVICES =
       ResponseFormat.json((json, found) -> {
         if (found.isPresent()) {

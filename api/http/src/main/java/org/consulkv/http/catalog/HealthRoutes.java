@@ -17,10 +17,12 @@ import org.consulkv.http.call.Routes;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
 import org.consulkv.http.read.ResponseFormat;
+import org.consulkv.server.catalog.CatalogJson;
 import org.consulkv.server.catalog.CatalogReads;
 import org.consulkv.server.catalog.CatalogSelectors;
 import org.consulkv.server.catalog.HealthReads;
 import org.consulkv.server.catalog.HealthReads.Target;
+import org.consulkv.server.catalog.InstanceJson;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.log.Consistency;
 import org.consulkv.server.text.GoNumberParser;
@@ -30,9 +32,9 @@ import org.consulkv.state.catalog.Check;
 /// The reads of `/v1/health`.
 public final class HealthRoutes {
   private static final ResponseFormat<List<Check>> CHECKS =
-      ResponseFormat.list((json, check) -> CatalogJson.check(json, check, true));
+      ResponseFormat.list(CatalogJson.CHECK::write);
   private static final ResponseFormat<List<Health>> INSTANCES =
-      ResponseFormat.list(InstanceJson::health);
+      ResponseFormat.list(InstanceJson.HEALTH::write);
 
   private static final String INVALID_PASSING = "Invalid value for ?passing";
 

@@ -3,7 +3,9 @@ package org.consulkv.http.catalog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.consulkv.server.catalog.CatalogJson;
 import org.consulkv.server.json.JsonDecodeException;
+import org.consulkv.server.json.JsonMapping;
 import org.consulkv.server.json.JsonObject;
 import org.consulkv.server.json.JsonReader;
 import org.consulkv.state.catalog.CatalogCommand;
@@ -18,37 +20,20 @@ import org.consulkv.state.catalog.Service;
 ///
 /// @param datacenter the datacenter that the request names; may be empty
 record RegisterBody<C extends CatalogCommand>(String datacenter, C command) {
-  private static final List<String> REGISTER_FIELDS =
-      List.of(
-          "Datacenter",
-          "ID",
-          "Node",
-          "Address",
-          "TaggedAddresses",
-          "NodeMeta",
-          "Service",
-          "Check",
-          "Checks",
-          "SkipNodeUpdate",
-          "Token");
-  private static final List<String> DEREGISTER_FIELDS =
-      List.of("Datacenter", "Node", "Address", "ServiceID", "CheckID", "Token");
+  private static final JsonMapping<Node> NODE =
+      CatalogJson.FLAT_NODE.accepts("Service", "Check", "Checks", "SkipNodeUpdate", "Token");
+
+  private static final JsonMapping<Deregister> DEREGISTER =
+      JsonMapping.of(Deregister.class)
+          .field("Node")
+          .field("ServiceID")
+          .field("CheckID")
+          .accepts("Datacenter", "Address", "Token");
 
   /// @param here the datacenter to use if the body has none
   static RegisterBody<Register> register(byte[] body, String here) throws JsonDecodeException {
     JsonObject fields = JsonObject.of(JsonReader.read(body));
-    fields.onlyKnows(REGISTER_FIELDS);
-    String given = fields.text("Datacenter");
-    Node node =
-        new Node(
-            fields.text("ID"),
-            fields.text("Node"),
-            fields.text("Address"),
-            given.isEmpty() ? here : given,
-            fields.textMap("TaggedAddresses"),
-            fields.textMap("NodeMeta"),
-            0,
-            0);
+    Node node = CatalogBody.in(here, NODE.read(fields));
     boolean skip = fields.flag("SkipNodeUpdate");
     JsonObject service = fields.object("Service");
     List<Check> checks = new ArrayList<>();
@@ -61,14 +46,13 @@ record RegisterBody<C extends CatalogCommand>(String datacenter, C command) {
     }
     Optional<Service> registered =
         service == null ? Optional.empty() : Optional.of(CatalogBody.service(service, node.name()));
-    return new RegisterBody<>(given, new Register(node, skip, registered, checks));
+    return new RegisterBody<>(
+        fields.text("Datacenter"), new Register(node, skip, registered, checks));
   }
 
   static RegisterBody<Deregister> deregister(byte[] body) throws JsonDecodeException {
     JsonObject fields = JsonObject.of(JsonReader.read(body));
-    fields.onlyKnows(DEREGISTER_FIELDS);
-    return new RegisterBody<>(
-        fields.text("Datacenter"),
-        new Deregister(fields.text("Node"), fields.text("ServiceID"), fields.text("CheckID")));
+    Deregister command = DEREGISTER.read(fields);
+    return new RegisterBody<>(fields.text("Datacenter"), command);
   }
 }

@@ -2,7 +2,7 @@ package org.consulkv.http.definition;
 
 import java.util.Optional;
 import org.consulkv.checks.CheckDefinition;
-import org.consulkv.config.definition.CheckDefinitionReader;
+import org.consulkv.config.definition.CheckJson;
 import org.consulkv.config.definition.ServiceDefinition;
 import org.consulkv.config.definition.ServiceDefinitionReader;
 import org.consulkv.http.call.ApiCall;
@@ -18,9 +18,8 @@ public final class DefinitionBodyReader {
   public static ServiceDefinition service(ApiCall call) {
     ServiceDefinition read;
     try {
-      DefinitionBodyFields fields =
-          new DefinitionBodyFields(JsonObject.of(JsonReader.read(call.body())));
-      read = ServiceDefinitionReader.read(fields.onlyKnows(DefinitionFieldNames.SERVICE));
+      JsonObject fields = JsonObject.of(JsonReader.read(call.body()));
+      read = ServiceDefinitionReader.read(fields);
     } catch (JsonDecodeException e) {
       throw ApiCall.badRequest("Request decode failed: " + e.getMessage());
     }
@@ -33,10 +32,9 @@ public final class DefinitionBodyReader {
     CheckDefinition read;
     boolean badStatus;
     try {
-      DefinitionBodyFields fields =
-          new DefinitionBodyFields(JsonObject.of(JsonReader.read(call.body())));
-      read = CheckDefinitionReader.read(fields.onlyKnows(DefinitionFieldNames.CHECK));
-      badStatus = CheckDefinitionReader.hasInvalidStatus(fields);
+      JsonObject fields = JsonObject.of(JsonReader.read(call.body()));
+      read = CheckJson.REQUEST.read(fields);
+      badStatus = CheckJson.hasInvalidStatus(fields);
     } catch (JsonDecodeException e) {
       throw ApiCall.badRequest("Request decode failed: " + e.getMessage());
     }

@@ -3,8 +3,14 @@ package org.consulkv.http.openapi;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.consulkv.config.definition.CheckJson;
+import org.consulkv.config.definition.ServiceDefinitionReader;
+import org.consulkv.http.agent.ServiceJson;
 import org.consulkv.http.coordinate.CoordinateRoutes;
+import org.consulkv.server.catalog.CatalogJson;
 import org.consulkv.server.catalog.GatewayJson;
+import org.consulkv.server.catalog.InstanceJson;
+import org.consulkv.server.catalog.ProxyJson;
 import org.consulkv.server.coordinate.CoordinateJson;
 import org.consulkv.server.json.JsonMapping;
 import org.consulkv.server.session.SessionJson;
@@ -20,6 +26,19 @@ final class ApiObjects {
     add("Session", SessionJson.SESSION);
 
     // Catalog
+    add("Node", CatalogJson.NODE);
+    add("FlatNode", CatalogJson.FLAT_NODE);
+    add("Service", CatalogJson.SERVICE, ServiceJson.LOCAL_SERVICE);
+    add("ServiceSettings", ServiceDefinitionReader.SERVICE);
+    add("ServiceAddress", CatalogJson.ADDRESS);
+    add("Weights", CatalogJson.WEIGHTS);
+    add("Proxy", ProxyJson.PROXY);
+    add("Upstream", ProxyJson.UPSTREAM);
+    add("Check", CatalogJson.CHECK);
+    add("CheckDefinition", CheckJson.DEFINITION);
+    add("Instance", InstanceJson.HEALTH);
+    add("CatalogInstance", InstanceJson.FLAT);
+    add("NodeWithServices", InstanceJson.NODE_SERVICES);
 
     // Gateways and coordinates
     add("GatewayService", GatewayJson.SERVICE);

@@ -52,6 +52,7 @@ final class Schemas {
       boolean nullable =
           field.has(FieldOption.NULLABLE)
               || field.has(FieldOption.EMPTY_AS_NULL)
+              || field.hasDefault()
               || schema.has("items")
               || schema.has("additionalProperties")
               || schema.has("contentEncoding");

@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.function.Function;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.GoDuration;
-import org.consulkv.http.catalog.CatalogJson;
 import org.consulkv.server.autopilot.ClusterHealth;
 import org.consulkv.server.autopilot.ClusterHealth.ServerHealth;
 import org.consulkv.server.json.Json;
@@ -105,7 +104,7 @@ final class AutopilotJson {
     json.writeStringField(
         "Status", server.leader() ? "leader" : server.voter() ? "voter" : "non-voter");
     json.writeFieldName("Meta");
-    CatalogJson.map(json, meta);
+    Json.value(json, meta);
     json.writeStringField("NodeType", server.readReplica() ? "read-replica" : "voter");
     json.writeEndObject();
   }

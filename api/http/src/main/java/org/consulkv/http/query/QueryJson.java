@@ -4,7 +4,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
-import org.consulkv.http.catalog.InstanceJson;
+import org.consulkv.server.catalog.InstanceJson;
 import org.consulkv.server.catalog.WanAddresses;
 import org.consulkv.server.query.QueryResult;
 import org.consulkv.state.catalog.CatalogQueries.Health;
@@ -83,7 +83,7 @@ final class QueryJson {
     json.writeStringField("Service", execution.query().service().service());
     json.writeArrayFieldStart("Nodes");
     for (Health instance : addresses.health(execution.nodes())) {
-      InstanceJson.health(json, instance);
+      InstanceJson.HEALTH.write(json, instance);
     }
     json.writeEndArray();
     dns(json, execution.query());

@@ -2,9 +2,9 @@ package org.consulkv.http.txn;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
-import org.consulkv.http.catalog.CatalogJson;
 import org.consulkv.http.listener.HttpLimits;
 import org.consulkv.ports.Bytes;
+import org.consulkv.server.catalog.CatalogJson;
 import org.consulkv.server.kv.KvJson;
 import org.consulkv.server.txn.TxnResult;
 import org.consulkv.state.kv.Key;
@@ -90,15 +90,15 @@ final class TxnJson {
       }
       case TxnOutcome.NodeResult(var node) -> {
         json.writeFieldName("Node");
-        CatalogJson.node(json, node);
+        CatalogJson.NODE.write(json, node);
       }
       case TxnOutcome.ServiceResult(var service) -> {
         json.writeFieldName("Service");
-        CatalogJson.service(json, service, false);
+        CatalogJson.STORED_SERVICE.write(json, service);
       }
       case TxnOutcome.CheckResult(var check) -> {
         json.writeFieldName("Check");
-        CatalogJson.check(json, check, false);
+        CatalogJson.STORED_CHECK.write(json, check);
       }
     }
     json.writeEndObject();

@@ -4,7 +4,8 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.SortedSet;
-import org.consulkv.http.catalog.CatalogJson;
+import org.consulkv.server.catalog.CatalogJson;
+import org.consulkv.server.json.Json;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
@@ -20,17 +21,17 @@ final class UiJson {
     json.writeStringField("Node", node.name());
     json.writeStringField("Address", node.address());
     json.writeFieldName("TaggedAddresses");
-    CatalogJson.map(json, node.taggedAddresses());
+    Json.value(json, node.taggedAddresses());
     json.writeFieldName("Meta");
-    CatalogJson.map(json, node.meta());
+    Json.value(json, node.meta());
     json.writeArrayFieldStart("Services");
     for (Service service : summary.services()) {
-      CatalogJson.service(json, service, false);
+      CatalogJson.STORED_SERVICE.write(json, service);
     }
     json.writeEndArray();
     json.writeArrayFieldStart("Checks");
     for (Check check : summary.checks()) {
-      CatalogJson.check(json, check, false);
+      CatalogJson.STORED_CHECK.write(json, check);
     }
     json.writeEndArray();
     json.writeEndObject();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import org.consulkv.server.catalog.CatalogJson;
 import org.consulkv.server.json.Json;
 import org.consulkv.server.json.JsonDecodeException;
 import org.consulkv.server.json.JsonObject;
@@ -67,7 +68,7 @@ class ProxyJsonTest {
   private static ObjectNode written(String body) throws Exception {
     JsonObject fields = JsonObject.of(MAPPER.readTree(body));
     Service service = CatalogBody.service(fields, "n1");
-    byte[] json = Json.bytes(true, out -> CatalogJson.service(out, service, true));
+    byte[] json = Json.bytes(true, out -> CatalogJson.SERVICE.write(out, service));
     return (ObjectNode) MAPPER.readTree(json);
   }
 }

@@ -29,6 +29,12 @@ public sealed interface FieldOption {
   /// Filters cannot select it.
   FieldOption NO_FILTER = Flag.NO_FILTER;
 
+  /// Only filters know it.
+  FieldOption FILTER_ONLY = Flag.FILTER_ONLY;
+
+  /// Unknown to Consul 1.10, whose snapshots are exported: they contain it only if it is set.
+  FieldOption AFTER_CONSUL_1_10 = Flag.AFTER_CONSUL_1_10;
+
   /// Further names under which the field is read.
   static FieldOption alias(String... names) {
     return new Aliases(List.of(names));
@@ -54,7 +60,9 @@ public sealed interface FieldOption {
     NULLABLE,
     OUTPUT_ONLY,
     INPUT_ONLY,
-    NO_FILTER
+    NO_FILTER,
+    FILTER_ONLY,
+    AFTER_CONSUL_1_10
   }
 
   /// See [#alias].

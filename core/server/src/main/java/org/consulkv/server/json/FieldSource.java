@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.consulkv.base.text.Ascii;
 import org.consulkv.ports.Bytes;
 import org.jspecify.annotations.Nullable;
 
@@ -114,5 +115,11 @@ public interface FieldSource {
       }
     }
     return lists;
+  }
+
+  /// The form in which files compare names: without case and underscores, so that `TLSSkipVerify`
+  /// equals `tls_skip_verify`.
+  static String normalizedName(String name) {
+    return Ascii.lower(name.replace("_", ""));
   }
 }

@@ -69,7 +69,12 @@ public final class JsonDocument {
 
   /// Writes a document with the formatting of the surrounding JSON.
   public static void copy(JsonGenerator json, String document) throws IOException {
-    try (JsonParser parser = FACTORY.createParser(document.isEmpty() ? "{}" : document)) {
+    if (document.isEmpty()) {
+      json.writeStartObject();
+      json.writeEndObject();
+      return;
+    }
+    try (JsonParser parser = FACTORY.createParser(document)) {
       parser.nextToken();
       json.copyCurrentStructure(parser);
     }

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.consulkv.server.json.MappedField.Origin;
 import org.consulkv.server.json.RecordAccess.Component;
 import org.consulkv.server.json.RecordAccess.Draft;
@@ -59,6 +60,9 @@ public final class JsonMapping<T> implements JsonType<T> {
     known = new ArrayList<>(accepted);
     List<MappedField> output = new ArrayList<>();
     for (MappedField field : fields) {
+      if (field.has(FieldOption.FILTER_ONLY)) {
+        continue;
+      }
       known.add(field.name());
       known.addAll(field.aliases());
       if (!field.has(FieldOption.INPUT_ONLY)) {
@@ -153,6 +157,12 @@ public final class JsonMapping<T> implements JsonType<T> {
     return replace(name, find(name).with(List.of(options), List.of()));
   }
 
+  /// A variant in which each field has a further option, which may depend on its name.
+  public JsonMapping<T> changeAll(Function<String, FieldOption> option) {
+    return with(
+        fields.stream().map(it -> it.with(List.of(option.apply(it.name())), List.of())).toList());
+  }
+
   /// A variant in which a field has another type.
   public JsonMapping<T> change(String name, JsonType<?> json) {
     return replace(name, find(name).typed(json));
@@ -197,6 +207,11 @@ public final class JsonMapping<T> implements JsonType<T> {
     json.writeEndObject();
   }
 
+  /// The compact JSON of a value.
+  public byte[] bytes(T value) {
+    return Json.bytes(false, json -> write(json, value));
+  }
+
   /// Writes the fields into an object that the caller has started.
   public void writeFields(JsonGenerator json, T value) throws IOException {
     for (MappedField field : written) {
@@ -233,6 +248,10 @@ public final class JsonMapping<T> implements JsonType<T> {
       }
     }
     return true;
+  }
+
+  MappedField[] fieldsWrittenFor(T value) {
+    return Stream.of(written).filter(it -> !it.isOmitted(value)).toArray(MappedField[]::new);
   }
 
   private T build(FieldSource in, @Nullable T defaults) throws JsonDecodeException {

@@ -58,7 +58,8 @@ public record JsonScalar<V>(Kind kind) implements JsonType<V> {
           case DURATION, NANOS -> Objects.requireNonNullElse(in.duration(name), Duration.ZERO);
           case TIME -> JsonScalars.time(name, in.text(name));
           case BASE64 -> in.bytes(name);
-          case DOCUMENT -> JsonScalars.document(name, in.document(name));
+          case DOCUMENT ->
+              in.isRequest() ? JsonScalars.document(name, in.document(name)) : in.document(name);
         };
     return (V) value;
   }

@@ -176,7 +176,8 @@ public sealed interface JsonType<V>
 
   /// A value with a writer and reader of its own. It is never empty, and filters cannot select it.
   ///
-  /// @param schema a type with the same schema
+  /// @param schema a type with the same schema; for other formats than JSON, also with the same
+  ///   Java type
   record Custom<V>(JsonType<?> schema, Writer<V> writer, Reader<V> reader) implements JsonType<V> {
     @Override
     public void write(JsonGenerator json, V value) throws IOException {

@@ -36,6 +36,15 @@ public final class JsonTypes {
   public static final JsonType<List<String>> TEXTS = TEXT.list();
   public static final JsonType<Map<String, String>> TEXT_MAP = TEXT.map();
 
+  /// Nested maps, collections, strings, numbers and booleans in an object. It is only written.
+  public static final JsonType<Object> ANY =
+      new JsonType.Custom<>(
+          DOCUMENT,
+          Json::value,
+          (_, name) -> {
+            throw new IllegalStateException(name + " is only written");
+          });
+
   private static final Map<Type, JsonType<?>> DEFAULTS =
       Map.of(
           String.class, TEXT,

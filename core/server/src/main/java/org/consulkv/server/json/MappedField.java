@@ -22,9 +22,16 @@ public final class MappedField {
   private final List<FieldOption> options;
   private final List<String> aliases = new ArrayList<>();
   private final Component[] steps;
+
+  /// The default, if it is an object, and those of its fields that are written. Most values share
+  /// this instance, so their other fields need not be looked at.
+  private final @Nullable Object usual;
+
+  private final MappedField[] usualFields;
   private final boolean omitEmpty;
   private final boolean omitNull;
   private final boolean emptyAsNull;
+  private final boolean nullAsEmpty;
 
   /// The place of a field's value in its owner.
   ///
@@ -43,12 +50,21 @@ public final class MappedField {
     steps = origin.path().toArray(new Component[0]);
     omitEmpty = has(FieldOption.OMIT_EMPTY);
     omitNull = omitEmpty || has(FieldOption.OMIT_NULL);
+    nullAsEmpty = has(FieldOption.NULL_AS_EMPTY);
     emptyAsNull = has(FieldOption.EMPTY_AS_NULL);
+    Object fallback = null;
+    MappedField[] shown = {};
     for (FieldOption option : options) {
       if (option instanceof FieldOption.Aliases(List<String> names)) {
         aliases.addAll(names);
+      } else if (option instanceof FieldOption.Default(Object value)
+          && this.type instanceof JsonMapping<Object> mapping) {
+        fallback = value;
+        shown = mapping.fieldsWrittenFor(value);
       }
     }
+    usual = omitEmpty || emptyAsNull ? null : fallback;
+    usualFields = shown;
   }
 
   public String name() {
@@ -61,6 +77,10 @@ public final class MappedField {
 
   public boolean has(FieldOption option) {
     return options.contains(option);
+  }
+
+  public boolean hasDefault() {
+    return options.stream().anyMatch(FieldOption.Default.class::isInstance);
   }
 
   /// Whether the value is computed, and so is never read.
@@ -110,6 +130,12 @@ public final class MappedField {
     return new MappedField(name(), type, moved, options);
   }
 
+  boolean isOmitted(Object owner) {
+    Object value = get(owner);
+    return value == null ? omitNull : omitEmpty && type.isEmpty(value);
+  }
+
+  @SuppressWarnings("ReferenceEquality") // An equal value is written in the same way, but slower.
   void write(JsonGenerator json, Object owner) throws IOException {
     Object value = get(owner);
     if (value == null) {
@@ -117,6 +143,13 @@ public final class MappedField {
         json.writeFieldName(name);
         writeNull(json);
       }
+    } else if (value == usual) {
+      json.writeFieldName(name);
+      json.writeStartObject();
+      for (MappedField field : usualFields) {
+        field.write(json, value);
+      }
+      json.writeEndObject();
     } else if (!(omitEmpty || emptyAsNull) || !type.isEmpty(value)) {
       json.writeFieldName(name);
       type.write(json, value);
@@ -127,7 +160,7 @@ public final class MappedField {
   }
 
   private void writeNull(JsonGenerator json) throws IOException {
-    if (!has(FieldOption.NULL_AS_EMPTY)) {
+    if (!nullAsEmpty) {
       json.writeNull();
     } else if ((JsonType<?>) type instanceof JsonType.ListOf<?>) {
       json.writeStartArray();

@@ -159,21 +159,9 @@ final class MemberRegistration {
   }
 
   private static Service service(String node, ServerPart part) {
-    return new Service(
-        node,
-        SERVICE,
-        SERVICE,
-        "",
-        null,
-        "",
-        null,
-        part.serviceMeta(),
-        part.port(),
-        "",
-        Service.Weights.EQUAL,
-        false,
-        0,
-        0);
+    return Service.of(node, SERVICE, SERVICE, part.port()).toBuilder()
+        .meta(part.serviceMeta())
+        .build();
   }
 
   private static Check check(String node, String status, String output, Duration reconnectTimeout) {
@@ -191,7 +179,7 @@ final class MemberRegistration {
         "",
         "",
         0,
-        new Check.Definition("", "", false, null, "", "", "", 0, 0, reconnectTimeout.toNanos()),
+        Check.Definition.deregisteringAfter(reconnectTimeout.toNanos()),
         0,
         0);
   }

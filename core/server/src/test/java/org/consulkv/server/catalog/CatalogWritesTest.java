@@ -109,7 +109,6 @@ class CatalogWritesTest {
   }
 
   private static Service with(Map<String, String> meta) {
-    return new Service(
-        "web", "s", "s", "", null, "", null, meta, 0, "", Service.Weights.EQUAL, false, 0, 0);
+    return Service.of("web", "s", "s", 0).toBuilder().meta(meta).build();
   }
 }

@@ -208,22 +208,7 @@ class PreparedQueriesTest {
   }
 
   private void register(String node, List<String> tags, Map<String, String> meta, String status) {
-    Service service =
-        new Service(
-            node,
-            "web",
-            "web",
-            "",
-            tags,
-            "",
-            null,
-            meta,
-            80,
-            "",
-            Service.Weights.EQUAL,
-            false,
-            0,
-            0);
+    Service service = Service.of(node, "web", "web", 80).toBuilder().tags(tags).meta(meta).build();
     Check check = Check.of(node, "c", "c", status);
     one.server
         .writes()

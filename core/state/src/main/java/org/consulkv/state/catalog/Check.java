@@ -45,7 +45,7 @@ public record Check(
   /// Precedes the service's id in the id of the check that puts a service in maintenance mode.
   public static final String SERVICE_MAINTENANCE = "_service_maintenance:";
 
-  /// How the check is run, as far as the agent registered it in the catalog.
+  /// How the check is run, for external monitors. Servers only store it.
   ///
   /// @param header null if not given
   public record Definition(
@@ -58,11 +58,34 @@ public record Check(
       String tcp,
       long intervalNanos,
       long timeoutNanos,
-      long deregisterAfterNanos) {
-    public static final Definition NONE = new Definition("", "", false, null, "", "", "", 0, 0, 0);
+      long deregisterAfterNanos,
+      String udp,
+      boolean tcpUseTls,
+      boolean disableRedirects,
+      String h2ping,
+      boolean h2pingUseTls,
+      int outputMaxSize,
+      List<String> scriptArgs,
+      String dockerContainerId,
+      String shell,
+      String grpc,
+      boolean grpcUseTls,
+      String osService,
+      String aliasNode,
+      String aliasService,
+      long ttlNanos) {
+    public static final Definition NONE = deregisteringAfter(0);
 
     public Definition {
       header = ImmutableCopies.ordered(header);
+      scriptArgs = List.copyOf(scriptArgs);
+    }
+
+    /// A definition without other settings.
+    public static Definition deregisteringAfter(long nanos) {
+      return new Definition(
+          "", "", false, null, "", "", "", 0, 0, nanos, "", false, false, "", false, 0, List.of(),
+          "", "", "", false, "", "", "", 0);
     }
   }
 
@@ -88,6 +111,26 @@ public record Check(
         serviceName,
         serviceTags,
         newType,
+        interval,
+        timeout,
+        exposedPort,
+        definition,
+        createIndex,
+        modifyIndex);
+  }
+
+  public Check withId(String newNode, String newId) {
+    return new Check(
+        newNode,
+        newId,
+        name,
+        status,
+        notes,
+        output,
+        serviceId,
+        serviceName,
+        serviceTags,
+        type,
         interval,
         timeout,
         exposedPort,

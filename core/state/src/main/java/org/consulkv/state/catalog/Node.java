@@ -28,6 +28,10 @@ public record Node(
     return new Node(id, name, other, datacenter, taggedAddresses, meta, createIndex, modifyIndex);
   }
 
+  public Node withDatacenter(String other) {
+    return new Node(id, name, address, other, taggedAddresses, meta, createIndex, modifyIndex);
+  }
+
   public Node withIndexes(long created, long modified) {
     return new Node(id, name, address, datacenter, taggedAddresses, meta, created, modified);
   }

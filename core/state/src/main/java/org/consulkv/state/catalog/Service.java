@@ -2,6 +2,7 @@ package org.consulkv.state.catalog;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.consulkv.state.HeapSize;
 import org.consulkv.state.ImmutableCopies;
@@ -53,46 +54,13 @@ public record Service(
     tags = ImmutableCopies.copy(tags);
     taggedAddresses = ImmutableCopies.ordered(taggedAddresses);
     meta = ImmutableCopies.ordered(meta);
-  }
-
-  /// An instance outside the service mesh.
-  public Service(
-      String node,
-      String id,
-      String name,
-      String kind,
-      @Nullable List<String> tags,
-      String address,
-      @Nullable Map<String, Address> taggedAddresses,
-      @Nullable Map<String, String> meta,
-      int port,
-      String socketPath,
-      Weights weights,
-      boolean enableTagOverride,
-      long createIndex,
-      long modifyIndex) {
-    this(
-        node,
-        id,
-        name,
-        kind,
-        tags,
-        address,
-        taggedAddresses,
-        meta,
-        port,
-        socketPath,
-        weights,
-        enableTagOverride,
-        MeshSettings.NONE,
-        createIndex,
-        modifyIndex);
+    // Most services share this instance.
+    mesh = Objects.equals(mesh, MeshSettings.NONE) ? MeshSettings.NONE : mesh;
   }
 
   /// An instance with only a name and a port.
   public static Service of(String node, String id, String name, int port) {
-    return new Service(
-        node, id, name, "", null, "", null, null, port, "", Weights.EQUAL, false, 0, 0);
+    return new Builder().node(node).id(id).name(name).port(port).build();
   }
 
   /// The service that mesh clients reach through this instance: its own if it is mesh-native, the
@@ -111,8 +79,8 @@ public record Service(
     return HeapSize.of(name) + HeapSize.of(tags);
   }
 
-  public ServiceBuilder toBuilder() {
-    return new ServiceBuilder(this);
+  public Builder toBuilder() {
+    return new Builder(this);
   }
 
   public Service withId(String newId) {
@@ -128,40 +96,142 @@ public record Service(
   }
 
   public Service withAddress(Address other) {
-    return new Service(
-        node,
-        id,
-        name,
-        kind,
-        tags,
-        other.address(),
-        taggedAddresses,
-        meta,
-        other.port(),
-        socketPath,
-        weights,
-        enableTagOverride,
-        mesh,
-        createIndex,
-        modifyIndex);
+    return toBuilder().address(other.address()).port(other.port()).build();
   }
 
   public Service withIndexes(long created, long modified) {
-    return new Service(
-        node,
-        id,
-        name,
-        kind,
-        tags,
-        address,
-        taggedAddresses,
-        meta,
-        port,
-        socketPath,
-        weights,
-        enableTagOverride,
-        mesh,
-        created,
-        modified);
+    return toBuilder().indexes(created, modified).build();
+  }
+
+  /// Builds a [Service]. By default text is empty, collections are null, numbers are 0 and weights
+  /// equal.
+  ///
+  /// Threading: confined to one thread.
+  public static final class Builder {
+    private String node = "";
+    private String id = "";
+    private String name = "";
+    private String kind = "";
+    private @Nullable List<String> tags;
+    private String address = "";
+    private @Nullable Map<String, Address> taggedAddresses;
+    private @Nullable Map<String, String> meta;
+    private int port;
+    private String socketPath = "";
+    private Weights weights = Weights.EQUAL;
+    private boolean enableTagOverride;
+    private MeshSettings mesh = MeshSettings.NONE;
+    private long createIndex;
+    private long modifyIndex;
+
+    private Builder() {}
+
+    private Builder(Service from) {
+      node = from.node();
+      id = from.id();
+      name = from.name();
+      kind = from.kind();
+      tags = from.tags();
+      address = from.address();
+      taggedAddresses = from.taggedAddresses();
+      meta = from.meta();
+      port = from.port();
+      socketPath = from.socketPath();
+      weights = from.weights();
+      enableTagOverride = from.enableTagOverride();
+      mesh = from.mesh();
+      createIndex = from.createIndex();
+      modifyIndex = from.modifyIndex();
+    }
+
+    public Builder node(String value) {
+      node = value;
+      return this;
+    }
+
+    public Builder id(String value) {
+      id = value;
+      return this;
+    }
+
+    public Builder name(String value) {
+      name = value;
+      return this;
+    }
+
+    public Builder kind(String value) {
+      kind = value;
+      return this;
+    }
+
+    public Builder tags(@Nullable List<String> value) {
+      tags = value;
+      return this;
+    }
+
+    public Builder address(String value) {
+      address = value;
+      return this;
+    }
+
+    public Builder taggedAddresses(@Nullable Map<String, Address> value) {
+      taggedAddresses = value;
+      return this;
+    }
+
+    public Builder meta(@Nullable Map<String, String> value) {
+      meta = value;
+      return this;
+    }
+
+    public Builder port(int value) {
+      port = value;
+      return this;
+    }
+
+    public Builder socketPath(String value) {
+      socketPath = value;
+      return this;
+    }
+
+    public Builder weights(Weights value) {
+      weights = value;
+      return this;
+    }
+
+    public Builder enableTagOverride(boolean value) {
+      enableTagOverride = value;
+      return this;
+    }
+
+    public Builder mesh(MeshSettings value) {
+      mesh = value;
+      return this;
+    }
+
+    public Builder indexes(long created, long modified) {
+      createIndex = created;
+      modifyIndex = modified;
+      return this;
+    }
+
+    public Service build() {
+      return new Service(
+          node,
+          id,
+          name,
+          kind,
+          tags,
+          address,
+          taggedAddresses,
+          meta,
+          port,
+          socketPath,
+          weights,
+          enableTagOverride,
+          mesh,
+          createIndex,
+          modifyIndex);
+    }
   }
 }

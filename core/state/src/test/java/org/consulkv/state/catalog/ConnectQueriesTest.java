@@ -54,22 +54,10 @@ class ConnectQueriesTest {
 
   private static Service proxy(String node, String id, String name, String destination) {
     Proxy proxy = new Proxy(destination, "", "", 0, "", "", 0, false, "", "", "", List.of());
-    return new Service(
-        node,
-        id,
-        name,
-        Service.PROXY,
-        null,
-        "",
-        null,
-        null,
-        20_000,
-        "",
-        Service.Weights.EQUAL,
-        false,
-        new MeshSettings(false, proxy),
-        0,
-        0);
+    return Service.of(node, id, name, 20_000).toBuilder()
+        .kind(Service.PROXY)
+        .mesh(new MeshSettings(false, proxy))
+        .build();
   }
 
   private List<String> ids(String service) {

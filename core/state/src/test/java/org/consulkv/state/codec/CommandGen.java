@@ -135,22 +135,19 @@ public final class CommandGen {
   }
 
   private static Service service(Gen gen) {
-    return new Service(
-        text(gen),
-        text(gen),
-        text(gen),
-        text(gen),
-        gen.onceIn(2) ? null : gen.list(3, () -> text(gen)),
-        text(gen),
-        gen.onceIn(2) ? null : Map.of("lan", new Service.Address(text(gen), gen.below(9) - 4)),
-        map(gen).orElse(null),
-        gen.below(9) - 4,
-        text(gen),
-        new Service.Weights(gen.below(9) - 4, gen.below(9)),
-        gen.onceIn(2),
-        gen.onceIn(2) ? MeshSettings.NONE : new MeshSettings(gen.onceIn(2), proxy(gen)),
-        gen.below(9),
-        gen.below(9));
+    return Service.of(text(gen), text(gen), text(gen), gen.below(9) - 4).toBuilder()
+        .kind(text(gen))
+        .tags(gen.onceIn(2) ? null : gen.list(3, () -> text(gen)))
+        .address(text(gen))
+        .taggedAddresses(
+            gen.onceIn(2) ? null : Map.of("lan", new Service.Address(text(gen), gen.below(9) - 4)))
+        .meta(map(gen).orElse(null))
+        .socketPath(text(gen))
+        .weights(new Service.Weights(gen.below(9) - 4, gen.below(9)))
+        .enableTagOverride(gen.onceIn(2))
+        .mesh(gen.onceIn(2) ? MeshSettings.NONE : new MeshSettings(gen.onceIn(2), proxy(gen)))
+        .indexes(gen.below(9), gen.below(9))
+        .build();
   }
 
   private static Proxy proxy(Gen gen) {
@@ -213,6 +210,21 @@ public final class CommandGen {
         text(gen),
         gen.below(9),
         gen.below(9),
+        gen.below(9),
+        text(gen),
+        gen.onceIn(2),
+        gen.onceIn(2),
+        text(gen),
+        gen.onceIn(2),
+        gen.below(9),
+        gen.list(2, () -> text(gen)),
+        text(gen),
+        text(gen),
+        text(gen),
+        gen.onceIn(2),
+        text(gen),
+        text(gen),
+        text(gen),
         gen.below(9));
   }
 

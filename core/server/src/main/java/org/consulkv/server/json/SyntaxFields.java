@@ -1,4 +1,4 @@
-package org.consulkv.config.definition;
+package org.consulkv.server.json;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -8,26 +8,30 @@ import java.util.List;
 import java.util.Map;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.hcl.SyntaxNode;
-import org.consulkv.server.json.JsonDocument;
 import org.jspecify.annotations.Nullable;
 
 /// Fields of a JSON object or HCL block that was written by an agent or validated before. A value
 /// of the wrong type counts as missing.
 ///
 /// Threading: immutable, so thread-safe.
-public final class JsonFields implements DefinitionFields<RuntimeException> {
+public final class SyntaxFields implements FieldSource {
   private final Map<String, SyntaxNode> fields = new HashMap<>();
   private final List<SyntaxNode.Field> entries;
 
-  public JsonFields(SyntaxNode.Fields object) {
+  public SyntaxFields(SyntaxNode.Fields object) {
     entries = object.entries();
     for (SyntaxNode.Field field : entries) {
-      fields.put(DefinitionFields.normalizedName(field.name()), field.value());
+      fields.put(FieldSource.normalizedName(field.name()), field.value());
     }
   }
 
   private @Nullable SyntaxNode find(String name) {
-    return fields.get(DefinitionFields.normalizedName(name));
+    return fields.get(FieldSource.normalizedName(name));
+  }
+
+  @Override
+  public List<String> names() {
+    return entries.stream().map(SyntaxNode.Field::name).toList();
   }
 
   @Override
@@ -47,12 +51,7 @@ public final class JsonFields implements DefinitionFields<RuntimeException> {
   }
 
   @Override
-  public int integer(String name) {
-    return (int) whole(name);
-  }
-
-  /// A 64-bit integer.
-  public long whole(String name) {
+  public long integer(String name) {
     return find(name) instanceof SyntaxNode.Numeric number ? number.whole() : 0;
   }
 
@@ -91,7 +90,7 @@ public final class JsonFields implements DefinitionFields<RuntimeException> {
 
   @Override
   public @Nullable Map<String, String> textMap(String name) {
-    JsonFields object = object(name);
+    SyntaxFields object = object(name);
     if (object == null) {
       return null;
     }
@@ -105,9 +104,9 @@ public final class JsonFields implements DefinitionFields<RuntimeException> {
   }
 
   @Override
-  public Map<String, List<String>> lists(String name) {
+  public Map<String, List<String>> textLists(String name) {
     Map<String, List<String>> lists = new LinkedHashMap<>();
-    JsonFields object = object(name);
+    SyntaxFields object = object(name);
     if (object != null) {
       for (SyntaxNode.Field field : object.entries) {
         if (field.value() instanceof SyntaxNode.Items(var items, _)) {
@@ -125,23 +124,23 @@ public final class JsonFields implements DefinitionFields<RuntimeException> {
   }
 
   @Override
-  public @Nullable JsonFields object(String name) {
-    return find(name) instanceof SyntaxNode.Fields object ? new JsonFields(object) : null;
+  public @Nullable SyntaxFields object(String name) {
+    return find(name) instanceof SyntaxNode.Fields object ? new SyntaxFields(object) : null;
   }
 
   @Override
-  public List<DefinitionFields<RuntimeException>> blocks(String name) {
-    JsonFields object = object(name);
+  public List<FieldSource> blocks(String name) {
+    SyntaxFields object = object(name);
     return object == null ? objects(name) : List.of(object);
   }
 
   @Override
-  public List<DefinitionFields<RuntimeException>> objects(String name) {
-    List<DefinitionFields<RuntimeException>> objects = new ArrayList<>();
+  public List<FieldSource> objects(String name) {
+    List<FieldSource> objects = new ArrayList<>();
     if (find(name) instanceof SyntaxNode.Items(var items, _)) {
       for (SyntaxNode item : items) {
         if (item instanceof SyntaxNode.Fields object) {
-          objects.add(new JsonFields(object));
+          objects.add(new SyntaxFields(object));
         }
       }
     }
@@ -149,13 +148,13 @@ public final class JsonFields implements DefinitionFields<RuntimeException> {
   }
 
   @Override
-  public Map<String, DefinitionFields<RuntimeException>> objectMap(String name) {
-    Map<String, DefinitionFields<RuntimeException>> objects = new LinkedHashMap<>();
-    JsonFields object = object(name);
+  public Map<String, FieldSource> objectMap(String name) {
+    Map<String, FieldSource> objects = new LinkedHashMap<>();
+    SyntaxFields object = object(name);
     if (object != null) {
       for (SyntaxNode.Field field : object.entries) {
         if (field.value() instanceof SyntaxNode.Fields inner) {
-          objects.put(field.name(), new JsonFields(inner));
+          objects.put(field.name(), new SyntaxFields(inner));
         }
       }
     }
