@@ -46,7 +46,7 @@ final class CatchUpGate {
         timers.after(
             pause,
             () -> {
-              boolean leaderless = !server.reads().contact().knownLeader();
+              boolean leaderless = !server.operations().contact().knownLeader();
               if (leaderless && confirmed) {
                 open();
               } else if (!opened) {

@@ -10,7 +10,6 @@ import org.consulkv.config.RequestLimitConfig;
 import org.consulkv.node.acl.AgentTokens;
 import org.consulkv.node.acl.RemoteTokens;
 import org.consulkv.node.acl.ReplicationRpc;
-import org.consulkv.node.acl.ServerTokens;
 import org.consulkv.node.cache.CacheCounters;
 import org.consulkv.node.cluster.ClusterMembership;
 import org.consulkv.node.cluster.ServerDirectory;
@@ -128,7 +127,7 @@ final class ClusterNode implements AutoCloseable {
     RequestLimiter limiter =
         new RequestLimiter(() -> reloadable.limits().requests(), dependencies.clock(), metrics);
     var catalog = new ServerCatalogClient(server, router, node.rpcMethods().audit());
-    new CatalogRpcHandler(server, catalog, dependencies.timers(), limiter).addTo(node.rpcMethods());
+    new CatalogRpcHandler(server, catalog, limiter).addTo(node.rpcMethods());
     new AutoEncryptHandler(server, reloadable.agentTls(), config.node(), dependencies.clock())
         .addTo(node.rpcMethods());
     new RemoteQueryHandler(server).addTo(node.rpcMethods());
@@ -256,7 +255,7 @@ final class ClusterNode implements AutoCloseable {
     return Optional.of(
         server == null
             ? new RemoteTokens(router::toServer, router::nanos, acl)
-            : new ServerTokens(server.server()));
+            : server.server().tokens());
   }
 
   /// Watches the checks of other nodes.

@@ -13,16 +13,14 @@ import org.consulkv.node.cluster.ServerInfo;
 import org.consulkv.node.lifecycle.AgentException;
 import org.consulkv.node.router.RoutedCall;
 import org.consulkv.node.router.Router;
+import org.consulkv.node.router.RpcErrors;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Bytes;
-import org.consulkv.ports.rpc.RpcException;
-import org.consulkv.ports.rpc.RpcException.Reason;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.server.Server;
-import org.consulkv.server.access.Access;
-import org.consulkv.server.access.Resource;
-import org.consulkv.server.error.ApiException;
-import org.consulkv.server.membership.AbsentMembers;
+import org.consulkv.server.log.Consistency;
+import org.consulkv.server.membership.IsAgent;
+import org.consulkv.state.Indexed;
 
 /// Declares a failed member to have left. An agent does not know the members that failed before it
 /// started, so it looks for other names in the catalog.
@@ -48,29 +46,17 @@ final class ForceLeave {
         IS_AGENT.name(),
         encoded -> {
           AgentQuery request = IS_AGENT.decodeRequest(encoded);
-          return server.withToken(
-              request.token(),
-              () ->
-                  CompletableFuture.completedFuture(
-                      answer(server, request.token(), request.node())));
+          return RpcErrors.translate(() ->
+              isAgent(server, request.node(), request.token())
+                  .thenApply(found -> IS_AGENT.encodeResponse(new AgentFound(found))));
         });
   }
 
-  private static Bytes answer(Server server, String token, String node) {
-    var snapshot = server.reads().snapshot();
-    try {
-      if (!server
-          .aclResolver()
-          .resolve(snapshot, token)
-          .authorizer()
-          .allows(Resource.OPERATOR, Access.WRITE)) {
-        throw new RpcException(Reason.REFUSED, "Permission denied");
-      }
-    } catch (ApiException e) {
-      throw new RpcException(Reason.REFUSED, String.valueOf(e.getMessage()), e);
-    }
-    return IS_AGENT.encodeResponse(
-        new AgentFound(AbsentMembers.agentNode(snapshot, node).isPresent()));
+  private static CompletableFuture<Boolean> isAgent(Server server, String node, String token) {
+    return server
+        .calls()
+        .read(token, Consistency.STALE, new IsAgent(node), Runnable::run)
+        .thenApply(Indexed::value);
   }
 
   /// Blocks.
@@ -88,7 +74,7 @@ final class ForceLeave {
 
   private boolean isInCatalog(String node, String token) {
     if (server.isPresent()) {
-      return AbsentMembers.agentNode(server.get().reads().snapshot(), node).isPresent();
+      return isAgent(server.get(), node, token).join();
     }
     if (cluster.servers().servers().stream().noneMatch(ServerInfo::alive)) {
       return false;

@@ -2,11 +2,11 @@ package org.consulkv.node;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.consulkv.node.local.CatalogView;
 import org.consulkv.node.metrics.CounterMetric;
 import org.consulkv.node.metrics.Metrics;
 import org.consulkv.node.sync.CatalogClient;
 import org.consulkv.ports.AsyncErrors;
+import org.consulkv.server.catalog.CatalogView;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
 import org.consulkv.state.Indexed;

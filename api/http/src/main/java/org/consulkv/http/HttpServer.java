@@ -71,7 +71,7 @@ import org.consulkv.http.ui.UiRoutes;
 import org.consulkv.node.Agent;
 import org.consulkv.node.acl.Authenticator;
 import org.consulkv.node.acl.RemoteTokens;
-import org.consulkv.node.acl.ServerTokens;
+import org.consulkv.node.acl.TokenRpcHandler;
 import org.consulkv.node.metrics.CounterMetric;
 import org.consulkv.node.metrics.GaugeMetric;
 import org.consulkv.node.metrics.SampleMetric;
@@ -155,7 +155,7 @@ public final class HttpServer implements AutoCloseable {
     if (audit.isEnabled()) {
       agent.rpc().audit().connect(new AuditedCalls(audit, api.access()));
     }
-    agent.server().ifPresent(server -> new ServerTokens(server).addTo(agent.rpc()));
+    agent.server().ifPresent(server -> new TokenRpcHandler(server.tokens()).addTo(agent.rpc()));
     LOG.atDebug()
         .addKeyValue("methods", agent.rpc().names())
         .log("serving the calls of other agents");
@@ -201,7 +201,7 @@ public final class HttpServer implements AutoCloseable {
             agentConfig.acl().enabled() || server.config().acl().enabled(),
             agent
                 .server()
-                .<TokenSource>map(ServerTokens::new)
+                .<TokenSource>map(Server::tokens)
                 .orElseGet(() ->
                     new RemoteTokens(
                         agent.router()::toServer, agent.router()::nanos, agentConfig.acl())),

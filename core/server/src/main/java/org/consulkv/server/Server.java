@@ -3,6 +3,7 @@ package org.consulkv.server;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.Heap;
@@ -20,7 +21,9 @@ import org.consulkv.server.autopilot.Autopilot;
 import org.consulkv.server.autopilot.AutopilotConfigStore;
 import org.consulkv.server.autopilot.ReplicaComparison;
 import org.consulkv.server.blocking.BlockingQueries;
+import org.consulkv.server.ca.CertificateAuthority;
 import org.consulkv.server.call.CallExecutor;
+import org.consulkv.server.call.ServerTokens;
 import org.consulkv.server.catalog.FailureTimes;
 import org.consulkv.server.configentry.ConfigEntries;
 import org.consulkv.server.coordinate.CoordinateBatcher;
@@ -74,6 +77,7 @@ public final class Server implements AutoCloseable {
   private final BlockingQueries blockingQueries;
   private final Components components = new Components();
   private final OperationExecutor operations;
+  private final ServerTokens tokens;
   private final CallExecutor calls;
   private final FailureTimes failureTimes;
   private final LockDelays lockDelays;
@@ -132,7 +136,8 @@ public final class Server implements AutoCloseable {
             config.sessionTtlMin(),
             context.observer());
     aclResolver = new AclResolver(clock, config.acl(), context.observer());
-    calls = new CallExecutor(operations, aclResolver, store::snapshot, timers);
+    tokens = new ServerTokens(aclResolver, reads, log::leads);
+    calls = new CallExecutor(operations, tokens, timers);
     queries =
         new PreparedQueries(
             writes,
@@ -306,6 +311,21 @@ public final class Server implements AutoCloseable {
   /// The only way to the state for callers.
   public OperationExecutor operations() {
     return operations;
+  }
+
+  public ServerTokens tokens() {
+    return tokens;
+  }
+
+  /// Installs the certificate authority of `auto_encrypt`.
+  ///
+  /// @param generation roots of a lower generation are not trusted, and are replaced
+  /// @return as [CertificateAuthority#trustedRoot]
+  public Supplier<Optional<String>> startAutoEncrypt(Clock clock, LongSupplier generation) {
+    var authority =
+        new CertificateAuthority(writes, store::snapshot, log::leads, clock, generation);
+    components.install(CertificateAuthority.class, authority);
+    return authority::trustedRoot;
   }
 
   /// Runs operations for the token of a call between agents.

@@ -21,7 +21,8 @@ import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.server.Server;
 import org.consulkv.server.access.Access;
-import org.consulkv.server.access.Authorizer;
+import org.consulkv.server.access.Caller;
+import org.consulkv.server.access.Permission;
 import org.consulkv.server.access.Resource;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
@@ -58,31 +59,26 @@ public final class DatacenterKeyrings implements KeyringOperations {
                   RpcPeer.current(),
                   request.token(),
                   List::of);
-          return RpcErrors.translate(() -> rpc.audit().run(call, _ -> answer(server, request)));
+          return RpcErrors.translate(() ->
+              rpc.audit()
+                  .run(
+                      call,
+                      trail ->
+                          server
+                              .calls()
+                              .asCaller(
+                                  request.token(), trail, caller -> answer(caller, request))));
         });
   }
 
-  private CompletableFuture<Bytes> answer(Server server, KeyringRequest request) {
-    return server.withToken(
-        request.token(),
-        () -> {
-          requireAllowed(server, request);
-          if (request.relays() < 0 || request.relays() > KeyringRequest.MAX_RELAYS) {
-            throw new ApiException(
-                ErrorKind.BAD_REQUEST,
-                "the relay factor must be at most " + KeyringRequest.MAX_RELAYS);
-          }
-          return cluster.keyring(request, false).thenApply(KEYRING::encodeResponse);
-        });
-  }
-
-  private static void requireAllowed(Server server, KeyringRequest request) {
+  private CompletableFuture<Bytes> answer(Caller caller, KeyringRequest request) {
     Access needed = request.action() == KeyringAction.LIST ? Access.READ : Access.WRITE;
-    Authorizer caller =
-        server.aclResolver().resolve(server.reads().snapshot(), request.token()).authorizer();
-    if (!caller.allows(Resource.KEYRING, needed)) {
-      throw new ApiException(ErrorKind.FORBIDDEN, "Permission denied");
+    caller.require(Permission.of(Resource.KEYRING, needed));
+    if (request.relays() < 0 || request.relays() > KeyringRequest.MAX_RELAYS) {
+      throw new ApiException(
+          ErrorKind.BAD_REQUEST, "the relay factor must be at most " + KeyringRequest.MAX_RELAYS);
     }
+    return cluster.keyring(request, false).thenApply(KEYRING::encodeResponse);
   }
 
   @Override

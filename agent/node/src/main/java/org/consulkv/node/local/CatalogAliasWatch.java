@@ -3,16 +3,16 @@ package org.consulkv.node.local;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Executor;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.function.Function;
+import java.util.function.LongFunction;
 import org.consulkv.checks.AliasSource;
 import org.consulkv.checks.AliasSource.Aliased;
-import org.consulkv.checks.Probe;
+import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Timers;
-import org.consulkv.server.Server;
-import org.consulkv.server.blocking.ParkedQuery;
-import org.consulkv.server.blocking.Waiter;
+import org.consulkv.ports.rpc.RpcException;
+import org.consulkv.server.access.PermissionDeniedException;
 import org.consulkv.state.Indexed;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -21,108 +21,99 @@ import org.slf4j.LoggerFactory;
 /// Watches the checks of another node in the catalog with repeated blocking queries.
 ///
 /// Threading: answers arrive one at a time; the query in progress is guarded by its own lock.
-final class CatalogAliasWatch implements Waiter<Optional<List<Aliased>>>, AliasSource.AliasWatch {
+public final class CatalogAliasWatch<T> implements AliasSource.AliasWatch {
   private static final Logger LOG = LoggerFactory.getLogger("agent");
 
   /// Pause after a failed query, and after one that the token did not permit.
   static final Duration RETRY_PAUSE = Duration.ofSeconds(5);
 
-  private final Server server;
+  private final LongFunction<CompletableFuture<T>> query;
+  private final Function<T, Indexed<Optional<List<Aliased>>>> decode;
+  private final String node;
   private final Timers timers;
-  private final Supplier<String> token;
-  private final AliasTarget target;
   private final Consumer<Optional<List<Aliased>>> changed;
-  private @Nullable ParkedQuery parked;
+  private @Nullable CompletableFuture<T> pending;
   private boolean closed;
 
   private CatalogAliasWatch(
-      Server server,
+      LongFunction<CompletableFuture<T>> query,
+      Function<T, Indexed<Optional<List<Aliased>>>> decode,
+      String node,
       Timers timers,
-      Supplier<String> token,
-      AliasTarget target,
       Consumer<Optional<List<Aliased>>> changed) {
-    this.server = server;
+    this.query = query;
+    this.decode = decode;
+    this.node = node;
     this.timers = timers;
-    this.token = token;
-    this.target = target;
     this.changed = changed;
   }
 
-  static CatalogAliasWatch watch(
-      Server server,
+  /// @param query starts a blocking query after an index; cancelling its future ends it
+  public static <T> AliasSource.AliasWatch start(
+      LongFunction<CompletableFuture<T>> query,
+      Function<T, Indexed<Optional<List<Aliased>>>> decode,
+      String node,
       Timers timers,
-      Supplier<String> token,
-      Probe.Alias target,
       Consumer<Optional<List<Aliased>>> changed) {
-    AliasTarget query = new AliasTarget(target.node(), target.serviceId());
-    CatalogAliasWatch watch = new CatalogAliasWatch(server, timers, token, query, changed);
+    var watch = new CatalogAliasWatch<>(query, decode, node, timers, changed);
     watch.query(0);
     return watch;
   }
 
   private void query(long index) {
-    ParkedQuery started;
+    CompletableFuture<T> answer;
+    synchronized (this) {
+      if (closed) {
+        return;
+      }
+      answer = query.apply(index);
+      pending = answer;
+    }
+    if (answer.isDone()) {
+      received(answer);
+    } else {
+      var _ = answer.whenCompleteAsync((_, _) -> received(answer), Thread::startVirtualThread);
+    }
+  }
+
+  private void received(CompletableFuture<T> answer) {
+    synchronized (this) {
+      if (closed) {
+        return;
+      }
+    }
+    Indexed<Optional<List<Aliased>>> found;
     try {
-      started = server.blockingQueries().ask(target, index, this);
-    } catch (RuntimeException e) { // such as too many waiting queries
-      fail(e);
+      found = decode.apply(answer.join());
+    } catch (RuntimeException e) {
+      failed(AsyncErrors.cause(e));
       return;
     }
-    synchronized (this) {
-      if (!closed) {
-        parked = started;
-        return;
-      }
-    }
-    started.cancel();
+    changed.accept(found.value());
+    var _ = Thread.startVirtualThread(() -> query(found.index()));
   }
 
-  @Override
-  public Executor executor() {
-    return Thread::startVirtualThread;
-  }
-
-  @Override
-  public void answer(Indexed<Optional<List<Aliased>>> result) {
-    synchronized (this) {
-      if (closed) {
-        return;
-      }
+  /// Only the check reports a denial, and servers that cannot be reached.
+  private void failed(Throwable cause) {
+    if (!(cause instanceof RpcException) && !PermissionDeniedException.isDenial(cause)) {
+      LOG.atWarn()
+          .addKeyValue("node", node)
+          .addKeyValue("error", cause.getMessage())
+          .log("failed to read the checks of an alias check's target, will retry");
     }
-    Optional<Indexed<Optional<List<Aliased>>>> current = target.read(server, token.get());
-    changed.accept(current.flatMap(Indexed::value));
-    // On another thread, because the answer may arrive while the query is being started.
-    if (current.isPresent()) {
-      var _ = Thread.startVirtualThread(() -> query(result.index()));
-    } else {
-      timers.after(RETRY_PAUSE, () -> Thread.startVirtualThread(() -> query(0)));
-    }
-  }
-
-  @Override
-  public void fail(RuntimeException failure) {
-    synchronized (this) {
-      if (closed) {
-        return;
-      }
-    }
-    LOG.atWarn()
-        .addKeyValue("node", target.node())
-        .addKeyValue("error", failure.getMessage())
-        .log("failed to read the checks of an alias check's target, will retry");
     changed.accept(Optional.empty());
     timers.after(RETRY_PAUSE, () -> Thread.startVirtualThread(() -> query(0)));
   }
 
   @Override
   public void close() {
-    ParkedQuery started;
+    CompletableFuture<T> open;
     synchronized (this) {
       closed = true;
-      started = parked;
+      open = pending;
     }
-    if (started != null) {
-      started.cancel();
+    if (open != null) {
+      open.cancel(false);
     }
   }
 }

@@ -1,18 +1,29 @@
 package org.consulkv.node.local;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.consulkv.base.text.Quoting;
 import org.consulkv.checks.AliasSource.AliasWatch;
 import org.consulkv.checks.AliasSource.Aliased;
+import org.consulkv.checks.CheckStatus;
 import org.consulkv.checks.Probe;
 import org.consulkv.ports.Timers;
 import org.consulkv.server.Server;
+import org.consulkv.server.catalog.AliasTarget;
+import org.consulkv.state.catalog.Check;
 
 /// Watches the checks of other nodes in the catalog.
 @FunctionalInterface
 public interface CatalogCheckSource {
+  /// After this time a blocking query of an agent gets the current result.
+  Duration MAX_WAIT = Duration.ofMinutes(5);
+
+  int MAX_TEXT_CHARS = 16_384;
+
   /// Reports the checks of a node or of a service on it, now and after each change, until the watch
   /// is closed; empty if it does not exist. Calls come one at a time.
   ///
@@ -22,7 +33,27 @@ public interface CatalogCheckSource {
 
   /// Reads the catalog of this server.
   static CatalogCheckSource of(Server server, Timers timers) {
-    return (target, token, changed) ->
-        CatalogAliasWatch.watch(server, timers, token, target, changed);
+    Executor watchers = Thread::startVirtualThread;
+    return (target, token, changed) -> {
+      var read = new AliasTarget(target.node(), target.serviceId());
+      return CatalogAliasWatch.start(
+          index -> server.calls().await(token.get(), read, index, MAX_WAIT, watchers),
+          found -> found.map(checks -> checks.map(CatalogCheckSource::aliased)),
+          target.node(),
+          timers,
+          changed);
+    };
+  }
+
+  /// Converts checks of the catalog, and shortens their texts.
+  static List<Aliased> aliased(List<Check> checks) {
+    return checks.stream()
+        .map(check ->
+            new Aliased(
+                check.id(),
+                Quoting.abbreviate(check.name(), MAX_TEXT_CHARS),
+                CheckStatus.of(check.status()).orElse(CheckStatus.CRITICAL),
+                Quoting.abbreviate(check.output(), MAX_TEXT_CHARS)))
+        .toList();
   }
 }

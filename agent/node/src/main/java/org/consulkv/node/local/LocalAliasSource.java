@@ -200,7 +200,7 @@ public final class LocalAliasSource implements AliasSource {
     }
   }
 
-  static Aliased aliased(Check check) {
+  private static Aliased aliased(Check check) {
     return new Aliased(
         check.id(),
         check.name(),

@@ -21,6 +21,7 @@ import org.consulkv.node.local.CatalogItem.OfNode;
 import org.consulkv.node.local.CatalogItem.OfService;
 import org.consulkv.node.local.SyncPlan.SyncStep;
 import org.consulkv.ports.Clock;
+import org.consulkv.server.catalog.CatalogView;
 import org.consulkv.state.catalog.Node;
 
 /// The services and checks of this agent in memory, and which of them differ from the catalog. As

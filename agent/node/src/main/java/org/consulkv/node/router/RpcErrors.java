@@ -39,7 +39,8 @@ public final class RpcErrors {
   /// Encodes the result of a blocking query. Cancelling the answer ends the wait.
   public static <T> CompletableFuture<Bytes> translateCancellable(
       CompletableFuture<T> wait, Function<T, Bytes> encode) {
-    CompletableFuture<Bytes> result = translated(wait.thenApply(encode), new CompletableFuture<>());
+    CompletableFuture<Bytes> result =
+        translated(wait.thenApplyAsync(encode, CallWorkers::execute), new CompletableFuture<>());
     var _ = result.whenComplete((_, _) -> wait.cancel(false));
     return result;
   }

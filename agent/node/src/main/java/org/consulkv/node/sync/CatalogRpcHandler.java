@@ -5,54 +5,56 @@ import static org.consulkv.node.sync.CatalogCalls.CHANGE;
 import static org.consulkv.node.sync.CatalogCalls.ENTRY;
 import static org.consulkv.node.sync.CatalogCalls.PROXY_DEFAULTS;
 import static org.consulkv.node.sync.CatalogCalls.VIEW;
-import static org.consulkv.state.configentry.ConfigEntry.SERVICE_DEFAULTS;
 
 import java.io.IOException;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.consulkv.consensus.LogLimits;
 import org.consulkv.node.limit.RequestLimiter;
-import org.consulkv.node.local.CatalogView;
+import org.consulkv.node.local.CatalogCheckSource;
 import org.consulkv.node.router.CallWorkers;
 import org.consulkv.node.router.RpcErrors;
+import org.consulkv.node.sync.CatalogCalls.AliasedChecks;
 import org.consulkv.node.sync.CatalogCalls.CatalogChange;
 import org.consulkv.node.sync.CatalogCalls.ChangeResult;
 import org.consulkv.node.sync.CatalogCalls.DefaultEntries;
 import org.consulkv.node.sync.CatalogCalls.EntryIndex;
 import org.consulkv.node.sync.CatalogCalls.NodeQuery;
 import org.consulkv.ports.AsyncErrors;
+import org.consulkv.ports.AuditTrail;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.HeapShare;
 import org.consulkv.ports.MemoryBudget;
-import org.consulkv.ports.Timers;
-import org.consulkv.ports.Timers.Scheduled;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.server.Server;
-import org.consulkv.server.access.Access;
-import org.consulkv.server.access.Authorizer;
-import org.consulkv.server.access.Resource;
-import org.consulkv.server.catalog.CatalogPermissions;
+import org.consulkv.server.access.Caller;
+import org.consulkv.server.access.PermissionDeniedException;
+import org.consulkv.server.catalog.AgentPermissions;
+import org.consulkv.server.catalog.AliasTarget;
+import org.consulkv.server.catalog.CatalogView;
+import org.consulkv.server.catalog.SyncReads;
+import org.consulkv.server.configentry.ProxyDefaultsRead;
 import org.consulkv.server.error.ApiException;
-import org.consulkv.server.error.ErrorKind;
 import org.consulkv.server.log.Consistency;
+import org.consulkv.server.operation.Read;
 import org.consulkv.state.Command;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.catalog.CatalogCommand;
-import org.consulkv.state.configentry.ConfigEntry;
+import org.consulkv.state.codec.CallMethod;
 import org.consulkv.state.coordinate.CoordinateCommand;
 import org.consulkv.state.store.CommandCodec;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Handles requests of other agents to read and change the catalog, with the permissions of their
-/// tokens. The leader checks changes when it proposes them. Blocking queries are checked again
-/// before they are answered.
+/// Translates the calls of other agents into operations on the catalog, which run with the
+/// permissions of their tokens.
 ///
 /// Threading: thread-safe.
 public final class CatalogRpcHandler {
@@ -62,25 +64,25 @@ public final class CatalogRpcHandler {
 
   private static final Bytes CHANGED = CHANGE.encodeResponse(new ChangeResult(""));
 
+  private static final Executor WORKERS = CallWorkers::execute;
+
   private final Server server;
   private final LeaderCatalogClient catalog;
   private final ServerCatalogClient cluster;
-  private final Timers timers;
+
   private final RequestLimiter limiter;
 
-  public CatalogRpcHandler(
-      Server server, ServerCatalogClient cluster, Timers timers, RequestLimiter limiter) {
+  public CatalogRpcHandler(Server server, ServerCatalogClient cluster, RequestLimiter limiter) {
     this.server = server;
     catalog = new LeaderCatalogClient(server);
     this.cluster = cluster;
-    this.timers = timers;
+
     this.limiter = limiter;
   }
 
   public void addTo(RpcMethods methods) {
     methods.on(
-        VIEW.name(),
-        request -> RpcErrors.translate(() -> withToken(VIEW.decodeRequest(request), this::view)));
+        VIEW.name(), request -> RpcErrors.translate(() -> view(VIEW.decodeRequest(request))));
     methods
         .accepting(LogLimits.DEFAULT.commandBytes())
         .on(
@@ -89,47 +91,72 @@ public final class CatalogRpcHandler {
                 RpcErrors.translate(() ->
                     admit(CHANGE.decodeRequest(request))
                         .exceptionallyCompose(CatalogRpcHandler::denied)));
-    methods.on(
-        ALIAS.name(),
-        request ->
-            withToken(
-                ALIAS.decodeRequest(request),
-                call -> new NodeChecksResponder(server, timers, call).answer()));
-    methods.on(
-        ENTRY.name(),
-        request ->
-            RpcErrors.translateCancellable(
-                () -> withToken(ENTRY.decodeRequest(request), this::entry)));
-    methods.on(
-        PROXY_DEFAULTS.name(),
-        request ->
-            RpcErrors.translateCancellable(
-                () -> withToken(PROXY_DEFAULTS.decodeRequest(request), this::proxyDefaults)));
+    onBlockingQuery(
+        methods,
+        ALIAS,
+        call -> new AliasTarget(call.node(), call.serviceId()),
+        (_, found) ->
+            new AliasedChecks(
+                found.index(),
+                found.value().isPresent(),
+                CatalogCheckSource.aliased(found.value().orElse(List.of()))));
+    onBlockingQuery(
+        methods,
+        ENTRY,
+        call -> new SyncReads.NodeEntry(call.node()),
+        (call, found) -> new EntryIndex(Math.max(call.index(), found.index())));
+    onBlockingQuery(
+        methods,
+        PROXY_DEFAULTS,
+        _ -> new ProxyDefaultsRead(),
+        (_, found) -> new DefaultEntries(found.index(), found.value()));
   }
 
-  private CompletableFuture<Bytes> withToken(
-      NodeQuery call, Function<NodeQuery, CompletableFuture<Bytes>> handler) {
-    return server.withToken(call.token(), () -> handler.apply(call));
-  }
-
-  /// Returns the current permissions of a token.
-  ///
-  /// @throws ApiException if the token does not exist
-  private Authorizer authorizer(String token) {
-    return server.aclResolver().resolve(server.reads().snapshot(), token).authorizer();
+  private <T, R> void onBlockingQuery(
+      RpcMethods methods,
+      CallMethod<NodeQuery, R> method,
+      Function<NodeQuery, Read<T>> read,
+      BiFunction<NodeQuery, Indexed<T>, R> response) {
+    methods.on(
+        method.name(),
+        request -> {
+          NodeQuery call = method.decodeRequest(request);
+          return RpcErrors.translateCancellable(
+              server
+                  .calls()
+                  .await(
+                      call.token(),
+                      read.apply(call),
+                      call.index(),
+                      CatalogCheckSource.MAX_WAIT,
+                      WORKERS),
+              found -> method.encodeResponse(response.apply(call, found)));
+        });
   }
 
   private CompletableFuture<Bytes> view(NodeQuery call) {
     limiter.admit(RequestLimiter.Kind.READ, VIEW.name(), () -> "agent");
+    return afterBarrier(call.token())
+        .thenApplyAsync(_ -> VIEW.encodeResponse(bounded(call)), WORKERS);
+  }
+
+  /// Completes when this server knows the token, if the leader does.
+  private CompletableFuture<Void> afterBarrier(String token) {
     return server
-        .reads()
+        .operations()
         .barrier(Consistency.DEFAULT)
-        .thenApplyAsync(_ -> VIEW.encodeResponse(bounded(call)), CallWorkers::execute);
+        .thenCompose(_ -> server.calls().load(token));
   }
 
   /// A token for any service can add entries to any node, and the answer is encoded in memory.
   private CatalogView bounded(NodeQuery call) {
-    CatalogView whole = readable(call);
+    Caller caller;
+    try {
+      caller = server.calls().authenticate(call.token(), AuditTrail.NONE);
+    } catch (ApiException _) {
+      return CatalogView.EMPTY; // An unknown token counts as one without permissions.
+    }
+    CatalogView whole = server.operations().read(caller, new SyncReads.View(call.node())).value();
     CatalogView part = whole.within(HeapShare.OUTPUT.bytes());
     if (!part.equals(whole)) {
       LOG.atWarn()
@@ -137,80 +164,6 @@ public final class CatalogRpcHandler {
           .log("the services and checks of a node are too large, its agent compares only a part");
     }
     return part;
-  }
-
-  /// As in the HTTP API, a token that may not read the node reads nothing on it. This is not an
-  /// error, so that the agent continues and registers services that have tokens of their own.
-  private CatalogView readable(NodeQuery call) {
-    CatalogView nothing = new CatalogView(Optional.empty(), List.of(), List.of());
-    Authorizer caller;
-    try {
-      caller = authorizer(call.token());
-    } catch (ApiException _) {
-      return nothing; // The token does not exist.
-    }
-    if (!CatalogPermissions.mayReadNode(caller, call.node())) {
-      return nothing;
-    }
-    CatalogView found = catalog.read(call.node());
-    return new CatalogView(
-        found.node(),
-        found.services().stream()
-            .filter(service -> CatalogPermissions.mayRead(caller, service))
-            .toList(),
-        found.checks().stream()
-            .filter(check -> CatalogPermissions.mayRead(caller, check))
-            .toList());
-  }
-
-  private CompletableFuture<Bytes> entry(NodeQuery call) {
-    NodeChecksResponder.requireRead(server, call);
-    CompletableFuture<Long> found = catalog.awaitEntryChange(call.node(), call.index());
-    Scheduled expiry =
-        timers.after(NodeChecksResponder.MAX_WAIT, () -> found.complete(call.index()));
-    CompletableFuture<Bytes> answer =
-        found.thenApply(index -> {
-          NodeChecksResponder.requireRead(server, call);
-          return ENTRY.encodeResponse(new EntryIndex(index));
-        });
-    var _ =
-        answer.whenComplete((_, _) -> {
-          expiry.cancel();
-          found.cancel(false);
-        });
-    return answer;
-  }
-
-  private CompletableFuture<Bytes> proxyDefaults(NodeQuery call) {
-    Authorizer _ = authorizer(call.token());
-    CompletableFuture<Indexed<List<ConfigEntry>>> found = catalog.awaitProxyDefaults(call.index());
-    Scheduled expiry =
-        timers.after(
-            NodeChecksResponder.MAX_WAIT,
-            () -> {
-              var _ = catalog.awaitProxyDefaults(0).thenAccept(found::complete);
-            });
-    CompletableFuture<Bytes> answer =
-        found.thenApplyAsync(
-            all -> PROXY_DEFAULTS.encodeResponse(readable(authorizer(call.token()), all)),
-            CallWorkers::execute);
-    var _ =
-        answer.whenComplete((_, _) -> {
-          expiry.cancel();
-          found.cancel(false);
-        });
-    return answer;
-  }
-
-  /// `service-defaults` need read permission for the service. Everybody may read `proxy-defaults`.
-  private static DefaultEntries readable(Authorizer caller, Indexed<List<ConfigEntry>> found) {
-    return new DefaultEntries(
-        found.index(),
-        found.value().stream()
-            .filter(entry ->
-                !entry.kind().equals(SERVICE_DEFAULTS)
-                    || caller.allows(Resource.SERVICE, Access.READ, entry.name()))
-            .toList());
   }
 
   /// A long change is decoded only for a token that may write some node or service.
@@ -226,20 +179,16 @@ public final class CatalogRpcHandler {
     if (request.command().length() <= MemoryBudget.SMALL_BYTES) {
       return change(peer, request);
     }
-    return server
-        .reads()
-        .barrier(Consistency.DEFAULT)
-        .thenCompose(_ -> server.aclResolver().load(server.reads().snapshot(), request.token()))
+    return afterBarrier(request.token())
         .thenComposeAsync(
             _ -> {
-              Authorizer caller = authorizer(request.token());
-              if (!caller.allowsAny(Resource.NODE, Access.WRITE)
-                  && !caller.allowsAny(Resource.SERVICE, Access.WRITE)) {
-                throw new ApiException(ErrorKind.FORBIDDEN, "Permission denied");
-              }
+              server
+                  .calls()
+                  .authenticate(request.token(), AuditTrail.NONE)
+                  .require(AgentPermissions.WRITE_ANY);
               return change(peer, request);
             },
-            CallWorkers::execute);
+            WORKERS);
   }
 
   private CompletableFuture<Bytes> change(RpcPeer peer, CatalogChange request) {
@@ -261,9 +210,9 @@ public final class CatalogRpcHandler {
   /// other failures.
   private static CompletableFuture<Bytes> denied(Throwable failure) {
     Throwable cause = AsyncErrors.cause(failure);
-    return cause instanceof ApiException api && api.kind() == ErrorKind.FORBIDDEN
+    return PermissionDeniedException.isDenial(cause)
         ? CompletableFuture.completedFuture(
-            CHANGE.encodeResponse(new ChangeResult(String.valueOf(api.getMessage()))))
+            CHANGE.encodeResponse(new ChangeResult(String.valueOf(cause.getMessage()))))
         : CompletableFuture.failedFuture(cause);
   }
 

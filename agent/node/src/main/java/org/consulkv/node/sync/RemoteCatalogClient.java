@@ -5,13 +5,14 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.consulkv.node.local.CatalogView;
+import org.consulkv.node.local.CatalogCheckSource;
 import org.consulkv.node.router.RoutedCall;
 import org.consulkv.node.router.Router;
 import org.consulkv.node.sync.CatalogCalls.CatalogChange;
 import org.consulkv.node.sync.CatalogCalls.EntryIndex;
 import org.consulkv.node.sync.CatalogCalls.NodeQuery;
 import org.consulkv.ports.Bytes;
+import org.consulkv.server.catalog.CatalogView;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
 import org.consulkv.state.Command;
@@ -75,7 +76,7 @@ public final class RemoteCatalogClient implements CatalogClient {
                 method.name(),
                 request,
                 true,
-                NodeChecksResponder.MAX_WAIT.plus(TIMEOUT),
+                CatalogCheckSource.MAX_WAIT.plus(TIMEOUT),
                 router.nanos()));
     CompletableFuture<T> decoded = answer.thenApply(toResult.compose(method::decodeResponse));
     var _ = decoded.whenComplete((_, _) -> answer.cancel(false));

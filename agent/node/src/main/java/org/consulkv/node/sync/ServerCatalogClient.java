@@ -2,12 +2,13 @@ package org.consulkv.node.sync;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.consulkv.node.local.CatalogView;
 import org.consulkv.node.router.Router;
+import org.consulkv.ports.AuditTrail;
 import org.consulkv.ports.rpc.CallAudit;
 import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.server.Server;
 import org.consulkv.server.catalog.CatalogResources;
+import org.consulkv.server.catalog.CatalogView;
 import org.consulkv.state.Command;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.catalog.CatalogCommand;
@@ -59,16 +60,18 @@ public final class ServerCatalogClient implements CatalogClient {
     return audit.run(
         new CallAudit.Call(
             CatalogCalls.CHANGE.name(), operation, peer, token, () -> CatalogResources.of(command)),
-        _ -> onlyHere ? local.change(command, token) : onLeader(command, token));
+        trail -> onlyHere ? local.change(command, token, trail) : onLeader(command, token, trail));
   }
 
-  private CompletableFuture<Void> onLeader(CatalogCommand command, String token) {
+  private CompletableFuture<Void> onLeader(CatalogCommand command, String token, AuditTrail trail) {
     if (router.leads()) {
-      return local.change(command, token);
+      return local.change(command, token, trail);
     }
     return toLeader(command, token)
         .thenCompose(answered ->
-            answered ? CompletableFuture.completedFuture(null) : local.change(command, token));
+            answered
+                ? CompletableFuture.completedFuture(null)
+                : local.change(command, token, trail));
   }
 
   @Override

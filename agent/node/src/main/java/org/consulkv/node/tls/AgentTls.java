@@ -13,7 +13,6 @@ import org.consulkv.config.AutoEncryptConfig;
 import org.consulkv.config.TlsConfig.RpcTlsConfig;
 import org.consulkv.node.lifecycle.AgentException;
 import org.consulkv.rpc.RpcTls;
-import org.consulkv.server.ca.CertificateAuthority;
 
 /// The current TLS settings of this agent's calls and checks. They change with a reload, and when
 /// the servers issue a certificate.
@@ -94,8 +93,8 @@ public final class AgentTls {
   }
 
   /// Accepts callers with certificates of the built-in authority as client agents.
-  void trust(CertificateAuthority authority) {
-    builtInRoot = authority::trustedRoot;
+  void trust(Supplier<Optional<String>> trustedRoot) {
+    builtInRoot = trustedRoot;
   }
 
   /// Uses a certificate of `auto_encrypt` for new connections.

@@ -6,19 +6,23 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.consulkv.checks.AliasSource;
 import org.consulkv.checks.AliasSource.Aliased;
 import org.consulkv.checks.CheckDefinition;
 import org.consulkv.checks.CheckSettings;
 import org.consulkv.checks.CheckStatus;
 import org.consulkv.checks.Probe;
+import org.consulkv.server.access.Caller;
+import org.consulkv.server.catalog.AliasTarget;
+import org.consulkv.state.Indexed;
 import org.consulkv.state.catalog.CatalogCommand.Deregister;
 import org.consulkv.state.catalog.CatalogCommand.Register;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Node;
-import org.consulkv.state.radix.WatchSet;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -124,7 +128,12 @@ class LocalAliasSourceTest {
             Optional.empty(),
             List.of(Check.of("other", "a", "a", "warning"), large)));
 
-    var found = new AliasTarget("other", "").evaluate(agent.store.snapshot(), WatchSet.NONE);
+    var found =
+        agent
+            .server
+            .operations()
+            .read(Caller.SYSTEM, new AliasTarget("other", ""))
+            .map(checks -> checks.map(CatalogCheckSource::aliased));
 
     assertThat(found.value().orElseThrow().stream().map(Aliased::id)).containsExactly("b");
     assertThat(found.value().orElseThrow().getFirst().output()).hasSizeLessThan(20_000);
@@ -132,13 +141,26 @@ class LocalAliasSourceTest {
 
   @Test
   void retriesAfterAFailedQuery() throws InterruptedException {
-    Probe.Alias self = new Probe.Alias("node1", "db");
-    try (CatalogAliasWatch watch =
-        CatalogAliasWatch.watch(agent.server, agent.time, () -> "", self, reported::add)) {
-      Optional<List<Aliased>> checks = next();
-      assertThat(checks).isPresent();
-      watch.fail(new IllegalStateException("the query failed"));
+    Optional<List<Aliased>> checks = Optional.of(List.of());
+    var later = new CompletableFuture<Indexed<Optional<List<Aliased>>>>();
+    var failed = new AtomicBoolean();
+    try (var _ =
+        CatalogAliasWatch.start(
+            index -> {
+              if (!failed.getAndSet(true)) {
+                return CompletableFuture.failedFuture(
+                    new IllegalStateException("the query failed"));
+              }
+              return index == 0
+                  ? CompletableFuture.completedFuture(new Indexed<>(1, checks))
+                  : later;
+            },
+            (Indexed<Optional<List<Aliased>>> found) -> found,
+            "node1",
+            agent.time,
+            reported::add)) {
       assertThat(next()).isEmpty();
+
       agent.time.advance(CatalogAliasWatch.RETRY_PAUSE);
       assertThat(next()).isEqualTo(checks);
     }

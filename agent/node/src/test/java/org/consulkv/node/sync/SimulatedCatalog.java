@@ -4,15 +4,15 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import org.consulkv.node.local.CatalogView;
-import org.consulkv.node.sync.LeaderCatalogClient.NodeEntryQuery;
+import org.consulkv.server.access.Caller;
+import org.consulkv.server.catalog.CatalogView;
+import org.consulkv.server.catalog.SyncReads;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.configentry.ConfigEntry;
 import org.consulkv.state.coordinate.NodeCoordinate;
-import org.consulkv.state.radix.WatchSet;
 
 /// Connects a simulated agent to the leader. Requests that were sent arrive even if the agent has
 /// ended; without a leader they wait for a while.
@@ -86,20 +86,24 @@ final class SimulatedCatalog implements CatalogClient {
   @Override
   public CompletableFuture<Long> awaitEntryChange(String node, long index) {
     CompletableFuture<Long> answer = new CompletableFuture<>();
-    poll(new NodeEntryQuery(node), index, answer);
+    poll(new SyncReads.NodeEntry(node), index, answer);
     return answer;
   }
 
-  private void poll(NodeEntryQuery question, long index, CompletableFuture<Long> answer) {
+  private void poll(SyncReads.NodeEntry question, long index, CompletableFuture<Long> answer) {
     cluster.time.after(
         POLL,
         () -> {
-          Indexed<Boolean> found = question.evaluate(cluster.anyStore().snapshot(), WatchSet.NONE);
+          long found =
+              cluster
+                  .leader()
+                  .map(server -> server.operations().read(Caller.SYSTEM, question).index())
+                  .orElse(0L);
           if (answer.isDone() || !agent.running) {
             return;
           }
-          if (found.index() > index) {
-            answer.complete(found.index());
+          if (found > index) {
+            answer.complete(found);
           } else {
             poll(question, index, answer);
           }

@@ -6,20 +6,32 @@ import java.security.KeyPair;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.spec.PKCS8EncodedKeySpec;
+import java.security.spec.X509EncodedKeySpec;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Semaphore;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.consulkv.pki.CertificateRequest;
 import org.consulkv.pki.Issuer;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.Clock;
-import org.consulkv.server.Server;
+import org.consulkv.server.access.Access;
+import org.consulkv.server.access.Denial;
+import org.consulkv.server.access.Permission;
+import org.consulkv.server.access.Resource;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
 import org.consulkv.server.error.LogErrors;
+import org.consulkv.server.log.CommandProposer;
+import org.consulkv.server.operation.Action;
+import org.consulkv.server.operation.Context;
 import org.consulkv.state.Outcome;
+import org.consulkv.state.Snapshot;
 import org.consulkv.state.ca.CaCommand;
 import org.consulkv.state.ca.CaOutcome;
 import org.consulkv.state.ca.CaRoot;
@@ -35,19 +47,77 @@ public final class CertificateAuthority {
   private static final Logger LOG = LoggerFactory.getLogger(CertificateAuthority.class);
   private static final Duration ROOT_LIFE = Duration.ofDays(3650);
 
-  private final Server server;
+  private static final int MAX_CONCURRENT_REQUESTS = 32;
+
+  private final Semaphore signing = new Semaphore(MAX_CONCURRENT_REQUESTS);
+  private final CommandProposer writes;
+  private final Supplier<Snapshot> snapshots;
+  private final BooleanSupplier leads;
   private final Clock clock;
   private final LongSupplier generation;
 
   /// @param generation roots of a lower generation are not trusted, and are replaced
-  public CertificateAuthority(Server server, Clock clock, LongSupplier generation) {
-    this.server = server;
+  public CertificateAuthority(
+      CommandProposer writes,
+      Supplier<Snapshot> snapshots,
+      BooleanSupplier leads,
+      Clock clock,
+      LongSupplier generation) {
+    this.writes = writes;
+    this.snapshots = snapshots;
+    this.leads = leads;
     this.clock = clock;
     this.generation = generation;
   }
 
   /// A certificate and the root that signed it, in PEM.
   public record Signed(String certificate, String root) {}
+
+  /// Signs the certificate of a client agent, on a virtual thread.
+  ///
+  /// @param request has none of the names of servers
+  /// @param publicKey an elliptic curve key in X.509's encoding
+  public record Sign(String node, CertificateRequest request, Bytes publicKey)
+      implements Action<Signed> {
+    public static Permission permission(String node) {
+      return Permission.of(Resource.NODE, Access.WRITE, node)
+          .deniedWith(Denial.PHRASE + ": the agent's token needs node:write for its node");
+    }
+
+    @Override
+    public Permission permission(Context context) {
+      return permission(node);
+    }
+
+    @Override
+    public CompletableFuture<Signed> run(Context context) {
+      CertificateAuthority authority = context.component(CertificateAuthority.class);
+      if (!authority.signing.tryAcquire()) {
+        throw new ApiException(ErrorKind.REFUSED, "too many certificate requests; try again later");
+      }
+      CompletableFuture<Signed> signed =
+          CompletableFuture.supplyAsync(() -> signWith(authority), Thread::startVirtualThread);
+      var _ = signed.whenComplete((_, _) -> authority.signing.release());
+      return signed.copy(); // cancelling the call must not release the permit early
+    }
+
+    private Signed signWith(CertificateAuthority authority) {
+      PublicKey key;
+      try {
+        key =
+            KeyFactory.getInstance("EC")
+                .generatePublic(new X509EncodedKeySpec(publicKey.toArray()));
+      } catch (GeneralSecurityException e) {
+        throw new ApiException(ErrorKind.REFUSED, "the public key is not an elliptic curve key", e);
+      }
+      try {
+        return authority.sign(request, key);
+      } catch (GeneralSecurityException | ApiException e) {
+        throw new ApiException(
+            ErrorKind.REFUSED, "cannot sign the certificate: " + e.getMessage(), e);
+      }
+    }
+  }
 
   /// The certificate of the root in PEM; empty if there is none to trust.
   public Optional<String> trustedRoot() {
@@ -57,8 +127,7 @@ public final class CertificateAuthority {
   /// Signs a certificate. The caller has checked that the subject may have these names. Blocks.
   ///
   /// @throws ApiException if a new root is needed and this server cannot store it
-  public Signed sign(CertificateRequest request, PublicKey subject)
-      throws GeneralSecurityException {
+  Signed sign(CertificateRequest request, PublicKey subject) throws GeneralSecurityException {
     CaRoot root = rootValidUntil(clock.now().plus(request.life()));
     PrivateKey key =
         KeyFactory.getInstance("EC")
@@ -68,7 +137,7 @@ public final class CertificateAuthority {
   }
 
   private Optional<CaRoot> stored() {
-    return CaTable.root(server.reads().snapshot());
+    return CaTable.root(snapshots.get());
   }
 
   private boolean isTrusted(CaRoot root) {
@@ -83,13 +152,13 @@ public final class CertificateAuthority {
         && Issuer.parse(stored.get().certificate()).getNotAfter().toInstant().isAfter(end)) {
       return stored.get();
     }
-    if (!server.leads()) {
+    if (!leads.getAsBoolean()) {
       throw new ApiException(
           ErrorKind.NO_LEADER, "the leader has not created the certificate authority yet");
     }
     CaRoot root = newRoot(stored.map(CaRoot::modifyIndex).orElse(0L));
     try {
-      Outcome outcome = server.writes().proposeAsLeader(new CaCommand.Replace(root)).join();
+      Outcome outcome = writes.proposeAsLeader(new CaCommand.Replace(root)).join();
       LOG.atInfo()
           .addKeyValue("generation", root.generation())
           .log("created the root of the built-in certificate authority");

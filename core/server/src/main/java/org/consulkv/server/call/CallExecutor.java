@@ -4,13 +4,11 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.rpc.CallAudit;
 import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.server.access.Caller;
-import org.consulkv.server.acl.AclResolver;
 import org.consulkv.server.blocking.ParkedQuery;
 import org.consulkv.server.blocking.Waiter;
 import org.consulkv.server.log.Consistency;
@@ -18,7 +16,6 @@ import org.consulkv.server.operation.Action;
 import org.consulkv.server.operation.OperationExecutor;
 import org.consulkv.server.operation.Read;
 import org.consulkv.state.Indexed;
-import org.consulkv.state.Snapshot;
 import org.jspecify.annotations.Nullable;
 
 /// Authenticates a token with this server's state, and runs operations as its caller. An unknown
@@ -27,29 +24,24 @@ import org.jspecify.annotations.Nullable;
 /// Threading: thread-safe.
 public final class CallExecutor {
   private final OperationExecutor operations;
-  private final AclResolver tokens;
-  private final Supplier<Snapshot> snapshots;
+  private final ServerTokens tokens;
   private final Timers timers;
 
-  public CallExecutor(
-      OperationExecutor operations,
-      AclResolver tokens,
-      Supplier<Snapshot> snapshots,
-      Timers timers) {
+  public CallExecutor(OperationExecutor operations, ServerTokens tokens, Timers timers) {
     this.operations = operations;
     this.tokens = tokens;
-    this.snapshots = snapshots;
+
     this.timers = timers;
   }
 
   /// Completes when [#authenticate] knows the token, which is usually at once. Never fails.
   public CompletableFuture<Void> load(String secret) {
-    return tokens.load(snapshots.get(), secret);
+    return tokens.load(secret);
   }
 
   /// @throws org.consulkv.server.error.ApiException if the token does not exist
   public Caller authenticate(String secret, AuditTrail audit) {
-    return Caller.of(() -> tokens.resolve(snapshots.get(), secret), audit);
+    return tokens.authenticate(secret, audit);
   }
 
   /// Starts a call as soon as its token is loaded. Cancelling the result cancels the call.

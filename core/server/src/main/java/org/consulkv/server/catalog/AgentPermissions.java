@@ -25,6 +25,11 @@ public final class AgentPermissions {
           Resource.NODE,
           Resource.SERVICE);
 
+  /// Needed for a change that is too long to be decoded for everybody.
+  public static final Permission WRITE_ANY =
+      Permission.any(Resource.NODE, Access.WRITE)
+          .or(Permission.any(Resource.SERVICE, Access.WRITE));
+
   private AgentPermissions() {}
 
   /// Keeps the elements whose node the caller may read.

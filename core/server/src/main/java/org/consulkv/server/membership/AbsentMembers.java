@@ -72,12 +72,6 @@ public final class AbsentMembers implements ClusterMembers, AutoCloseable {
     pool.onUnknownLeft(this::left);
   }
 
-  /// The node with this name, if an agent runs or ran on it.
-  public static Optional<Node> agentNode(StateView view, String name) {
-    return MemberRegistration.row(view, name)
-        .filter(node -> MemberRegistration.isAgent(view, node));
-  }
-
   private synchronized void left(String name) {
     if (announced.size() < MAX_ANNOUNCED
         && announced.add(FoldedName.fold(name))

@@ -19,7 +19,8 @@ class CertificateAuthorityTest {
   private final TestServer node = new TestServer();
   private long generation;
   private final CertificateAuthority authority =
-      new CertificateAuthority(node.server, node.time, () -> generation);
+      new CertificateAuthority(
+          node.server.writes(), node.store::snapshot, node.log::leads, node.time, () -> generation);
 
   /// Returns the root that has signed a new certificate.
   private String sign(int days) throws GeneralSecurityException {

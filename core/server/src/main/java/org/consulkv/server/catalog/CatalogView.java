@@ -1,4 +1,4 @@
-package org.consulkv.node.local;
+package org.consulkv.server.catalog;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -8,10 +8,12 @@ import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
 
-/// This agent's node, services and checks in the catalog.
+/// An agent's node, services and checks in the catalog.
 ///
 /// @param node empty if the catalog does not have the node
 public record CatalogView(Optional<Node> node, List<Service> services, List<Check> checks) {
+  public static final CatalogView EMPTY = new CatalogView(Optional.empty(), List.of(), List.of());
+
   public CatalogView {
     services = List.copyOf(services);
     checks = List.copyOf(checks);

@@ -1,4 +1,4 @@
-package org.consulkv.node.local;
+package org.consulkv.server.catalog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,0 +1,33 @@
+package org.consulkv.server.membership;
+
+import org.consulkv.server.access.Permission;
+import org.consulkv.server.access.ResultFilter;
+import org.consulkv.server.operation.Context;
+import org.consulkv.server.operation.Read;
+import org.consulkv.server.operation.ReadContext;
+import org.consulkv.state.Indexed;
+import org.consulkv.state.Snapshot;
+
+/// Whether the catalog has an agent of this name, for an operator who wants to remove it.
+public record IsAgent(String node) implements Read<Boolean> {
+  @Override
+  public Permission permission(Context context) {
+    return Permission.OPERATOR_WRITE;
+  }
+
+  @Override
+  public ResultFilter<Boolean> filter() {
+    return ResultFilter.none();
+  }
+
+  /// Watches nothing, so it cannot be a blocking query.
+  @Override
+  public Indexed<Boolean> evaluate(ReadContext context) {
+    Snapshot state = context.snapshot();
+    return new Indexed<>(
+        state.index(),
+        MemberRegistration.row(state, node)
+            .filter(row -> MemberRegistration.isAgent(state, row))
+            .isPresent());
+  }
+}
