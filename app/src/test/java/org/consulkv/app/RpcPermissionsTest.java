@@ -188,6 +188,13 @@ class RpcPermissionsTest {
   }
 
   @Test
+  void everyMethodExceptThoseOfRaftHasASchema() throws Exception {
+    assertThat(secured.agent.agent.rpc().names())
+        .filteredOn(method -> !method.startsWith("raft."))
+        .containsExactlyInAnyOrderElementsOf(CallSchemasTest.methods());
+  }
+
+  @Test
   void onlyMethodsWithoutATokenNeedAServerCertificate() {
     RpcMethods methods = secured.agent.agent.rpc();
     assertThat(methods.names())
@@ -308,13 +315,17 @@ class RpcPermissionsTest {
 
   private static Bytes question(String secret) {
     String header = "\0\1\0\0\0\1\0\0\0\0\0\0";
-    Bytes question =
-        message(
-            1, header + "\3web\7service\6consul\0\0\1\0\1", 3, ADDRESS, 6, "consul.", 11, secret);
-    for (int setting = 0; setting < 9; setting++) {
-      question = question.concat(message(8, 2));
-    }
-    return question;
+    return message(
+        1,
+        header + "\3web\7service\6consul\0\0\1\0\1",
+        3,
+        ADDRESS,
+        5,
+        secret,
+        7,
+        "consul.",
+        8,
+        message(5, 1, 10, 3));
   }
 
   private static Bytes listKeys(String secret) {

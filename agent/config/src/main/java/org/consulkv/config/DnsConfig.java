@@ -60,13 +60,6 @@ public record DnsConfig(
   private static final int PORT = 53;
   private static final int PORTS = 65_536;
 
-  private static final int FLAG_STALE = 1;
-  private static final int FLAG_PASSING = 2;
-  private static final int FLAG_TRUNCATION = 4;
-  private static final int FLAG_COMPRESSION = 8;
-  private static final int FLAG_META = 16;
-  private static final int FLAG_RECURSION = 32;
-
   /// A placeholder for the recursors of the agent that received the question; only their existence
   /// matters.
   private static final List<String> SOME_RECURSOR = List.of("recursor");
@@ -77,33 +70,35 @@ public record DnsConfig(
   public DnsConfig {
     recursors = List.copyOf(recursors);
     serviceTtls = Map.copyOf(serviceTtls);
-    ConfigValidation.requirePositive("dns_config.recursor_timeout", recursorTimeout);
-    ConfigValidation.requireNotNegative("dns_config.node_ttl", nodeTtl);
-    ConfigValidation.requireNotNegative("dns_config.cache_max_age", cacheMaxAge);
   }
 
   /// @param host evaluates templates in the addresses of recursors
   static DnsConfig of(ConfigValues values, Host host, String datacenter) {
     boolean useCache = values.flag("dns_config.use_cache");
-    return new DnsConfig(
-        altDomain(values, datacenter),
-        recursors(values, host),
-        randomRecursor(values),
-        values.duration("dns_config.recursor_timeout"),
-        useCache || values.flag("dns_config.allow_stale"),
-        values.duration("dns_config.max_stale"),
-        values.duration("dns_config.node_ttl"),
-        serviceTtls(values),
-        values.flag("dns_config.only_passing"),
-        notNegative(values, "dns_config.udp_answer_limit"),
-        notNegative(values, "dns_config.a_record_limit"),
-        values.flag("dns_config.enable_truncate"),
-        !values.flag("dns_config.disable_compression"),
-        values.flag("dns_config.enable_additional_node_meta_txt"),
-        soa(values),
-        useCache,
-        values.duration("dns_config.cache_max_age"),
-        values.flag("translate_wan_addrs") ? datacenter : "");
+    var config =
+        new DnsConfig(
+            altDomain(values, datacenter),
+            recursors(values, host),
+            randomRecursor(values),
+            values.duration("dns_config.recursor_timeout"),
+            useCache || values.flag("dns_config.allow_stale"),
+            values.duration("dns_config.max_stale"),
+            values.duration("dns_config.node_ttl"),
+            serviceTtls(values),
+            values.flag("dns_config.only_passing"),
+            notNegative(values, "dns_config.udp_answer_limit"),
+            notNegative(values, "dns_config.a_record_limit"),
+            values.flag("dns_config.enable_truncate"),
+            !values.flag("dns_config.disable_compression"),
+            values.flag("dns_config.enable_additional_node_meta_txt"),
+            soa(values),
+            useCache,
+            values.duration("dns_config.cache_max_age"),
+            values.flag("translate_wan_addrs") ? datacenter : "");
+    ConfigValidation.requirePositive("dns_config.recursor_timeout", config.recursorTimeout);
+    ConfigValidation.requireNotNegative("dns_config.node_ttl", config.nodeTtl);
+    ConfigValidation.requireNotNegative("dns_config.cache_max_age", config.cacheMaxAge);
+    return config;
   }
 
   private static Soa soa(ConfigValues values) {
@@ -194,55 +189,25 @@ public record DnsConfig(
     return value;
   }
 
-  /// Returns the switches and numbers that decide an answer. They accompany a forwarded question,
-  /// so that a server answers as this agent would.
-  public long[] forwardedNumbers() {
-    long flags =
-        (allowStale ? FLAG_STALE : 0)
-            | (onlyPassing ? FLAG_PASSING : 0)
-            | (truncationFlag ? FLAG_TRUNCATION : 0)
-            | (compression ? FLAG_COMPRESSION : 0)
-            | (nodeMetaTxt ? FLAG_META : 0)
-            | (recursors.isEmpty() ? 0 : FLAG_RECURSION);
-    return new long[] {
-      flags,
-      maxStale.toMillis(),
-      nodeTtl.toSeconds(),
-      udpAnswerLimit,
-      addressLimit,
-      soa.refresh(),
-      soa.retry(),
-      soa.expire(),
-      soa.minTtl()
-    };
-  }
-
-  /// Restores the settings of the agent that forwarded a question.
-  ///
-  /// @param all as [#forwardedNumbers] returns them
-  public static DnsConfig forwarded(
-      String altDomain, List<Long> all, Map<String, Duration> ttls, String translatesFor) {
-    long flags = all.get(0);
+  /// Returns only the settings that decide an answer. They accompany a forwarded question, so that
+  /// a server answers as this agent would, and shares answers between agents.
+  public DnsConfig forwarded() {
     return new DnsConfig(
-        altDomain.isEmpty() ? Optional.empty() : Optional.of(altDomain),
-        (flags & FLAG_RECURSION) != 0 ? SOME_RECURSOR : List.of(),
+        altDomain,
+        recursors.isEmpty() ? List.of() : SOME_RECURSOR,
         false,
-        DEFAULT.recursorTimeout,
-        (flags & FLAG_STALE) != 0,
-        Duration.ofMillis(all.get(1)),
-        Duration.ofSeconds(all.get(2)),
-        ttls,
-        (flags & FLAG_PASSING) != 0,
-        all.get(3).intValue(),
-        all.get(4).intValue(),
-        (flags & FLAG_TRUNCATION) != 0,
-        (flags & FLAG_COMPRESSION) != 0,
-        (flags & FLAG_META) != 0,
-        new Soa(
-            all.get(5).intValue(),
-            all.get(6).intValue(),
-            all.get(7).intValue(),
-            all.get(8).intValue()),
+        Duration.ZERO,
+        allowStale,
+        maxStale,
+        nodeTtl,
+        serviceTtls,
+        onlyPassing,
+        udpAnswerLimit,
+        addressLimit,
+        truncationFlag,
+        compression,
+        nodeMetaTxt,
+        soa,
         false,
         Duration.ZERO,
         translatesFor);

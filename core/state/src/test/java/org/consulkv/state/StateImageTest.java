@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.util.Arrays;
 import org.consulkv.state.catalog.Service;
 import org.consulkv.state.codec.BlockOutput;
-import org.consulkv.state.codec.ProtobufFields;
 import org.consulkv.state.kv.KvCommand;
 import org.consulkv.state.session.Session.Behavior;
 import org.consulkv.testkit.seed.Gen;
@@ -145,28 +144,24 @@ class StateImageTest {
   }
 
   private static byte[] header(int version, long index) {
-    return ProtobufFields.message(
-        64,
-        out -> {
-          out.writeUInt32(1, version);
-          out.writeUInt64(2, index);
-          out.writeUInt64(3, 1);
-          out.writeString(50, "later");
-        });
+    return ProtobufMessages.message(out -> {
+      out.writeUInt32(1, version);
+      out.writeUInt64(2, index);
+      out.writeUInt64(3, 1);
+      out.writeString(50, "later");
+    });
   }
 
   private static byte[] entry(String key, long modifyIndex) {
-    return ProtobufFields.message(
-        64,
-        out -> {
-          out.writeString(60, "later");
-          out.writeString(1, key);
-          out.writeString(2, "value");
-          out.writeUInt64(7, modifyIndex);
-        });
+    return ProtobufMessages.message(out -> {
+      out.writeString(60, "later");
+      out.writeString(1, key);
+      out.writeString(2, "value");
+      out.writeUInt64(7, modifyIndex);
+    });
   }
 
   private static byte[] text(String text) {
-    return ProtobufFields.message(64, out -> out.writeString(1, text));
+    return ProtobufMessages.message(out -> out.writeString(1, text));
   }
 }

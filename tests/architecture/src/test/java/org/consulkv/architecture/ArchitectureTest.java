@@ -71,6 +71,13 @@ class ArchitectureTest {
         .check(CLASSES);
   }
 
+  /// Other modules describe their messages in schemas (ADR 0436). The gRPC health check speaks a
+  /// protocol of others.
+  @Test
+  void onlyStateAndChecksEncodeProtobufByHand() {
+    onlyIn("com.google.protobuf..", "org.consulkv.state..", "org.consulkv.checks..");
+  }
+
   @Test
   void onlyConsensusUsesRatis() {
     onlyIn("org.apache.ratis..", "org.consulkv.consensus..");

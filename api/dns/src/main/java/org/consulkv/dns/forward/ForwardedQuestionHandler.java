@@ -10,6 +10,9 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import org.consulkv.dns.forward.DnsCalls.DnsMessage;
+import org.consulkv.dns.forward.DnsCalls.ServiceWatch;
+import org.consulkv.dns.forward.DnsCalls.WatchedAnswer;
 import org.consulkv.dns.lookup.Lookup;
 import org.consulkv.dns.lookup.QueryExecutor;
 import org.consulkv.dns.lookup.Question;
@@ -26,6 +29,7 @@ import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.server.Server;
 import org.consulkv.server.access.Caller;
 import org.consulkv.server.catalog.CatalogLookup;
+import org.consulkv.state.Indexed;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.Record;
 
@@ -63,28 +67,30 @@ public final class ForwardedQuestionHandler {
   public void addTo(RpcMethods services) {
     services
         .accepting(MAX_REQUEST_BYTES)
-        .on(RemoteServers.METHOD, this::answer)
-        .on(RemoteServers.WATCH, this::watch);
+        .on(DnsCalls.ASK.name(), this::answer)
+        .on(DnsCalls.WATCH.name(), this::watch);
   }
 
   private CompletableFuture<Bytes> watch(Bytes encoded) {
-    ServiceWatchMessage call = ServiceWatchMessage.decode(encoded);
-    ForwardedQuestion asked = ForwardedQuestion.decode(call.question());
+    ServiceWatch call = DnsCalls.WATCH.decodeRequest(encoded);
+    ForwardedQuestion asked = DnsCalls.FORWARDED_QUESTION.decodeRequest(call.question());
     var read = new CatalogLookup<>(new ServiceQuestionQuery(asked, datacenter(), serial));
     if (call.index() == 0) {
-      return when(
-          barrier(asked),
-          _ -> ServiceWatchMessage.answer(server.operations().read(caller(asked), read)));
+      return when(barrier(asked), _ -> encode(server.operations().read(caller(asked), read)));
     }
     return RpcErrors.translateCancellable(
         server.calls().await(asked.token(), read, call.index(), MAX_WAIT, WATCHERS),
-        ServiceWatchMessage::answer);
+        ForwardedQuestionHandler::encode);
   }
 
   /// Completes when the state may be used, and the token can be resolved.
   private CompletableFuture<Void> barrier(ForwardedQuestion asked) {
     return StalenessPolicy.barrier(server.operations(), asked.config())
         .thenCompose(_ -> server.calls().load(asked.token()));
+  }
+
+  private static Bytes encode(Indexed<Bytes> answer) {
+    return DnsCalls.WATCH.encodeResponse(new WatchedAnswer(answer.value(), answer.index()));
   }
 
   private String datacenter() {
@@ -96,7 +102,7 @@ public final class ForwardedQuestionHandler {
   }
 
   private CompletableFuture<Bytes> answer(Bytes encoded) {
-    ForwardedQuestion asked = ForwardedQuestion.decode(encoded);
+    ForwardedQuestion asked = DnsCalls.FORWARDED_QUESTION.decodeRequest(encoded);
     byte[] message = asked.message().shared();
     Optional<DnsQuery> query = DnsQuery.read(message, asked.tcp());
     Record record = query.map(DnsQuery::question).orElse(null);
@@ -111,7 +117,7 @@ public final class ForwardedQuestionHandler {
     Optional<String> otherDatacenter =
         asked.mayForward() ? lookup.otherDatacenter(question) : Optional.empty();
     if (otherDatacenter.filter(servers::knows).isPresent()) {
-      return servers.ask(otherDatacenter, asked.withoutForwarding().encoded());
+      return servers.ask(otherDatacenter, asked.withoutForwarding());
     }
     return when(
         barrier(asked).thenCompose(_ -> ready(lookup, runner, question)),
@@ -140,13 +146,16 @@ public final class ForwardedQuestionHandler {
   private Bytes answer(
       Lookup lookup, Question question, DnsQuery query, Record record, ForwardedQuestion asked) {
     boolean recursion = !asked.config().recursors().isEmpty();
-    return server
-        .operations()
-        .read(caller(asked), lookup.of(question))
-        .value()
-        .map(answer -> new ResponseBuilder(asked.config(), recursion).answer(query, record, answer))
-        .map(response -> response.written(asked.message(), ThreadLocalRandom.current()))
-        .orElse(Bytes.EMPTY);
+    Bytes message =
+        server
+            .operations()
+            .read(caller(asked), lookup.of(question))
+            .value()
+            .map(answer ->
+                new ResponseBuilder(asked.config(), recursion).answer(query, record, answer))
+            .map(response -> response.written(asked.message(), ThreadLocalRandom.current()))
+            .orElse(Bytes.EMPTY);
+    return DnsCalls.ASK.encodeResponse(new DnsMessage(message));
   }
 
   private static InetAddress sender(ForwardedQuestion asked) {

@@ -1,11 +1,16 @@
 package org.consulkv.dns.forward;
 
+import static org.consulkv.dns.forward.DnsCalls.ASK;
+import static org.consulkv.dns.forward.DnsCalls.WATCH;
+
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.consulkv.config.AgentConfig;
+import org.consulkv.dns.forward.DnsCalls.ServiceWatch;
+import org.consulkv.dns.forward.DnsCalls.WatchedAnswer;
 import org.consulkv.node.cache.AgentCache;
 import org.consulkv.node.cache.CacheKey;
 import org.consulkv.node.cache.CacheLimits;
@@ -15,20 +20,14 @@ import org.consulkv.node.router.RoutedCall;
 import org.consulkv.node.router.Router;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.HeapShare;
-import org.consulkv.state.Indexed;
 
 /// Forwards questions to servers that can answer them.
 ///
 /// Threading: thread-safe. Futures complete on network threads.
 public final class RemoteServers {
-  /// The RPC method that answers a question.
-  static final String METHOD = "dns";
 
   /// DNS clients do not wait longer.
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
-
-  /// The RPC method that answers a question when the answer has changed.
-  static final String WATCH = "dns.watch";
 
   private static final int OVERHEAD_BYTES = 1024;
 
@@ -59,7 +58,12 @@ public final class RemoteServers {
   /// @param datacenter whose servers to ask; empty for this agent's own
   public CompletableFuture<Bytes> ask(
       Optional<String> datacenter, byte[] message, boolean tcp, InetAddress sender) {
-    return ask(datacenter, question(message, tcp, sender, datacenter.isEmpty()).encoded());
+    CompletableFuture<Bytes> response =
+        ask(datacenter, question(message, tcp, sender, datacenter.isEmpty()));
+    CompletableFuture<Bytes> decoded =
+        response.thenApply(found -> ASK.decodeResponse(found).message());
+    var _ = decoded.whenComplete((_, _) -> response.cancel(false));
+    return decoded;
   }
 
   private ForwardedQuestion question(
@@ -73,14 +77,15 @@ public final class RemoteServers {
         token.get(),
         mayForward,
         now.node().domain(),
-        now.dns());
+        now.dns().forwarded());
   }
 
   /// Returns the encoded response to a question about a service of this datacenter. It is cached,
   /// and watched for changes.
   public CompletableFuture<CachedResponse<Bytes>> cached(byte[] message, boolean tcp) {
     Bytes question =
-        question(message, tcp, InetAddress.getLoopbackAddress(), false).anonymous().encoded();
+        ASK.encodeRequest(
+            question(message, tcp, InetAddress.getLoopbackAddress(), false).anonymous());
     return cache.watched(
         new QuestionKey(question), index -> watch(question, index), 0, Duration.ZERO);
   }
@@ -93,19 +98,21 @@ public final class RemoteServers {
   }
 
   private CompletableFuture<Bytes> watch(Bytes question, long index) {
-    Bytes request = new ServiceWatchMessage(question, index).encoded();
+    Bytes request = WATCH.encodeRequest(new ServiceWatch(question, index));
     Duration maxWait = index == 0 ? TIMEOUT : TIMEOUT.plus(ForwardedQuestionHandler.MAX_WAIT);
-    return router.toServer(new RoutedCall(WATCH, request, true, maxWait, router.nanos()));
+    return router.toServer(new RoutedCall(WATCH.name(), request, true, maxWait, router.nanos()));
   }
 
   private static FetchResult<Bytes> fetchResult(Bytes encoded) {
-    Indexed<Bytes> answer = ServiceWatchMessage.readAnswer(encoded);
+    WatchedAnswer answer = WATCH.decodeResponse(encoded);
     return new FetchResult<>(
-        answer.value(), answer.index(), (long) OVERHEAD_BYTES + encoded.length());
+        answer.response(), answer.index(), (long) OVERHEAD_BYTES + encoded.length());
   }
 
-  CompletableFuture<Bytes> ask(Optional<String> datacenter, Bytes request) {
-    RoutedCall routedCall = new RoutedCall(METHOD, request, true, TIMEOUT, router.nanos());
+  /// Returns the encoded response of the call.
+  CompletableFuture<Bytes> ask(Optional<String> datacenter, ForwardedQuestion question) {
+    RoutedCall routedCall =
+        new RoutedCall(ASK.name(), ASK.encodeRequest(question), true, TIMEOUT, router.nanos());
     return datacenter.isEmpty()
         ? router.toServer(routedCall)
         : router.toDatacenter(datacenter.get(), routedCall);

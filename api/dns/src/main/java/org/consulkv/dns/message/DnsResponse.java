@@ -5,7 +5,9 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.consulkv.dns.limit.DnsLimits;
+import org.consulkv.dns.message.ResponsePartsCodec.ResponseParts;
 import org.consulkv.ports.Bytes;
 
 /// A response that is encoded once, and written any number of times, each time with the id of
@@ -16,7 +18,6 @@ public final class DnsResponse {
   private static final int HEADER = 12;
   private static final int COUNTS = 8;
 
-  private final Content content;
   private final int flags;
   private final byte[] question;
   private final byte[] opt;
@@ -49,7 +50,7 @@ public final class DnsResponse {
       EncodedRecord[] extras) {}
 
   DnsResponse(Content content) {
-    this.content = content;
+
     flags = content.flags();
     question = content.question();
     opt = content.opt();
@@ -69,14 +70,39 @@ public final class DnsResponse {
 
   /// Encodes the response for another agent, which then writes it for its clients.
   public Bytes encoded() {
-    return ResponseCodec.encode(content);
+    return ResponsePartsCodec.RESPONSE_PARTS.toBytes(
+        new ResponseParts(
+            flags,
+            Bytes.owning(question),
+            Bytes.owning(opt),
+            Stream.of(choices).map(EncodedRecordGroup::parts).toList(),
+            shuffled,
+            limits,
+            EncodedRecord.parts(authority),
+            EncodedRecord.parts(extras)));
   }
 
   /// Decodes a response of another agent.
   ///
   /// @throws IOException if it is malformed
   public static DnsResponse decode(Bytes encoded) throws IOException {
-    return ResponseCodec.decode(encoded);
+    ResponseParts parts = ResponsePartsCodec.RESPONSE_PARTS.decode(encoded.shared());
+    Limits sent = parts.limits();
+    int count = parts.choices().size();
+    return new DnsResponse(
+        new Content(
+            parts.flags(),
+            parts.question().shared(),
+            parts.opt().shared(),
+            parts.choices().stream().map(EncodedRecordGroup::of).toArray(EncodedRecordGroup[]::new),
+            parts.shuffled(),
+            new Limits(
+                Math.min(sent.offered(), count),
+                Math.min(sent.most(), count),
+                sent.bytes(),
+                sent.cutFlag()),
+            EncodedRecord.of(parts.authority()),
+            EncodedRecord.of(parts.extras())));
   }
 
   /// The length with all records, which is also about the memory that it uses.

@@ -1,10 +1,11 @@
 package org.consulkv.dns.message;
 
 import io.netty.buffer.ByteBuf;
-import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
+import org.consulkv.dns.message.ResponsePartsCodec.RecordParts;
+import org.consulkv.ports.Bytes;
 import org.xbill.DNS.NSRecord;
 import org.xbill.DNS.Name;
 import org.xbill.DNS.Record;
@@ -29,9 +30,6 @@ final class EncodedRecord {
 
   private static final int SRV_NUMBERS = 6;
 
-  /// Length of the header of a record that is encoded for another agent.
-  private static final int HEAD_BYTES = 6;
-
   private final byte[] owner;
   private final byte[] rest;
   private final int ownerInQuestion;
@@ -44,35 +42,16 @@ final class EncodedRecord {
     this.ownerInLead = ownerInLead;
   }
 
-  /// Encodes the record for another agent; both offsets fit into 16 bits.
-  byte[] encoded() {
-    return ByteBuffer.allocate(HEAD_BYTES + owner.length + rest.length)
-        .putShort((short) ownerInQuestion)
-        .putShort((short) ownerInLead)
-        .putShort((short) owner.length)
-        .put(owner)
-        .put(rest)
-        .array();
-  }
-
-  /// @throws IOException if it is malformed
-  static EncodedRecord decode(byte[] encoded) throws IOException {
-    ByteBuffer in = ByteBuffer.wrap(encoded);
-    if (encoded.length < HEAD_BYTES) {
-      throw new IOException("a record of " + encoded.length + " bytes");
-    }
-    int inQuestion = in.getShort();
-    int inLead = in.getShort();
-    int length = in.getShort();
-    if (length < 0 || length > in.remaining()) {
-      throw new IOException("an owner of " + length + " bytes");
-    }
-    int restAt = HEAD_BYTES + length;
-    return new EncodedRecord(
-        Arrays.copyOfRange(encoded, HEAD_BYTES, restAt),
-        Arrays.copyOfRange(encoded, restAt, encoded.length),
-        inQuestion,
-        inLead);
+  /// Converts records for another agent.
+  static List<RecordParts> parts(EncodedRecord[] records) {
+    return Stream.of(records)
+        .map(one ->
+            new RecordParts(
+                Bytes.owning(one.owner),
+                Bytes.owning(one.rest),
+                one.ownerInQuestion,
+                one.ownerInLead))
+        .toList();
   }
 
   /// Encodes records that do not refer to another one.
@@ -90,6 +69,17 @@ final class EncodedRecord {
   static EncodedRecord about(Record lead, Record record, Name question) {
     boolean pointed = question.labels() > 1 && same(record.getName(), target(lead));
     return of(record, question, pointed ? targetAt(lead) : NOWHERE);
+  }
+
+  static EncodedRecord[] of(List<RecordParts> records) {
+    return records.stream()
+        .map(one ->
+            new EncodedRecord(
+                one.owner().shared(),
+                one.rest().shared(),
+                one.ownerInQuestion(),
+                one.ownerInLead()))
+        .toArray(EncodedRecord[]::new);
   }
 
   private static EncodedRecord of(Record record, Name question, int ownerInLead) {

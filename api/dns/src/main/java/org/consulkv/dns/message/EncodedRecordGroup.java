@@ -2,6 +2,7 @@ package org.consulkv.dns.message;
 
 import io.netty.buffer.ByteBuf;
 import org.consulkv.dns.lookup.Answer;
+import org.consulkv.dns.message.ResponsePartsCodec.GroupParts;
 import org.xbill.DNS.Name;
 import org.xbill.DNS.Record;
 
@@ -33,16 +34,14 @@ final class EncodedRecordGroup {
     return new EncodedRecordGroup(EncodedRecord.all(choice.records(), question), extras, far);
   }
 
-  EncodedRecord[] records() {
-    return records;
+  static EncodedRecordGroup of(GroupParts parts) {
+    return new EncodedRecordGroup(
+        EncodedRecord.of(parts.records()), EncodedRecord.of(parts.extras()), parts.far());
   }
 
-  EncodedRecord[] extras() {
-    return extras;
-  }
-
-  boolean far() {
-    return far;
+  /// Converts the group for another agent.
+  GroupParts parts() {
+    return new GroupParts(EncodedRecord.parts(records), EncodedRecord.parts(extras), far);
   }
 
   /// The length of the records.

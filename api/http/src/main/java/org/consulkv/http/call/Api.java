@@ -78,7 +78,7 @@ public final class Api {
         && error.kind() != ErrorKind.BAD_REQUEST
         && method.equals("GET")) {
       reply
-          .header(Headers.INDEX, 1)
+          .index(1)
           .header(Headers.KNOWN_LEADER, "false")
           .header(Headers.LAST_CONTACT, 0)
           .headerLines(Headers.QUERY_BACKEND);

@@ -13,7 +13,6 @@ public final class Headers {
   /// The request header with the token.
   public static final AsciiString TOKEN = AsciiString.cached("X-Consul-Token");
 
-  public static final HeaderName INDEX = HeaderName.of("X-Consul-Index");
   public static final HeaderName KNOWN_LEADER = HeaderName.of("X-Consul-Knownleader");
   public static final HeaderName LAST_CONTACT = HeaderName.of("X-Consul-Lastcontact");
   public static final HeaderName CONSISTENCY = HeaderName.of("X-Consul-Effective-Consistency");
@@ -26,7 +25,7 @@ public final class Headers {
   public static final HeaderName ALLOW = HeaderName.of("Allow");
   public static final HeaderName CONTENT_HASH = HeaderName.of("X-Consul-Contenthash");
   public static final HeaderName REASON = HeaderName.of("X-Consul-Reason");
-  public static final HeaderName AGE = HeaderName.of("Age");
+
   public static final HeaderName LOCATION = HeaderName.of("Location");
 
   public static final byte[] JSON = line("Content-Type: application/json");
@@ -44,9 +43,6 @@ public final class Headers {
 
   /// Set if `translate_wan_addrs` is enabled.
   static final byte[] TRANSLATED = line("X-Consul-Translate-Addresses: true");
-
-  public static final byte[] CACHE_MISS = line("X-Cache: MISS");
-  public static final byte[] CACHE_HIT = line("X-Cache: HIT");
 
   /// Keeps browsers from executing a raw value as a page of this origin.
   public static final byte[] RAW_VALUE =

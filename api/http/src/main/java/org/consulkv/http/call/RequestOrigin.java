@@ -13,6 +13,11 @@ public record RequestOrigin(
   /// datacenter and its leader, and one more.
   private static final int MAX_HOPS = 6;
 
+  /// Limits `hops`, so that the count of another agent cannot overflow.
+  public RequestOrigin {
+    hops = Math.clamp(Integer.toUnsignedLong(hops), 0, Byte.MAX_VALUE);
+  }
+
   /// The origin of a request that this agent forwards.
   public static RequestOrigin of(ApiCall call, boolean onlyLeader) {
     return call.origin()

@@ -122,12 +122,11 @@ public final class LeafRoutes {
     }
 
     private void send(Leaf leaf) {
-      Response reply =
-          call.reply(200).header(Headers.INDEX, leaf.index()).headerLines(Headers.LEADER_IS_HERE);
+      Response reply = call.reply(200).index(leaf.index()).headerLines(Headers.LEADER_IS_HERE);
       call.json(
           cached.equals(Optional.of(leaf))
-              ? reply.headerLines(Headers.CACHE_HIT).header(Headers.AGE, 0)
-              : reply.headerLines(Headers.CACHE_MISS),
+              ? reply.cache(new Response.CacheStatus(true, 0))
+              : reply.cache(Response.CacheStatus.MISS),
           json -> write(json, call.restText(), leaf));
     }
   }

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.http.call.ApiCall;
 import org.consulkv.http.call.Guard;
-import org.consulkv.http.call.Headers;
 import org.consulkv.http.call.RequestRouting;
 import org.consulkv.http.call.Route.Scope;
 import org.consulkv.http.call.Route.Trait;
@@ -82,8 +81,8 @@ public final class EventRoutes {
             call.authorizer(),
             all,
             (caller, event) -> caller.allows(Resource.EVENT, Access.READ, event.name()));
-    String index = Long.toUnsignedString(UserEvents.index(all));
-    call.json(call.reply(200).header(Headers.INDEX, index), json -> writeList(json, list));
+    long index = UserEvents.index(all);
+    call.json(call.reply(200).index(index), json -> writeList(json, list));
   }
 
   private static void writeEvent(JsonGenerator json, UserEvent event) throws IOException {

@@ -1,15 +1,11 @@
 package org.consulkv.http.forward;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import org.consulkv.base.text.Ascii;
 import org.consulkv.http.call.ApiCall;
-import org.consulkv.http.call.Headers;
 import org.consulkv.http.call.RequestOrigin;
 import org.consulkv.http.call.Route;
 import org.consulkv.http.listener.Response;
@@ -41,8 +37,6 @@ final class CachingForwarder {
 
   private static final int OK = 200;
   private static final int FORBIDDEN = 403;
-  private static final String LINE_END = "\r\n";
-  private static final String INDEX = "x-consul-index:";
 
   private final Router router;
   private final ForwardTimeouts timeouts;
@@ -165,7 +159,8 @@ final class CachingForwarder {
     ForwardedRequest request =
         new ForwardedRequest("GET", target, key.headers(), Bytes.EMPTY, 0, key.origin(), false);
     Duration most = index == 0 ? timeouts.ofWrites() : timeouts.ofWait(wait);
-    return new RoutedCall(RequestForwarder.API, request.encoded(), true, most, router.nanos());
+    return new RoutedCall(
+        ApiCalls.API.name(), ApiCalls.API.encodeRequest(request), true, most, router.nanos());
   }
 
   private static FetchResult<ForwardedResponse> fetched(Bytes encoded) {
@@ -176,22 +171,10 @@ final class CachingForwarder {
     if (answer.status() != OK || answer.isLong()) {
       throw new ErrorResponseException(answer);
     }
-    StringBuilder lines = new StringBuilder(answer.lines().length());
-    long index = 0;
-    for (String line : new String(answer.lines().shared(), ISO_8859_1).split(LINE_END, -1)) {
-      String lower = Ascii.lower(line);
-      if (lower.startsWith(INDEX)) {
-        index = Long.parseLong(line.substring(INDEX.length()).strip());
-      }
-      if (!line.isEmpty() && !lower.startsWith("x-cache:") && !lower.startsWith("age:")) {
-        lines.append(line).append(LINE_END);
-      }
-    }
-    Bytes kept = Bytes.owning(lines.toString().getBytes(ISO_8859_1));
     return new FetchResult<>(
-        new ForwardedResponse(OK, kept, answer.body(), answer.applied()),
-        index,
-        (long) OVERHEAD_BYTES + kept.length() + answer.body().length());
+        answer,
+        answer.index(),
+        (long) OVERHEAD_BYTES + answer.lines().length() + answer.body().length());
   }
 
   /// Sends a response from the cache, unless `acl.down_policy` forbids it. A server has just
@@ -214,10 +197,9 @@ final class CachingForwarder {
 
   /// The response to the client, with the headers `X-Cache` and `Age`.
   private static Response reply(CachedResponse<ForwardedResponse> kept) {
-    Response reply = kept.answer().reply();
-    return kept.hit()
-        ? reply.headerLines(Headers.CACHE_HIT).header(Headers.AGE, kept.age().toSeconds())
-        : reply.headerLines(Headers.CACHE_MISS);
+    return kept.answer()
+        .reply()
+        .cache(new Response.CacheStatus(kept.hit(), kept.age().toSeconds()));
   }
 
   /// Whether the request failed because its response is too long to be cached.

@@ -60,12 +60,12 @@ public final class ForwardedRequestHandler {
     RequestGate gate = services.gate();
     services
         .accepting(maxBodyBytes + maxHeadBytes)
-        .on(RequestForwarder.API, request -> answer(request, gate));
-    services.onStream(RequestForwarder.API_STREAM, this::answer);
+        .on(ApiCalls.API.name(), request -> answer(request, gate));
+    services.onStream(ApiCalls.API_STREAM.name(), this::answer);
   }
 
   private CompletableFuture<Bytes> answer(Bytes encoded, RequestGate gate) {
-    ForwardedRequest request = ForwardedRequest.decode(encoded);
+    ForwardedRequest request = ApiCalls.API.decodeRequest(encoded);
     if (encoded.length() - request.body().length() > maxHeadBytes) {
       throw new RpcException(
           REFUSED, "the request's head is longer than this server's http_config.max_header_bytes");
@@ -111,7 +111,7 @@ public final class ForwardedRequestHandler {
 
   private static ForwardedRequest head(InputStream from, MemoryBudget.Transfer memory) {
     try {
-      return ForwardedRequest.decode(
+      return ApiCalls.API_STREAM.decodeRequest(
           LengthPrefixed.read(from, length -> memory.reserve(2L * length)));
     } catch (IOException e) {
       throw new RpcException(REFUSED, "malformed request: its head is too long, or ends early", e);

@@ -28,11 +28,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threading: thread-safe.
 public final class RequestForwarder implements Forwarder {
-  /// The RPC method for requests and responses that fit into one message.
-  static final String API = "api";
-
-  /// The RPC method for requests with a long body or response.
-  static final String API_STREAM = "api.stream";
 
   private final Router router;
   private final boolean server;
@@ -155,8 +150,8 @@ public final class RequestForwarder implements Forwarder {
   private RoutedCall routedCall(ApiCall call, boolean onlyLeader) {
     boolean read = call.methodName().equals("GET");
     return new RoutedCall(
-        API,
-        request(call, onlyLeader).encoded(),
+        ApiCalls.API.name(),
+        ApiCalls.API.encodeRequest(request(call, onlyLeader)),
         read,
         read ? timeouts.of(call.query()) : timeouts.ofWrites(),
         call.startNanos());

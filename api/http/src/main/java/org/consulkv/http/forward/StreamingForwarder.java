@@ -39,7 +39,8 @@ final class StreamingForwarder {
   }
 
   void send(ApiCall call, Destination place, ForwardedRequest request) {
-    Bytes head = LengthPrefixed.of(request.withBody(Bytes.EMPTY).encoded());
+    Bytes head =
+        LengthPrefixed.of(ApiCalls.API_STREAM.encodeRequest(request.withBody(Bytes.EMPTY)));
     InputStream known = new ByteArrayInputStream(head.concat(request.body()).shared());
     InputStream whole =
         call.streamsBody() ? new SequenceInputStream(known, call.exchange().bodyStream()) : known;
@@ -75,7 +76,7 @@ final class StreamingForwarder {
     StreamedResponse(Destination place, InputStream whole) throws IOException {
       permits.acquireUninterruptibly();
       try {
-        in = router.exchange(place, RequestForwarder.API_STREAM, whole);
+        in = router.exchange(place, ApiCalls.API_STREAM.name(), whole);
       } catch (IOException | RuntimeException e) {
         permits.release();
         throw e;

@@ -31,12 +31,18 @@ public final class Response {
   private static final int HEAD_ROOM = 512;
 
   public static final HeaderName CONTENT_TYPE = HeaderName.of("Content-Type");
+  private static final HeaderName INDEX = HeaderName.of("X-Consul-Index");
+  private static final byte[] CACHE_MISS = "X-Cache: MISS\r\n".getBytes(ISO_8859_1);
+  private static final byte[] CACHE_HIT = "X-Cache: HIT\r\nAge: ".getBytes(ISO_8859_1);
+
   public static final String PLAIN_TEXT = "text/plain; charset=utf-8";
 
   private static final String NO_ROOM =
       "too many long responses are being sent; ask for less, or again later";
 
   private int status;
+  private long index;
+  private @Nullable CacheStatus cache;
   private final HeaderLines headers = new HeaderLines(256);
   private @Nullable SharedBody shared;
   private @Nullable ByteBuf owned;
@@ -63,6 +69,11 @@ public final class Response {
     public static HeaderName of(String name) {
       return new HeaderName((name + ": ").getBytes(ISO_8859_1));
     }
+  }
+
+  /// The headers `X-Cache` and, for a hit, `Age`.
+  public record CacheStatus(boolean hit, long ageSeconds) {
+    public static final CacheStatus MISS = new CacheStatus(false, 0);
   }
 
   /// A body that is streamed.
@@ -94,6 +105,39 @@ public final class Response {
   public Response header(HeaderName name, long value) {
     headers.raw(name.bytes).number(value).end();
     return this;
+  }
+
+  /// Adds the header `X-Consul-Index`.
+  ///
+  /// @param value unsigned
+  public Response index(long value) {
+    index = value;
+    return value < 0 ? header(INDEX, Long.toUnsignedString(value)) : header(INDEX, value);
+  }
+
+  /// The value that was passed to [#index(long)]; 0 if there is none.
+  public long index() {
+    return index;
+  }
+
+  /// The value of the header `X-Consul-Index`; empty if there is none.
+  public String indexText() {
+    return headerValue(INDEX);
+  }
+
+  /// Restores a response from its [#lines] and its [#index()].
+  public Response restore(byte[] lines, long indexInLines) {
+    index = indexInLines;
+    return headerLines(lines);
+  }
+
+  public Response cache(@Nullable CacheStatus value) {
+    cache = value;
+    return this;
+  }
+
+  public @Nullable CacheStatus cache() {
+    return cache;
   }
 
   /// Adds encoded header lines, each with its line end.
@@ -170,6 +214,8 @@ public final class Response {
     release();
     status = 503;
     headers.clear();
+    index = 0;
+    cache = null;
     return header(CONTENT_TYPE, PLAIN_TEXT).body(NO_ROOM.getBytes(UTF_8));
   }
 
@@ -227,7 +273,7 @@ public final class Response {
     return status;
   }
 
-  /// The header lines, each with its line end.
+  /// The header lines, each with its line end, except those of the [#cache] status.
   public byte[] lines() {
     return Arrays.copyOf(headers.bytes(), headers.length());
   }
@@ -338,8 +384,13 @@ public final class Response {
     return configured;
   }
 
-  HeaderLines headers() {
-    return headers;
+  void writeHeaders(HeaderLines head) {
+    head.raw(headers.bytes(), headers.length());
+    if (cache != null && cache.hit()) {
+      head.raw(CACHE_HIT).number(cache.ageSeconds()).end();
+    } else if (cache != null) {
+      head.raw(CACHE_MISS);
+    }
   }
 
   @Nullable SharedBody shared() {

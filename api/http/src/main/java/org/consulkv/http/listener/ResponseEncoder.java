@@ -122,7 +122,7 @@ final class ResponseEncoder {
     HeaderLines head = SCRATCH.get();
     head.clear();
     head.raw(statusLine(reply.status()));
-    head.raw(reply.headers().bytes(), reply.headers().length());
+    reply.writeHeaders(head);
     if (reply.fromRoute()) {
       head.raw(VARY);
     }

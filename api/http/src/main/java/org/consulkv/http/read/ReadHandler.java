@@ -410,7 +410,7 @@ public final class ReadHandler {
 
   /// Adds the headers with the index and the state of the leader, and those of [#cacheHeaders].
   public Response queryHeaders(Response reply, ReadOptions options, long index) {
-    reply.header(Headers.INDEX, index);
+    reply.index(index);
     var _ = cacheHeaders(reply, options);
     if (options.streams()) {
       return reply.headerLines(Headers.STREAMED);
@@ -422,8 +422,8 @@ public final class ReadHandler {
   public Response cacheHeaders(Response reply, ReadOptions options) {
     return switch (options.cached()) {
       case NO -> reply;
-      case MISS -> reply.headerLines(Headers.CACHE_MISS);
-      case HIT -> reply.headerLines(Headers.CACHE_HIT).header(Headers.AGE, age(options));
+      case MISS -> reply.cache(Response.CacheStatus.MISS);
+      case HIT -> reply.cache(new Response.CacheStatus(true, age(options)));
     };
   }
 

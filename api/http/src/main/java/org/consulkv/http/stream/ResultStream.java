@@ -76,7 +76,7 @@ final class ResultStream extends EventStream {
   }
 
   private String idOf(Response reply) {
-    return reply.headerValue(byHash ? Headers.CONTENT_HASH : Headers.INDEX);
+    return byHash ? reply.headerValue(Headers.CONTENT_HASH) : reply.indexText();
   }
 
   @Override

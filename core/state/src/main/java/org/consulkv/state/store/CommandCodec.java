@@ -1,6 +1,7 @@
 package org.consulkv.state.store;
 
 import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.WireFormat;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +23,6 @@ import org.consulkv.state.catalog.Ownership;
 import org.consulkv.state.codec.MessageCodec;
 import org.consulkv.state.codec.MessageReader;
 import org.consulkv.state.codec.MessageWriter;
-import org.consulkv.state.codec.ProtobufFields;
 import org.consulkv.state.configentry.ConfigEntryCodec;
 import org.consulkv.state.connect.ServiceCaCodec;
 import org.consulkv.state.coordinate.CoordinateCodec;
@@ -118,13 +118,9 @@ public final class CommandCodec {
   /// Marks an encoded command as one that no client has requested: an agent repeats it if its
   /// effect is lost.
   public static Bytes automatic(Bytes encoded) {
-    return Bytes.owning(
-        ProtobufFields.message(
-            encoded.length() + 2,
-            out -> {
-              out.writeRawBytes(encoded.shared());
-              out.writeBool(AUTOMATIC, true);
-            }));
+    var mark = new MessageWriter();
+    mark.flag(AUTOMATIC, true);
+    return encoded.concat(Bytes.owning(mark.toByteArray()));
   }
 
   /// Whether a command of the log has the mark of [#automatic].
@@ -132,7 +128,7 @@ public final class CommandCodec {
     CodedInputStream in = CodedInputStream.newInstance(encoded.shared());
     try {
       for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
-        if (ProtobufFields.field(tag) == AUTOMATIC) {
+        if (WireFormat.getTagFieldNumber(tag) == AUTOMATIC) {
           return in.readBool();
         }
         in.skipField(tag);
@@ -174,7 +170,7 @@ public final class CommandCodec {
     if (kind == null || !expected.contains(kind.type())) {
       throw new IOException("unexpected command kind " + number);
     }
-    if (ProtobufFields.field(in.readTag()) != CONTENT
+    if (WireFormat.getTagFieldNumber(in.readTag()) != CONTENT
         || in.readRawVarint32() != encoded.length() - in.getTotalBytesRead()) {
       throw new IOException("the command has other fields than its kind and content");
     }
@@ -194,7 +190,7 @@ public final class CommandCodec {
     Stamp stamp = null;
     List<Ownership> owners = new ArrayList<>(0);
     for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
-      switch (ProtobufFields.field(tag)) {
+      switch (WireFormat.getTagFieldNumber(tag)) {
         case KIND -> number = in.readUInt32();
         case IGNORABLE -> ignorable = in.readBool();
         case STAMP -> stamp = LogCodec.readStamp(new MessageReader(in.readByteArray()));

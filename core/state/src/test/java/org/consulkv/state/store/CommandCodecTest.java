@@ -12,11 +12,11 @@ import org.consulkv.ports.Bytes;
 import org.consulkv.ports.Invariant;
 import org.consulkv.state.Command;
 import org.consulkv.state.Outcome;
+import org.consulkv.state.ProtobufMessages;
 import org.consulkv.state.Stamp;
 import org.consulkv.state.TestStore;
 import org.consulkv.state.catalog.Ownership;
 import org.consulkv.state.codec.CommandGen;
-import org.consulkv.state.codec.ProtobufFields;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvCommand;
 import org.consulkv.testkit.records.RecordVariants;
@@ -46,23 +46,19 @@ class CommandCodecTest {
     in.readTag();
     byte[] content = in.readByteArray();
     return Bytes.owning(
-        ProtobufFields.message(
-            64,
-            out -> {
-              out.writeString(99, "later");
-              out.writeUInt32(1, kind);
-              out.writeFixed64(98, 42);
-              out.writeByteArray(
-                  3,
-                  ProtobufFields.message(
-                      64,
-                      inner -> {
-                        inner.writeRawBytes(content);
+        ProtobufMessages.message(out -> {
+          out.writeString(99, "later");
+          out.writeUInt32(1, kind);
+          out.writeFixed64(98, 42);
+          out.writeByteArray(
+              3,
+              ProtobufMessages.message(inner -> {
+                inner.writeRawBytes(content);
 
-                        inner.writeString(97, "later");
-                        inner.writeUInt64(96, 7);
-                      }));
-            }));
+                inner.writeString(97, "later");
+                inner.writeUInt64(96, 7);
+              }));
+        }));
   }
 
   @Test
@@ -150,11 +146,9 @@ class CommandCodecTest {
 
   private static Bytes kind(int number, boolean ignorable) {
     return Bytes.owning(
-        ProtobufFields.message(
-            64,
-            out -> {
-              out.writeUInt32(1, number);
-              out.writeBool(2, ignorable);
-            }));
+        ProtobufMessages.message(out -> {
+          out.writeUInt32(1, number);
+          out.writeBool(2, ignorable);
+        }));
   }
 }

@@ -1,10 +1,10 @@
 package org.consulkv.faults.bounds;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.consulkv.faults.bounds.CallConnection.REFUSED;
 import static org.consulkv.faults.bounds.CallConnection.WAITING;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -13,7 +13,6 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
@@ -24,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -72,6 +72,7 @@ class CallBoundsTest {
       Integer.getInteger("faults.variants", LoadedServer.LONG ? Integer.MAX_VALUE : 4);
   private static final int CONNECTIONS = LoadedServer.LONG ? 32 : 4;
   private static final int MIB = 1 << 20;
+  private static final byte[] HASH = new byte[32];
 
   /// Room for the example in a request of the greatest length.
   private static final int EXAMPLE_BYTES = 1_024;
@@ -88,17 +89,6 @@ class CallBoundsTest {
     static Example of(String rules, Function<String, Message> message) {
       return new Example(
           rules, message.andThen(Message::encode), message.andThen(Message::variants));
-    }
-
-    /// For a request that is not a protobuf message.
-    static Example ofText(String rules, Function<String, String> text) {
-      return new Example(
-          rules,
-          secret -> text.apply(secret).getBytes(ISO_8859_1),
-          secret ->
-              List.of(
-                  new Variant(
-                      "long", size -> text.apply(secret + "a".repeat(size)).getBytes(ISO_8859_1))));
     }
   }
 
@@ -127,17 +117,35 @@ class CallBoundsTest {
     return switch (method) {
       case "api", "api.stream" ->
           Example.of(
-              READ, secret -> Message.of(1, "GET", 2, "/v1/catalog/node/load-1?token=" + secret));
-      case "acl.resolve" -> Example.ofText(READ, secret -> secret);
-      case "acl.global-token" -> Example.of(READ, secret -> Message.of(1, secret, 7, "dc2"));
+              READ,
+              secret ->
+                  Message.of(
+                      1,
+                      "GET",
+                      2,
+                      "/v1/catalog/node/load-1?token=" + secret,
+                      6,
+                      Message.of(3, Message.of())));
+      case "acl.resolve" -> Example.of(READ, secret -> Message.of(1, secret));
+      case "acl.global-token" -> Example.of(READ, secret -> Message.of(1, secret, 2, "dc2"));
       case "acl.changes" ->
           withVariant(
               Example.of("acl = \"read\"", secret -> Message.of(1, secret)),
-              (secret, size) -> Message.of(1, secret, 4, distinctHashes(size, 48, 0)));
+              (secret, size) ->
+                  Message.of(
+                      1,
+                      secret,
+                      4,
+                      digest(size, i -> Message.of(1, Message.of(1, uuid(i)), 2, HASH))));
       case "config.changes" ->
           withVariant(
               Example.of(READ, secret -> Message.of(1, secret)),
-              (secret, size) -> Message.of(1, secret, 2, distinctHashes(size, 39, 4)));
+              (secret, size) ->
+                  Message.of(
+                      1,
+                      secret,
+                      2,
+                      digest(size, i -> Message.of(2, Integer.toString(i, 36), 3, HASH))));
       case "catalog.view" -> Example.of(READ, secret -> Message.of(1, "load-1", 4, secret));
       case "catalog.alias", "catalog.entry", "catalog.proxy-defaults" ->
           Example.of(READ, secret -> Message.of(1, "load-1", 2, "s1", 4, secret));
@@ -151,11 +159,7 @@ class CallBoundsTest {
               secret ->
                   Message.of(
                       1,
-                      command(
-                          70,
-                          Message.of(
-                              1,
-                              Message.of(1, Message.of(1, Message.of()), 5, Message.of(1, "web")))),
+                      Message.of(1, Message.of(1, Message.of()), 5, Message.of(1, "web")),
                       4,
                       secret));
       case "auto-encrypt.sign" ->
@@ -172,14 +176,7 @@ class CallBoundsTest {
               "operator = \"write\"", secret -> Message.of(1, secret, 2, "ec", 3, publicKey));
       case "members.is-agent" ->
           Example.of("operator = \"write\"", secret -> Message.of(1, secret, 2, "load-1"));
-      case "keyring" ->
-          Example.ofText(
-              "keyring = \"read\"",
-              secret ->
-                  "\1\0\4LIST\0\0\0"
-                      + (char) (secret.length() >> 8 & 0xff)
-                      + (char) (secret.length() & 0xff)
-                      + secret);
+      case "keyring" -> Example.of("keyring = \"read\"", secret -> Message.of(1, 1, 5, secret));
       default -> throw new AssertionError("add an example of " + method + " to this test");
     };
   }
@@ -197,18 +194,18 @@ class CallBoundsTest {
                 .toList());
   }
 
-  /// @param nameBytes 0 for entries that begin with an id, else they have an empty kind and a name
-  private static byte[] distinctHashes(int size, int entryBytes, int nameBytes) {
-    ByteBuffer digest = ByteBuffer.allocate(size / entryBytes * entryBytes);
-    for (int i = 0; digest.hasRemaining(); i++) {
-      String name = Integer.toString(50_000 + i, 36);
-      String head =
-          nameBytes == 0
-              ? name
-              : "\0" + (char) nameBytes + name.substring(name.length() - nameBytes) + (char) 32;
-      digest.put(Arrays.copyOf(head.getBytes(ISO_8859_1), entryBytes));
+  /// A list of distinct entries in field 1.
+  private static byte[] digest(int size, IntFunction<Message> entry) {
+    var digest = new ByteArrayOutputStream();
+    for (int i = 0; digest.size() < size; i++) {
+      digest.writeBytes(Message.of(1, entry.apply(i)).encode());
     }
-    return digest.array();
+    return digest.toByteArray();
+  }
+
+  /// A `Uuid` of which only the field `high` is set.
+  private static byte[] uuid(long high) {
+    return ByteBuffer.allocate(9).put((byte) (1 << 3 | 1)).putLong(high).array();
   }
 
   private static Message command(int kind, Message content) {
@@ -228,12 +225,8 @@ class CallBoundsTest {
 
   private static Message question(String secret) {
     String question = "\0\1\0\0\0\1\0\0\0\0\0\0\3web\7service\6consul\0\0\41\0\1";
-    List<Object> fields =
-        new ArrayList<>(List.of(1, question, 2, 1, 3, "\n\0\0\t", 6, "consul.", 11, secret));
-    for (int setting = 0; setting < 9; setting++) {
-      fields.addAll(List.of(8, 2));
-    }
-    return new Message(fields);
+    Message config = Message.of(5, 1, 10, 3, 15, Message.of());
+    return Message.of(1, question, 2, 1, 3, "\n\0\0\t", 5, secret, 7, "consul.", 8, config);
   }
 
   /// The kind of the command selects its decoder.

@@ -25,27 +25,33 @@ import org.jspecify.annotations.Nullable;
 /// defaults, limits of numbers, null, empty and longer collections, every constant of an enum, and
 /// every record of a sealed interface. Unlike [RecordVariants], it ignores what makes sense.
 public final class RecordExtremes {
+  private static final Bytes LIKE_A_HASH = Bytes.utf8("b".repeat(32));
+  private static final List<Object> INTS = List.of(1, 0, -1, Integer.MIN_VALUE, Integer.MAX_VALUE);
   private static final List<Object> DOUBLES = List.of(1.5, 0.0, -0.0, Double.NaN, Double.MIN_VALUE);
 
   /// The first value of each type is an ordinary one.
   private static final Map<Class<?>, List<Object>> VALUES =
-      Map.of(
-          String.class, List.of("text", "", "\0Größe 😀"),
-          boolean.class, List.of(true, false),
-          int.class, List.of(1, 0, -1, Integer.MIN_VALUE, Integer.MAX_VALUE),
-          long.class, List.of(1L, 0L, -1L, Long.MIN_VALUE, Long.MAX_VALUE),
-          double.class, DOUBLES,
-          Double.class, DOUBLES,
-          Bytes.class, List.of(Bytes.utf8("bytes"), Bytes.EMPTY, Bytes.owning(new byte[] {0, -1})),
-          UUID.class, List.of(new UUID(1, 2), new UUID(0, 0), new UUID(-1, -1)),
-          Duration.class,
+      Map.ofEntries(
+          Map.entry(String.class, List.of("text", "", "\0Größe 😀")),
+          Map.entry(boolean.class, List.of(true, false)),
+          Map.entry(int.class, INTS),
+          Map.entry(Integer.class, INTS),
+          Map.entry(long.class, List.of(1L, 0L, -1L, Long.MIN_VALUE, Long.MAX_VALUE)),
+          Map.entry(double.class, DOUBLES),
+          Map.entry(Double.class, DOUBLES),
+          Map.entry(
+              Bytes.class, List.of(LIKE_A_HASH, Bytes.EMPTY, Bytes.owning(new byte[] {0, -1}))),
+          Map.entry(UUID.class, List.of(new UUID(1, 2), new UUID(0, 0), new UUID(-1, -1))),
+          Map.entry(
+              Duration.class,
               List.of(
                   Duration.ofSeconds(1),
                   Duration.ZERO,
                   Duration.ofNanos(-1),
-                  Duration.ofNanos(Long.MAX_VALUE)),
-          Instant.class,
-              List.of(Instant.ofEpochSecond(1), Instant.EPOCH, Instant.MIN, Instant.MAX));
+                  Duration.ofNanos(Long.MAX_VALUE))),
+          Map.entry(
+              Instant.class,
+              List.of(Instant.ofEpochSecond(1), Instant.EPOCH, Instant.MIN, Instant.MAX)));
 
   /// @param path the component that differs from the ordinary value, and how
   private record Variant(String path, @Nullable Object value) {}
