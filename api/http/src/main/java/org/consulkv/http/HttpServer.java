@@ -65,8 +65,6 @@ import org.consulkv.http.snapshot.SnapshotRoutes;
 import org.consulkv.http.status.StatusRoutes;
 import org.consulkv.http.txn.TxnRoutes;
 import org.consulkv.http.ui.BrowsingRoutes;
-import org.consulkv.http.ui.RuleRoutes;
-import org.consulkv.http.ui.TopologyRoutes;
 import org.consulkv.http.ui.UiRoutes;
 import org.consulkv.node.Agent;
 import org.consulkv.node.acl.Authenticator;
@@ -274,9 +272,7 @@ public final class HttpServer implements AutoCloseable {
     new RegisterRoutes(routing, config.datacenter()).addTo(routes);
     new CoordinateRoutes(reading, routing, agent::datacenters).addTo(routes);
     new UiRoutes(reading, config.datacenter()).addTo(routes);
-    new TopologyRoutes(reading, config.datacenter()).addTo(routes);
-    new BrowsingRoutes(reading, server.failureTimes()).addTo(routes);
-    new RuleRoutes(reading, routing, server.aclResolver()).addTo(routes);
+    new BrowsingRoutes(reading).addTo(routes);
     new OperatorRoutes(server.raft(), server.reads(), routing).addTo(routes);
     new ChecksumRoutes(server.store().checksums(), routing).addTo(routes);
     new AutopilotRoutes(server.autopilotRules(), server.autopilot(), server.reads(), routing)

@@ -79,7 +79,6 @@ public final class Server implements AutoCloseable {
   private final OperationExecutor operations;
   private final ServerTokens tokens;
   private final CallExecutor calls;
-  private final FailureTimes failureTimes;
   private final LockDelays lockDelays;
   private final CoordinateBatcher coordinates;
   private final Transactions transactions;
@@ -174,7 +173,7 @@ public final class Server implements AutoCloseable {
             config.datacenter(),
             context.observer());
     var endedSessions = new EndedSessions(sessions::ended, lockDelays::start);
-    failureTimes = new FailureTimes(clock);
+    var failureTimes = new FailureTimes(clock);
     store.observeRestores(failureTimes::reset);
     var pinnedRows = new PinnedRows(OutputBudget.PROCESS);
     store.observe(change -> {
@@ -340,10 +339,6 @@ public final class Server implements AutoCloseable {
 
   public LockDelays lockDelays() {
     return lockDelays;
-  }
-
-  public FailureTimes failureTimes() {
-    return failureTimes;
   }
 
   public Transactions transactions() {

@@ -40,11 +40,6 @@ public final class Authenticator {
     return enabled;
   }
 
-  /// Whether lists of keys need the permission `list` for their prefix, and are not filtered only.
-  public boolean isListRestricted() {
-    return config.keyListPolicy();
-  }
-
   /// How long an agent that is no server uses what it knows of a token.
   public Duration tokenTtl() {
     return config.tokenTtl();

@@ -1,46 +1,82 @@
 package org.consulkv.http.ui;
 
-import org.consulkv.base.text.FoldedName;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.List;
 import org.consulkv.http.call.ApiCall;
 import org.consulkv.http.call.Guard;
+import org.consulkv.http.call.Headers;
+import org.consulkv.http.call.Route;
 import org.consulkv.http.call.Routes;
 import org.consulkv.http.read.ReadHandler;
+import org.consulkv.http.read.ReadOptions;
+import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.http.request.QueryString;
 import org.consulkv.server.access.Access;
 import org.consulkv.server.access.Resource;
-import org.consulkv.server.access.ResultFilter;
-import org.consulkv.server.catalog.FailureTimes;
+import org.consulkv.server.json.Json;
+import org.consulkv.server.json.JsonType;
+import org.consulkv.server.kv.EntryBatch;
+import org.consulkv.server.kv.FolderPage;
+import org.consulkv.server.overview.HealthSummary;
+import org.consulkv.server.overview.OverviewReads;
+import org.consulkv.server.overview.RuleReports;
 import org.consulkv.state.kv.Key;
 
-/// The endpoints with which the built-in web interface browses the catalog and the keys. Consul
-/// does not have them.
+/// The endpoints with which the built-in web interface browses the catalog and the keys, and
+/// explains ACL rules. Consul does not have them.
 public final class BrowsingRoutes {
-  /// In the worst case, a search costs its length times the length of all values.
-  private static final int MAX_SEARCH_CHARS = 256;
+  private static final ResponseFormat<HealthSummary> HEALTH = new Compact<>(HealthSummary.JSON);
+  private static final ResponseFormat<FolderPage.Rows> FOLDER = new Compact<>(FolderPage.Rows.JSON);
+  private static final ResponseFormat<List<EntryBatch.Row>> ENTRIES =
+      new Compact<>(EntryBatch.Row.JSON.list());
+
+  /// JSON that is never indented, because it is large and only programs read it.
+  private record Compact<T>(JsonType<T> type) implements ResponseFormat<T> {
+    @Override
+    public int status(T value) {
+      return 200;
+    }
+
+    @Override
+    public byte[] headers(T value) {
+      return Headers.JSON;
+    }
+
+    @Override
+    public long expectedBytes(T value) {
+      return JSON_BYTES;
+    }
+
+    @Override
+    public void write(T value, boolean pretty, OutputStream out) throws IOException {
+      Json.write(out, false, json -> type.write(json, value));
+    }
+  }
 
   private final ReadHandler reading;
-  private final FailureTimes failureTimes;
 
-  public BrowsingRoutes(ReadHandler reading, FailureTimes failureTimes) {
+  public BrowsingRoutes(ReadHandler reading) {
     this.reading = reading;
-    this.failureTimes = failureTimes;
   }
 
   public void addTo(Routes routes) {
-    Guard list =
-        new Guard(
-            Guard.Kind.FILTERED, "", Guard.rule("", BrowsingRoutes::requireList).permission());
     routes.at("/v1/internal/ui/health").onBlockingGet(Guard.FILTERED, this::health);
-    routes.at("/v1/internal/ui/folder").onBlockingGet(list, this::folder);
-    routes.at("/v1/internal/ui/entries").onBlockingGet(list, this::entries);
+    routes.at("/v1/internal/ui/folder").onBlockingGet(Guard.FILTERED, this::folder);
+    routes.at("/v1/internal/ui/entries").onBlockingGet(Guard.FILTERED, this::entries);
+    // Denies before memory is reserved for the body, and before the wait for the leader.
+    Guard aclRead = Guard.on(Resource.ACL, Access.READ);
+    routes
+        .at("/v1/internal/ui/check-rules")
+        .on("POST", aclRead, BrowsingRoutes::checkRules)
+        .answeredBy(Route.Scope.SERVER);
+    routes.at("/v1/internal/ui/token-rules/").on("GET", aclRead, this::tokenRules);
   }
 
   private void health(ApiCall call) {
-    answer(call, new HealthSummary.Query(failureTimes));
-  }
-
-  private void answer(ApiCall call, CallerView.Source source) {
-    reading.answer(call, reading.options(call), CallerView.query(source), ResultFilter.none());
+    reading.answer(call, new OverviewReads.AllHealth(), HEALTH);
   }
 
   private void folder(ApiCall call) {
@@ -49,28 +85,37 @@ public final class BrowsingRoutes {
     if (!offset.matches("[0-9]{1,18}")) {
       throw ApiCall.badRequest("Invalid offset: must be a number that is not negative");
     }
-    String search = FoldedName.fold(query.first("search"));
-    if (search.length() > MAX_SEARCH_CHARS) {
-      throw ApiCall.badRequest("Invalid search: longer than " + MAX_SEARCH_CHARS + " characters");
-    }
-    var page = new FolderPage(prefix(call), search, query.has("values"), Long.parseLong(offset));
-    answer(call, page);
+    var page =
+        new FolderPage(
+            prefix(call), query.first("search"), query.has("values"), Long.parseLong(offset));
+    reading.answer(call, page, FOLDER);
   }
 
   private void entries(ApiCall call) {
-    var batch = new EntryBatch(prefix(call), Key.of(call.query().first("after")));
-    answer(call, batch);
+    reading.answer(
+        call, new EntryBatch(prefix(call), Key.of(call.query().first("after"))), ENTRIES);
   }
 
   private static Key prefix(ApiCall call) {
     return Key.of(call.query().first("prefix"));
   }
 
-  /// The same rule as for `/v1/kv/:prefix?recurse`: results are filtered, and
-  /// `acl.enable_key_list_policy` also requires the permission `list`.
-  private static void requireList(ApiCall call) {
-    if (call.api().access().isListRestricted()) {
-      call.require(Resource.KEY, Access.LIST, prefix(call).text());
-    }
+  private static void checkRules(ApiCall call) {
+    call.run(
+        new RuleReports.Parse(new String(call.body(), UTF_8)),
+        parsed -> call.json(json -> RuleReports.Parsed.JSON.write(json, parsed)));
+  }
+
+  private void tokenRules(ApiCall call) {
+    ReadOptions options = reading.options(call);
+    call.api().routing().require(call);
+    var read = new RuleReports.OfToken(call.restText(), call.query().first("name"));
+    reading.afterBarrier(
+        call,
+        options,
+        () -> {
+          RuleReports.Effective rules = call.api().operations().read(call.caller(), read).value();
+          call.json(json -> RuleReports.Effective.JSON.write(json, rules));
+        });
   }
 }

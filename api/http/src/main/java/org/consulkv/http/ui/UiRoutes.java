@@ -1,32 +1,43 @@
 package org.consulkv.http.ui;
 
+import static org.consulkv.http.catalog.CatalogParameters.required;
+
 import java.util.List;
+import org.consulkv.base.text.Quoting;
 import org.consulkv.http.call.ApiCall;
 import org.consulkv.http.call.Guard;
 import org.consulkv.http.call.Route;
 import org.consulkv.http.call.Routes;
+import org.consulkv.http.connect.AuthorizeRoutes;
+import org.consulkv.http.connect.IntentionReads;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
-import org.consulkv.server.access.ResultFilter;
+import org.consulkv.http.read.ResponseFormat;
+import org.consulkv.server.access.Access;
+import org.consulkv.server.access.Resource;
 import org.consulkv.server.catalog.CatalogSelectors;
+import org.consulkv.server.error.ApiException;
+import org.consulkv.server.error.ErrorKind;
 import org.consulkv.server.filter.Filter;
-import org.consulkv.server.filter.Selectors;
+import org.consulkv.server.overview.NodeSummary;
+import org.consulkv.server.overview.OverviewReads;
+import org.consulkv.server.overview.ServiceSummary;
+import org.consulkv.server.overview.StatusCounts;
+import org.consulkv.server.overview.Topology;
+import org.consulkv.state.catalog.Service;
 
-/// `/v1/internal/ui`.
+/// The endpoints of `/v1/internal/ui` that Consul has. [BrowsingRoutes] has the others.
 public final class UiRoutes {
-  /// A separate class, so that the selectors are built at the first request and not at the start.
-  private static final class UiSelectors {
-    static final Selectors<NodeSummary> NODE =
-        Selectors.<NodeSummary>builder()
-            .text("ID", summary -> summary.node().id())
-            .text("Node", summary -> summary.node().name())
-            .text("Address", summary -> summary.node().address())
-            .textMap("TaggedAddresses", summary -> summary.node().taggedAddresses())
-            .textMap("Meta", summary -> summary.node().meta())
-            .list("Services", NodeSummary::services, CatalogSelectors.SERVICE)
-            .list("Checks", NodeSummary::checks, CatalogSelectors.CHECK)
-            .build();
-  }
+  private static final ResponseFormat<List<NodeSummary>> NODES =
+      ResponseFormat.list(NodeSummary.JSON::write);
+  private static final ResponseFormat<List<NodeSummary>> NODE =
+      ResponseFormat.first(NodeSummary.JSON::write);
+  private static final ResponseFormat<List<ServiceSummary>> SERVICES =
+      ResponseFormat.list(ServiceSummary.JSON::write);
+  private static final ResponseFormat<StatusCounts> COUNTS =
+      ResponseFormat.json(StatusCounts.JSON::write);
+  private static final ResponseFormat<Topology> TOPOLOGY =
+      ResponseFormat.json(Topology.JSON::write);
 
   private final ReadHandler reading;
   private final String datacenter;
@@ -43,41 +54,66 @@ public final class UiRoutes {
             routes.at("/v1/internal/ui/services").onBlockingGet(Guard.FILTERED, this::services),
             routes
                 .at("/v1/internal/ui/catalog-overview")
-                .onBlockingGet(Guard.OPERATOR_READ, this::overview))
+                .onBlockingGet(Guard.byOperation("operator:read"), this::overview))
         .forEach(route -> route.with(Route.Trait.ERRORS_CARRY_META));
+    Guard read = Guard.byOperation("service:read");
+    // A denial takes precedence over the errors about `?kind`.
+    routes
+        .at("/v1/internal/ui/service-topology/")
+        .onBlockingGet(Guard.on(Resource.SERVICE, Access.READ), this::topology);
+    routes.at("/v1/internal/ui/gateway-services-nodes/").onBlockingGet(read, this::gatewayServices);
+    routes.at("/v1/internal/ui/gateway-intentions/").onBlockingGet(read, this::gatewayIntentions);
+    routes
+        .at("/v1/internal/ui/metrics-proxy/")
+        .on(
+            "GET",
+            Guard.NONE,
+            call ->
+                call.fail(new ApiException(ErrorKind.NOT_FOUND, "Metrics proxy is not enabled")));
+  }
+
+  private void topology(ApiCall call) {
+    String service = required(call, "service name");
+    if (!call.query().has("kind")) {
+      throw ApiCall.badRequest("Missing service kind");
+    }
+    String kind = call.query().first("kind");
+    if (!kind.isEmpty() && !kind.equals(Service.INGRESS_GATEWAY)) {
+      throw ApiCall.badRequest(
+          "Unsupported service kind " + Quoting.go(kind) + ": must be empty or ingress-gateway");
+    }
+    var read = new Topology.Of(service, datacenter, AuthorizeRoutes.allowsByDefault(call));
+    reading.answer(call, read, TOPOLOGY);
+  }
+
+  private void gatewayServices(ApiCall call) {
+    var read = new OverviewReads.GatewayServices(required(call, "gateway name"), datacenter);
+    reading.answer(call, read, SERVICES);
+  }
+
+  private void gatewayIntentions(ApiCall call) {
+    var read = new OverviewReads.GatewayIntentions(required(call, "gateway name"));
+    reading.answer(call, read, IntentionReads.LIST);
   }
 
   private void nodes(ApiCall call) {
     ReadOptions options = reading.options(call);
-    var filter = Filter.parse(call.query().first("filter"), UiSelectors.NODE);
-    reading.answer(
-        call,
-        options,
-        new UiReads.Nodes(filter, call.pretty(), call.authorizer()),
-        ResultFilter.none());
+    var filter = Filter.parse(call.query().first("filter"), NodeSummary.SELECTORS);
+    reading.answer(call, options, new OverviewReads.Nodes(filter), NODES);
   }
 
   private void node(ApiCall call) {
     ReadOptions options = reading.options(call);
-    String name = call.restText();
-    if (name.isEmpty()) {
-      throw ApiCall.badRequest("Missing node name");
-    }
-    reading.answer(call, options, new UiReads.OneNode(name, call.pretty()), NodeSummary.READABLE);
+    reading.answer(call, options, new OverviewReads.OneNode(required(call, "node name")), NODE);
   }
 
   private void services(ApiCall call) {
     ReadOptions options = reading.options(call);
     var filter = Filter.parse(call.query().first("filter"), CatalogSelectors.HEALTH);
-    reading.answer(
-        call,
-        options,
-        new UiReads.Services(filter, datacenter, call.pretty()),
-        ServiceInstances.READABLE);
+    reading.answer(call, options, new OverviewReads.Services(filter, datacenter), SERVICES);
   }
 
   private void overview(ApiCall call) {
-    ReadOptions options = reading.options(call);
-    reading.answer(call, options, new UiReads.CatalogOverview(call.pretty()), ResultFilter.none());
+    reading.answer(call, new OverviewReads.Counts(), COUNTS);
   }
 }

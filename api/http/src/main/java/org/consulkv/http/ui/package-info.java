@@ -1,4 +1,4 @@
-/// The files of the web interface, and its summaries below `/v1/internal/ui`.
+/// The files of the web interface, and its routes below `/v1/internal/ui`.
 @NullMarked
 package org.consulkv.http.ui;
 

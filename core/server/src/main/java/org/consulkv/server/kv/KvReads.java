@@ -122,7 +122,7 @@ public final class KvReads {
     @Override
     public Indexed<List<Key>> evaluate(ReadContext context) {
       Authorizer caller = context.authorizer();
-      if (caller.equals(Authorizer.UNRESTRICTED)) {
+      if (!context.isRestricted()) {
         return KvQueries.keys(context.snapshot(), context.watches(), prefix, separator);
       }
       return KvQueries.keys(

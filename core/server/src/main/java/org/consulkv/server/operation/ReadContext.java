@@ -41,6 +41,11 @@ public final class ReadContext {
     return authorizer;
   }
 
+  /// Whether the [#authorizer] may hide a part of the result.
+  public boolean isRestricted() {
+    return !authorizer().equals(Authorizer.UNRESTRICTED);
+  }
+
   /// Reports that the result may lack something because of the [#authorizer].
   public void reportHidden() {
     hidden = true;

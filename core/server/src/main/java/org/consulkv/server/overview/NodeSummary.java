@@ -1,16 +1,27 @@
-package org.consulkv.http.ui;
+package org.consulkv.server.overview;
 
 import java.util.List;
 import org.consulkv.server.access.Authorizer;
 import org.consulkv.server.access.Resource;
 import org.consulkv.server.access.ResultFilter;
+import org.consulkv.server.catalog.CatalogJson;
 import org.consulkv.server.catalog.CatalogPermissions;
+import org.consulkv.server.filter.Selectors;
+import org.consulkv.server.json.JsonMapping;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
 
 /// A node with its services and checks.
-record NodeSummary(Node node, List<Service> services, List<Check> checks) {
+public record NodeSummary(Node node, List<Service> services, List<Check> checks) {
+  public static final JsonMapping<NodeSummary> JSON =
+      JsonMapping.of(NodeSummary.class)
+          .include("node", CatalogJson.NODE.without("Datacenter", "CreateIndex", "ModifyIndex"))
+          .field("Services", CatalogJson.STORED_SERVICE.list())
+          .field("Checks", CatalogJson.STORED_CHECK.list());
+
+  public static final Selectors<NodeSummary> SELECTORS = Selectors.of(JSON);
+
   static final ResultFilter<List<NodeSummary>> READABLE =
       ResultFilter.of(NodeSummary::readable, Resource.NODE, Resource.SERVICE);
 

@@ -1,17 +1,18 @@
-package org.consulkv.http.ui;
+package org.consulkv.server.overview;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.consulkv.server.access.Authorizer;
 import org.consulkv.server.catalog.FailureTimes;
+import org.consulkv.state.Snapshot;
 import org.consulkv.state.catalog.CatalogCommand.Register;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
 import org.consulkv.state.radix.RowMeter;
-import org.consulkv.state.radix.WatchSet;
 import org.consulkv.state.store.CommandCodec;
 import org.consulkv.state.store.Store;
 import org.consulkv.testkit.time.VirtualTime;
@@ -32,10 +33,10 @@ class HealthSummaryTest {
                     List.of(Check.of("n", "c" + i, "c", Check.CRITICAL))))
             .map(CommandCodec::encode)
             .toList());
-    var query = CallerView.query(new HealthSummary.Query(new FailureTimes(new VirtualTime())));
+    var times = new FailureTimes(new VirtualTime());
+    Snapshot state = store.snapshot().metered(new RowMeter(200 * 200));
 
-    assertThatThrownBy(
-            () -> query.evaluate(store.snapshot().metered(new RowMeter(200 * 200)), WatchSet.NONE))
+    assertThatThrownBy(() -> new HealthSummary(state, Authorizer.UNRESTRICTED, times))
         .isInstanceOf(RowMeter.Exceeded.class);
   }
 }

@@ -1,7 +1,5 @@
-package org.consulkv.http.ui;
+package org.consulkv.server.overview;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -10,14 +8,17 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.consulkv.base.text.FoldedName;
-import org.consulkv.http.read.ReadResult;
-import org.consulkv.http.read.ResponseFormat;
+import org.consulkv.server.access.Access;
 import org.consulkv.server.access.Authorizer;
+import org.consulkv.server.access.Permission;
 import org.consulkv.server.access.Resource;
 import org.consulkv.server.access.ResultFilter;
-import org.consulkv.server.blocking.BlockingQuery;
 import org.consulkv.server.intention.Intention;
 import org.consulkv.server.intention.IntentionQueries;
+import org.consulkv.server.json.JsonMapping;
+import org.consulkv.server.operation.Context;
+import org.consulkv.server.operation.Read;
+import org.consulkv.server.operation.ReadContext;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.catalog.CatalogTables;
@@ -32,18 +33,37 @@ import org.consulkv.state.radix.WatchSet;
 /// proxies and the entries of ingress gateways.
 ///
 /// @param filtered whether the caller's permissions have removed something
-record Topology(
+public record Topology(
     String protocol,
     boolean transparentProxy,
     List<Link> upstreams,
     List<Link> downstreams,
     boolean filtered) {
-  static final ResultFilter<Topology> READABLE =
+  private static final JsonMapping<Link> LINK =
+      JsonMapping.of(Link.class)
+          .include("service", ServiceSummary.JSON)
+          .field(
+              "Intention",
+              JsonMapping.of(Decision.class)
+                  .field("DefaultAllow")
+                  .field("Allowed")
+                  .field("HasPermissions"));
+
+  public static final JsonMapping<Topology> JSON =
+      JsonMapping.of(Topology.class)
+          .field("Protocol")
+          .field("TransparentProxy")
+          .field("Upstreams", LINK.list())
+          .field("Downstreams", LINK.list())
+          .field("FilteredByACLs", "filtered");
+
+  private static final ResultFilter<Topology> READABLE =
       ResultFilter.of(
           (caller, topology) -> topology.readableBy(caller), Resource.NODE, Resource.SERVICE);
 
-  /// @param intention decides about the connection; empty if the default policy does
-  record Link(ServiceInstances service, Optional<Intention> intention) {}
+  record Link(ServiceSummary service, Decision intention) {}
+
+  record Decision(boolean defaultAllow, boolean allowed, boolean hasPermissions) {}
 
   private Topology readableBy(Authorizer caller) {
     List<Link> up = readable(caller, upstreams);
@@ -60,40 +80,57 @@ record Topology(
         .toList();
   }
 
-  record Query(String service, String datacenter, boolean defaultAllow, boolean pretty)
-      implements BlockingQuery<ReadResult<Topology>> {
+  /// Reads the topology of a service.
+  ///
+  /// @param defaultAllow whether a connection without an intention is allowed
+  public record Of(String service, String datacenter, boolean defaultAllow)
+      implements Read<Topology> {
     @Override
-    public Indexed<ReadResult<Topology>> evaluate(Snapshot snapshot, WatchSet watches) {
+    public Permission permission(Context context) {
+      return Permission.of(Resource.SERVICE, Access.READ, service);
+    }
+
+    @Override
+    public Indexed<Topology> evaluate(ReadContext context) {
+      Snapshot snapshot = context.snapshot();
+      WatchSet watches = context.watches();
       Map<String, Set<String>> calls = calls(snapshot, watches);
       List<Link> up = new ArrayList<>();
       List<Link> down = new ArrayList<>();
       for (String callee : calls.getOrDefault(service, Set.of())) {
-        up.add(
-            new Link(
-                ServiceInstances.of(snapshot, callee),
-                IntentionQueries.deciding(snapshot, watches, service, callee)));
+        up.add(link(context, callee, service, callee));
       }
       calls.forEach((caller, callees) -> {
         if (callees.contains(service)) {
-          down.add(
-              new Link(
-                  ServiceInstances.of(snapshot, caller),
-                  IntentionQueries.deciding(snapshot, watches, caller, service)));
+          down.add(link(context, caller, caller, service));
         }
       });
       up.removeIf(link -> link.service.instances().isEmpty());
       down.removeIf(link -> link.service.instances().isEmpty());
-      var topology =
+      return new Indexed<>(
+          Math.max(OverviewReads.index(context), snapshot.lastIndex(ConfigTable.TABLE)),
           new Topology(
               ConfigQueries.protocol(snapshot, watches, service),
-              ServiceInstances.of(snapshot, service).summary().hasTransparentProxy(),
+              ServiceSummary.of(snapshot, service, datacenter).hasTransparentProxy(),
               List.copyOf(up),
               List.copyOf(down),
-              false);
-      long index =
-          Math.max(UiReads.index(snapshot, watches), snapshot.lastIndex(ConfigTable.TABLE));
-      return new Indexed<>(
-          index, new ReadResult<>(topology, ResponseFormat.json(this::write), pretty));
+              false));
+    }
+
+    @Override
+    public ResultFilter<Topology> filter() {
+      return READABLE;
+    }
+
+    private Link link(ReadContext context, String other, String source, String destination) {
+      Optional<Intention> intention =
+          IntentionQueries.deciding(context.snapshot(), context.watches(), source, destination);
+      return new Link(
+          ServiceSummary.of(context.snapshot(), other, datacenter),
+          new Decision(
+              defaultAllow,
+              intention.map(Intention::allowsConnection).orElse(defaultAllow),
+              intention.filter(it -> it.fields().has("Permissions")).isPresent()));
     }
 
     /// The services of this datacenter that each service calls.
@@ -119,37 +156,9 @@ record Topology(
           ConfigQueries.list(snapshot, watches, ConfigEntry.INGRESS_GATEWAY).value()) {
         calls
             .computeIfAbsent(gateway.name(), _ -> new TreeSet<>(FoldedName.ORDER))
-            .addAll(TopologyRoutes.servicesOf(snapshot, watches, gateway.name()).value());
+            .addAll(OverviewReads.servicesOf(snapshot, watches, gateway.name()).value());
       }
       return calls;
-    }
-
-    private void write(JsonGenerator json, Topology topology) throws IOException {
-      json.writeStartObject();
-      json.writeStringField("Protocol", topology.protocol);
-      json.writeBooleanField("TransparentProxy", topology.transparentProxy);
-      writeLinks(json, "Upstreams", topology.upstreams);
-      writeLinks(json, "Downstreams", topology.downstreams);
-      json.writeBooleanField("FilteredByACLs", topology.filtered);
-      json.writeEndObject();
-    }
-
-    private void writeLinks(JsonGenerator json, String name, List<Link> links) throws IOException {
-      json.writeArrayFieldStart(name);
-      for (Link link : links) {
-        json.writeStartObject();
-        UiJson.serviceFields(json, link.service.summary(), datacenter);
-        json.writeObjectFieldStart("Intention");
-        json.writeBooleanField("DefaultAllow", defaultAllow);
-        json.writeBooleanField(
-            "Allowed", link.intention.map(Intention::allowsConnection).orElse(defaultAllow));
-        json.writeBooleanField(
-            "HasPermissions",
-            link.intention.filter(it -> it.fields().has("Permissions")).isPresent());
-        json.writeEndObject();
-        json.writeEndObject();
-      }
-      json.writeEndArray();
     }
   }
 }

@@ -1,7 +1,9 @@
-package org.consulkv.http.ui;
+package org.consulkv.server.overview;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import java.io.IOException;
+import static org.consulkv.server.json.JsonTypes.INT32;
+import static org.consulkv.server.json.JsonTypes.TEXT;
+import static org.consulkv.server.json.JsonTypes.TEXTS;
+
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -10,13 +12,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import org.consulkv.base.text.Excerpts;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.server.access.Authorizer;
-import org.consulkv.server.access.Resource;
 import org.consulkv.server.catalog.CatalogPermissions;
 import org.consulkv.server.catalog.FailureTimes;
-import org.consulkv.server.json.Json;
-import org.consulkv.state.Indexed;
+import org.consulkv.server.json.JsonMapping;
+import org.consulkv.server.json.JsonType;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.Check;
@@ -24,9 +26,11 @@ import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
 import org.consulkv.state.radix.WatchSet;
 
-/// `GET /v1/internal/ui/health`: all nodes, all services and the failing checks, in one pass over
-/// each table.
-final class HealthSummary {
+/// All nodes, all services and the failing checks, in one pass over each table. Rows refer to each
+/// other by their positions.
+///
+/// Threading: immutable after construction.
+public final class HealthSummary {
   /// Longer output is cut. The endpoints of health return all of it.
   private static final int OUTPUT_CHARS = 1024;
 
@@ -35,23 +39,54 @@ final class HealthSummary {
 
   private static final int ELEMENT_WEIGHT = 5;
 
+  private static final JsonType<Collection<Integer>> POSITIONS = INT32.list().from(List::copyOf);
+
+  private static final JsonMapping<NodeRow> NODE =
+      JsonMapping.of(NodeRow.class)
+          .computed("Name", TEXT, row -> row.node.name())
+          .computed("Address", TEXT, row -> row.node.address())
+          .computed("Instances", INT32, row -> row.instances)
+          .computed(
+              "Failures",
+              POSITIONS,
+              row -> row.failures.values().stream().flatMap(List::stream).sorted().toList());
+
+  private static final JsonMapping<ServiceRow> SERVICE =
+      JsonMapping.of(ServiceRow.class)
+          .computed("Name", TEXT, row -> row.name)
+          .computed("Tags", TEXTS, row -> List.copyOf(row.tags))
+          .computed("Passing", INT32, row -> row.passing)
+          .computed("Warning", INT32, row -> row.warning)
+          .computed("Critical", INT32, row -> row.critical)
+          .computed("Nodes", POSITIONS, row -> row.nodes)
+          .computed("Failures", POSITIONS, row -> row.failures);
+
+  private static final JsonType<String> EXCERPT =
+      TEXT.from(text -> Excerpts.of(text, 0, OUTPUT_CHARS));
+
+  private static final JsonMapping<Failure> FAILURE =
+      JsonMapping.of(Failure.class)
+          .field("Node", "check.node")
+          .field("CheckID", "check.id")
+          .field("Name", "check.name")
+          .field("Status", "check.status")
+          .field("ServiceName", "check.serviceName")
+          .field("Notes", "check.notes", EXCERPT)
+          .field("Output", "check.output", EXCERPT)
+          .field("Since", "since.time")
+          .field("SinceExact", "since.exact");
+
+  public static final JsonMapping<HealthSummary> JSON =
+      JsonMapping.of(HealthSummary.class)
+          .computed("Nodes", NODE.list(), it -> List.copyOf(it.nodes.values()))
+          .computed("Services", SERVICE.list(), it -> List.copyOf(it.services.values()))
+          .computed("Failures", FAILURE.list(), it -> it.failing);
+
   private final Map<String, NodeRow> nodes = new LinkedHashMap<>();
   private final Map<String, ServiceRow> services = new LinkedHashMap<>();
-  private final List<Check> failing = new ArrayList<>();
+  private final List<Failure> failing = new ArrayList<>();
 
-  record Query(FailureTimes times) implements CallerView.Source {
-    @Override
-    public List<Resource> resources() {
-      return List.of(Resource.NODE, Resource.SERVICE);
-    }
-
-    @Override
-    public Indexed<Json.Content> evaluate(CallerView view, WatchSet watches) {
-      var summary = new HealthSummary(view);
-      return new Indexed<>(
-          UiReads.index(view.snapshot(), watches), json -> summary.write(json, times));
-    }
-  }
+  private record Failure(Check check, FailureTimes.Since since) {}
 
   private static final class NodeRow {
     final Node node;
@@ -86,9 +121,7 @@ final class HealthSummary {
     }
   }
 
-  private HealthSummary(CallerView view) {
-    Snapshot state = view.snapshot();
-    Authorizer caller = view.caller();
+  HealthSummary(Snapshot state, Authorizer caller, FailureTimes times) {
     state
         .everything(CatalogTables.NODE_NAME, WatchSet.NONE)
         .forEach(node -> {
@@ -102,7 +135,7 @@ final class HealthSummary {
         .forEach(check -> {
           if (FailureTimes.isFailing(check) && CatalogPermissions.mayRead(caller, check)) {
             state.visit(ROW_WEIGHT);
-            add(check);
+            add(check, times.since(check));
           }
         });
     state
@@ -114,13 +147,13 @@ final class HealthSummary {
         });
   }
 
-  private void add(Check check) {
+  private void add(Check check, FailureTimes.Since since) {
     NodeRow node = nodes.get(FoldedName.fold(check.node()));
     if (node != null) {
       node.failures
           .computeIfAbsent(FoldedName.fold(check.serviceId()), _ -> new ArrayList<>())
           .add(failing.size());
-      failing.add(check);
+      failing.add(new Failure(check, since));
     }
   }
 
@@ -145,82 +178,13 @@ final class HealthSummary {
     row.failures.addAll(failures);
     if (failures.isEmpty()) {
       row.passing++;
-    } else if (failures.stream().allMatch(at -> failing.get(at).status().equals(Check.WARNING))) {
+    } else if (failures.stream()
+        .allMatch(at -> failing.get(at).check().status().equals(Check.WARNING))) {
       row.warning++;
     } else {
       row.critical++;
     }
     return (isNew ? ROW_WEIGHT : 0)
         + ELEMENT_WEIGHT * (1L + row.tags.size() - tags + failures.size());
-  }
-
-  private void write(JsonGenerator json, FailureTimes times) throws IOException {
-    json.writeStartObject();
-    json.writeArrayFieldStart("Nodes");
-    for (NodeRow node : nodes.values()) {
-      writeNode(json, node);
-    }
-    json.writeEndArray();
-    json.writeArrayFieldStart("Services");
-    for (ServiceRow service : services.values()) {
-      writeService(json, service);
-    }
-    json.writeEndArray();
-    json.writeArrayFieldStart("Failures");
-    for (Check check : failing) {
-      writeFailure(json, check, times.since(check));
-    }
-    json.writeEndArray();
-    json.writeEndObject();
-  }
-
-  private static void writeNode(JsonGenerator json, NodeRow row) throws IOException {
-    json.writeStartObject();
-    json.writeStringField("Name", row.node.name());
-    json.writeStringField("Address", row.node.address());
-    json.writeNumberField("Instances", row.instances);
-    writePositions(
-        json, "Failures", row.failures.values().stream().flatMap(List::stream).sorted().toList());
-    json.writeEndObject();
-  }
-
-  private static void writeService(JsonGenerator json, ServiceRow row) throws IOException {
-    json.writeStartObject();
-    json.writeStringField("Name", row.name);
-    json.writeArrayFieldStart("Tags");
-    for (String tag : row.tags) {
-      json.writeString(tag);
-    }
-    json.writeEndArray();
-    json.writeNumberField("Passing", row.passing);
-    json.writeNumberField("Warning", row.warning);
-    json.writeNumberField("Critical", row.critical);
-    writePositions(json, "Nodes", row.nodes);
-    writePositions(json, "Failures", row.failures);
-    json.writeEndObject();
-  }
-
-  private static void writeFailure(JsonGenerator json, Check check, FailureTimes.Since since)
-      throws IOException {
-    json.writeStartObject();
-    json.writeStringField("Node", check.node());
-    json.writeStringField("CheckID", check.id());
-    json.writeStringField("Name", check.name());
-    json.writeStringField("Status", check.status());
-    json.writeStringField("ServiceName", check.serviceName());
-    json.writeStringField("Notes", Excerpts.of(check.notes(), 0, OUTPUT_CHARS));
-    json.writeStringField("Output", Excerpts.of(check.output(), 0, OUTPUT_CHARS));
-    json.writeStringField("Since", since.time().toString());
-    json.writeBooleanField("SinceExact", since.exact());
-    json.writeEndObject();
-  }
-
-  private static void writePositions(JsonGenerator json, String name, Collection<Integer> positions)
-      throws IOException {
-    json.writeArrayFieldStart(name);
-    for (int position : positions) {
-      json.writeNumber(position);
-    }
-    json.writeEndArray();
   }
 }

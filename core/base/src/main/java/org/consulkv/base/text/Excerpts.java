@@ -1,12 +1,12 @@
-package org.consulkv.http.ui;
+package org.consulkv.base.text;
 
 /// Shortens text for lists.
-final class Excerpts {
+public final class Excerpts {
   private Excerpts() {}
 
   /// About `length` characters from a position, with an ellipsis where text was cut. Never splits a
   /// surrogate pair.
-  static String of(String text, int from, int length) {
+  public static String of(String text, int from, int length) {
     int start = boundary(text, from);
     int end = boundary(text, start + length);
     return (start > 0 ? "…" : "") + text.substring(start, end) + (end < text.length() ? "…" : "");

@@ -1,4 +1,0 @@
-@NullMarked
-package org.consulkv.http.ui;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,75 @@
+package org.consulkv.server.kv;
+
+import static org.consulkv.server.json.FieldOption.OMIT_EMPTY;
+import static org.consulkv.server.json.JsonTypes.FLAG;
+import static org.consulkv.server.json.JsonTypes.TEXT;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.consulkv.server.access.Permission;
+import org.consulkv.server.access.ResultFilter;
+import org.consulkv.server.json.JsonMapping;
+import org.consulkv.server.operation.Context;
+import org.consulkv.server.operation.Read;
+import org.consulkv.server.operation.ReadContext;
+import org.consulkv.state.Indexed;
+import org.consulkv.state.Snapshot;
+import org.consulkv.state.kv.Key;
+import org.consulkv.state.kv.KvEntry;
+import org.consulkv.state.kv.KvQueries;
+import org.consulkv.state.kv.KvTable;
+import org.consulkv.state.radix.TreeScan;
+import org.consulkv.state.radix.WatchSet;
+
+/// Reads the next entries below a prefix with their values, so that a browser can copy or export a
+/// folder of any size in parts. An empty list is the end.
+///
+/// @param after the last key of the previous batch; empty for the first
+public record EntryBatch(Key prefix, Key after) implements Read<List<EntryBatch.Row>> {
+  private static final int MAX_ENTRIES = 2000;
+  private static final long MAX_BYTES = 2L << 20;
+
+  public record Row(KvEntry entry, Duration ttl) {
+    /// The flags are a string, because the numbers of JavaScript have only 53 bits.
+    public static final JsonMapping<Row> JSON =
+        JsonMapping.of(Row.class)
+            .field("Key", "entry.key", TEXT.from(Key::text))
+            .field("Value", "entry.value")
+            .computed("Flags", TEXT, row -> Long.toUnsignedString(row.entry.flags()))
+            .field("ModifyIndex", "entry.modifyIndex")
+            .computed("Locked", FLAG, row -> row.entry.session().isPresent())
+            .field("TTL", OMIT_EMPTY);
+  }
+
+  @Override
+  public Permission permission(Context context) {
+    return KvPermissions.list(context, prefix);
+  }
+
+  @Override
+  public ResultFilter<List<Row>> filter() {
+    return KvPermissions.whileReading();
+  }
+
+  @Override
+  public Indexed<List<Row>> evaluate(ReadContext context) {
+    Snapshot state = context.snapshot();
+    if (context.isRestricted()) {
+      context.reportHidden();
+    }
+    TreeScan<KvEntry> scan = state.prefix(KvTable.ID, prefix.encoded(), WatchSet.NONE);
+    scan.skipTo(after.successor().encoded());
+    List<Row> rows = new ArrayList<>();
+    long bytes = 0;
+    while (rows.size() < MAX_ENTRIES && bytes < MAX_BYTES) {
+      KvEntry entry = context.authorizer().nextReadable(scan);
+      if (entry == null) {
+        break;
+      }
+      bytes += entry.value().length();
+      rows.add(new Row(entry, KvQueries.details(state, entry.key()).ttl()));
+    }
+    return state.indexed(KvQueries.watch(state, context.watches(), prefix), rows);
+  }
+}

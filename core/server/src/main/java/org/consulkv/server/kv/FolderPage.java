@@ -1,0 +1,167 @@
+package org.consulkv.server.kv;
+
+import static org.consulkv.server.json.FieldOption.OMIT_EMPTY;
+import static org.consulkv.server.json.FieldOption.OMIT_NULL;
+import static org.consulkv.server.json.JsonTypes.FLAG;
+import static org.consulkv.server.json.JsonTypes.INT32;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.consulkv.base.text.Excerpts;
+import org.consulkv.base.text.FoldedName;
+import org.consulkv.base.text.TextSearch;
+import org.consulkv.ports.Bytes;
+import org.consulkv.server.access.Authorizer;
+import org.consulkv.server.access.Permission;
+import org.consulkv.server.access.ResultFilter;
+import org.consulkv.server.error.ApiException;
+import org.consulkv.server.error.ErrorKind;
+import org.consulkv.server.json.JsonMapping;
+import org.consulkv.server.operation.Context;
+import org.consulkv.server.operation.Read;
+import org.consulkv.server.operation.ReadContext;
+import org.consulkv.state.Indexed;
+import org.consulkv.state.Snapshot;
+import org.consulkv.state.kv.Key;
+import org.consulkv.state.kv.KvEntry;
+import org.consulkv.state.kv.KvQueries;
+import org.consulkv.state.kv.KvTable;
+import org.consulkv.state.radix.TreeScan;
+import org.consulkv.state.radix.WatchSet;
+import org.jspecify.annotations.Nullable;
+
+/// Reads one page of the keys and subfolders of a folder, or of the keys below it that contain a
+/// text.
+///
+/// @param search ignores case; empty to list the folder
+/// @param inValues whether values are searched, too
+public record FolderPage(Key prefix, String search, boolean inValues, long offset)
+    implements Read<FolderPage.Rows> {
+  /// In the worst case, a search costs its length times the length of all values.
+  private static final int MAX_SEARCH_CHARS = 256;
+
+  private static final int ROWS = 100;
+  private static final int PREVIEW_CHARS = 100;
+  private static final int CHARS_BEFORE_MATCH = 20;
+
+  /// Searching so many bytes takes as long as visiting a row.
+  private static final int BYTES_PER_ROW = 128;
+
+  /// The byte that follows the slash.
+  private static final Bytes AFTER_SLASH = Bytes.utf8("0");
+
+  /// A subfolder has only its key.
+  record Row(
+      String key,
+      boolean folder,
+      @Nullable Integer size,
+      @Nullable Boolean locked,
+      @Nullable String match) {}
+
+  /// @param total the number of rows on all pages
+  public record Rows(List<Row> rows, long total) {
+    private static final JsonMapping<Row> ROW =
+        JsonMapping.of(Row.class)
+            .field("Key")
+            .field("Folder", OMIT_EMPTY)
+            .field("Size", INT32, OMIT_NULL)
+            .field("Locked", FLAG, OMIT_NULL)
+            .field("Match", OMIT_NULL);
+
+    public static final JsonMapping<Rows> JSON =
+        JsonMapping.of(Rows.class).field("Rows", ROW.list()).field("Total");
+  }
+
+  public FolderPage {
+    search = FoldedName.fold(search);
+  }
+
+  @Override
+  public void validate() {
+    if (search.length() > MAX_SEARCH_CHARS) {
+      throw new ApiException(
+          ErrorKind.BAD_REQUEST, "Invalid search: longer than " + MAX_SEARCH_CHARS + " characters");
+    }
+  }
+
+  @Override
+  public Permission permission(Context context) {
+    return KvPermissions.list(context, prefix);
+  }
+
+  @Override
+  public ResultFilter<Rows> filter() {
+    return KvPermissions.whileReading();
+  }
+
+  @Override
+  public Indexed<Rows> evaluate(ReadContext context) {
+    Snapshot state = context.snapshot();
+    Authorizer caller = context.authorizer();
+    if (context.isRestricted()) {
+      context.reportHidden();
+    }
+    List<Row> rows = new ArrayList<>();
+    long total = 0;
+    TreeScan<KvEntry> scan = state.prefix(KvTable.ID, prefix.encoded(), WatchSet.NONE);
+    for (KvEntry entry = caller.nextReadable(scan);
+        entry != null;
+        entry = caller.nextReadable(scan)) {
+      if (!search.isEmpty()) {
+        state.visit(
+            (entry.key().encoded().length() + (inValues ? entry.value().length() : 0))
+                / BYTES_PER_ROW);
+      }
+      if (!matches(entry)) {
+        continue;
+      }
+      boolean isOnPage = total >= offset && total - offset < ROWS;
+      total++;
+      Bytes key = entry.key().encoded();
+      int slash = search.isEmpty() ? nextSlash(key) : -1;
+      if (slash >= 0) {
+        scan.skipTo(key.slice(0, slash).concat(AFTER_SLASH));
+        if (isOnPage) {
+          rows.add(new Row(key.slice(0, slash + 1).toUtf8(), true, null, null, null));
+        }
+      } else if (isOnPage) {
+        rows.add(keyRow(entry));
+      }
+    }
+    return state.indexed(KvQueries.watch(state, context.watches(), prefix), new Rows(rows, total));
+  }
+
+  private boolean matches(KvEntry entry) {
+    Bytes key = entry.key().encoded();
+    int start = prefix.encoded().length();
+    if (search.isEmpty()) {
+      // An empty key with the name of the folder only marks that the folder exists.
+      return key.length() > start || !entry.value().isEmpty();
+    }
+    return find(key.slice(start, key.length())) >= 0 || (inValues && find(entry.value()) >= 0);
+  }
+
+  private int find(Bytes text) {
+    return new TextSearch(search).indexIn(FoldedName.fold(text.toUtf8()));
+  }
+
+  private int nextSlash(Bytes key) {
+    for (int at = prefix.encoded().length(); at < key.length(); at++) {
+      if (key.at(at) == '/') {
+        return at;
+      }
+    }
+    return -1;
+  }
+
+  /// Values may be secrets, so only a search in values shows a part of them.
+  private Row keyRow(KvEntry entry) {
+    int match = inValues && !search.isEmpty() ? find(entry.value()) : -1;
+    String excerpt =
+        match < 0
+            ? null
+            : Excerpts.of(entry.value().toUtf8(), match - CHARS_BEFORE_MATCH, PREVIEW_CHARS);
+    return new Row(
+        entry.key().text(), false, entry.value().length(), entry.session().isPresent(), excerpt);
+  }
+}
