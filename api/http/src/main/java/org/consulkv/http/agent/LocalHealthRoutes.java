@@ -1,5 +1,6 @@
 package org.consulkv.http.agent;
 
+import org.consulkv.node.local.LocalHealth;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -51,11 +52,11 @@ public final class LocalHealthRoutes {
     call.caller().require(AgentPermissions.toReadService(service.get().name()));
     LocalHealth health = LocalHealth.of(state, service.get());
     if (wantsText(call)) {
-      text(call, health.status().http(), health.status().text());
+      text(call, httpStatus(health.status()), health.status().text());
     } else {
       call.json(
-          reply(call, health.status().http(), health.status().text()),
-          json -> health.write(json, serviceJson));
+          reply(call, httpStatus(health.status()), health.status().text()),
+          json -> LocalHealthJson.write(json, health, serviceJson));
     }
   }
 
@@ -81,16 +82,9 @@ public final class LocalHealthRoutes {
       throw new ApiException(ErrorKind.REFUSED, "Bad request: Missing service Name");
     }
     List<LocalHealth> all =
-        state.services().stream()
-            .map(LocalService::service)
-            .filter(service -> FoldedName.same(service.name(), name))
-            .map(service -> LocalHealth.of(state, service))
-            .toList();
-    LocalHealth.Status worst = LocalHealth.Status.PASSING;
-    for (LocalHealth health : all) {
-      worst = worst.or(health.status());
-    }
-    int status = all.isEmpty() ? 404 : worst.http();
+        LocalHealth.named(state, name);
+ LocalHealth.Status worst = LocalHealth.worst(all);
+    int status = all.isEmpty() ? 404 : httpStatus(worst);
     String reason = all.isEmpty() ? "ServiceName " + name + " Not Found" : worst.text();
     if (wantsText(call)) {
       text(call, status, reason);
@@ -101,10 +95,18 @@ public final class LocalHealthRoutes {
         json -> {
           json.writeStartArray();
           for (LocalHealth health : all) {
-            health.write(json, serviceJson);
+            LocalHealthJson.write(json, health, serviceJson);
           }
           json.writeEndArray();
         });
+  }
+
+  private static int httpStatus(LocalHealth.Status status) {
+    return switch (status) {
+      case PASSING -> 200;
+      case WARNING -> 429;
+      case CRITICAL, MAINTENANCE -> 503;
+    };
   }
 
   private static boolean wantsText(ApiCall call) {

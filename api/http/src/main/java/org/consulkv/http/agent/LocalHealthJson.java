@@ -1,0 +1,54 @@
+package org.consulkv.http.agent;
+
+import org.consulkv.node.local.LocalHealth;
+import static org.consulkv.server.json.FieldOption.EMPTY_AS_NULL;
+import static org.consulkv.server.json.JsonTypes.DOCUMENT;
+import static org.consulkv.server.json.JsonTypes.INT32;
+import static org.consulkv.server.json.JsonTypes.TEXT;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.consulkv.base.text.FoldedName;
+import org.consulkv.node.local.LocalState;
+import org.consulkv.server.catalog.CatalogJson;
+import org.consulkv.server.json.JsonMapping;
+import org.consulkv.state.catalog.Check;
+import org.consulkv.state.catalog.Service;
+
+/// Writes the health of a local service.
+final class LocalHealthJson {
+ private LocalHealthJson() {}
+
+ static void write(JsonGenerator json, LocalHealth health, ServiceJson serviceJson) throws IOException {
+    json.writeStartObject();
+    json.writeStringField("AggregatedStatus", health.status().text());
+    json.writeFieldName("Service");
+    serviceJson.write(json, health.service());
+    json.writeArrayFieldStart("Checks");
+    for (Check check : health.checks()) {
+      CHECK.write(json, check);
+    }
+    json.writeEndArray();
+    json.writeEndObject();
+  }
+
+  /// Consul returns the definition of a check with zero values here.
+  private static final String NO_DEFINITION =
+      """
+      {"HTTP":"","Header":null,"Method":"","Body":"","TLSServerName":"","TLSSkipVerify":false,
+      "TCP":"","GRPC":"","GRPCUseTLS":false,"Interval":"0s","Timeout":"0s",
+      "DeregisterCriticalServiceAfter":"0s"}\
+      """;
+
+  private static final JsonMapping<Check> CHECK =
+      CatalogJson.STORED_CHECK
+          .without("Type", "Interval", "Timeout", "ExposedPort", "Definition")
+          .without("CreateIndex", "ModifyIndex")
+          .change("ServiceTags", EMPTY_AS_NULL)
+          .computed("Type", TEXT, _ -> "")
+          .computed("Definition", DOCUMENT, _ -> NO_DEFINITION)
+          .computed("CreateIndex", INT32, _ -> 0)
+          .computed("ModifyIndex", INT32, _ -> 0);
+}

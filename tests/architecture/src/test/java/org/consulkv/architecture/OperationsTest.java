@@ -1,0 +1,174 @@
+package org.consulkv.architecture;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.tngtech.archunit.core.domain.AccessTarget;
+import com.tngtech.archunit.core.domain.Dependency;
+import com.tngtech.archunit.core.domain.JavaAccess;
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaModifier;
+import com.tngtech.archunit.core.domain.ReferencedClassObject;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/// Front ends only translate: they cannot evaluate ACL rules, and reach the state and the log only
+/// through the executor of operations. Class names are without `org.consulkv.`.
+class OperationsTest {
+  private static final String ROOT = "org.consulkv.";
+
+  // TRANSITIONAL: goes when all capabilities use operations.
+  private static final Pattern UNFINISHED = Pattern.compile("NONE");
+
+  /// The modules that implement the state and its operations, and the benchmarks that measure them.
+  private static final Pattern INSIDE = Pattern.compile("(state|server|benchmarks)\\..*");
+
+  private static final Pattern RULES =
+      Pattern.compile("server\\.access\\.(Authorizer|ResolvedToken)");
+
+  private static final Pattern STATE =
+      Pattern.compile(
+          "state\\.(Snapshot|StateView|store\\.Store|(\\w+\\.)?Transaction|\\w+\\.\\w+(Queries|Tables?))"
+              + "|server\\.log\\.(CommandProposer|ReadBarrier)"
+              + "|server\\.blocking\\.BlockingQuer(y|ies)"
+              + "|server\\.operation\\.(Context|ReadContext)");
+
+  private static final Map<String, String> MAY_USE_RULES =
+      Map.of(
+          "node.acl.AclMessages", "encodes permissions for other agents",
+          "node.acl.Authenticator", "resolves the agent's recovery token",
+          "node.acl.RemoteTokens", "caches the permissions of tokens on client agents",
+          "node.acl.TokenRpcHandler", "sends the permissions of tokens to client agents");
+
+  private static final Map<String, String> MAY_USE_STATE =
+      Map.of(
+          "node.ServerNode", "assembles a server from its store and its log",
+          "node.StateGauges", "counts the rows of the state for metrics",
+          "node.ServerHealthGauges", "reports the state of components as metrics",
+          "node.LeaderContactMetrics", "reports autopilot's view as metrics",
+          "node.GracefulShutdown", "hands over the leadership and ends blocking queries",
+          "node.RaftPeerRemoval", "removes this server from the Raft group when it leaves");
+
+  private static final Map<String, String> MAY_BYPASS_TOKENS =
+      Map.of(
+          "http.call.ApiCall", "authenticates requests while access control is disabled",
+          "node.acl.Authenticator", "authenticates the agent's recovery token",
+          "node.sync.LeaderCatalogClient", "reads the server's own registrations");
+
+  @Test
+  void onlyTheServerEvaluatesRules() {
+    assertOnly(MAY_USE_RULES, type -> uses(type, RULES));
+  }
+
+  @Test
+  void onlyOperationsReachTheStateAndTheLog() {
+    Set<JavaClass> components = components();
+
+    assertThat(components).map(OperationsTest::name).contains("server.session.Sessions");
+    assertOnly(
+        MAY_USE_STATE,
+        type ->
+            Stream.concat(
+                uses(type, STATE),
+                accesses(type, target -> components.contains(target.getOwner()) && !isStatic(target))));
+  }
+
+  @Test
+  void onlyListedClassesActWithoutAToken() {
+    assertOnly(
+        MAY_BYPASS_TOKENS,
+        type ->
+            accesses(
+                type,
+                target ->
+                    name(target.getOwner()).equals("server.access.Caller")
+                        && Set.of("SYSTEM", "unrestricted", "of").contains(target.getName())));
+  }
+
+  /// A capability that knew the assembly could reach all others without declaring it.
+  @Test
+  void capabilitiesDoNotKnowTheServer() {
+    Pattern capability = Pattern.compile("(server|http)\\.[a-z]+\\..*");
+    Pattern server = Pattern.compile("server\\.Server");
+
+    assertThat(
+            classes()
+                .filter(type -> capability.matcher(name(type)).matches())
+                .flatMap(type -> uses(type, server)))
+        .isEmpty();
+  }
+
+  /// Requires that the classes outside the server with such a use are exactly the exceptions.
+  private static void assertOnly(
+      Map<String, String> exceptions, Function<JavaClass, Stream<String>> uses) {
+    Map<String, List<String>> found =
+        classes()
+            .filter(type -> !INSIDE.matcher(name(type)).matches())
+            .flatMap(type -> uses.apply(type).map(use -> Map.entry(outermost(type), use)))
+            .collect(
+                Collectors.groupingBy(
+                    Map.Entry::getKey, Collectors.mapping(Map.Entry::getValue, Collectors.toList())));
+
+    assertThat(
+            found.entrySet().stream()
+                .filter(user -> !exceptions.containsKey(user.getKey()))
+                .flatMap(user -> user.getValue().stream())
+                .sorted())
+        .as("forbidden uses; write an operation instead")
+        .isEmpty();
+    assertThat(found.keySet()).as("exceptions that are needed").containsAll(exceptions.keySet());
+  }
+
+  private static Stream<JavaClass> classes() {
+    return ArchitectureTest.CLASSES.stream()
+        .filter(type -> !UNFINISHED.matcher(name(type)).matches());
+  }
+
+  /// Includes calls that return such a type, whose result could be passed on without naming it.
+  private static Stream<String> uses(JavaClass type, Pattern names) {
+    return Stream.concat(
+        type.getDirectDependenciesFromSelf().stream()
+            .filter(dependency -> names.matcher(name(dependency.getTargetClass())).matches())
+            .map(Dependency::getDescription),
+        accesses(
+            type,
+            target ->
+                target instanceof AccessTarget.CodeUnitAccessTarget method
+                    && names.matcher(name(method.getRawReturnType())).matches()));
+  }
+
+  private static Stream<String> accesses(JavaClass type, Predicate<AccessTarget> matches) {
+    return type.getAccessesFromSelf().stream()
+        .filter(access -> matches.test(access.getTarget()))
+        .map(JavaAccess::getDescription);
+  }
+
+  /// The classes of the server that operations get from their context, except its settings.
+  private static Set<JavaClass> components() {
+    return ArchitectureTest.CLASSES.get(ROOT + "server.operation.Components").getMethods().stream()
+        .filter(method -> method.getName().equals("install"))
+        .flatMap(install -> install.getCallsOfSelf().stream())
+        .flatMap(call -> call.getOrigin().getReferencedClassObjects().stream())
+        .map(ReferencedClassObject::getValue)
+        .filter(type -> name(type).startsWith("server.") && !name(type).startsWith("server.settings."))
+        .collect(Collectors.toSet());
+  }
+
+  private static boolean isStatic(AccessTarget target) {
+    return target.resolveMember().filter(it -> it.getModifiers().contains(JavaModifier.STATIC)).isPresent();
+  }
+
+  private static String name(JavaClass type) {
+    return type.getName().replace(ROOT, "");
+  }
+
+  private static String outermost(JavaClass type) {
+    return name(type).replaceFirst("\\$.*", "");
+  }
+}
