@@ -64,7 +64,7 @@ final class CatchUpGate {
   private void awaitBarrier(int retries) {
     var _ =
         server
-            .reads()
+            .operations()
             .barrier(Consistency.DEFAULT)
             .whenComplete((_, failure) -> {
               if (failure == null || retries == 0) {

@@ -36,9 +36,9 @@ import org.consulkv.ports.SystemRandomSource;
 import org.consulkv.ports.SystemTimers;
 import org.consulkv.ports.Timers;
 import org.consulkv.server.Server;
-import org.consulkv.state.catalog.CatalogQueries;
+import org.consulkv.server.access.Caller;
+import org.consulkv.server.catalog.SyncReads;
 import org.consulkv.state.catalog.Check;
-import org.consulkv.state.radix.WatchSet;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -157,8 +157,11 @@ public final class EmbeddedAgent implements AutoCloseable {
             throw new IllegalStateException("the agent stopped during its start; see its log");
           }
           return server().leader().isPresent()
-              && CatalogQueries.nodeChecks(server().store().snapshot(), WatchSet.NONE, name)
+              && server()
+                  .operations()
+                  .read(Caller.SYSTEM, new SyncReads.View(name))
                   .value()
+                  .checks()
                   .stream()
                   .anyMatch(check -> check.id().equals(Check.SERF_HEALTH));
         });

@@ -10,20 +10,18 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.consulkv.server.Server;
+import org.consulkv.server.access.Caller;
+import org.consulkv.server.embedding.TestControls;
 import org.consulkv.server.error.ApiException;
-import org.consulkv.state.Command;
-import org.consulkv.state.kv.ExtendedKvCommand;
-import org.consulkv.state.kv.KvQueries;
-import org.consulkv.state.radix.WatchSet;
+import org.consulkv.server.operation.Action;
+import org.jspecify.annotations.Nullable;
 
 /// Servers in this JVM for tests: you can move their clock, cut the links between them, and reset
 /// their data. Servers are numbered from 0.
@@ -31,7 +29,7 @@ import org.consulkv.state.radix.WatchSet;
 /// Threading: thread-safe; guarded by its own lock.
 public final class EmbeddedCluster implements AutoCloseable {
   private static final int MAX_SERVERS = 7;
-  private static final int EXPIRY_BATCH = 1000;
+
   private static final Duration MAX_ADVANCE = Duration.ofDays(3650);
 
   /// Time moves in steps, so that a timer which another timer starts can expire too.
@@ -121,16 +119,15 @@ public final class EmbeddedCluster implements AutoCloseable {
     return found.get();
   }
 
-  /// Proposes a command without effect. When it is applied, all earlier ones are applied too.
   private boolean commits(int number) {
     Server server = servers.get(number).server();
     return server.leads()
         && connectedTo(number).size() > servers.size() / 2
-        && commits(server, new Command.RaiseVersion(server.store().snapshot().version()));
+        && run(server, new TestControls.Commit());
   }
 
-  private static boolean commits(Server server, Command command) {
-    return server.writes().proposeAsLeader(command).handle((_, failure) -> failure == null).join();
+  private static <R extends @Nullable Object> R run(Server server, Action<R> action) {
+    return server.operations().run(Caller.SYSTEM, action).join();
   }
 
   /// Moves the clock of all servers forward, and waits until what has expired is removed. This
@@ -148,20 +145,9 @@ public final class EmbeddedCluster implements AutoCloseable {
       time.advance(step);
       settle();
     }
-    Polling.until("keys to expire", this::expireKeys);
+    Polling.until(
+        "keys to expire", () -> run(servers.get(leader()).server(), new TestControls.ExpireKeys()));
     settle();
-  }
-
-  /// Does not wait for the leader's next round, which removes only a few keys at a time.
-  ///
-  /// @return whether no key is due any more
-  private boolean expireKeys() {
-    Server leader = servers.get(leader()).server();
-    Supplier<Optional<Duration>> next =
-        () -> KvQueries.nextExpiry(leader.store().snapshot(), WatchSet.NONE);
-    return next.get().isEmpty()
-        || (commits(leader, new ExtendedKvCommand.Expire(EXPIRY_BATCH))
-            && next.get().filter(Duration::isZero).isEmpty());
   }
 
   /// Cuts the link between two servers in both directions, for Raft and for forwarded requests.
@@ -202,7 +188,7 @@ public final class EmbeddedCluster implements AutoCloseable {
     servers.forEach(server -> server.running().syncCatalog());
     settle();
     for (EmbeddedAgent server : servers) {
-      server.server().lockDelays().clear();
+      run(server.server(), new TestControls.ClearLockDelays());
       server.running().events().clear();
       server.running().identities().leaves().clear();
     }
@@ -234,12 +220,11 @@ public final class EmbeddedCluster implements AutoCloseable {
       Server leader = servers.get(number).server();
       List<EmbeddedAgent> connected = connectedTo(number);
       connected.forEach(EmbeddedAgent::awaitCatalogSync);
-      long index = leader.store().snapshot().index();
+      long index = leader.operations().index();
       if (index == previous || round == MAX_SETTLE_ROUNDS) {
         Polling.until(
             "followers to reach index " + index,
-            () ->
-                connected.stream().allMatch(it -> it.server().store().snapshot().index() >= index));
+            () -> connected.stream().allMatch(it -> it.server().operations().index() >= index));
         return leader;
       }
       previous = index;

@@ -1,6 +1,5 @@
 package org.consulkv.http.agent;
 
-import org.consulkv.node.local.LocalHealth;
 import static org.consulkv.server.json.FieldOption.EMPTY_AS_NULL;
 import static org.consulkv.server.json.JsonTypes.DOCUMENT;
 import static org.consulkv.server.json.JsonTypes.INT32;
@@ -8,20 +7,17 @@ import static org.consulkv.server.json.JsonTypes.TEXT;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
-import org.consulkv.base.text.FoldedName;
-import org.consulkv.node.local.LocalState;
+import org.consulkv.node.local.LocalHealth;
 import org.consulkv.server.catalog.CatalogJson;
 import org.consulkv.server.json.JsonMapping;
 import org.consulkv.state.catalog.Check;
-import org.consulkv.state.catalog.Service;
 
 /// Writes the health of a local service.
 final class LocalHealthJson {
- private LocalHealthJson() {}
+  private LocalHealthJson() {}
 
- static void write(JsonGenerator json, LocalHealth health, ServiceJson serviceJson) throws IOException {
+  static void write(JsonGenerator json, LocalHealth health, ServiceJson serviceJson)
+      throws IOException {
     json.writeStartObject();
     json.writeStringField("AggregatedStatus", health.status().text());
     json.writeFieldName("Service");

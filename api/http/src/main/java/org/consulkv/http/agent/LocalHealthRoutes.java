@@ -1,17 +1,16 @@
 package org.consulkv.http.agent;
 
-import org.consulkv.node.local.LocalHealth;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.List;
 import java.util.Optional;
-import org.consulkv.base.text.FoldedName;
 import org.consulkv.http.call.ApiCall;
 import org.consulkv.http.call.Guard;
 import org.consulkv.http.call.Headers;
 import org.consulkv.http.call.Routes;
 import org.consulkv.http.listener.Response;
+import org.consulkv.node.local.LocalHealth;
 import org.consulkv.node.local.LocalService;
 import org.consulkv.node.local.LocalState;
 import org.consulkv.server.access.Access;
@@ -81,9 +80,8 @@ public final class LocalHealthRoutes {
     if (name.isEmpty()) {
       throw new ApiException(ErrorKind.REFUSED, "Bad request: Missing service Name");
     }
-    List<LocalHealth> all =
-        LocalHealth.named(state, name);
- LocalHealth.Status worst = LocalHealth.worst(all);
+    List<LocalHealth> all = LocalHealth.named(state, name);
+    LocalHealth.Status worst = LocalHealth.worst(all);
     int status = all.isEmpty() ? 404 : httpStatus(worst);
     String reason = all.isEmpty() ? "ServiceName " + name + " Not Found" : worst.text();
     if (wantsText(call)) {
