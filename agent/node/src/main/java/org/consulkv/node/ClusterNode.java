@@ -130,7 +130,7 @@ final class ClusterNode implements AutoCloseable {
     new CatalogRpcHandler(server, catalog, limiter).addTo(node.rpcMethods());
     new AutoEncryptHandler(server, reloadable.agentTls(), config.node(), dependencies.clock())
         .addTo(node.rpcMethods());
-    new RemoteQueryHandler(server).addTo(node.rpcMethods());
+    new RemoteQueryHandler(server.calls()).addTo(node.rpcMethods());
     ForceLeave.addMethod(node.rpcMethods(), server);
     ReplicationRpc.start(
         server, node.rpcMethods(), router, tokens, dependencies.clock(), dependencies.timers());

@@ -39,6 +39,8 @@ import org.consulkv.rpc.RpcLimits;
 import org.consulkv.rpc.RpcServer;
 import org.consulkv.server.ClusterContext;
 import org.consulkv.server.Server;
+import org.consulkv.server.access.Caller;
+import org.consulkv.server.configentry.ConfigOperations;
 import org.consulkv.server.peer.ServerReport;
 import org.consulkv.server.settings.AclSettings;
 import org.consulkv.server.settings.ServerConfig;
@@ -222,8 +224,8 @@ final class ServerNode implements AutoCloseable {
   private static void create(Server server, ConfigEntry entry) {
     var _ =
         server
-            .configEntries()
-            .create(entry)
+            .operations()
+            .run(Caller.SYSTEM, new ConfigOperations.Bootstrap(entry))
             .whenComplete((_, failure) -> {
               if (failure != null) {
                 LOG.atWarn()

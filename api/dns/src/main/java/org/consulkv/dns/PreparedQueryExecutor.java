@@ -8,9 +8,12 @@ import java.util.function.Supplier;
 import org.consulkv.base.text.AddressFormat;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.dns.lookup.QueryExecutor;
-import org.consulkv.server.Server;
+import org.consulkv.ports.AuditTrail;
+import org.consulkv.server.access.Caller;
 import org.consulkv.server.error.ApiException;
+import org.consulkv.server.operation.OperationExecutor;
 import org.consulkv.server.query.ExecuteOptions;
+import org.consulkv.server.query.QueryOperations;
 import org.consulkv.server.query.QueryResult;
 
 /// Executes the prepared queries of this server.
@@ -18,14 +21,17 @@ import org.consulkv.server.query.QueryResult;
 /// @param node the node of the agent that received the question, to which `near` can refer
 /// @param token returns the secret of that agent's token for DNS, for queries without one of their
 ///   own
-record PreparedQueryExecutor(Server server, String node, Supplier<String> token)
+record PreparedQueryExecutor(OperationExecutor operations, String node, Supplier<String> token)
     implements QueryExecutor {
+  /// The operations resolve the token themselves, because a query may have its own.
+  private static final Caller ANYBODY = Caller.unauthenticated(AuditTrail.NONE);
+
   @Override
   public Optional<Result> run(String nameOrId, InetAddress asker) {
     try {
-      return server
-          .queries()
-          .execute(server.reads().snapshot(), nameOrId, options(asker))
+      return operations
+          .read(ANYBODY, new QueryOperations.ExecuteLocally(nameOrId, options(asker)))
+          .value()
           .map(PreparedQueryExecutor::result);
     } catch (ApiException _) {
       // The id of a template, which cannot be executed without a name, or a token that is gone.
@@ -40,9 +46,8 @@ record PreparedQueryExecutor(Server server, String node, Supplier<String> token)
   @Override
   public CompletableFuture<QueryExecutor> ready(String nameOrId, InetAddress asker) {
     try {
-      return server
-          .queries()
-          .executeAnywhere(server.reads().snapshot(), nameOrId, options(asker))
+      return operations
+          .run(ANYBODY, new QueryOperations.Execute(nameOrId, options(asker)))
           .thenApply(found -> (_, _) -> found.map(PreparedQueryExecutor::result));
     } catch (ApiException _) {
       return CompletableFuture.completedFuture(this);

@@ -36,12 +36,10 @@ import org.consulkv.http.catalog.HealthRoutes;
 import org.consulkv.http.catalog.RegisterRoutes;
 import org.consulkv.http.configentry.ConfigRoutes;
 import org.consulkv.http.connect.AuthorizeRoutes;
-import org.consulkv.http.connect.CaAccess;
-import org.consulkv.http.connect.CaConfigRoutes;
+import org.consulkv.http.connect.CaRoutes;
 import org.consulkv.http.connect.DiscoveryChainRoutes;
 import org.consulkv.http.connect.IntentionRoutes;
 import org.consulkv.http.connect.LeafRoutes;
-import org.consulkv.http.connect.RootRoutes;
 import org.consulkv.http.coordinate.CoordinateRoutes;
 import org.consulkv.http.event.EventRoutes;
 import org.consulkv.http.forward.ForwardTimeouts;
@@ -78,7 +76,6 @@ import org.consulkv.ports.SystemClock;
 import org.consulkv.ports.SystemRandomSource;
 import org.consulkv.server.Server;
 import org.consulkv.server.access.TokenSource;
-import org.consulkv.server.intention.IntentionWrites;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -263,9 +260,13 @@ public final class HttpServer implements AutoCloseable {
             agent.metrics().sample(SampleMetric.TXN_READ))
         .addTo(routes, config.maxTxnBytes());
     new SessionRoutes(reading).addTo(routes);
-    new QueryRoutes(reading, server.queries(), routing).addTo(routes);
-    new ConfigRoutes(reading, server.configEntries(), routing).addTo(routes);
-    addConnect(agent, reading, routing, server, mayBlock, routes);
+    new QueryRoutes(reading).addTo(routes);
+    new ConfigRoutes(reading, routing).addTo(routes);
+    new CaRoutes(reading).addTo(routes);
+    new DiscoveryChainRoutes(reading).addTo(routes);
+    new LeafRoutes(reading, agent.identities().leaves()).addTo(routes);
+    new IntentionRoutes(reading, routing).addTo(routes);
+    new AuthorizeRoutes(reading).addTo(routes);
     new EventRoutes(reading, agent.events(), routing).addTo(routes);
     new CatalogRoutes(reading, agent::datacenters, agent.metrics()).addTo(routes);
     new HealthRoutes(reading, config.streaming()).addTo(routes);
@@ -287,24 +288,6 @@ public final class HttpServer implements AutoCloseable {
     new MetricsHistoryRoute(agent.metrics()).addTo(routes);
     new MetricsStreamRoute(agent.metrics()).addTo(routes);
     addAcl(agent, reading, routing, server, mayBlock, routes);
-  }
-
-  private static void addConnect(
-      Agent agent,
-      ReadHandler reading,
-      RequestRouting routing,
-      Server server,
-      Executor mayBlock,
-      Routes routes) {
-    var clock = new SystemClock();
-    var ca = new CaAccess(agent.identities(), routing, mayBlock);
-    new RootRoutes(reading, ca).addTo(routes);
-    new DiscoveryChainRoutes(reading, ca).addTo(routes);
-    new CaConfigRoutes(reading, ca).addTo(routes);
-    new LeafRoutes(reading, agent.identities().leaves()).addTo(routes);
-    new IntentionRoutes(reading, routing, new IntentionWrites(server, clock, mayBlock))
-        .addTo(routes);
-    new AuthorizeRoutes(reading, routing).addTo(routes);
   }
 
   private static void addAcl(

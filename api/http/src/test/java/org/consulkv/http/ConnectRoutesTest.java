@@ -10,12 +10,14 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalLong;
-import org.consulkv.http.configentry.ConfigJson;
 import org.consulkv.http.listener.RawClient;
 import org.consulkv.http.listener.RawClient.Answer;
-import org.consulkv.server.access.Authorizer;
+import org.consulkv.server.access.Caller;
+import org.consulkv.server.configentry.ConfigOperations;
+import org.consulkv.server.json.ConfigJson;
+import org.consulkv.state.configentry.ConfigCommand;
 import org.consulkv.state.configentry.ConfigEntry;
+import org.consulkv.state.configentry.ConfigOutcome;
 import org.consulkv.testkit.machine.Await;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
@@ -117,10 +119,10 @@ class ConnectRoutesTest {
     call("PUT", exact("a", "last"), ALLOW);
     assertThat(
             api.server
-                .configEntries()
-                .delete("service-intentions", "last", 1, Authorizer.UNRESTRICTED)
+                .writes()
+                .propose(new ConfigCommand.CompareAndDelete("service-intentions", "last", 1))
                 .join())
-        .isFalse();
+        .isInstanceOf(ConfigOutcome.StaleIndex.class);
     assertThat(allowed("a", "last")).isTrue();
     call("DELETE", exact("a", "last"), "");
     assertThat(send("GET", "/v1/config/service-intentions/last", MANAGEMENT, "").status())
@@ -136,7 +138,7 @@ class ConnectRoutesTest {
           {"Name":"b","Permissions":[{"Action":"allow","HTTP":{"Header":[{"Name":"x"}]}}]}]}
         """;
     var entry = ConfigEntry.of("service-intentions", "old", ConfigJson.read(json.getBytes(UTF_8)));
-    api.server.configEntries().put(entry, OptionalLong.empty(), Authorizer.UNRESTRICTED).join();
+    api.server.operations().run(Caller.SYSTEM, new ConfigOperations.Bootstrap(entry)).join();
     call("DELETE", exact("a", "old"), "");
     assertThat(call("GET", "/v1/config/service-intentions/old", "").path("Sources")).hasSize(1);
   }

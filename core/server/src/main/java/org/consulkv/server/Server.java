@@ -25,7 +25,6 @@ import org.consulkv.server.ca.CertificateAuthority;
 import org.consulkv.server.call.CallExecutor;
 import org.consulkv.server.call.ServerTokens;
 import org.consulkv.server.catalog.FailureTimes;
-import org.consulkv.server.configentry.ConfigEntries;
 import org.consulkv.server.coordinate.CoordinateBatcher;
 import org.consulkv.server.error.LogErrors;
 import org.consulkv.server.kv.KvMaintenance;
@@ -34,6 +33,7 @@ import org.consulkv.server.kv.TombstoneReaper;
 import org.consulkv.server.log.CommandProposer;
 import org.consulkv.server.log.CommandStamper;
 import org.consulkv.server.log.LeaderRetry;
+import org.consulkv.server.log.LocalReplica;
 import org.consulkv.server.log.ReadBarrier;
 import org.consulkv.server.log.StateUpgrade;
 import org.consulkv.server.log.Timeline;
@@ -84,7 +84,7 @@ public final class Server implements AutoCloseable {
   private final Transactions transactions;
   private final Sessions sessions;
   private final PreparedQueries queries;
-  private final ConfigEntries configEntries;
+
   private final AclResolver aclResolver;
   private final AclWrites acl;
   private final AclReplicator aclReplicator;
@@ -139,13 +139,12 @@ public final class Server implements AutoCloseable {
     calls = new CallExecutor(operations, tokens, timers);
     queries =
         new PreparedQueries(
-            writes,
             store::snapshot,
             randomSource,
             aclResolver,
             blockingQueries.evaluator(),
             config.datacenter());
-    configEntries = new ConfigEntries(writes, store::snapshot);
+
     acl = new AclWrites(writes, store::snapshot, clock, randomSource, config.acl());
     aclReplicator = new AclReplicator(writes, store::snapshot, clock, timers, config.acl());
     var aclMaintenance =
@@ -243,9 +242,10 @@ public final class Server implements AutoCloseable {
     components.install(AutopilotConfigStore.class, autopilotConfig);
 
     components.install(PreparedQueries.class, queries);
-    components.install(ConfigEntries.class, configEntries);
 
     components.install(Clock.class, clock);
+    components.install(ReadBarrier.class, reads);
+    components.install(RandomSource.class, randomSource);
   }
 
   /// Starts a server without other agents.
@@ -353,8 +353,9 @@ public final class Server implements AutoCloseable {
     return queries;
   }
 
-  public ConfigEntries configEntries() {
-    return configEntries;
+  /// For the tasks of a leader that the agent starts.
+  public LocalReplica localReplica() {
+    return new LocalReplica(config.datacenter(), reads, writes, log::leads);
   }
 
   /// Resolves the permissions of a request's token.

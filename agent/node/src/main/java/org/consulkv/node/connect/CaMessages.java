@@ -4,20 +4,12 @@ import java.util.Optional;
 import org.consulkv.node.connect.CaCalls.SignResult;
 import org.consulkv.ports.Bytes;
 import org.consulkv.server.connect.CaClient.Signed;
-import org.consulkv.server.connect.CaSettings;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
-import org.consulkv.state.connect.ServiceCa;
 
 /// Converts the results of the certificate authority to and from the responses of `ca_calls.proto`.
 final class CaMessages {
   private CaMessages() {}
-
-  /// Encodes only the public part.
-  static Bytes encode(ServiceCa ca) {
-    return CaCalls.ROOTS.encodeResponse(
-        ca.publicPart().withConfig(new CaSettings(ca.config()).forAgents()));
-  }
 
   static Bytes encode(Signed signed) {
     return CaCalls.SIGN_RESULT.toBytes(new SignResult(Optional.of(signed), "", ""));

@@ -2,7 +2,6 @@ package org.consulkv.node.connect;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
@@ -12,55 +11,50 @@ import org.consulkv.node.router.RoutedCall;
 import org.consulkv.node.router.Router;
 import org.consulkv.node.router.RpcErrors;
 import org.consulkv.ports.AsyncErrors;
+import org.consulkv.ports.AuditTrail;
 import org.consulkv.ports.Bytes;
-import org.consulkv.ports.Timers;
 import org.consulkv.ports.rpc.CallAudit;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.ports.rpc.RpcPeer;
-import org.consulkv.server.Server;
-import org.consulkv.server.access.Access;
-import org.consulkv.server.access.Resource;
-import org.consulkv.server.blocking.BlockingQuery;
-import org.consulkv.server.blocking.ChangeWait;
-import org.consulkv.server.connect.ServiceAuthority;
+import org.consulkv.server.access.Caller;
+import org.consulkv.server.call.CallExecutor;
+import org.consulkv.server.connect.CaClient;
+import org.consulkv.server.connect.CaOperations;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
 import org.consulkv.server.log.Consistency;
-import org.consulkv.state.Indexed;
-import org.consulkv.state.Snapshot;
-import org.consulkv.state.connect.ServiceCa;
-import org.consulkv.state.connect.ServiceCaTable;
-import org.consulkv.state.radix.WatchSet;
+import org.consulkv.server.operation.Action;
+import org.consulkv.server.operation.OperationExecutor;
 
-/// Answers the calls to the certificate authority on a server, and checks their tokens.
+/// Answers the calls to the certificate authority on a server.
 ///
-/// Threading: thread-safe. Signs on virtual threads.
+/// Threading: thread-safe.
 final class CaRpcHandler {
   /// The longest wait for a change of the roots.
   static final Duration MAX_WAIT = Duration.ofMinutes(2);
 
   private static final Executor MAY_BLOCK = Thread::startVirtualThread;
+  private static final Caller ANYBODY = Caller.unauthenticated(AuditTrail.NONE);
 
-  private final Server server;
-  private final ServiceAuthority authority;
+  private final OperationExecutor operations;
+  private final CallExecutor calls;
   private final Router router;
-  private final Timers timers;
+
   private final boolean enabled;
   private final CallAudit audit;
 
   /// @param enabled `connect.enabled`
   CaRpcHandler(
-      Server server,
-      ServiceAuthority authority,
+      OperationExecutor operations,
+      CallExecutor calls,
       Router router,
-      Timers timers,
       boolean enabled,
       CallAudit audit) {
     this.audit = audit;
-    this.server = server;
-    this.authority = authority;
+    this.operations = operations;
+    this.calls = calls;
     this.router = router;
-    this.timers = timers;
+
     this.enabled = enabled;
   }
 
@@ -81,8 +75,8 @@ final class CaRpcHandler {
         method.equals(CaCalls.SIGN_INTERMEDIATE.name())
             ? audit.run(
                 new CallAudit.Call(method, "sign", RpcPeer.current(), request.token(), List::of),
-                _ -> answer(method, request))
-            : answer(method, request);
+                trail -> answer(method, request, trail))
+            : answer(method, request, AuditTrail.NONE);
     return method.equals(CaCalls.ROOTS.name())
         ? answer
         : answer.exceptionally(CaRpcHandler::refusal);
@@ -96,25 +90,28 @@ final class CaRpcHandler {
     throw new CompletionException(cause);
   }
 
-  private CompletableFuture<Bytes> answer(String method, CaRequest request) {
-    return server
-        .reads()
+  private CompletableFuture<Bytes> answer(String method, CaRequest request, AuditTrail trail) {
+    Supplier<CompletableFuture<Bytes>> work = () -> run(method, request, trail);
+    return operations
         .barrier(Consistency.DEFAULT)
-        .thenCompose(_ -> {
-          Supplier<CompletableFuture<Bytes>> work = () -> runOrForward(method, request);
-          return method.equals(CaCalls.ROOTS.name())
-              ? awaitChange(request.index()).thenCompose(_ -> work.get())
-              : server.withToken(request.token(), work);
-        });
-  }
-
-  private CompletableFuture<Bytes> runOrForward(String method, CaRequest request) {
-    return CompletableFuture.supplyAsync(() -> run(method, request), MAY_BLOCK)
-        .exceptionallyComposeAsync(failure -> forward(method, request, failure), MAY_BLOCK);
+        .thenCompose(_ ->
+            method.equals(CaCalls.ROOTS.name())
+                ? awaitChange(request.index())
+                : CompletableFuture.completedFuture(null))
+        .thenComposeAsync(
+            _ ->
+                work.get()
+                    .exceptionallyComposeAsync(
+                        failure -> forward(method, request, failure, work), MAY_BLOCK),
+            MAY_BLOCK);
   }
 
   /// Forwards a call that only the leader can answer, and passes other failures on.
-  private CompletableFuture<Bytes> forward(String method, CaRequest request, Throwable failure) {
+  private CompletableFuture<Bytes> forward(
+      String method,
+      CaRequest request,
+      Throwable failure,
+      Supplier<CompletableFuture<Bytes>> here) {
     if (request.forwarded()
         || !(AsyncErrors.cause(failure) instanceof ApiException error)
         || error.kind() != ErrorKind.NO_LEADER) {
@@ -130,44 +127,32 @@ final class CaRpcHandler {
             router.nanos());
     return router
         .toLeader(call)
-        .thenApplyAsync(answer -> answer.orElseGet(() -> run(method, request)), MAY_BLOCK);
+        .thenComposeAsync(
+            answer -> answer.map(CompletableFuture::completedFuture).orElseGet(here), MAY_BLOCK);
   }
 
-  private Bytes run(String method, CaRequest request) {
+  private CompletableFuture<Bytes> run(String method, CaRequest request, AuditTrail trail) {
     if (method.equals(CaCalls.ROOTS.name())) {
-      return CaMessages.encode(authority.getOrCreate());
+      return operations
+          .run(ANYBODY, new CaOperations.GetOrCreate())
+          .thenApply(CaCalls.ROOTS::encodeResponse);
     }
-    if (method.equals(CaCalls.SIGN_LEAF.name())) {
-      requireWrite(request.token(), Resource.SERVICE, request.subject());
-      return CaMessages.encode(authority.signLeaf(request.subject(), request.publicKey()));
-    }
-    requireWrite(request.token(), Resource.OPERATOR, "");
-    return CaMessages.encode(authority.signIntermediate(request.subject(), request.publicKey()));
-  }
-
-  private void requireWrite(String token, Resource resource, String name) {
-    if (!server
-        .aclResolver()
-        .resolve(server.reads().snapshot(), token)
-        .authorizer()
-        .allows(resource, Access.WRITE, name)) {
-      throw new ApiException(ErrorKind.FORBIDDEN, "Permission denied");
-    }
+    Action<CaClient.Signed> sign =
+        method.equals(CaCalls.SIGN_LEAF.name())
+            ? new CaOperations.SignLeaf(request.subject(), request.publicKey())
+            : new CaOperations.SignIntermediate(request.subject(), request.publicKey());
+    return calls.run(request.token(), trail, sign).thenApply(CaMessages::encode);
   }
 
   /// Completes when the authority no longer has this index, or after [#MAX_WAIT].
   private CompletableFuture<Void> awaitChange(long index) {
-    if (authority.stored().filter(ca -> ca.modifyIndex() == index).isEmpty()) {
-      return CompletableFuture.completedFuture(null);
-    }
-    return new ChangeWait(server.blockingQueries(), timers, MAX_WAIT, MAY_BLOCK)
-        .after(new CaQuery(), index);
-  }
-
-  private record CaQuery() implements BlockingQuery<Optional<ServiceCa>> {
-    @Override
-    public Indexed<Optional<ServiceCa>> evaluate(Snapshot snapshot, WatchSet watches) {
-      return ServiceCaTable.get(snapshot, watches);
-    }
+    var stored = new CaOperations.Stored();
+    return operations
+            .read(ANYBODY, stored)
+            .value()
+            .filter(ca -> ca.modifyIndex() == index)
+            .isEmpty()
+        ? CompletableFuture.completedFuture(null)
+        : calls.await(ANYBODY, stored, index, MAX_WAIT, MAY_BLOCK).thenApply(_ -> null);
   }
 }

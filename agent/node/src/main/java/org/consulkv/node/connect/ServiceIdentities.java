@@ -57,7 +57,7 @@ public final class ServiceIdentities implements AutoCloseable {
       Optional<CaClient> primary = primary(config.node(), router);
       authority =
           new ServiceAuthority(
-              server.get(),
+              server.get().localReplica(),
               connect.ca(),
               connect.caEncryption(),
               primary.map(it ->
@@ -65,14 +65,18 @@ public final class ServiceIdentities implements AutoCloseable {
                       it, () -> tokens.secret(AgentTokens.Kind.REPLICATION))),
               clock,
               random);
-      maintenance =
-          new CaMaintenance(server.get(), authority, primary, creation(config), timers, mayBlock);
+      server.get().components().install(ServiceAuthority.class, authority);
+      maintenance = new CaMaintenance(authority, primary, creation(config), timers, mayBlock);
       if (connect.enabled()) {
         maintenance.start();
       }
       var handler =
           new CaRpcHandler(
-              server.get(), authority, router, timers, connect.enabled(), methods.audit());
+              server.get().operations(),
+              server.get().calls(),
+              router,
+              connect.enabled(),
+              methods.audit());
       handler.addTo(methods);
       client = new CaRpcClient(call -> handler.answer(call.method(), call.request()), router);
     }
@@ -97,12 +101,12 @@ public final class ServiceIdentities implements AutoCloseable {
     Executor worker = Thread::startVirtualThread;
     if (node.isInPrimaryDatacenter()) {
       ConfigReplicationRpc.serve(
-          new ConfigReplicationSource(server, timers, CallWorkers::execute), methods);
+          new ConfigReplicationSource(server.calls(), CallWorkers::execute), methods);
       return Optional.empty();
     }
     var replicator =
         new ConfigReplicator(
-            server,
+            server.localReplica(),
             new ConfigReplicationRpc(router, node.primaryDatacenter()),
             () -> tokens.secret(AgentTokens.Kind.REPLICATION),
             timers,

@@ -7,10 +7,11 @@ import org.consulkv.node.router.CallWorkers;
 import org.consulkv.node.router.RpcErrors;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.rpc.RpcMethods;
-import org.consulkv.server.Server;
+import org.consulkv.server.call.CallExecutor;
+import org.consulkv.server.log.Consistency;
 import org.consulkv.server.query.ExecuteOptions;
 import org.consulkv.server.query.PreparedQueries;
-import org.consulkv.state.query.PreparedQuery;
+import org.consulkv.server.query.QueryOperations;
 
 /// Executes prepared queries of other datacenters on this server, with its current state.
 ///
@@ -18,10 +19,10 @@ import org.consulkv.state.query.PreparedQuery;
 public final class RemoteQueryHandler {
   private static final int MAX_REQUEST_BYTES = 32 << 10;
 
-  private final Server server;
+  private final CallExecutor calls;
 
-  public RemoteQueryHandler(Server server) {
-    this.server = server;
+  public RemoteQueryHandler(CallExecutor calls) {
+    this.calls = calls;
   }
 
   public void addTo(RpcMethods services) {
@@ -33,16 +34,14 @@ public final class RemoteQueryHandler {
   private CompletableFuture<Bytes> answer(Bytes request) {
     RemoteQuery call = QueryCalls.EXECUTE.decodeRequest(request);
     var options = new ExecuteOptions(call.limit(), call.connect(), "", "", "", call.token());
-    return server.withToken(
-        PreparedQueries.token(call.query(), options), () -> execute(call.query(), options));
-  }
-
-  private CompletableFuture<Bytes> execute(PreparedQuery query, ExecuteOptions options) {
-    return CompletableFuture.supplyAsync(
-        () ->
-            QueryCalls.EXECUTE.encodeResponse(
-                new Instances(
-                    server.queries().executeHere(server.reads().snapshot(), query, options))),
-        CallWorkers::execute);
+    return calls
+        .read(
+            PreparedQueries.token(call.query(), options),
+            Consistency.STALE,
+            new QueryOperations.ExecuteRemote(call.query(), options),
+            CallWorkers::execute)
+        .thenApplyAsync(
+            found -> QueryCalls.EXECUTE.encodeResponse(new Instances(found.value())),
+            CallWorkers::execute);
   }
 }

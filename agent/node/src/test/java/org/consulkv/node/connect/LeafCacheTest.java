@@ -18,6 +18,7 @@ import org.consulkv.pki.Issuer;
 import org.consulkv.ports.Bytes;
 import org.consulkv.server.connect.CaClient;
 import org.consulkv.server.connect.CaClient.Signed;
+import org.consulkv.server.connect.CaOperations;
 import org.consulkv.server.connect.PublicCertificate;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
@@ -88,7 +89,8 @@ class LeafCacheTest {
                       new ServiceCa.Signer(root, List.of(), Bytes.EMPTY, ""),
                       1,
                       index))
-              .thenApply(CaMessages::encode)
+              .thenApply(CaOperations.GetOrCreate::forAgents)
+              .thenApply(CaCalls.ROOTS::encodeResponse)
               .thenApply(CaCalls.ROOTS::decodeResponse);
     }
 

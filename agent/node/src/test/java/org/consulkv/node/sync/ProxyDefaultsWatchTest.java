@@ -5,7 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.Map;
 import org.consulkv.node.local.SimulatedAgent;
-import org.consulkv.server.access.Authorizer;
+import org.consulkv.server.access.Caller;
+import org.consulkv.server.configentry.ConfigOperations;
 import org.consulkv.state.catalog.Service;
 import org.consulkv.state.configentry.ConfigEntry;
 import org.consulkv.state.configentry.ConfigValue.Fields;
@@ -44,19 +45,31 @@ class ProxyDefaultsWatchTest {
     agent.service(WEB);
     assertThat(config()).isEmpty();
 
-    agent.server.configEntries().create(defaults("web", "http")).join();
+    agent
+        .server
+        .operations()
+        .run(Caller.SYSTEM, new ConfigOperations.Bootstrap(defaults("web", "http")))
+        .join();
     assertThat(config()).isEqualTo("{\"protocol\":\"http\"}");
 
     agent.service(WEB);
     assertThat(config()).isEqualTo("{\"protocol\":\"http\"}");
 
-    agent.server.configEntries().delete("service-defaults", "web", Authorizer.UNRESTRICTED).join();
+    agent
+        .server
+        .operations()
+        .run(Caller.SYSTEM, new ConfigOperations.Delete("service-defaults", "web"))
+        .join();
     assertThat(config()).isEmpty();
   }
 
   @Test
   void updatesProxiesThatWereRegisteredBefore() {
-    agent.server.configEntries().create(defaults("web", "grpc")).join();
+    agent
+        .server
+        .operations()
+        .run(Caller.SYSTEM, new ConfigOperations.Bootstrap(defaults("web", "grpc")))
+        .join();
     agent.service(WEB);
     assertThat(config()).isEmpty();
     agent.registrations.onProxy(watch::start);

@@ -1,13 +1,11 @@
 package org.consulkv.http.audit;
 
-import java.util.List;
 import org.consulkv.state.acl.AclEntry;
 import org.consulkv.state.acl.AuthMethod;
 import org.consulkv.state.acl.BindingRule;
 import org.consulkv.state.acl.Policy;
 import org.consulkv.state.acl.Role;
 import org.consulkv.state.acl.Token;
-import org.consulkv.state.query.PreparedQuery;
 
 /// Names what a request body concerns, as `kind:name`, without values and secrets.
 public final class AuditResources {
@@ -21,10 +19,5 @@ public final class AuditResources {
       case AuthMethod method -> "auth-method:" + method.name();
       case BindingRule rule -> "binding-rule:" + rule.id();
     };
-  }
-
-  /// Without the id, because it permits executing the query.
-  public static List<String> of(PreparedQuery query) {
-    return List.of("query:" + query.name(), "service-name:" + query.service().service());
   }
 }

@@ -2,15 +2,15 @@ package org.consulkv.http.connect;
 
 import org.consulkv.base.text.Quoting;
 import org.consulkv.http.call.ApiCall;
-import org.consulkv.http.call.RequestRouting;
 import org.consulkv.http.call.Route;
 import org.consulkv.node.connect.ServiceIdentities;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
+import org.consulkv.server.intention.IntentionBody;
 
 /// Checks and parameters that the endpoints of this package share.
 final class ConnectRequests {
-  static final String NAMESPACE = "default";
+
   static final String UNDECODABLE = "Bad request: Request decode failed: ";
 
   private ConnectRequests() {}
@@ -21,9 +21,9 @@ final class ConnectRequests {
   }
 
   /// Checks the datacenter and `connect.enabled` before the endpoint runs.
-  static Route.Endpoint guarded(RequestRouting routing, Route.Endpoint endpoint) {
+  static Route.Endpoint guarded(Route.Endpoint endpoint) {
     return call -> {
-      routing.require(call);
+      call.api().routing().require(call);
       requireEnabled(call);
       endpoint.answer(call);
     };
@@ -50,20 +50,10 @@ final class ConnectRequests {
     require(
         slash == value.lastIndexOf('/'),
         parameter + " " + Quoting.go(value) + " is invalid: input can contain at most one '/'");
-    requireDefault(side + "NS", value.substring(0, Math.max(slash, 0)));
+    IntentionBody.requireDefault(side + "NS", value.substring(0, Math.max(slash, 0)));
     String name = value.substring(slash + 1);
     require(!name.isEmpty(), "1 error occurred:\n\t* " + side + "Name is missing\n\n");
     return name;
-  }
-
-  static void requireDefault(String field, String namespace) {
-    require(
-        namespace.isEmpty() || namespace.equals(NAMESPACE),
-        "Invalid "
-            + field
-            + " "
-            + Quoting.go(namespace)
-            + ": Namespaces is a Consul Enterprise feature");
   }
 
   /// As in Consul, invalid requests to these endpoints have status 500.

@@ -1,8 +1,9 @@
 package org.consulkv.http.connect;
 
-import com.fasterxml.jackson.core.JsonGenerator;
+import static org.consulkv.server.json.JsonTypes.TEXT;
+import static org.consulkv.server.json.JsonTypes.TIME;
+
 import io.netty.util.concurrent.Future;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -24,11 +25,27 @@ import org.consulkv.server.access.Resource;
 import org.consulkv.server.connect.SpiffeIds;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
+import org.consulkv.server.json.JsonMapping;
 
 /// `/v1/agent/connect/ca/leaf/:service`.
 public final class LeafRoutes {
   /// How long a request waits if there is no certificate yet, whatever its parameter `wait` is.
   private static final Duration ISSUE_TIMEOUT = Duration.ofSeconds(45);
+
+  /// A certificate with the name that it was requested for.
+  public record Issued(String service, Leaf leaf) {}
+
+  public static final JsonMapping<Issued> LEAF =
+      JsonMapping.of(Issued.class)
+          .computed("SerialNumber", TEXT, it -> it.leaf().serialNumber())
+          .computed("CertPEM", TEXT, it -> String.join("", it.leaf().signed().chain()))
+          .field("PrivateKeyPEM", "leaf.privateKey")
+          .field("Service")
+          .field("ServiceURI", "leaf.signed.uri")
+          .computed("ValidAfter", TIME, it -> it.leaf().validAfter())
+          .computed("ValidBefore", TIME, it -> it.leaf().validBefore())
+          .field("CreateIndex", "leaf.index")
+          .field("ModifyIndex", "leaf.index");
 
   private final ReadHandler reading;
   private final LeafCache leaves;
@@ -127,21 +144,7 @@ public final class LeafRoutes {
           cached.equals(Optional.of(leaf))
               ? reply.cache(new Response.CacheStatus(true, 0))
               : reply.cache(Response.CacheStatus.MISS),
-          json -> write(json, call.restText(), leaf));
+          json -> LEAF.write(json, new Issued(call.restText(), leaf)));
     }
-  }
-
-  private static void write(JsonGenerator json, String service, Leaf leaf) throws IOException {
-    json.writeStartObject();
-    json.writeStringField("SerialNumber", leaf.serialNumber());
-    json.writeStringField("CertPEM", String.join("", leaf.signed().chain()));
-    json.writeStringField("PrivateKeyPEM", leaf.privateKey());
-    json.writeStringField("Service", service);
-    json.writeStringField("ServiceURI", leaf.signed().uri());
-    json.writeStringField("ValidAfter", leaf.validAfter().toString());
-    json.writeStringField("ValidBefore", leaf.validBefore().toString());
-    json.writeNumberField("CreateIndex", leaf.index());
-    json.writeNumberField("ModifyIndex", leaf.index());
-    json.writeEndObject();
   }
 }

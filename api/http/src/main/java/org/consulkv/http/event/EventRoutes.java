@@ -1,8 +1,11 @@
 package org.consulkv.http.event;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import java.io.IOException;
+import static org.consulkv.server.json.FieldOption.EMPTY_AS_NULL;
+import static org.consulkv.server.json.JsonTypes.INT32;
+import static org.consulkv.server.json.JsonTypes.TEXT;
+
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.http.call.ApiCall;
 import org.consulkv.http.call.Guard;
@@ -18,10 +21,25 @@ import org.consulkv.ports.Bytes;
 import org.consulkv.server.access.Access;
 import org.consulkv.server.access.Resource;
 import org.consulkv.server.access.ResultFilter;
+import org.consulkv.server.json.JsonMapping;
 import org.consulkv.server.text.GoNumberParser;
 
 /// `/v1/event`.
 public final class EventRoutes {
+  public static final JsonMapping<UserEvent> EVENT =
+      JsonMapping.of(UserEvent.class)
+          .field("ID", TEXT.from(UUID::toString))
+          .field("Name")
+          .field("Payload", EMPTY_AS_NULL)
+          .field("NodeFilter")
+          .field("ServiceFilter")
+          .field("TagFilter")
+          .computed("Version", INT32, _ -> UserEvent.VERSION)
+          .field("LTime", "lamportTime");
+
+  private static final ResultFilter<List<UserEvent>> READABLE =
+      ResultFilter.byName(Resource.EVENT, UserEvent::name);
+
   private final ReadHandler reading;
   private final UserEvents events;
   private final RequestRouting routing;
@@ -57,7 +75,7 @@ public final class EventRoutes {
             call.query().first("node"),
             call.query().first("service"),
             call.query().first("tag"));
-    call.follow(fired, event -> call.json(json -> writeEvent(json, event)));
+    call.follow(fired, event -> call.json(json -> EVENT.write(json, event)));
   }
 
   /// Lists the events. The index of the list identifies its last event but does not grow, so a
@@ -76,37 +94,7 @@ public final class EventRoutes {
   }
 
   static void send(ApiCall call, List<UserEvent> all) {
-    List<UserEvent> list =
-        ResultFilter.readable(
-            call.authorizer(),
-            all,
-            (caller, event) -> caller.allows(Resource.EVENT, Access.READ, event.name()));
-    long index = UserEvents.index(all);
-    call.json(call.reply(200).index(index), json -> writeList(json, list));
-  }
-
-  private static void writeEvent(JsonGenerator json, UserEvent event) throws IOException {
-    json.writeStartObject();
-    json.writeStringField("ID", event.id().toString());
-    json.writeStringField("Name", event.name());
-    if (event.payload().isEmpty()) {
-      json.writeNullField("Payload");
-    } else {
-      json.writeBinaryField("Payload", event.payload().shared());
-    }
-    json.writeStringField("NodeFilter", event.nodeFilter());
-    json.writeStringField("ServiceFilter", event.serviceFilter());
-    json.writeStringField("TagFilter", event.tagFilter());
-    json.writeNumberField("Version", UserEvent.VERSION);
-    json.writeNumberField("LTime", event.lamportTime());
-    json.writeEndObject();
-  }
-
-  private static void writeList(JsonGenerator json, List<UserEvent> events) throws IOException {
-    json.writeStartArray();
-    for (UserEvent event : events) {
-      writeEvent(json, event);
-    }
-    json.writeEndArray();
+    List<UserEvent> list = call.caller().readable(READABLE, all);
+    call.json(call.reply(200).index(UserEvents.index(all)), json -> EVENT.list().write(json, list));
   }
 }

@@ -6,13 +6,20 @@ import java.util.Map;
 import org.consulkv.config.definition.CheckJson;
 import org.consulkv.config.definition.ServiceDefinitionReader;
 import org.consulkv.http.agent.ServiceJson;
+import org.consulkv.http.connect.LeafRoutes;
 import org.consulkv.http.coordinate.CoordinateRoutes;
+import org.consulkv.http.event.EventRoutes;
+import org.consulkv.http.query.QueryRoutes;
 import org.consulkv.server.catalog.CatalogJson;
 import org.consulkv.server.catalog.GatewayJson;
 import org.consulkv.server.catalog.InstanceJson;
 import org.consulkv.server.catalog.ProxyJson;
+import org.consulkv.server.connect.CaJson;
 import org.consulkv.server.coordinate.CoordinateJson;
+import org.consulkv.server.intention.Decision;
+import org.consulkv.server.intention.IntentionJson;
 import org.consulkv.server.json.JsonMapping;
+import org.consulkv.server.query.QueryJson;
 import org.consulkv.server.session.SessionJson;
 
 /// Names the JSON mappings whose schemas the OpenAPI document contains. `types.txt` and the tables
@@ -47,12 +54,25 @@ final class ApiObjects {
     add("DatacenterCoordinates", CoordinateRoutes.DATACENTER);
 
     // Prepared queries
+    add("PreparedQuery", QueryJson.QUERY);
+    add("QueryTemplate", QueryJson.TEMPLATE);
+    add("ServiceQuery", QueryJson.SERVICE);
+    add("QueryFailover", QueryJson.FAILOVER);
+    add("QueryResult", QueryRoutes.EXECUTION);
+    add("QueryExplanation", QueryRoutes.EXPLANATION);
 
     // Access control
 
     // Operator
 
     // Service mesh and events
+    add("Intention", IntentionJson.INTENTION);
+    add("ConnectionDecision", Decision.JSON);
+    add("Roots", CaJson.ROOTS);
+    add("Root", CaJson.ROOT);
+    add("Leaf", LeafRoutes.LEAF);
+    add("CaConfiguration", CaJson.CONFIGURATION);
+    add("UserEvent", EventRoutes.EVENT);
   }
 
   static Map<String, List<JsonMapping<?>>> byName() {

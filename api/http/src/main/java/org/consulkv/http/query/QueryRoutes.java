@@ -1,17 +1,20 @@
 package org.consulkv.http.query;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.consulkv.server.json.JsonTypes.FLAG;
+import static org.consulkv.server.json.JsonTypes.INT32;
+import static org.consulkv.server.json.JsonTypes.INT64;
+import static org.consulkv.server.json.JsonTypes.TEXT;
 
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.consulkv.base.text.AddressFormat;
-import org.consulkv.http.audit.AuditResources;
 import org.consulkv.http.call.ApiCall;
 import org.consulkv.http.call.Guard;
 import org.consulkv.http.call.Headers;
-import org.consulkv.http.call.RequestRouting;
 import org.consulkv.http.call.Route;
 import org.consulkv.http.call.Routes;
 import org.consulkv.http.catalog.CatalogParameters;
@@ -21,21 +24,20 @@ import org.consulkv.http.read.ReadOptions;
 import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.node.metrics.SampleMetric;
 import org.consulkv.ports.OutputBudget;
-import org.consulkv.server.access.Access;
-import org.consulkv.server.access.Authorizer;
+import org.consulkv.server.catalog.InstanceJson;
 import org.consulkv.server.catalog.WanAddresses;
 import org.consulkv.server.error.ApiException;
-import org.consulkv.server.error.ErrorKind;
 import org.consulkv.server.json.Json;
 import org.consulkv.server.json.JsonDecodeException;
+import org.consulkv.server.json.JsonMapping;
+import org.consulkv.server.json.JsonObject;
+import org.consulkv.server.json.JsonReader;
 import org.consulkv.server.query.ExecuteOptions;
-import org.consulkv.server.query.PreparedQueries;
+import org.consulkv.server.query.QueryJson;
+import org.consulkv.server.query.QueryOperations;
 import org.consulkv.server.query.QueryResult;
 import org.consulkv.server.text.GoNumberParser;
 import org.consulkv.state.query.PreparedQuery;
-import org.consulkv.state.query.QueryId;
-import org.consulkv.state.query.QueryQueries;
-import org.consulkv.state.radix.WatchSet;
 
 /// `/v1/query`: prepared queries.
 public final class QueryRoutes {
@@ -45,22 +47,47 @@ public final class QueryRoutes {
   private static final int INSTANCE_BYTES = 128;
 
   /// The index of responses that clients cannot block on.
-  static final int NO_INDEX = 1;
+  private static final long NO_INDEX = 1;
 
   private static final String EXECUTE = "/execute";
   private static final String EXPLAIN = "/explain";
 
+  private static final ResponseFormat<List<PreparedQuery>> LIST =
+      ResponseFormat.list(QueryJson.QUERY::write);
+
+  /// The internal fields that Consul's responses also contain.
+  private static final JsonMapping<ReadOptions> META =
+      JsonMapping.of(ReadOptions.class)
+          .computed("Backend", INT32, _ -> 0)
+          .computed("Index", INT64, _ -> NO_INDEX)
+          .computed("LastContact", INT32, _ -> 0)
+          .computed("KnownLeader", FLAG, _ -> true)
+          .computed("ConsistencyLevel", TEXT, ReadOptions::effective)
+          .computed("NotModified", FLAG, _ -> false);
+
+  /// The response to the execution of a query.
+  public record Execution(QueryResult result, WanAddresses addresses, ReadOptions options) {}
+
+  public static final JsonMapping<Execution> EXECUTION =
+      JsonMapping.of(Execution.class)
+          .field("Service", "result.query.service.service")
+          .computed(
+              "Nodes", InstanceJson.HEALTH.list(), it -> it.addresses().health(it.result().nodes()))
+          .field("DNS", "result.query.dnsTtl", QueryJson.DNS)
+          .field("Datacenter", "result.datacenter")
+          .field("Failovers", "result.failovers")
+          .include("options", META);
+
+  /// The response with the query that a name resolves to.
+  public record Explanation(PreparedQuery query, ReadOptions options) {}
+
+  public static final JsonMapping<Explanation> EXPLANATION =
+      JsonMapping.of(Explanation.class).field("Query", QueryJson.QUERY).include("options", META);
+
   private final ReadHandler reading;
-  private final PreparedQueries queries;
-  private final RequestRouting routing;
 
-  /// Executions with equal keys count as the same cached request.
-  private record ExecutionKey(String name, ExecuteOptions options) {}
-
-  public QueryRoutes(ReadHandler reading, PreparedQueries queries, RequestRouting routing) {
+  public QueryRoutes(ReadHandler reading) {
     this.reading = reading;
-    this.queries = queries;
-    this.routing = routing;
   }
 
   public void addTo(Routes routes) {
@@ -92,65 +119,57 @@ public final class QueryRoutes {
   }
 
   private void list(ApiCall call) {
-    ReadOptions options = reading.options(call);
-    reading.answer(call, options, new QueryReads.All(call.pretty()), QueryPermissions.LISTED);
+    reading.answer(call, new QueryOperations.All(), LIST);
   }
 
   private void create(ApiCall call) {
-    QueryBody body = body(call);
-    routing.require(call);
-    if (!body.id().isEmpty()) {
-      throw refused("ID must be empty when creating a new prepared query");
-    }
-    PreparedQuery query = body.query(queries.unusedId());
-    call.auditResources(() -> AuditResources.of(query));
-    QueryPermissions.require(call.authorizer(), Access.WRITE, query);
-    call.follow(
-        queries.create(query),
-        id ->
-            call.json(json -> {
-              json.writeStartObject();
-              json.writeStringField("ID", id.text());
-              json.writeEndObject();
-            }));
+    call.run(
+        body(call, QueryOperations.Create::new),
+        id -> call.json(json -> TEXT.inside("ID").write(json, id.text())));
   }
 
   private void get(ApiCall call) {
     ReadOptions options = reading.options(call);
-    routing.require(call);
-    QueryId id = QueryId.parse(call.restText()).orElseThrow(() -> refused(QueryId.MALFORMED));
+    var get = new QueryOperations.Get(call.restText());
+    ifFound(call, options, get, _ -> reading.answer(call, options, get, LIST));
+  }
+
+  private void explain(ApiCall call) {
+    ReadOptions options = reading.options(call);
+    ifFound(
+        call,
+        options,
+        new QueryOperations.Explain(name(call, EXPLAIN)),
+        query ->
+            call.json(
+                head(call, options),
+                json -> EXPLANATION.write(json, new Explanation(query, options))));
+  }
+
+  /// A missing query has a response without the headers of a read, and at once.
+  private void ifFound(
+      ApiCall call,
+      ReadOptions options,
+      QueryOperations.QueryList read,
+      Consumer<PreparedQuery> then) {
+    call.api().routing().require(call);
     reading.afterBarrier(
         call,
         options,
-        () -> {
-          if (QueryQueries.get(reading.snapshot(), WatchSet.NONE, id).value().isEmpty()) {
-            plain(call, 404, "Query not found");
-          } else {
-            reading.answer(
-                call, options, new QueryReads.One(id, call.pretty()), QueryPermissions.ONE);
-          }
-        });
+        () ->
+            call.api().operations().read(call.caller(), read).value().stream()
+                .findFirst()
+                .ifPresentOrElse(then, () -> plain(call, 404, NOT_FOUND)));
   }
 
   private void update(ApiCall call) {
-    QueryBody body = body(call);
-    routing.require(call);
-    QueryId id = PreparedQueries.idForWrite(call.restText());
-    PreparedQuery query = body.query(id);
-    call.auditResources(() -> AuditResources.of(query));
-    QueryPermissions.require(call.authorizer(), Access.WRITE, query);
-    call.follow(queries.update(query, requireWrite(call.authorizer())), done -> call.ok());
+    call.run(
+        body(call, (_, query) -> new QueryOperations.Update(call.restText(), query)),
+        _ -> call.ok());
   }
 
   private void delete(ApiCall call) {
-    routing.require(call);
-
-    call.follow(
-        queries.delete(call.restText(), requireWrite(call.authorizer())), done -> call.ok());
-  }
-
-  private static Consumer<PreparedQuery> requireWrite(Authorizer caller) {
-    return stored -> QueryPermissions.require(caller, Access.WRITE, stored);
+    call.run(new QueryOperations.Delete(call.restText()), _ -> call.ok());
   }
 
   private void execute(ApiCall call) {
@@ -170,16 +189,12 @@ public final class QueryRoutes {
       plain(call, 500, String.valueOf(e.getMessage()));
       return;
     }
-    String name = name(call, EXECUTE);
-    routing.require(call);
-    ReadOptions cached = reading.cached(call, options, new ExecutionKey(name, executeOptions));
+    var execute = new QueryOperations.Execute(name(call, EXECUTE), executeOptions);
+    call.api().routing().require(call);
     reading.afterBarrier(
         call,
-        cached,
-        effective ->
-            call.follow(
-                queries.executeAnywhere(reading.snapshot(), name, executeOptions),
-                found -> answerExecuted(call, effective, found)));
+        reading.cached(call, options, execute),
+        effective -> call.run(execute, found -> answerExecuted(call, effective, found)));
   }
 
   private void answerExecuted(ApiCall call, ReadOptions options, Optional<QueryResult> found) {
@@ -188,10 +203,9 @@ public final class QueryRoutes {
       return;
     }
     QueryResult result = found.get();
-    WanAddresses addresses = CatalogParameters.addresses(call);
+    var execution = new Execution(result, CatalogParameters.addresses(call), options);
     boolean pretty = call.pretty();
-    Json.Content content =
-        json -> QueryJson.execution(json, result, addresses, options.effective());
+
     long instances = result.nodes().size();
     call.send(
         head(call, options)
@@ -199,7 +213,7 @@ public final class QueryRoutes {
             .body(
                 call.exchange().allocator(),
                 ResponseFormat.JSON_BYTES + instances * ResponseFormat.ELEMENT_BYTES,
-                out -> Json.write(out, pretty, content),
+                out -> Json.write(out, pretty, json -> EXECUTION.write(json, execution)),
                 new OutputBudget.Shared(result, instances * INSTANCE_BYTES)));
   }
 
@@ -207,32 +221,6 @@ public final class QueryRoutes {
     return reading
         .queryHeaders(call.reply(200), options, NO_INDEX)
         .header(Headers.CONSISTENCY, options.effective());
-  }
-
-  private void explain(ApiCall call) {
-    ReadOptions options = reading.options(call);
-    String name = name(call, EXPLAIN);
-    routing.require(call);
-    reading.afterBarrier(
-        call,
-        options,
-        () -> {
-          Optional<PreparedQuery> found =
-              PreparedQueries.resolve(reading.snapshot(), name)
-                  .map(query -> QueryPermissions.readable(call.authorizer(), query));
-          answer(
-              call,
-              options,
-              found.map(query -> json -> QueryJson.explanation(json, query, options.effective())));
-        });
-  }
-
-  private void answer(ApiCall call, ReadOptions options, Optional<Json.Content> content) {
-    if (content.isEmpty()) {
-      plain(call, 404, NOT_FOUND);
-      return;
-    }
-    call.json(head(call, options), content.get());
   }
 
   /// The address of the client. If a proxy forwarded the request, the first one in
@@ -268,9 +256,11 @@ public final class QueryRoutes {
     }
   }
 
-  private static QueryBody body(ApiCall call) {
+  /// @param operation gets the id as the body has it, and the query
+  private static <T> T body(ApiCall call, BiFunction<String, PreparedQuery, T> operation) {
     try {
-      return QueryBody.read(call.body());
+      JsonObject body = JsonObject.of(JsonReader.read(call.body()));
+      return operation.apply(body.text("ID"), QueryJson.QUERY.read(body));
     } catch (JsonDecodeException e) {
       throw ApiCall.badRequest("Request decode failed: " + e.getMessage());
     }
@@ -281,9 +271,5 @@ public final class QueryRoutes {
         call.reply(status)
             .header(Response.CONTENT_TYPE, Response.PLAIN_TEXT)
             .body(text.getBytes(UTF_8)));
-  }
-
-  private static ApiException refused(String message) {
-    return new ApiException(ErrorKind.REFUSED, message);
   }
 }

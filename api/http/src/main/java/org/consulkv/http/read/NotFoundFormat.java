@@ -4,32 +4,40 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.Optional;
 import org.consulkv.http.call.Headers;
+import org.consulkv.server.json.Json;
 
-/// A response with status 404 and a message.
-public record NotFoundFormat<T>(String message) implements ResponseFormat<T> {
+/// A JSON value or, if nothing was found, status 404 with a message.
+public record NotFoundFormat<T>(JsonWriter<T> writer, String message)
+    implements ResponseFormat<Optional<T>> {
+
   @Override
-  public int status(T value) {
-    return 404;
+  public int status(Optional<T> found) {
+    return found.isPresent() ? 200 : 404;
   }
 
   @Override
-  public boolean hasBody(T value) {
+  public boolean hasBody(Optional<T> found) {
     return true;
   }
 
   @Override
-  public byte[] headers(T value) {
-    return Headers.PLAIN_TEXT;
+  public byte[] headers(Optional<T> found) {
+    return found.isPresent() ? Headers.JSON : Headers.PLAIN_TEXT;
   }
 
   @Override
-  public long expectedBytes(T value) {
-    return message.length();
+  public long expectedBytes(Optional<T> found) {
+    return found.isPresent() ? JSON_BYTES : message.length();
   }
 
   @Override
-  public void write(T value, boolean pretty, OutputStream out) throws IOException {
-    out.write(message.getBytes(UTF_8));
+  public void write(Optional<T> found, boolean pretty, OutputStream out) throws IOException {
+    if (found.isPresent()) {
+      Json.write(out, pretty, json -> writer.write(json, found.get()));
+    } else {
+      out.write(message.getBytes(UTF_8));
+    }
   }
 }

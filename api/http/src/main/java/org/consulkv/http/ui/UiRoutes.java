@@ -9,7 +9,7 @@ import org.consulkv.http.call.Guard;
 import org.consulkv.http.call.Route;
 import org.consulkv.http.call.Routes;
 import org.consulkv.http.connect.AuthorizeRoutes;
-import org.consulkv.http.connect.IntentionReads;
+import org.consulkv.http.connect.IntentionRoutes;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
 import org.consulkv.http.read.ResponseFormat;
@@ -93,7 +93,7 @@ public final class UiRoutes {
 
   private void gatewayIntentions(ApiCall call) {
     var read = new OverviewReads.GatewayIntentions(required(call, "gateway name"));
-    reading.answer(call, read, IntentionReads.LIST);
+    reading.answer(call, read, IntentionRoutes.LIST);
   }
 
   private void nodes(ApiCall call) {

@@ -3,6 +3,7 @@ package org.consulkv.server.access;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import org.consulkv.ports.Bytes;
 import org.consulkv.server.error.ErrorKind;
 import org.consulkv.state.kv.Key;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +52,14 @@ public final class Permission {
         rules.allowsUnder(Resource.KEY, access, prefix.encoded())
             ? null
             : new Denial(Resource.KEY, access, prefix.text()));
+  }
+
+  /// Access to every resource whose name has this prefix, whether it exists or not.
+  public static Permission under(Resource resource, Access access, String prefix) {
+    return new Permission(rules ->
+        rules.allowsUnder(resource, access, Bytes.utf8(prefix))
+            ? null
+            : new Denial(resource, access, prefix));
   }
 
   /// Access to at least one resource of a kind.

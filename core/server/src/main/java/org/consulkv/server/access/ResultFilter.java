@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.consulkv.server.error.ApiException;
 
@@ -45,6 +46,11 @@ public record ResultFilter<T>(Predicate<Authorizer> passesAll, BiFunction<Author
   public static <E> ResultFilter<List<E>> each(
       BiPredicate<Authorizer, E> mayRead, Resource... resources) {
     return of((caller, list) -> readable(caller, list, mayRead), resources);
+  }
+
+  /// Removes the elements of a list whose name the caller may not read.
+  public static <E> ResultFilter<List<E>> byName(Resource resource, Function<E, String> name) {
+    return each((caller, one) -> caller.allows(resource, Access.READ, name.apply(one)), resource);
   }
 
   /// The elements that the caller may read: the list itself if that is all of them.

@@ -1,79 +1,22 @@
 package org.consulkv.server.configentry;
 
 import java.util.List;
-import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
-import org.consulkv.server.access.Access;
-import org.consulkv.server.access.Authorizer;
-import org.consulkv.server.access.Resource;
+import org.consulkv.base.text.Quoting;
 import org.consulkv.server.configentry.FieldType.Struct;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
-import org.consulkv.server.log.CommandProposer;
-import org.consulkv.state.Outcome;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.configentry.ConfigCommand;
 import org.consulkv.state.configentry.ConfigEntry;
-import org.consulkv.state.configentry.ConfigOutcome;
+import org.consulkv.state.configentry.ConfigQueries;
 import org.consulkv.state.configentry.ConfigValue.Fields;
 import org.consulkv.state.configentry.ConfigValue.Text;
+import org.consulkv.state.radix.WatchSet;
 
-/// Writes configuration entries. They are normalised and checked here, on the leader.
-///
-/// Threading: thread-safe.
+/// Parses, normalizes and validates configuration entries.
 public final class ConfigEntries {
   private static final String UNDECODABLE = "Bad request: Request decoding failed: ";
-  private static final String HIDDEN_CONFLICT =
-      "the change conflicts with the configuration of a service that the token may not read";
 
-  private final CommandProposer writes;
-  private final Supplier<Snapshot> snapshots;
-
-  public ConfigEntries(CommandProposer writes, Supplier<Snapshot> snapshots) {
-    this.writes = writes;
-    this.snapshots = snapshots;
-  }
-
-  /// Creates or replaces an entry.
-  ///
-  /// @param entry from [#parse]
-  /// @param expectedIndex write only if the entry has this ModifyIndex; 0 if there must be none
-  /// @param caller decides which services an error may name
-  /// @return whether it was written
-  public CompletableFuture<Boolean> put(
-      ConfigEntry entry, OptionalLong expectedIndex, Authorizer caller) {
-    Optional<String> problem = ExternalServices.problem(snapshots.get(), entry);
-    if (problem.isPresent()) {
-      return CompletableFuture.failedFuture(new ApiException(ErrorKind.REFUSED, problem.get()));
-    }
-    return propose(
-            expectedIndex.isPresent()
-                ? new ConfigCommand.CompareAndSet(entry, expectedIndex.getAsLong())
-                : new ConfigCommand.Set(entry),
-            caller)
-        .thenApply(outcome -> !(outcome instanceof ConfigOutcome.StaleIndex));
-  }
-
-  /// Creates an entry of the server's configuration, unless there is one of its kind and name.
-  public CompletableFuture<Void> create(ConfigEntry entry) {
-    return put(entry, OptionalLong.of(0), Authorizer.UNRESTRICTED).thenApply(_ -> null);
-  }
-
-  /// Removes an entry. One that does not exist counts as removed.
-  public CompletableFuture<Void> delete(String kind, String name, Authorizer caller) {
-    return propose(new ConfigCommand.Delete(kind, name), caller).thenApply(_ -> null);
-  }
-
-  /// Removes an entry if it still has this ModifyIndex.
-  ///
-  /// @return whether it was removed
-  public CompletableFuture<Boolean> delete(
-      String kind, String name, long expectedIndex, Authorizer caller) {
-    return propose(new ConfigCommand.CompareAndDelete(kind, name, expectedIndex), caller)
-        .thenApply(outcome -> !(outcome instanceof ConfigOutcome.StaleIndex));
-  }
+  private ConfigEntries() {}
 
   /// @param error how to refuse another kind
   /// @throws ApiException if there is no such kind
@@ -111,20 +54,29 @@ public final class ConfigEntries {
     return new ApiException(ErrorKind.BAD_REQUEST, UNDECODABLE + problem);
   }
 
-  private CompletableFuture<Outcome> propose(ConfigCommand command, Authorizer caller) {
-    return writes
-        .propose(command)
-        .thenApply(outcome -> {
-          if (outcome instanceof ConfigOutcome.Conflict(String message, List<String> services)) {
-            boolean readable =
-                services.stream()
-                    .allMatch(name -> caller.allows(Resource.SERVICE, Access.READ, name));
-            throw new ApiException(ErrorKind.REFUSED, readable ? message : HIDDEN_CONFLICT);
-          }
-          if (outcome instanceof Outcome.Failed failed) {
-            throw new ApiException(ErrorKind.REFUSED, failed.message());
-          }
-          return outcome;
-        });
+  /// @throws ApiException if the entry has intentions with permissions for a service without HTTP
+  static void requireMatchingProtocol(Snapshot snapshot, ConfigEntry entry) {
+    if (entry.kind().equals(ConfigEntry.SERVICE_INTENTIONS)
+        && entry.data().objects("Sources").stream().anyMatch(source -> source.has("Permissions"))) {
+      requireHttp(snapshot, entry.name());
+    }
+  }
+
+  /// @throws ApiException if intentions with permissions cannot apply to this destination
+  public static void requireHttp(Snapshot snapshot, String destination) {
+    if (destination.equals("*")) {
+      throw new ApiException(
+          ErrorKind.REFUSED, "Permissions cannot be specified for a wildcard destination");
+    }
+    String protocol = ConfigQueries.protocol(snapshot, WatchSet.NONE, destination);
+    if (!List.of("http", "http2", "grpc").contains(protocol)) {
+      throw new ApiException(
+          ErrorKind.REFUSED,
+          "service "
+              + Quoting.go(destination)
+              + " has protocol "
+              + Quoting.go(protocol)
+              + ", which is incompatible with L7 intentions permissions");
+    }
   }
 }

@@ -1,89 +1,71 @@
 package org.consulkv.server.configentry;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
-import org.consulkv.ports.Timers;
-import org.consulkv.server.Server;
 import org.consulkv.server.access.Access;
-import org.consulkv.server.access.Authorizer;
+import org.consulkv.server.access.Denial;
+import org.consulkv.server.access.Permission;
 import org.consulkv.server.access.Resource;
-import org.consulkv.server.blocking.BlockingQuery;
-import org.consulkv.server.blocking.ChangeWait;
-import org.consulkv.server.error.ApiException;
-import org.consulkv.server.error.ErrorKind;
+import org.consulkv.server.access.ResultFilter;
+import org.consulkv.server.call.CallExecutor;
 import org.consulkv.server.log.Consistency;
+import org.consulkv.server.operation.Context;
+import org.consulkv.server.operation.Read;
+import org.consulkv.server.operation.ReadContext;
 import org.consulkv.state.Indexed;
-import org.consulkv.state.Snapshot;
 import org.consulkv.state.configentry.ConfigCommand.Replicate;
-import org.consulkv.state.configentry.ConfigEntry;
 import org.consulkv.state.configentry.ConfigQueries;
-import org.consulkv.state.configentry.ConfigTable;
-import org.consulkv.state.radix.WatchSet;
 
 /// Answers a [ConfigReplicator] on a server of the primary datacenter. Every call passes the read
 /// barrier, so a replica never returns to an older state.
 ///
-/// Threading: thread-safe.
-public final class ConfigReplicationSource implements ConfigReplicator.Primary {
+/// @param worker hashes the entries
+public record ConfigReplicationSource(CallExecutor calls, Executor worker)
+    implements ConfigReplicator.Primary {
   /// How long a call waits for a change.
   public static final Duration MAX_WAIT = Duration.ofSeconds(30);
 
-  private final Server server;
-  private final Executor worker;
-  private final ChangeWait changeWait;
-
-  /// @param worker hashes the entries
-  public ConfigReplicationSource(Server server, Timers timers, Executor worker) {
-    this.server = server;
-    this.worker = worker;
-    changeWait = new ChangeWait(server.blockingQueries(), timers, MAX_WAIT, worker);
-  }
+  /// A filtered result would delete intentions from the replica. A token with `acl:write` can grant
+  /// itself any permission.
+  private static final Permission READ_ALL =
+      Permission.of(Resource.SERVICE, Access.READ)
+          .and(Permission.of(Resource.INTENTION, Access.READ))
+          .or(Permission.ACL_WRITE)
+          .deniedWith(
+              Denial.PHRASE
+                  + ": acl.tokens.replication needs acl:write, or read access to all"
+                  + " services and intentions");
 
   @Override
   public CompletableFuture<Indexed<Replicate>> changes(
       String token, Supplier<ConfigDigest> digest, boolean blocks) {
-    return server
-        .reads()
-        .barrier(Consistency.DEFAULT)
-        .thenComposeAsync(
-            _ -> {
-              Indexed<Replicate> now = compare(token, digest);
-              return blocks && now.value().isEmpty()
-                  ? changeWait
-                      .after(new AllEntries(), now.index())
-                      .thenApplyAsync(_ -> compare(token, digest), worker)
-                  : CompletableFuture.completedFuture(now);
-            },
-            worker);
+    var changes = new Changes(digest);
+    return calls
+        .read(token, Consistency.DEFAULT, changes, worker)
+        .thenCompose(now ->
+            blocks && now.value().isEmpty()
+                ? calls.await(token, changes, now.index(), MAX_WAIT, worker)
+                : CompletableFuture.completedFuture(now));
   }
 
-  private Indexed<Replicate> compare(String token, Supplier<ConfigDigest> digest) {
-    Snapshot state = server.reads().snapshot();
-    requireReadAll(server.aclResolver().resolve(state, token).authorizer());
-    return state.indexed(state.lastIndex(ConfigTable.TABLE), digest.get().changesTo(state));
-  }
-
-  /// A filtered result would delete intentions from the replica. A token with `acl:write` can grant
-  /// itself any permission.
-  private static void requireReadAll(Authorizer caller) {
-    boolean readsAll =
-        caller.allows(Resource.SERVICE, Access.READ)
-            && caller.allows(Resource.INTENTION, Access.READ);
-    if (!readsAll && !caller.allows(Resource.ACL, Access.WRITE)) {
-      throw new ApiException(
-          ErrorKind.FORBIDDEN,
-          "Permission denied: acl.tokens.replication needs acl:write, or read access to all"
-              + " services and intentions");
-    }
-  }
-
-  private record AllEntries() implements BlockingQuery<List<ConfigEntry>> {
+  /// @param digest decodes the request, which is not cheap and so follows the authorization
+  private record Changes(Supplier<ConfigDigest> digest) implements Read<Replicate> {
     @Override
-    public Indexed<List<ConfigEntry>> evaluate(Snapshot state, WatchSet watches) {
-      return ConfigQueries.all(state, watches);
+    public Permission permission(Context context) {
+      return READ_ALL;
+    }
+
+    @Override
+    public ResultFilter<Replicate> filter() {
+      return ResultFilter.none();
+    }
+
+    @Override
+    public Indexed<Replicate> evaluate(ReadContext context) {
+      return ConfigQueries.all(context.snapshot(), context.watches())
+          .map(_ -> digest.get().changesTo(context.snapshot()));
     }
   }
 }

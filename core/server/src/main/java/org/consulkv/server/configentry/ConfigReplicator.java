@@ -7,7 +7,7 @@ import java.util.function.Supplier;
 import org.consulkv.base.time.Durations;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Timers;
-import org.consulkv.server.Server;
+import org.consulkv.server.log.LocalReplica;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.configentry.ConfigCommand.Replicate;
 import org.consulkv.state.configentry.ConfigQueries;
@@ -30,7 +30,7 @@ public final class ConfigReplicator implements AutoCloseable {
   private static final Duration FIRST_RETRY = Duration.ofSeconds(1);
   private static final int MAX_DOUBLINGS = 3;
 
-  private final Server server;
+  private final LocalReplica local;
   private final Primary primary;
   private final Supplier<String> token;
   private final Timers timers;
@@ -54,8 +54,8 @@ public final class ConfigReplicator implements AutoCloseable {
   /// @param token returns the secret of the replication token; empty if there is none
   /// @param worker hashes the entries
   public ConfigReplicator(
-      Server server, Primary primary, Supplier<String> token, Timers timers, Executor worker) {
-    this.server = server;
+      LocalReplica local, Primary primary, Supplier<String> token, Timers timers, Executor worker) {
+    this.local = local;
     this.primary = primary;
     this.token = token;
     this.timers = timers;
@@ -68,7 +68,7 @@ public final class ConfigReplicator implements AutoCloseable {
 
   /// Whether this server leads and its last round succeeded.
   public boolean isHealthy() {
-    return healthy && server.leads();
+    return healthy && local.leads();
   }
 
   /// The index of the primary datacenter up to which this server has replicated everything.
@@ -83,13 +83,13 @@ public final class ConfigReplicator implements AutoCloseable {
   }
 
   private void round(boolean blocks) {
-    if (!server.leads()) {
+    if (!local.leads()) {
       healthy = false;
       schedule(LEADER_POLL, false);
       return;
     }
     var _ =
-        CompletableFuture.supplyAsync(() -> ConfigDigest.of(server.reads().snapshot()), worker)
+        CompletableFuture.supplyAsync(() -> ConfigDigest.of(local.reads().snapshot()), worker)
             .thenCompose(digest -> primary.changes(token.get(), () -> digest, blocks))
             .thenComposeAsync(this::apply, worker)
             .whenComplete((changes, failure) -> {
@@ -109,13 +109,13 @@ public final class ConfigReplicator implements AutoCloseable {
       changes.value().written().forEach(each -> warnIfStored("replace", each.kind(), each.name()));
       changes.value().deleted().forEach(each -> warnIfStored("delete", each.kind(), each.name()));
     }
-    return server.writes().proposeAsLeader(changes.value()).thenApply(_ -> changes);
+    return local.writes().proposeAsLeader(changes.value()).thenApply(_ -> changes);
   }
 
   /// Until this server has caught up once, an entry may date from before its datacenter became a
   /// secondary one. The state does not record where an entry came from.
   private void warnIfStored(String action, String kind, String name) {
-    if (ConfigQueries.get(server.reads().snapshot(), WatchSet.NONE, kind, name)
+    if (ConfigQueries.get(local.reads().snapshot(), WatchSet.NONE, kind, name)
         .value()
         .isPresent()) {
       LOG.atWarn()
@@ -140,7 +140,7 @@ public final class ConfigReplicator implements AutoCloseable {
 
   private synchronized void failed(Throwable failure) {
     healthy = false;
-    if (!closed && server.leads()) {
+    if (!closed && local.leads()) {
       LOG.atWarn()
           .addKeyValue("error", AsyncErrors.cause(failure).getMessage())
           .log("replication of configuration entries and intentions failed, will retry");

@@ -5,7 +5,6 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Timers;
-import org.consulkv.server.Server;
 import org.consulkv.state.connect.ServiceCa;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -21,7 +20,6 @@ public final class CaMaintenance implements AutoCloseable {
   private static final Duration WATCH_PAUSE = Duration.ofSeconds(1);
   private static final Duration RETRY_PAUSE = Duration.ofSeconds(10);
 
-  private final Server server;
   private final ServiceAuthority authority;
   private final Optional<CaClient> primary;
   private final Creation creation;
@@ -38,13 +36,12 @@ public final class CaMaintenance implements AutoCloseable {
 
   /// @param primary empty in the primary datacenter
   public CaMaintenance(
-      Server server,
       ServiceAuthority authority,
       Optional<CaClient> primary,
       Creation creation,
       Timers timers,
       Executor mayBlock) {
-    this.server = server;
+
     this.authority = authority;
     this.primary = primary;
     this.creation = creation;
@@ -63,7 +60,7 @@ public final class CaMaintenance implements AutoCloseable {
           timers.after(
               delay,
               () -> {
-                if (server.leads()
+                if (authority.leads()
                     && (authority.stored().isPresent() || creation != Creation.ON_DEMAND)) {
                   mayBlock.execute(() -> round(primaryIndex));
                 } else {
@@ -84,7 +81,7 @@ public final class CaMaintenance implements AutoCloseable {
         schedule(WATCH_PAUSE, remote.modifyIndex());
       }
     } catch (RuntimeException e) {
-      if (!closed && server.leads()) {
+      if (!closed && authority.leads()) {
         LOG.atWarn()
             .addKeyValue("error", AsyncErrors.cause(e).getMessage())
             .log("failed to update the certificate authority for services, will retry");

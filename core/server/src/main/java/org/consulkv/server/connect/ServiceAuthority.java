@@ -21,12 +21,12 @@ import org.consulkv.pki.KeyPairs;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.RandomSource;
-import org.consulkv.server.Server;
 import org.consulkv.server.connect.CaClient.Signed;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
 import org.consulkv.server.error.LogErrors;
 import org.consulkv.server.log.Consistency;
+import org.consulkv.server.log.LocalReplica;
 import org.consulkv.state.connect.ServiceCa;
 import org.consulkv.state.connect.ServiceCa.Signer;
 import org.consulkv.state.connect.ServiceCaCommand;
@@ -38,7 +38,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The certificate authority for services on one server. The leader creates and changes it; every
-/// server signs. Callers check permissions.
+/// server signs. [CaOperations] check permissions.
 ///
 /// All methods except [#stored] block. They throw an [ApiException], of the kind `NO_LEADER` if
 /// only the leader can do the work.
@@ -50,7 +50,7 @@ public final class ServiceAuthority {
   /// Not the service's name: some clients accept the common name as a host name.
   private static final String LEAF_COMMON_NAME = "Consul Service";
 
-  private final Server server;
+  private final LocalReplica local;
   private final CaSettings initial;
   private final Optional<Primary> primary;
   private final Clock clock;
@@ -69,13 +69,13 @@ public final class ServiceAuthority {
   /// @param initial the settings of a new authority
   /// @param primary empty in the primary datacenter
   public ServiceAuthority(
-      Server server,
+      LocalReplica local,
       CaSettings initial,
       KeyEncryption encryption,
       Optional<Primary> primary,
       Clock clock,
       RandomSource random) {
-    this.server = server;
+    this.local = local;
     this.initial = initial;
     this.primary = primary;
     this.clock = clock;
@@ -84,7 +84,7 @@ public final class ServiceAuthority {
 
   /// The authority in this server's state.
   public Optional<ServiceCa> stored() {
-    return ServiceCaTable.get(server.reads().snapshot(), WatchSet.NONE).value();
+    return ServiceCaTable.get(local.reads().snapshot(), WatchSet.NONE).value();
   }
 
   /// Returns the authority, and creates it if there is none.
@@ -179,7 +179,7 @@ public final class ServiceAuthority {
   public Signed signLeaf(String service, Bytes publicKey) {
     ServiceCa ca = getOrCreate();
     CaSettings settings = new CaSettings(ca.config());
-    String uri = SpiffeIds.ofService(ca.trustDomain(), server.config().datacenter(), service);
+    String uri = SpiffeIds.ofService(ca.trustDomain(), local.datacenter(), service);
     limiter.acquire(settings, clock.nanos());
     try {
       List<String> usages = List.of(CertificateRequest.SERVER_AUTH, CertificateRequest.CLIENT_AUTH);
@@ -207,7 +207,7 @@ public final class ServiceAuthority {
   public Signed signIntermediate(String keyType, Bytes publicKey) {
     if (primary.isPresent()) {
       throw new ApiException(
-          ErrorKind.REFUSED, server.config().datacenter() + " is not the primary datacenter");
+          ErrorKind.REFUSED, local.datacenter() + " is not the primary datacenter");
     }
     ServiceCa ca = getOrCreate();
     try {
@@ -274,7 +274,7 @@ public final class ServiceAuthority {
 
   private synchronized ServiceCa change(Change change) {
     requireLeader();
-    await(server.reads().barrier(Consistency.DEFAULT));
+    await(local.reads().barrier(Consistency.DEFAULT));
     ServiceCa next;
     try {
       next = change.next();
@@ -284,7 +284,7 @@ public final class ServiceAuthority {
     if (stored().equals(Optional.of(next))) {
       return next;
     }
-    if (!(await(server.writes().proposeAsLeader(new ServiceCaCommand.Replace(next)))
+    if (!(await(local.writes().proposeAsLeader(new ServiceCaCommand.Replace(next)))
         instanceof ServiceCaOutcome.Stored(ServiceCa ca))) {
       throw new ApiException(
           ErrorKind.NO_LEADER, "the certificate authority was changed concurrently; try again");
@@ -297,8 +297,12 @@ public final class ServiceAuthority {
     return ca;
   }
 
+  boolean leads() {
+    return local.leads();
+  }
+
   private void requireLeader() {
-    if (!server.leads()) {
+    if (!leads()) {
       throw new ApiException(ErrorKind.NO_LEADER, "No cluster leader");
     }
   }

@@ -1,8 +1,8 @@
 package org.consulkv.server.intention;
 
-import org.consulkv.server.access.Access;
-import org.consulkv.server.access.Authorizer;
-import org.consulkv.server.access.Resource;
+import org.consulkv.server.access.Permission;
+import org.consulkv.server.configentry.ConfigPermissions;
+import org.consulkv.state.configentry.ConfigEntry;
 import org.consulkv.state.configentry.ConfigValue.Fields;
 
 /// One source of a `service-intentions` entry.
@@ -12,6 +12,9 @@ import org.consulkv.state.configentry.ConfigValue.Fields;
 /// @param modifyIndex of the entry
 public record Intention(String destination, Fields fields, long createIndex, long modifyIndex) {
   public static final String WILDCARD = "*";
+
+  /// The only namespace.
+  public static final String NAMESPACE = "default";
 
   // Only intentions that were created with an id have these fields.
   public static final String ID = "LegacyID";
@@ -43,21 +46,12 @@ public record Intention(String destination, Fields fields, long createIndex, lon
   }
 
   /// Either end's permission suffices.
-  public boolean isReadableBy(Authorizer caller) {
-    return mayRead(caller, destination) || mayRead(caller, source());
+  Permission toRead() {
+    return toRead(destination).or(toRead(source()));
   }
 
-  /// The wildcard applies to every service, so the permission for any of them suffices.
-  public static boolean mayRead(Authorizer caller, String service) {
-    return service.equals(WILDCARD)
-        ? caller.allowsAny(Resource.INTENTION, Access.READ)
-        : caller.allows(Resource.INTENTION, Access.READ, service);
-  }
-
-  /// The wildcard affects every service, so it needs the permission for all of them.
-  public static boolean mayWrite(Authorizer caller, String destination) {
-    return destination.equals(WILDCARD)
-        ? caller.allows(Resource.INTENTION, Access.WRITE)
-        : caller.allows(Resource.INTENTION, Access.WRITE, destination);
+  /// The permission to read the intentions of a service or of the wildcard.
+  public static Permission toRead(String service) {
+    return ConfigPermissions.toRead(ConfigEntry.SERVICE_INTENTIONS, service);
   }
 }

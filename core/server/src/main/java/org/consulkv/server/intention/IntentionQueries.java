@@ -24,14 +24,11 @@ public final class IntentionQueries {
   private IntentionQueries() {}
 
   public static List<Intention> all(Snapshot snapshot, WatchSet watches) {
-    return ConfigQueries.list(snapshot, watches, SERVICE_INTENTIONS).value().stream()
-        .flatMap(IntentionQueries::sources)
-        .sorted(ORDER)
-        .toList();
+    return stored(snapshot, watches).sorted(ORDER).toList();
   }
 
   public static Optional<Intention> byId(Snapshot snapshot, WatchSet watches, String id) {
-    return all(snapshot, watches).stream()
+    return stored(snapshot, watches)
         .filter(each -> !id.isEmpty() && each.id().equals(id))
         .findFirst();
   }
@@ -72,6 +69,11 @@ public final class IntentionQueries {
 
   private static Stream<Intention> stored(Snapshot snapshot, WatchSet watches, String destination) {
     return ConfigQueries.get(snapshot, watches, SERVICE_INTENTIONS, destination).value().stream()
+        .flatMap(IntentionQueries::sources);
+  }
+
+  private static Stream<Intention> stored(Snapshot snapshot, WatchSet watches) {
+    return ConfigQueries.list(snapshot, watches, SERVICE_INTENTIONS).value().stream()
         .flatMap(IntentionQueries::sources);
   }
 

@@ -6,21 +6,24 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.consulkv.base.text.FoldedName;
-import org.consulkv.base.text.Quoting;
 import org.consulkv.ports.Clock;
-import org.consulkv.server.Server;
-import org.consulkv.server.access.Authorizer;
+import org.consulkv.ports.RandomSource;
+import org.consulkv.server.access.Permission;
 import org.consulkv.server.configentry.ConfigEntries;
+import org.consulkv.server.configentry.ConfigOperations;
+import org.consulkv.server.configentry.ConfigPermissions;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
 import org.consulkv.server.log.Consistency;
+import org.consulkv.server.log.ReadBarrier;
+import org.consulkv.server.operation.Action;
+import org.consulkv.server.operation.Context;
 import org.consulkv.state.Snapshot;
+import org.consulkv.state.configentry.ConfigCommand;
 import org.consulkv.state.configentry.ConfigEntry;
 import org.consulkv.state.configentry.ConfigQueries;
 import org.consulkv.state.configentry.ConfigValue;
@@ -28,11 +31,11 @@ import org.consulkv.state.configentry.ConfigValue.Fields;
 import org.consulkv.state.configentry.ConfigValue.Items;
 import org.consulkv.state.configentry.ConfigValue.Text;
 import org.consulkv.state.radix.WatchSet;
+import org.jspecify.annotations.Nullable;
 
-/// Changes single sources of `service-intentions` entries. Each change is a compare-and-set of the
-/// entry, repeated on a conflict, so that concurrent changes do not overwrite each other.
-///
-/// Threading: thread-safe.
+/// The operations that change single sources of `service-intentions` entries. Each change is a
+/// compare-and-set of the entry, repeated on a conflict, so that concurrent changes do not
+/// overwrite each other.
 public final class IntentionWrites {
   public static final String NOT_FOUND = "Intention not found";
 
@@ -40,68 +43,146 @@ public final class IntentionWrites {
   private static final List<String> LEGACY_FIELDS =
       List.of(Intention.ID, Intention.META, Intention.CREATED, Intention.UPDATED);
 
-  /// Intentions have no conflicts with other entries, so no error has to name a service.
-  private static final Authorizer NO_RIGHTS = Authorizer.of(List.of(), false);
+  private IntentionWrites() {}
 
-  private final Server server;
-  private final Clock clock;
-  private final Executor executor;
+  /// A write that names its destination.
+  public interface ToDestination<R extends @Nullable Object> extends Action<R> {
+    String destination();
 
-  /// @param executor keeps validation off the thread that applies commands
-  public IntentionWrites(Server server, Clock clock, Executor executor) {
-    this.server = server;
-    this.clock = clock;
-    this.executor = executor;
+    @Override
+    default Permission permission(Context context) {
+      return ConfigPermissions.toWrite(SERVICE_INTENTIONS, destination());
+    }
+
+    @Override
+    default List<String> resources() {
+      return List.of(SERVICE_INTENTIONS + ":" + destination());
+    }
   }
 
-  /// Creates or replaces the intention with the source's name. A replaced one loses its id.
-  public CompletableFuture<Void> put(String destination, Fields source) {
-    return change(
-        destination,
-        sources -> {
-          if (source.has("Permissions")) {
-            requireHttp(server.reads().snapshot(), destination);
-          }
-          int index = indexOf(sources, "Name", source.text("Name"));
-          if (index < 0) {
-            sources.add(source);
-          } else {
-            sources.set(index, source);
-          }
-        });
+  /// Creates or replaces an intention. A replaced one loses its id.
+  ///
+  /// @param body from [IntentionBody#exact]
+  public record Put(String source, String destination, IntentionBody body)
+      implements ToDestination<Void> {
+    @Override
+    public CompletableFuture<Void> run(Context context) {
+      Fields after = body.source().with("Name", new Text(source));
+      return change(
+          context,
+          destination,
+          (state, sources) -> {
+            if (after.has("Permissions")) {
+              ConfigEntries.requireHttp(state, destination);
+            }
+            int index = indexOf(sources, "Name", source);
+            if (index < 0) {
+              sources.add(after);
+            } else {
+              sources.set(index, after);
+            }
+          });
+    }
   }
 
-  /// Creates an intention with an id. Fails if there is one for the same two services.
-  public CompletableFuture<Void> create(String destination, String id, Fields source) {
-    String now = clock.now().toString();
-    return change(destination, sources -> sources.add(withId(source, id, now, now)));
+  /// Deletes an intention. One that does not exist counts as deleted.
+  public record Delete(String source, String destination) implements ToDestination<Void> {
+    @Override
+    public CompletableFuture<Void> run(Context context) {
+      return change(
+          context,
+          destination,
+          (_, sources) -> sources.removeIf(each -> FoldedName.same(each.text("Name"), source)));
+    }
   }
 
-  public CompletableFuture<Void> update(Intention before, Fields source) {
-    Fields after =
-        withId(
-            source, before.id(), before.fields().text(Intention.CREATED), clock.now().toString());
-    return change(
-        before.destination(),
-        sources -> {
-          int index = indexOf(sources, Intention.ID, before.id());
-          if (index < 0) {
-            throw new ApiException(ErrorKind.NOT_FOUND, NOT_FOUND);
-          }
-          sources.set(index, after);
-        });
+  /// Creates an intention with a new id. Fails if there is one for the same two services.
+  ///
+  /// @param body from [IntentionBody#legacy]
+  public record Create(IntentionBody body) implements ToDestination<String> {
+    @Override
+    public String destination() {
+      return body.destination();
+    }
+
+    @Override
+    public CompletableFuture<String> run(Context context) {
+      IntentionBody.require(body.id().isEmpty(), "ID must be empty when creating a new intention");
+      String id = context.component(RandomSource.class).uuid().toString();
+      String now = now(context);
+      return change(
+              context,
+              destination(),
+              (_, sources) -> sources.add(withId(body.source(), id, now, now)))
+          .thenApply(_ -> id);
+    }
   }
 
-  /// An intention that does not exist counts as deleted.
-  public CompletableFuture<Void> delete(String destination, String source) {
-    return change(
-        destination,
-        sources -> sources.removeIf(each -> FoldedName.same(each.text("Name"), source)));
+  /// A write that needs the permission for the destination of the intention with an id. That
+  /// destination never changes.
+  public sealed interface ById extends Action<Void> {
+    String id();
+
+    @Override
+    default boolean needsCurrentState(Context context) {
+      return true;
+    }
+
+    @Override
+    default Permission permission(Context context) {
+      String destination = stored(context, this).destination();
+      context.caller().audit().concerns(() -> List.of(SERVICE_INTENTIONS + ":" + destination));
+      return ConfigPermissions.toWrite(SERVICE_INTENTIONS, destination);
+    }
   }
 
-  public CompletableFuture<Void> deleteById(String destination, String id) {
-    return change(
-        destination, sources -> sources.removeIf(each -> each.text(Intention.ID).equals(id)));
+  /// Replaces the intention with an id.
+  ///
+  /// @param body from [IntentionBody#legacy]
+  public record Update(String id, IntentionBody body) implements ById {
+    @Override
+    public CompletableFuture<Void> run(Context context) {
+      Intention before = stored(context, this);
+      IntentionBody.require(
+          FoldedName.same(body.destination(), before.destination()),
+          "DestinationName of an existing intention cannot be changed");
+      Fields after =
+          withId(body.source(), id, before.fields().text(Intention.CREATED), now(context));
+      return change(
+          context,
+          before.destination(),
+          (_, sources) -> {
+            int index = indexOf(sources, Intention.ID, id);
+            if (index < 0) {
+              throw new ApiException(ErrorKind.NOT_FOUND, NOT_FOUND);
+            }
+            sources.set(index, after);
+          });
+    }
+  }
+
+  /// Deletes the intention with an id.
+  public record DeleteById(String id) implements ById {
+    @Override
+    public CompletableFuture<Void> run(Context context) {
+      return change(
+          context,
+          stored(context, this).destination(),
+          (_, sources) -> sources.removeIf(each -> each.text(Intention.ID).equals(id)));
+    }
+  }
+
+  private static Intention stored(Context context, ById write) {
+    String verb = write instanceof Update ? "modify" : "delete";
+    return IntentionQueries.byId(context.snapshot(), WatchSet.NONE, write.id())
+        .orElseThrow(() ->
+            new ApiException(
+                ErrorKind.REFUSED,
+                "Cannot " + verb + " non-existent intention: '" + write.id() + "'"));
+  }
+
+  private static String now(Context context) {
+    return context.component(Clock.class).now().toString();
   }
 
   private static Fields withId(Fields source, String id, String created, String updated) {
@@ -118,66 +199,45 @@ public final class IntentionWrites {
         .indexOf(FoldedName.of(value));
   }
 
-  /// @throws ApiException if the entry has intentions with permissions for a service without HTTP
-  public static void requireMatchingProtocol(Snapshot snapshot, ConfigEntry entry) {
-    if (entry.kind().equals(SERVICE_INTENTIONS)
-        && entry.data().objects("Sources").stream().anyMatch(source -> source.has("Permissions"))) {
-      requireHttp(snapshot, entry.name());
-    }
+  private static CompletableFuture<Void> change(
+      Context context, String destination, BiConsumer<Snapshot, List<Fields>> edit) {
+    return change(context, destination, edit, MAX_ATTEMPTS);
   }
 
-  private static void requireHttp(Snapshot snapshot, String destination) {
-    if (destination.equals(Intention.WILDCARD)) {
-      throw new ApiException(
-          ErrorKind.REFUSED, "Permissions cannot be specified for a wildcard destination");
-    }
-    String protocol = ConfigQueries.protocol(snapshot, WatchSet.NONE, destination);
-    if (!List.of("http", "http2", "grpc").contains(protocol)) {
-      throw new ApiException(
-          ErrorKind.REFUSED,
-          "service "
-              + Quoting.go(destination)
-              + " has protocol "
-              + Quoting.go(protocol)
-              + ", which is incompatible with L7 intentions permissions");
-    }
-  }
-
-  private CompletableFuture<Void> change(String destination, Consumer<List<Fields>> edit) {
-    return change(destination, edit, MAX_ATTEMPTS);
-  }
-
-  private CompletableFuture<Void> change(
-      String destination, Consumer<List<Fields>> edit, int attempts) {
+  private static CompletableFuture<Void> change(
+      Context context, String destination, BiConsumer<Snapshot, List<Fields>> edit, int attempts) {
     if (attempts == 0) {
       throw new ApiException(
           ErrorKind.OVERLOADED, "too many concurrent changes of this destination; try again");
     }
-    return server
-        .reads()
+    ReadBarrier reads = context.component(ReadBarrier.class);
+    return reads
         .barrier(Consistency.DEFAULT)
-        .thenComposeAsync(_ -> attempt(destination, edit), executor)
+        // Keeps the validation off the thread that applies commands.
+        .thenComposeAsync(
+            _ -> ConfigOperations.propose(context, command(reads.snapshot(), destination, edit)),
+            Thread::startVirtualThread)
         .thenCompose(written ->
             written
                 ? CompletableFuture.completedFuture(null)
-                : change(destination, edit, attempts - 1));
+                : change(context, destination, edit, attempts - 1));
   }
 
-  private CompletableFuture<Boolean> attempt(String destination, Consumer<List<Fields>> edit) {
+  private static ConfigCommand command(
+      Snapshot state, String destination, BiConsumer<Snapshot, List<Fields>> edit) {
     Fields empty =
         Fields.NONE.with("Kind", new Text(SERVICE_INTENTIONS)).with("Name", new Text(destination));
     ConfigEntry before =
-        ConfigQueries.get(server.reads().snapshot(), WatchSet.NONE, SERVICE_INTENTIONS, destination)
+        ConfigQueries.get(state, WatchSet.NONE, SERVICE_INTENTIONS, destination)
             .value()
             .orElseGet(() -> ConfigEntry.of(SERVICE_INTENTIONS, destination, empty));
 
     List<Fields> stored = before.data().objects("Sources");
     List<Fields> sources = new ArrayList<>(stored);
-    edit.accept(sources);
+    edit.accept(state, sources);
     if (sources.isEmpty()) {
-      return server
-          .configEntries()
-          .delete(SERVICE_INTENTIONS, destination, before.modifyIndex(), NO_RIGHTS);
+      return new ConfigCommand.CompareAndDelete(
+          SERVICE_INTENTIONS, destination, before.modifyIndex());
     }
     // A deletion must succeed even if another source was stored under less strict rules.
     ConfigEntry after =
@@ -185,7 +245,7 @@ public final class IntentionWrites {
             ? ConfigEntry.of(
                 SERVICE_INTENTIONS, before.name(), withSources(before.data(), sources.stream()))
             : validated(before, sources);
-    return server.configEntries().put(after, OptionalLong.of(before.modifyIndex()), NO_RIGHTS);
+    return new ConfigCommand.CompareAndSet(after, before.modifyIndex());
   }
 
   /// The schema of entries excludes the legacy fields, so that nobody can forge an id through

@@ -13,6 +13,7 @@ import org.consulkv.server.catalog.ReadableResults;
 import org.consulkv.server.filter.Filter;
 import org.consulkv.server.intention.Intention;
 import org.consulkv.server.intention.IntentionQueries;
+import org.consulkv.server.intention.IntentionReads;
 import org.consulkv.server.operation.Context;
 import org.consulkv.server.operation.Read;
 import org.consulkv.server.operation.ReadContext;
@@ -176,7 +177,7 @@ public final class OverviewReads {
 
     @Override
     public ResultFilter<List<Intention>> filter() {
-      return ResultFilter.each((caller, each) -> each.isReadableBy(caller), Resource.INTENTION);
+      return IntentionReads.READABLE;
     }
   }
 

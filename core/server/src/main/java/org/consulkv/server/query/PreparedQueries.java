@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.server.access.Access;
@@ -17,27 +16,23 @@ import org.consulkv.server.blocking.QueryEvaluator.Place;
 import org.consulkv.server.catalog.CatalogPermissions;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
-import org.consulkv.server.log.CommandProposer;
 import org.consulkv.state.Indexed;
-import org.consulkv.state.Outcome;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.catalog.CatalogQueries;
 import org.consulkv.state.catalog.CatalogQueries.Health;
 import org.consulkv.state.catalog.Node;
-import org.consulkv.state.catalog.Ownership;
 import org.consulkv.state.coordinate.Distances;
 import org.consulkv.state.query.PreparedQuery;
-import org.consulkv.state.query.QueryCommand;
 import org.consulkv.state.query.QueryId;
 import org.consulkv.state.query.QueryQueries;
 import org.consulkv.state.radix.RowMeter;
 import org.consulkv.state.radix.WatchSet;
 
-/// Creates, updates, deletes and executes prepared queries.
+/// Executes prepared queries.
 ///
 /// Threading: thread-safe.
 public final class PreparedQueries {
-  private final CommandProposer writes;
+
   private final Supplier<Snapshot> snapshots;
   private final RandomSource randomSource;
   private final AclResolver acl;
@@ -46,14 +41,13 @@ public final class PreparedQueries {
   private volatile RemoteDatacenters others = RemoteDatacenters.NONE;
 
   public PreparedQueries(
-      CommandProposer writes,
       Supplier<Snapshot> snapshots,
       RandomSource randomSource,
       AclResolver acl,
       QueryEvaluator evaluator,
       String datacenter) {
     this.evaluator = evaluator;
-    this.writes = writes;
+
     this.snapshots = snapshots;
     this.randomSource = randomSource;
     this.acl = acl;
@@ -61,81 +55,18 @@ public final class PreparedQueries {
   }
 
   /// Generates an id that no query has.
-  public QueryId unusedId() {
+  QueryId unusedId(Snapshot state) {
     QueryId id = new QueryId(randomSource.uuid());
-    while (find(id).isPresent()) {
+    while (QueryQueries.get(state, WatchSet.NONE, id).value().isPresent()) {
       id = new QueryId(randomSource.uuid());
     }
     return id;
   }
 
-  /// Creates a query with an id from [#unusedId].
-  ///
-  /// @return the id; fails with an [ApiException]
-  public CompletableFuture<QueryId> create(PreparedQuery query) {
-    try {
-      check(query);
-    } catch (ApiException refused) {
-      return CompletableFuture.failedFuture(refused);
-    }
-    return propose(new QueryCommand.Put(query), List.of()).thenApply(_ -> query.id());
-  }
-
-  /// Replaces the query with this id.
-  ///
-  /// @param authorize throws an [ApiException] if the caller may not replace the stored query
-  /// @return fails with an [ApiException] if it does not exist or the new one is invalid
-  public CompletableFuture<Void> update(PreparedQuery query, Consumer<PreparedQuery> authorize) {
-    return change(query.id(), new QueryCommand.Put(query), authorize.andThen(_ -> check(query)));
-  }
-
-  /// @param id as the client wrote it
-  /// @param authorize throws an [ApiException] if the caller may not remove the stored query
-  public CompletableFuture<Void> delete(String id, Consumer<PreparedQuery> authorize) {
-    try {
-      QueryId parsed = idForWrite(id);
-      return change(parsed, new QueryCommand.Delete(parsed), authorize);
-    } catch (ApiException refused) {
-      return CompletableFuture.failedFuture(refused);
-    }
-  }
-
-  private CompletableFuture<Void> change(
-      QueryId id, QueryCommand command, Consumer<PreparedQuery> admit) {
-    try {
-      return CommandProposer.untilOwnersHold(
-              () -> {
-                Snapshot state = snapshots.get();
-                admit.accept(
-                    QueryQueries.get(state, WatchSet.NONE, id)
-                        .value()
-                        .orElseThrow(() ->
-                            new ApiException(
-                                ErrorKind.REFUSED,
-                                "Cannot modify non-existent prepared query: '" + id.text() + "'")));
-                return propose(
-                    command, List.of(Ownership.of(state, Ownership.Kind.QUERY, "", id.text())));
-              })
-          .thenApply(_ -> null);
-    } catch (ApiException refused) {
-      return CompletableFuture.failedFuture(refused);
-    }
-  }
-
-  /// Parses the id in a request that changes a query.
-  ///
-  /// @throws ApiException if it is malformed
-  public static QueryId idForWrite(String id) {
-    return QueryId.parse(id)
-        .orElseThrow(() ->
-            new ApiException(
-                ErrorKind.REFUSED, "Prepared Query lookup failed: " + QueryId.MALFORMED));
-  }
-
   /// Finds a query by its name or id. If a name matches a template, its placeholders are replaced.
   ///
   /// @throws ApiException if the id is that of a template, which can only be executed by name
-  public static Optional<PreparedQuery> resolve(Snapshot snapshot, String nameOrId) {
+  static Optional<PreparedQuery> resolve(Snapshot snapshot, String nameOrId) {
     Optional<QueryId> id = QueryId.parse(nameOrId);
     if (id.isEmpty()) {
       return QueryQueries.named(snapshot, nameOrId)
@@ -158,7 +89,7 @@ public final class PreparedQueries {
   ///
   /// @return empty if the query does not exist
   /// @throws ApiException if the id is that of a template
-  public CompletableFuture<Optional<QueryResult>> executeAnywhere(
+  CompletableFuture<Optional<QueryResult>> executeAnywhere(
       Snapshot snapshot, String nameOrId, ExecuteOptions options) {
     if (acl.usesPrimary(snapshot)) {
       String token =
@@ -196,17 +127,12 @@ public final class PreparedQueries {
     return DatacenterFailover.from(here.get(), others, options).thenApply(Optional::of);
   }
 
-  /// Executes a query of another datacenter in this one.
-  public List<Health> executeHere(Snapshot snapshot, PreparedQuery query, ExecuteOptions options) {
-    return execute(snapshot, query, options, Place.OWN_THREAD).nodes();
-  }
-
   /// Executes a query in this datacenter only. Returns only instances that the query's token, or
   /// else the caller's, may read.
   ///
   /// @return empty if the query does not exist
   /// @throws ApiException if the id is that of a template
-  public Optional<QueryResult> execute(Snapshot snapshot, String nameOrId, ExecuteOptions options) {
+  Optional<QueryResult> execute(Snapshot snapshot, String nameOrId, ExecuteOptions options) {
     return execute(snapshot, nameOrId, options, Place.OWN_THREAD);
   }
 
@@ -221,7 +147,7 @@ public final class PreparedQueries {
     return QueryEvaluator.bounded(snapshot, place, state -> execute(state, query, options, caller));
   }
 
-  private QueryResult execute(
+  QueryResult execute(
       Snapshot snapshot, PreparedQuery query, ExecuteOptions options, Authorizer caller) {
     List<Health> wanted = new ArrayList<>();
     String service = query.service().service();
@@ -294,25 +220,5 @@ public final class PreparedQueries {
     for (int i = list.size() - 1; i > 0; i--) {
       java.util.Collections.swap(list, i, (int) randomSource.below(i + 1));
     }
-  }
-
-  private static void check(PreparedQuery query) {
-    QueryValidator.check(query);
-    QueryTemplates.check(query);
-  }
-
-  private Optional<PreparedQuery> find(QueryId id) {
-    return QueryQueries.get(snapshots.get(), WatchSet.NONE, id).value();
-  }
-
-  private CompletableFuture<Outcome> propose(QueryCommand command, List<Ownership> owners) {
-    return writes
-        .propose(command, CommandProposer.NO_AUTHOR, owners)
-        .thenApply(outcome -> {
-          if (outcome instanceof Outcome.Failed failed) {
-            throw new ApiException(ErrorKind.REFUSED, "raft apply failed: " + failed.message());
-          }
-          return outcome;
-        });
   }
 }

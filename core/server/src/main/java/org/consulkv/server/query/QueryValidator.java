@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// Validates prepared queries, with Consul's error messages.
 final class QueryValidator {
   /// Replaces the token for clients without permission to see it.
-  private static final String HIDDEN = "<hidden>";
+  static final String HIDDEN = "<hidden>";
 
   private QueryValidator() {}
 

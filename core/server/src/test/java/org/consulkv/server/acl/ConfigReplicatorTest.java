@@ -6,7 +6,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
 import org.consulkv.server.Server;
-import org.consulkv.server.access.Authorizer;
+import org.consulkv.server.access.Caller;
+import org.consulkv.server.configentry.ConfigOperations;
 import org.consulkv.server.configentry.ConfigReplicationSource;
 import org.consulkv.server.configentry.ConfigReplicator;
 import org.consulkv.state.configentry.ConfigEntry;
@@ -21,8 +22,8 @@ class ConfigReplicatorTest {
   private final ReplicatedServers servers = new ReplicatedServers(true, "deny");
   private final ConfigReplicator replicator =
       new ConfigReplicator(
-          servers.secondary,
-          new ConfigReplicationSource(servers.primary, servers.time, Runnable::run),
+          servers.secondary.localReplica(),
+          new ConfigReplicationSource(servers.primary.calls(), Runnable::run),
           () -> servers.replicationToken,
           servers.time,
           Runnable::run);
@@ -30,8 +31,10 @@ class ConfigReplicatorTest {
   private static void put(Server server, String kind, String name, String protocol) {
     Fields data = Fields.NONE.with("Name", new Text(name)).with("Protocol", new Text(protocol));
     server
-        .configEntries()
-        .put(ConfigEntry.of(kind, name, data), OptionalLong.empty(), Authorizer.UNRESTRICTED)
+        .operations()
+        .run(
+            Caller.SYSTEM,
+            new ConfigOperations.Put(ConfigEntry.of(kind, name, data), OptionalLong.empty()))
         .join();
   }
 
@@ -68,8 +71,8 @@ class ConfigReplicatorTest {
     assertThat(servers.secondary.reads().snapshot().index()).isEqualTo(index);
     servers
         .primary
-        .configEntries()
-        .delete("service-defaults", "größe", Authorizer.UNRESTRICTED)
+        .operations()
+        .run(Caller.SYSTEM, new ConfigOperations.Delete("service-defaults", "größe"))
         .join();
     assertEqualAfterSeconds(1);
   }

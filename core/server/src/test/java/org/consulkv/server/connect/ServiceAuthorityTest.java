@@ -55,7 +55,7 @@ class ServiceAuthorityTest {
 
   private ServiceAuthority encryptedWith(String... secrets) {
     return new ServiceAuthority(
-        node.server,
+        node.server.localReplica(),
         CaSettings.DEFAULT,
         new KeyEncryption(List.of(secrets)),
         Optional.empty(),
@@ -125,8 +125,7 @@ class ServiceAuthorityTest {
 
   private void maintainFor(Creation creation, int seconds) {
     try (var maintenance =
-        new CaMaintenance(
-            node.server, authority, Optional.empty(), creation, time, Runnable::run)) {
+        new CaMaintenance(authority, Optional.empty(), creation, time, Runnable::run)) {
       maintenance.start();
       time.advance(Duration.ofSeconds(seconds));
     }
@@ -137,8 +136,7 @@ class ServiceAuthorityTest {
     ServiceCa first = authority.getOrCreate();
     time.advance(Duration.ofDays(1824));
     try (var maintenance =
-        new CaMaintenance(
-            node.server, authority, Optional.empty(), Creation.ON_DEMAND, time, Runnable::run)) {
+        new CaMaintenance(authority, Optional.empty(), Creation.ON_DEMAND, time, Runnable::run)) {
       maintenance.start();
       time.advance(Duration.ofHours(23));
       assertThat(authority.getOrCreate()).isEqualTo(first);
@@ -316,7 +314,7 @@ class ServiceAuthorityTest {
   void renewsTheIntermediateOfASecondaryDatacenterAfterHalfOfItsLife() throws Exception {
     var secondary =
         new ServiceAuthority(
-            new TestServer().server,
+            new TestServer().server.localReplica(),
             CaSettings.DEFAULT,
             new KeyEncryption(List.of()),
             Optional.of(new ServiceAuthority.Primary(new DirectClient(), () -> "")),
@@ -344,7 +342,12 @@ class ServiceAuthorityTest {
     Function<String, ServiceAuthority> with =
         key ->
             new ServiceAuthority(
-                server, CaSettings.DEFAULT, new KeyEncryption(List.of(key)), primary, time, random);
+                server.localReplica(),
+                CaSettings.DEFAULT,
+                new KeyEncryption(List.of(key)),
+                primary,
+                time,
+                random);
     ServiceCa _ = with.apply(KEY_A).getOrCreate();
     with.apply(KEY_B).configure(CaSettings.DEFAULT, true);
     assertThat(with.apply(KEY_B).signLeaf("web", publicKey).chain()).hasSize(2);

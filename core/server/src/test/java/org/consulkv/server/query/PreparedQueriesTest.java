@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import org.consulkv.server.TestServer;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.state.catalog.CatalogCommand.Register;
@@ -27,7 +28,6 @@ import org.junit.jupiter.api.Test;
 
 class PreparedQueriesTest {
   private final TestServer one = new TestServer();
-  private final PreparedQueries queries = one.server.queries();
 
   @Test
   void executingFindsWhatIsNotCritical() {
@@ -236,13 +236,13 @@ class PreparedQueriesTest {
   }
 
   private QueryId store(String name, ServiceQuery target, Template template) {
-    return queries
-        .create(new PreparedQuery(queries.unusedId(), name, "", "", target, "", template, 0, 0))
-        .join();
+    var query =
+        new PreparedQuery(new QueryId(new UUID(0, 0)), name, "", "", target, "", template, 0, 0);
+    return one.run(new QueryOperations.Create("", query)).join();
   }
 
   private Optional<QueryResult> execute(String name, ExecuteOptions options) {
-    return queries.execute(one.store.snapshot(), name, options);
+    return one.run(new QueryOperations.Execute(name, options)).join();
   }
 
   private List<String> found(String name) {

@@ -3,6 +3,7 @@ package org.consulkv.server.query;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.Map;
+import java.util.UUID;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.server.TestServer;
 import org.consulkv.server.error.ApiException;
@@ -10,12 +11,13 @@ import org.consulkv.state.query.PreparedQuery;
 import org.consulkv.state.query.PreparedQuery.Failover;
 import org.consulkv.state.query.PreparedQuery.ServiceQuery;
 import org.consulkv.state.query.PreparedQuery.Template;
+import org.consulkv.state.query.QueryId;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class QueryValidatorTest {
   private final TestServer one = new TestServer();
-  private final PreparedQueries queries = one.server.queries();
+
   private final long before = one.store.snapshot().index();
 
   @AfterEach
@@ -86,10 +88,11 @@ class QueryValidatorTest {
 
   @Test
   void invalidQueryIsChangedThoughItIsNotThere() {
-    assertThatThrownBy(() -> queries.delete("8b2e5c7a-1111-2222-3333-444455556666", _ -> {}).join())
+    assertThatThrownBy(() ->
+            one.run(new QueryOperations.Delete("8b2e5c7a-1111-2222-3333-444455556666")).join())
         .hasMessageEndingWith(
             "Cannot modify non-existent prepared query: '8b2e5c7a-1111-2222-3333-444455556666'");
-    assertThatThrownBy(() -> queries.delete("nosuch", _ -> {}).join())
+    assertThatThrownBy(() -> one.run(new QueryOperations.Delete("nosuch")).join())
         .hasMessageEndingWith(
             "Prepared Query lookup failed: failed prepared query lookup: "
                 + "index error: UUID must be 36 characters");
@@ -102,15 +105,13 @@ class QueryValidatorTest {
   private void refused(
       String name, ServiceQuery target, String ttl, Template template, String message) {
     assertThatThrownBy(() -> create(name, target, ttl, template))
-        .hasCauseInstanceOf(ApiException.class)
+        .isInstanceOf(ApiException.class)
         .hasMessageEndingWith("Invalid prepared query: " + message);
   }
 
   private void create(String name, ServiceQuery target, String ttl, Template template) {
-    var _ =
-        queries
-            .create(
-                new PreparedQuery(queries.unusedId(), name, "", "", target, ttl, template, 0, 0))
-            .join();
+    var query =
+        new PreparedQuery(new QueryId(new UUID(0, 0)), name, "", "", target, ttl, template, 0, 0);
+    var _ = one.run(new QueryOperations.Create("", query)).join();
   }
 }

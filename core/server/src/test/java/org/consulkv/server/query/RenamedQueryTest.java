@@ -2,37 +2,60 @@ package org.consulkv.server.query;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import org.consulkv.ports.AuditTrail;
 import org.consulkv.server.TestServer;
-import org.consulkv.server.error.ApiException;
-import org.consulkv.server.error.ErrorKind;
+import org.consulkv.server.access.Authorizer;
+import org.consulkv.server.access.Caller;
+import org.consulkv.server.access.Permission;
+import org.consulkv.server.access.PermissionDeniedException;
+import org.consulkv.server.access.ResolvedToken;
+import org.consulkv.server.acl.RuleParser;
+import org.consulkv.server.operation.Action;
+import org.consulkv.server.operation.Context;
 import org.consulkv.state.query.PreparedQuery;
 import org.consulkv.state.query.PreparedQuery.ServiceQuery;
 import org.consulkv.state.query.PreparedQuery.Template;
+import org.consulkv.state.query.QueryCommand;
 import org.consulkv.state.query.QueryId;
 import org.junit.jupiter.api.Test;
 
 class RenamedQueryTest {
-  private final PreparedQueries queries = new TestServer().server.queries();
-  private final QueryId id = queries.unusedId();
+  private final TestServer one = new TestServer();
 
-  private PreparedQuery named(String name) {
+  private static PreparedQuery named(String name) {
+    var id = new QueryId(new UUID(0, 0));
     return new PreparedQuery(id, name, "", "", ServiceQuery.of("a"), "", Template.NONE, 0, 0);
   }
 
   @Test
   void aQueryThatIsRenamedAfterItsAuthorizationIsAuthorizedAgain() {
-    queries.create(named("mine")).join();
+    String id = one.run(new QueryOperations.Create("", named("mine"))).join().text();
+    Authorizer rules =
+        Authorizer.of(RuleParser.parse("query \"mine\" { policy = \"write\" }"), false);
+    Action<Void> deleteDuringRename =
+        new Action<>() {
+          @Override
+          public Permission permission(Context context) {
+            return Permission.NONE;
+          }
 
+          @Override
+          public CompletableFuture<Void> run(Context context) {
+            return QueryOperations.change(
+                context,
+                id,
+                stored -> {
+                  one.run(new QueryOperations.Update(id, named("theirs"))).join();
+                  return new QueryCommand.Delete(stored.id());
+                });
+          }
+        };
     var deleted =
-        queries.delete(
-            id.text(),
-            stored -> {
-              if (!stored.name().equals("mine")) {
-                throw new ApiException(ErrorKind.FORBIDDEN, "Permission denied");
-              }
-              queries.update(named("theirs"), _ -> {}).join();
-            });
-
-    assertThatThrownBy(deleted::join).hasMessageEndingWith("Permission denied");
+        one.server
+            .operations()
+            .run(Caller.of(() -> ResolvedToken.of(rules), AuditTrail.NONE), deleteDuringRename);
+    assertThatThrownBy(deleted::join).hasCauseInstanceOf(PermissionDeniedException.class);
   }
 }

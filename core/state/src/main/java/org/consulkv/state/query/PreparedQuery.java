@@ -88,6 +88,11 @@ public record PreparedQuery(
     public static final String NAME_PREFIX_MATCH = "name_prefix_match";
   }
 
+  public PreparedQuery withId(QueryId other) {
+    return new PreparedQuery(
+        other, name, session, token, service, dnsTtl, template, createIndex, modifyIndex);
+  }
+
   public PreparedQuery withToken(String other) {
     return new PreparedQuery(
         id, name, session, other, service, dnsTtl, template, createIndex, modifyIndex);

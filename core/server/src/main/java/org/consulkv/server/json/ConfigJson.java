@@ -1,14 +1,13 @@
-package org.consulkv.http.configentry;
+package org.consulkv.server.json;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.consulkv.server.json.JsonDecodeException;
-import org.consulkv.server.json.JsonReader;
 import org.consulkv.state.configentry.ConfigEntry;
 import org.consulkv.state.configentry.ConfigValue;
 import org.consulkv.state.configentry.ConfigValue.Absent;
@@ -23,7 +22,16 @@ public final class ConfigJson {
   /// Larger whole numbers are not exact as `double`.
   private static final double MAX_EXACT_WHOLE = 1L << 53;
 
+  /// An object with any content, whose fields keep their order when it is written.
+  public static final JsonType<Fields> TREE =
+      new JsonType.Custom<>(JsonTypes.DOCUMENT, ConfigJson::write, ConfigJson::read);
+
   private ConfigJson() {}
+
+  private static Fields read(FieldSource in, String name) throws JsonDecodeException {
+    String document = in.document(name);
+    return document.isEmpty() ? Fields.NONE : read(document.getBytes(StandardCharsets.UTF_8));
+  }
 
   /// Reads the object in a request body; `null` is an empty object.
   public static Fields read(byte[] body) throws JsonDecodeException {
@@ -61,7 +69,7 @@ public final class ConfigJson {
     };
   }
 
-  static void entry(JsonGenerator json, ConfigEntry entry) throws IOException {
+  public static void entry(JsonGenerator json, ConfigEntry entry) throws IOException {
     json.writeStartObject();
     writeFields(json, entry.data());
     json.writeNumberField("CreateIndex", entry.createIndex());

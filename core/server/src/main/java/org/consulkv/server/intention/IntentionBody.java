@@ -1,6 +1,4 @@
-package org.consulkv.http.connect;
-
-import static org.consulkv.http.connect.ConnectRequests.require;
+package org.consulkv.server.intention;
 
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
@@ -8,11 +6,9 @@ import java.util.List;
 import java.util.Map;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.Quoting;
-import org.consulkv.http.call.ApiCall;
-import org.consulkv.http.configentry.ConfigJson;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
-import org.consulkv.server.intention.Intention;
+import org.consulkv.server.json.ConfigJson;
 import org.consulkv.server.json.JsonDecodeException;
 import org.consulkv.server.json.JsonObject;
 import org.consulkv.server.json.JsonReader;
@@ -23,26 +19,27 @@ import org.consulkv.state.configentry.ConfigValue.Text;
 /// An intention in a request body.
 ///
 /// @param source as an element of the `Sources` of a configuration entry
-record IntentionBody(String id, String destination, Fields source) {
+public record IntentionBody(String id, String destination, Fields source) {
   private static final int MAX_TEXT_BYTES = 512;
   private static final int MAX_KEY_BYTES = 128;
 
   /// Reads the body of a write that names both services in its parameters.
-  static IntentionBody exact(ApiCall call) {
+  public static IntentionBody exact(byte[] bytes) {
     try {
-      IntentionBody body = read(call.body());
+      IntentionBody body = read(bytes);
       require(!body.source.has(Intention.META), "Meta must not be specified");
       require(body.id.isEmpty(), "ID must not be specified");
       return body;
     } catch (JsonDecodeException e) {
-      throw ApiCall.badRequest(ConnectRequests.UNDECODABLE + e.getMessage());
+      throw new ApiException(
+          ErrorKind.BAD_REQUEST, "Bad request: Request decode failed: " + e.getMessage(), e);
     }
   }
 
   /// Reads the body of a write of an intention with an id.
-  static IntentionBody legacy(ApiCall call) {
+  public static IntentionBody legacy(byte[] bytes) {
     try {
-      IntentionBody body = read(call.body());
+      IntentionBody body = read(bytes);
       require(!body.source.text("Name").isEmpty(), "SourceName must be set");
       require(!body.destination.isEmpty(), "DestinationName must be set");
       // "default/web" would be stored as a name that no certificate has.
@@ -63,7 +60,7 @@ record IntentionBody(String id, String destination, Fields source) {
     JsonObject json = JsonObject.of(JsonReader.read(bytes));
     for (String field :
         List.of("SourceNS", "DestinationNS", "SourcePartition", "DestinationPartition")) {
-      ConnectRequests.requireDefault(field, json.text(field));
+      requireDefault(field, json.text(field));
     }
     // Ignoring these would allow more than the author intended.
     for (String field : List.of("SourcePeer", "SourceSamenessGroup")) {
@@ -95,6 +92,24 @@ record IntentionBody(String id, String destination, Fields source) {
       }
     }
     return new IntentionBody(json.text("ID"), json.text("DestinationName"), source);
+  }
+
+  /// @throws ApiException if a field names another namespace or partition than the only one
+  public static void requireDefault(String field, String namespace) {
+    require(
+        namespace.isEmpty() || namespace.equals(Intention.NAMESPACE),
+        "Invalid "
+            + field
+            + " "
+            + Quoting.go(namespace)
+            + ": Namespaces is a Consul Enterprise feature");
+  }
+
+  /// As in Consul, invalid intentions have status 500.
+  static void require(boolean holds, String problem) {
+    if (!holds) {
+      throw new ApiException(ErrorKind.REFUSED, problem);
+    }
   }
 
   private static void requireLength(String field, String text, int maxBytes) {

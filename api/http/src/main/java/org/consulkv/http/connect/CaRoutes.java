@@ -1,0 +1,121 @@
+package org.consulkv.http.connect;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.consulkv.http.connect.ConnectRequests.guarded;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.consulkv.http.call.ApiCall;
+import org.consulkv.http.call.Guard;
+import org.consulkv.http.call.Route;
+import org.consulkv.http.call.Routes;
+import org.consulkv.http.read.ReadHandler;
+import org.consulkv.http.read.ReadOptions;
+import org.consulkv.http.read.ResponseFormat;
+import org.consulkv.server.connect.CaConfiguration;
+import org.consulkv.server.connect.CaJson;
+import org.consulkv.server.connect.CaOperations;
+import org.consulkv.server.error.ApiException;
+import org.consulkv.server.error.ErrorKind;
+import org.consulkv.server.json.JsonDecodeException;
+import org.consulkv.server.text.GoNumberParser;
+import org.consulkv.state.connect.ServiceCa;
+
+/// The roots and the configuration of the certificate authority for services.
+public final class CaRoutes {
+  private static final ResponseFormat<ServiceCa> ROOTS = ResponseFormat.json(CaJson.ROOTS::write);
+  private static final ResponseFormat<CaConfiguration> CONFIGURATION =
+      ResponseFormat.json(CaJson.CONFIGURATION::write);
+
+  private final ReadHandler reading;
+
+  public CaRoutes(ReadHandler reading) {
+    this.reading = reading;
+  }
+
+  public void addTo(Routes routes) {
+    for (String path : List.of("/v1/connect/ca/roots", "/v1/agent/connect/ca/roots")) {
+      routes
+          .at(path)
+          .onBlockingGet(Guard.NONE, guarded(this::roots))
+          .with(Route.Trait.ERRORS_CARRY_META);
+    }
+    routes
+        .at("/v1/connect/ca/configuration")
+        .onBlockingGet(Guard.OPERATOR_WRITE, guarded(this::configuration))
+        .on("PUT", Guard.OPERATOR_WRITE, guarded(this::configure));
+  }
+
+  /// Runs the step when the authority exists, or forwards the request to the leader to create it.
+  static void whenCreated(ApiCall call, Runnable step) {
+    if (call.api()
+        .operations()
+        .read(call.caller(), new CaOperations.Stored())
+        .value()
+        .isPresent()) {
+      step.run();
+    } else if (!call.api().routing().forwardsToLeader(call)) {
+      call.run(new CaOperations.GetOrCreate(), _ -> step.run());
+    }
+  }
+
+  private void configuration(ApiCall call) {
+    ReadOptions options = reading.options(call);
+    whenCreated(
+        call,
+        () -> reading.answer(call, options, new CaOperations.GetConfiguration(), CONFIGURATION));
+  }
+
+  private void configure(ApiCall call) {
+    try {
+      call.run(new CaOperations.Configure(CaJson.CONFIGURATION.read(call.body())), _ -> call.ok());
+    } catch (JsonDecodeException e) {
+      throw ApiCall.badRequest(ConnectRequests.UNDECODABLE + e.getMessage());
+    }
+  }
+
+  private void roots(ApiCall call) {
+    ReadOptions options = reading.options(call);
+    ResponseFormat<ServiceCa> format = wantsPem(call) ? new PemFormat() : ROOTS;
+    whenCreated(call, () -> reading.answer(call, options, new CaOperations.Roots(), format));
+  }
+
+  private static boolean wantsPem(ApiCall call) {
+    String value = call.query().first("pem");
+    try {
+      return value.isEmpty() ? call.query().has("pem") : GoNumberParser.bool("pem", value);
+    } catch (ApiException e) {
+      throw new ApiException(
+          ErrorKind.BAD_REQUEST, "The 'pem' query parameter must be a boolean value", e);
+    }
+  }
+
+  private record PemFormat() implements ResponseFormat<ServiceCa> {
+    @Override
+    public int status(ServiceCa ca) {
+      return 200;
+    }
+
+    @Override
+    public byte[] headers(ServiceCa ca) {
+      return "Content-Type: application/pem-certificate-chain\r\n".getBytes(US_ASCII);
+    }
+
+    @Override
+    public long expectedBytes(ServiceCa ca) {
+      return bundle(ca).length();
+    }
+
+    @Override
+    public void write(ServiceCa ca, boolean pretty, OutputStream out) throws IOException {
+      out.write(bundle(ca).getBytes(US_ASCII));
+    }
+  }
+
+  /// Only roots: clients use the result as their trust store.
+  private static String bundle(ServiceCa ca) {
+    return ca.roots().stream().map(ServiceCa.Root::certificate).collect(Collectors.joining());
+  }
+}
