@@ -31,6 +31,8 @@ import org.consulkv.ports.Bytes;
 import org.consulkv.ports.rpc.CallerRole;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcMethods;
+import org.consulkv.server.access.Caller;
+import org.consulkv.server.acl.TokenWrites;
 import org.consulkv.state.acl.Token;
 import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.CatalogQueries;
@@ -250,7 +252,7 @@ class RpcPermissionsTest {
     CompletableFuture<Bytes> waiting =
         secured.agent.agent.rpc().handler(method).orElseThrow().answer(request);
     assertThat(waiting).isNotDone();
-    secured.server.acl().deleteToken(token.accessor()).join();
+    secured.server.operations().run(Caller.SYSTEM, new TokenWrites.Delete(token.accessor())).join();
     secured.register(port);
     assertThatThrownBy(waiting::get).hasCauseInstanceOf(RpcException.class);
   }

@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import org.consulkv.server.Server;
+import org.consulkv.server.access.Caller;
+import org.consulkv.server.acl.PolicyOperations;
 import org.consulkv.state.acl.AclCommand;
 import org.consulkv.state.acl.AclId;
 import org.consulkv.state.acl.Grants;
@@ -67,7 +69,15 @@ final class SecuredServer implements AutoCloseable {
   }
 
   Token token(String rules) {
-    Policy policy = server.acl().createPolicy("p" + UUID.randomUUID(), "", rules, List.of()).join();
+    Policy policy =
+        server
+            .operations()
+            .run(
+                Caller.SYSTEM,
+                new PolicyOperations.Create(
+                    new PolicyOperations.NewPolicy(
+                        "", "p" + UUID.randomUUID(), "", rules, List.of())))
+            .join();
     return create(policy.id(), null);
   }
 

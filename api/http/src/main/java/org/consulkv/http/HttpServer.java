@@ -13,7 +13,6 @@ import javax.net.ssl.KeyManager;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.config.ListenAddress;
 import org.consulkv.http.acl.AclRoutes;
-import org.consulkv.http.acl.AgentPolicy;
 import org.consulkv.http.acl.DisabledAclRoutes;
 import org.consulkv.http.agent.AgentRoutes;
 import org.consulkv.http.agent.CheckRoutes;
@@ -52,8 +51,6 @@ import org.consulkv.http.listener.HttpLimits;
 import org.consulkv.http.listener.HttpListener;
 import org.consulkv.http.listener.ListenerConfig;
 import org.consulkv.http.openapi.OpenApiRoute;
-import org.consulkv.http.operator.AutopilotRoutes;
-import org.consulkv.http.operator.ChecksumRoutes;
 import org.consulkv.http.operator.OperatorRoutes;
 import org.consulkv.http.query.QueryRoutes;
 import org.consulkv.http.read.ReadHandler;
@@ -76,6 +73,7 @@ import org.consulkv.ports.SystemClock;
 import org.consulkv.ports.SystemRandomSource;
 import org.consulkv.server.Server;
 import org.consulkv.server.access.TokenSource;
+import org.consulkv.server.acl.TokenReads.AgentPolicy;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -228,7 +226,7 @@ public final class HttpServer implements AutoCloseable {
         () -> {
           Routes routes = new Routes();
           kv.addTo(routes, config.maxValueBytes());
-          new StatusRoutes(server.raft(), routing).addTo(routes);
+          StatusRoutes.addTo(routes);
           return routes;
         };
     Routes initial = kvAndStatus.get();
@@ -237,7 +235,7 @@ public final class HttpServer implements AutoCloseable {
         initial,
         () -> {
           Routes routes = kvAndStatus.get();
-          addRemaining(agent, server, config, reading, routing, mayBlock, routes);
+          addRemaining(agent, config, reading, routing, mayBlock, routes);
           routes.measure(agent.metrics(), config.nodeName());
           UnsupportedEndpoints.addTo(routes, routing);
           return routes;
@@ -246,7 +244,6 @@ public final class HttpServer implements AutoCloseable {
 
   private static void addRemaining(
       Agent agent,
-      Server server,
       ApiConfig config,
       ReadHandler reading,
       RequestRouting routing,
@@ -274,12 +271,9 @@ public final class HttpServer implements AutoCloseable {
     new CoordinateRoutes(reading, routing, agent::datacenters).addTo(routes);
     new UiRoutes(reading, config.datacenter()).addTo(routes);
     new BrowsingRoutes(reading).addTo(routes);
-    new OperatorRoutes(server.raft(), server.reads(), routing).addTo(routes);
-    new ChecksumRoutes(server.store().checksums(), routing).addTo(routes);
-    new AutopilotRoutes(server.autopilotRules(), server.autopilot(), server.reads(), routing)
-        .addTo(routes);
+    new OperatorRoutes(reading).addTo(routes);
     new KeyringRoutes(agent.keyrings()).addTo(routes);
-    new SnapshotRoutes(reading, server.snapshots(), routing, spool(agent), mayBlock).addTo(routes);
+    new SnapshotRoutes(reading, spool(agent)).addTo(routes);
     var filters = new LocalFilters(mayBlock);
     new AgentRoutes(agent, filters, mayBlock).addTo(routes);
     addLocal(agent, config, filters, mayBlock, routes);
@@ -287,33 +281,22 @@ public final class HttpServer implements AutoCloseable {
     new MonitorRoute(agent.logs()).addTo(routes);
     new MetricsHistoryRoute(agent.metrics()).addTo(routes);
     new MetricsStreamRoute(agent.metrics()).addTo(routes);
-    addAcl(agent, reading, routing, server, mayBlock, routes);
+    addAcl(agent, reading, routing, mayBlock, routes);
   }
 
   private static void addAcl(
-      Agent agent,
-      ReadHandler reading,
-      RequestRouting routing,
-      Server server,
-      Executor mayBlock,
-      Routes routes) {
+      Agent agent, ReadHandler reading, RequestRouting routing, Executor mayBlock, Routes routes) {
+
     AgentConfig config = agent.config();
-    if (!config.acl().enabled() && !server.config().acl().enabled()) {
+    if (!config.acl().enabled()
+        && agent.server().filter(it -> it.config().acl().enabled()).isEmpty()) {
       DisabledAclRoutes.addTo(routes, config.process().enableDebug());
       return;
     }
     AgentPolicy policy =
         new AgentPolicy(
             config.node().name(), config.acl().defaultPolicy(), config.acl().downPolicy());
-    new AclRoutes(
-            reading,
-            routing,
-            server,
-            policy,
-            config.process().dataDir(),
-            mayBlock,
-            new SystemClock())
-        .addTo(routes);
+    new AclRoutes(reading, routing, policy, config.process().dataDir(), mayBlock).addTo(routes);
   }
 
   /// Adds the routes for this agent's own services, checks, members and tokens.

@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.consulkv.http.listener.RawClient;
 import org.consulkv.http.listener.RawClient.Answer;
+import org.consulkv.server.access.Caller;
+import org.consulkv.server.acl.PolicyOperations;
 import org.consulkv.server.settings.AclSettings;
 import org.consulkv.state.acl.Token;
 import org.junit.jupiter.api.AfterAll;
@@ -60,7 +62,13 @@ class RequestBudgetTest {
 
   private static void grantToAnonymous(RunningApi to, String access) {
     String rules = "key_prefix \"\" { policy = \"" + access + "\" }";
-    to.server.acl().createPolicy(access, "", rules, List.of()).join();
+    to.server
+        .operations()
+        .run(
+            Caller.SYSTEM,
+            new PolicyOperations.Create(
+                new PolicyOperations.NewPolicy("", access, "", rules, List.of())))
+        .join();
     String body = "{\"Policies\":[{\"Name\":\"" + access + "\"}]}";
     assertThat(to.send(ROOT, "PUT", "/v1/acl/token/" + Token.ANONYMOUS.text(), body).status())
         .isEqualTo(200);

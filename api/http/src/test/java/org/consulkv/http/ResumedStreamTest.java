@@ -9,6 +9,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.consulkv.http.listener.RawClient;
+import org.consulkv.server.access.Caller;
+import org.consulkv.server.acl.PolicyOperations;
 import org.consulkv.state.history.HistoryCommand;
 import org.consulkv.state.history.HistoryRetention;
 import org.consulkv.testkit.machine.Await;
@@ -52,7 +54,15 @@ class ResumedStreamTest {
   }
 
   private String policy(String name, String rules) {
-    return api.server.acl().createPolicy(name, "", rules, List.of()).join().id().text();
+    return api.server
+        .operations()
+        .run(
+            Caller.SYSTEM,
+            new PolicyOperations.Create(
+                new PolicyOperations.NewPolicy("", name, "", rules, List.of())))
+        .join()
+        .id()
+        .text();
   }
 
   /// Writes a key and deletes it, and returns the index before that.
@@ -126,7 +136,13 @@ class ResumedStreamTest {
     stream.nextState();
     Await.until(() -> api.parked() == 1);
 
-    api.server.acl().createPolicy("other", "", "", List.of()).join();
+    api.server
+        .operations()
+        .run(
+            Caller.SYSTEM,
+            new PolicyOperations.Create(
+                new PolicyOperations.NewPolicy("", "other", "", "", List.of())))
+        .join();
     String rules = StreamClient.JSON.writeValueAsString(READ + "\noperator = \"read\"");
     send("PUT", "acl/policy/" + policy, "{\"Name\":\"read\",\"Rules\":" + rules + "}");
     stream.next("heartbeat");

@@ -25,9 +25,12 @@ import org.consulkv.ports.SystemRandomSource;
 import org.consulkv.ports.SystemTimers;
 import org.consulkv.server.ClusterContext;
 import org.consulkv.server.Server;
+import org.consulkv.server.access.Caller;
 import org.consulkv.server.acl.NewGrants;
 import org.consulkv.server.acl.NewGrants.Link;
 import org.consulkv.server.acl.NewToken;
+import org.consulkv.server.acl.PolicyOperations;
+import org.consulkv.server.acl.TokenWrites;
 import org.consulkv.server.settings.AclSettings;
 import org.consulkv.server.settings.ServerConfig;
 import org.consulkv.state.Outcome;
@@ -158,7 +161,13 @@ final class RunningApi implements AutoCloseable {
   /// Creates a token with these rules and returns its secret.
   String token(String rules) {
     String name = "policy" + index();
-    server.acl().createPolicy(name, "", rules, List.of()).join();
+    server
+        .operations()
+        .run(
+            Caller.SYSTEM,
+            new PolicyOperations.Create(
+                new PolicyOperations.NewPolicy("", name, "", rules, List.of())))
+        .join();
     return token(Duration.ZERO, name);
   }
 
@@ -169,9 +178,13 @@ final class RunningApi implements AutoCloseable {
     NewGrants grants =
         new NewGrants(List.of(new Link("", policy)), List.of(), List.of(), List.of());
     return server
-        .acl()
-        .createToken(new NewToken("", "", "", List.of(), grants, false, "", "", ttl, null))
+        .operations()
+        .run(
+            Caller.SYSTEM,
+            new TokenWrites.Create(
+                new NewToken("", "", "", List.of(), grants, false, "", "", ttl, null)))
         .join()
+        .token()
         .secret();
   }
 

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import org.consulkv.http.listener.RawClient;
+import org.consulkv.server.access.Caller;
 import org.consulkv.server.access.ResolvedToken;
+import org.consulkv.server.acl.TokenWrites;
 import org.consulkv.state.acl.Token;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,7 +25,12 @@ class StreamPermissionsTest {
       assertThat(client.answer(false).status()).isEqualTo(200);
 
       ResolvedToken token = api.server.aclResolver().resolve(api.store.snapshot(), secret);
-      api.server.acl().deleteToken(token.token().map(Token::accessor).orElseThrow()).join();
+      api.server
+          .operations()
+          .run(
+              Caller.SYSTEM,
+              new TokenWrites.Delete(token.token().map(Token::accessor).orElseThrow()))
+          .join();
       String line = client.line();
       while (!line.equals("0")) { // the last chunk
         line = client.line();

@@ -16,7 +16,7 @@ import org.consulkv.ports.Timers;
 import org.consulkv.server.acl.AclMaintenance;
 import org.consulkv.server.acl.AclReplicator;
 import org.consulkv.server.acl.AclResolver;
-import org.consulkv.server.acl.AclWrites;
+import org.consulkv.server.acl.TokenWrites.BootstrapReservation;
 import org.consulkv.server.autopilot.Autopilot;
 import org.consulkv.server.autopilot.AutopilotConfigStore;
 import org.consulkv.server.autopilot.ReplicaComparison;
@@ -38,6 +38,7 @@ import org.consulkv.server.log.ReadBarrier;
 import org.consulkv.server.log.StateUpgrade;
 import org.consulkv.server.log.Timeline;
 import org.consulkv.server.log.Timelines;
+import org.consulkv.server.login.AuthMethods;
 import org.consulkv.server.membership.AbsentMembers;
 import org.consulkv.server.membership.Reconciler;
 import org.consulkv.server.memory.MemoryGuard;
@@ -86,7 +87,6 @@ public final class Server implements AutoCloseable {
   private final PreparedQueries queries;
 
   private final AclResolver aclResolver;
-  private final AclWrites acl;
   private final AclReplicator aclReplicator;
   private final SnapshotOperations snapshots;
   private final AutopilotConfigStore autopilotConfig;
@@ -145,7 +145,6 @@ public final class Server implements AutoCloseable {
             blockingQueries.evaluator(),
             config.datacenter());
 
-    acl = new AclWrites(writes, store::snapshot, clock, randomSource, config.acl());
     aclReplicator = new AclReplicator(writes, store::snapshot, clock, timers, config.acl());
     var aclMaintenance =
         new AclMaintenance(writes, store::snapshot, clock, timers, randomSource, config.acl());
@@ -234,7 +233,8 @@ public final class Server implements AutoCloseable {
 
     components.install(AclSettings.class, config.acl());
     components.install(AclResolver.class, aclResolver);
-    components.install(AclWrites.class, acl);
+    components.install(BootstrapReservation.class, new BootstrapReservation());
+    components.install(AuthMethods.class, new AuthMethods(clock));
     components.install(AclReplicator.class, aclReplicator);
     components.install(SnapshotOperations.class, snapshots);
     components.install(RaftOperations.class, raft);
@@ -386,11 +386,6 @@ public final class Server implements AutoCloseable {
     return aclReplicator;
   }
 
-  /// Writes tokens, policies and roles.
-  public AclWrites acl() {
-    return acl;
-  }
-
   public SnapshotOperations snapshots() {
     return snapshots;
   }
@@ -430,10 +425,6 @@ public final class Server implements AutoCloseable {
 
   public RaftOperations raft() {
     return raft;
-  }
-
-  public AutopilotConfigStore autopilotRules() {
-    return autopilotConfig;
   }
 
   public Autopilot autopilot() {

@@ -10,6 +10,7 @@ import org.consulkv.server.access.Caller;
 import org.consulkv.server.kv.KvWrites;
 import org.consulkv.server.operation.Action;
 import org.consulkv.server.peer.ClusterMembers;
+import org.consulkv.server.settings.AclSettings;
 import org.consulkv.server.settings.ServerConfig;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.kv.Key;
@@ -52,7 +53,7 @@ public final class TestServer {
             defaults.tombstoneGranularity(),
             defaults.holdTimeout(),
             defaults.limits(),
-            defaults.acl());
+            new AclSettings(false, true, defaults.datacenter(), ""));
     server = Server.start(log, store, time, time, new SeededRandomSource(seed), config);
     log.lead(true);
   }

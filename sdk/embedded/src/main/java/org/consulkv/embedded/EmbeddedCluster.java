@@ -12,15 +12,18 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.consulkv.ports.AsyncErrors;
 import org.consulkv.server.Server;
 import org.consulkv.server.access.Caller;
 import org.consulkv.server.embedding.TestControls;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.operation.Action;
+import org.consulkv.server.operator.SnapshotOperations;
 import org.jspecify.annotations.Nullable;
 
 /// Servers in this JVM for tests: you can move their clock, cut the links between them, and reset
@@ -169,7 +172,7 @@ public final class EmbeddedCluster implements AutoCloseable {
   public synchronized void checkpoint() {
     ByteArrayOutputStream archive = new ByteArrayOutputStream();
     try {
-      settle().snapshots().save().writeTo(archive);
+      run(settle(), new SnapshotOperations.Save(false)).archive().writeTo(archive);
     } catch (IOException e) {
       throw new UncheckedIOException("cannot save the state", e);
     }
@@ -199,11 +202,13 @@ public final class EmbeddedCluster implements AutoCloseable {
     Server leader = settle();
     long term = leader.status().term();
     try {
-      leader.snapshots().restore(new ByteArrayInputStream(savedState), directory);
+      var archive = new ByteArrayInputStream(savedState);
+      run(leader, new SnapshotOperations.Restore(archive, directory, false));
       return true;
-    } catch (ApiException e) {
-      if (leader.leads() && leader.status().term() == term) {
-        throw new IllegalStateException("cannot reset the data: " + e.getMessage(), e);
+    } catch (CompletionException e) {
+      Throwable cause = AsyncErrors.cause(e);
+      if (!(cause instanceof ApiException) || (leader.leads() && leader.status().term() == term)) {
+        throw new IllegalStateException("cannot reset the data: " + cause.getMessage(), cause);
       }
       return false;
     }

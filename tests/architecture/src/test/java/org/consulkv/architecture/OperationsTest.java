@@ -69,6 +69,8 @@ class OperationsTest {
           "authenticates requests while access control is disabled",
           "node.acl.Authenticator",
           "authenticates the agent's recovery token",
+          "node.secure.InitialTokens",
+          "creates the first tokens of a cluster",
           "node.sync.LeaderCatalogClient",
           "reads the server's own registrations");
 

@@ -24,7 +24,7 @@ import org.consulkv.server.acl.PrimaryDatacenter.ChangesRequest;
 import org.consulkv.server.acl.PrimaryDatacenter.GlobalToken;
 import org.consulkv.server.acl.PrimaryDatacenter.TokenRequest;
 import org.consulkv.server.acl.PrimaryTokenCache;
-import org.consulkv.server.acl.ReplicationSource;
+import org.consulkv.server.replication.ReplicationSource;
 import org.consulkv.server.settings.AclSettings;
 import org.consulkv.state.codec.CallMethod;
 
@@ -59,7 +59,8 @@ public final class ReplicationRpc implements PrimaryDatacenter {
     if (!settings.enabled()) {
       return;
     }
-    var source = new ReplicationSource(server, clock, timers, CallWorkers::execute);
+    var source =
+        new ReplicationSource(settings, server.operations(), server.calls(), CallWorkers::execute);
     methods
         .accepting(MAX_DIGEST_BYTES)
         .on(CHANGES.name(), request -> RpcErrors.translate(() -> answerChanges(source, request)));

@@ -6,13 +6,16 @@ import java.util.concurrent.CompletableFuture;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Timers;
 import org.consulkv.server.Server;
+import org.consulkv.server.access.Caller;
 import org.consulkv.server.acl.NewGrants;
 import org.consulkv.server.acl.NewToken;
+import org.consulkv.server.acl.PolicyOperations;
+import org.consulkv.server.acl.TokenReads;
+import org.consulkv.server.acl.TokenWrites;
 import org.consulkv.server.log.Consistency;
-import org.consulkv.state.Snapshot;
-import org.consulkv.state.acl.AclQueries;
+import org.consulkv.server.operation.Action;
+import org.consulkv.server.operation.Read;
 import org.consulkv.state.acl.Policy;
-import org.consulkv.state.radix.WatchSet;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,17 +53,22 @@ final class InitialTokens {
   }
 
   void start() {
-    server.acl().reserveBootstrap(managementSecret);
+    reserveBootstrap(server, managementSecret);
     step();
   }
 
+  /// See [TokenWrites.ReserveBootstrap].
+  static void reserveBootstrap(Server server, String secret) {
+    server.operations().run(Caller.SYSTEM, new TokenWrites.ReserveBootstrap(secret)).join();
+  }
+
   private void step() {
-    if (AclQueries.resetIndex(server.reads().snapshot()).isPresent()) {
+    if (read(new TokenReads.IsBootstrapped())) {
       done.run();
     } else if (server.leads()) {
       var _ =
           server
-              .reads()
+              .operations()
               .barrier(Consistency.DEFAULT)
               .thenCompose(_ -> writeNext())
               .whenComplete((_, failure) -> stepEnded(failure));
@@ -79,34 +87,31 @@ final class InitialTokens {
   }
 
   private CompletableFuture<?> writeNext() {
-    Snapshot state = server.reads().snapshot();
-    if (AclQueries.resetIndex(state).isPresent()
-        || AclQueries.policy(state, WatchSet.NONE, Policy.GLOBAL_MANAGEMENT).value().isEmpty()) {
+    if (read(new TokenReads.IsBootstrapped())
+        || read(new PolicyOperations.Get(Policy.GLOBAL_MANAGEMENT)).isEmpty()) {
       return CompletableFuture.completedFuture(null);
     }
-    if (AclQueries.policy(state, WatchSet.NONE, POLICY).value().isEmpty()) {
-      return server
-          .acl()
-          .createPolicy(POLICY, "Agents that were started with -secure", RULES, List.of());
+    return server.operations().run(Caller.SYSTEM, nextWrite());
+  }
+
+  private Action<?> nextWrite() {
+    if (read(new PolicyOperations.Named(POLICY)).isEmpty()) {
+      String description = "Agents that were started with -secure";
+      return new PolicyOperations.Create(
+          new PolicyOperations.NewPolicy("", POLICY, description, RULES, List.of()));
     }
-    if (AclQueries.tokenBySecret(state, WatchSet.NONE, agentSecret).value().isEmpty()) {
+    if (read(new TokenReads.Own(agentSecret)).isEmpty()) {
+      String description = "Agent token of -secure";
       var grants =
           new NewGrants(List.of(new NewGrants.Link("", POLICY)), List.of(), List.of(), List.of());
-      return server
-          .acl()
-          .createToken(
-              new NewToken(
-                  "",
-                  agentSecret,
-                  "Agent token of -secure",
-                  List.of(),
-                  grants,
-                  false,
-                  "",
-                  "",
-                  Duration.ZERO,
-                  null));
+      return new TokenWrites.Create(
+          new NewToken(
+              "", agentSecret, description, List.of(), grants, false, "", "", Duration.ZERO, null));
     }
-    return server.acl().bootstrap(0, managementSecret);
+    return new TokenWrites.Bootstrap(0, managementSecret);
+  }
+
+  private <T> T read(Read<T> read) {
+    return server.operations().read(Caller.SYSTEM, read).value();
   }
 }

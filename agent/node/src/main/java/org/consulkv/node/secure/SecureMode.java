@@ -218,7 +218,7 @@ public final class SecureMode {
     Server server = agent.server().get();
     if (!files.has(SecureFiles.MANAGEMENT_TOKEN)) {
       // The random secret is discarded, so this server refuses every ACL bootstrap request.
-      server.acl().reserveBootstrap(UUID.randomUUID().toString());
+      InitialTokens.reserveBootstrap(server, UUID.randomUUID().toString());
       tokensCreated.complete(null);
       return;
     }

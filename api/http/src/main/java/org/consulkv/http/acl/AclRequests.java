@@ -2,75 +2,69 @@ package org.consulkv.http.acl;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.util.List;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
-import java.util.function.Supplier;
-import org.consulkv.http.audit.AuditResources;
 import org.consulkv.http.call.ApiCall;
 import org.consulkv.http.call.Guard;
 import org.consulkv.http.call.Headers;
-import org.consulkv.http.call.RequestRouting;
-import org.consulkv.http.call.Route;
 import org.consulkv.http.listener.Response;
-import org.consulkv.http.read.ReadHandler;
-import org.consulkv.http.read.ReadOptions;
-import org.consulkv.http.read.ReadResult;
-import org.consulkv.ports.Clock;
+import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.server.access.Access;
-import org.consulkv.server.access.Authorizer;
-import org.consulkv.server.access.Denial;
 import org.consulkv.server.access.Resource;
-import org.consulkv.server.access.ResultFilter;
-import org.consulkv.server.blocking.BlockingQuery;
+import org.consulkv.server.acl.AclResolver;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
+import org.consulkv.server.json.Json;
 import org.consulkv.server.json.JsonDecodeException;
-import org.consulkv.state.Indexed;
-import org.consulkv.state.Snapshot;
-import org.consulkv.state.acl.AclEntry;
+import org.consulkv.server.json.JsonMapping;
+import org.consulkv.server.operation.Action;
 import org.consulkv.state.acl.AclId;
-import org.consulkv.state.acl.AclQueries;
-import org.consulkv.state.acl.Token;
-import org.consulkv.state.radix.WatchSet;
 
-/// The steps that all endpoints of access control share: check the caller, then read or write.
-///
-/// Threading: thread-safe.
+/// The parsing and formatting that the endpoints of access control share.
 final class AclRequests {
-  static final String NOT_FOUND = "ACL not found";
+  /// For routes that parse an id or forward the request before the operation, or that run none.
+  static final Guard ACL_READ = Guard.on(Resource.ACL, Access.READ);
 
-  static final Guard READ =
-      Guard.rule(
-          "acl:read",
-          call -> {
-            if (!call.authorizer().allows(Resource.ACL, Access.READ)) {
-              throw new ApiException(ErrorKind.FORBIDDEN, Denial.PHRASE);
-            }
-          });
+  static final Guard BY_OPERATION = Guard.byOperation("acl:read");
+  static final String MALFORMED_BODY = "Failed to decode request body";
 
-  private final ReadHandler reading;
-  private final RequestRouting placement;
-  private final Clock clock;
+  private AclRequests() {}
 
-  AclRequests(ReadHandler reading, RequestRouting placement, Clock clock) {
-    this.reading = reading;
-    this.placement = placement;
-    this.clock = clock;
-  }
-
-  /// Decodes the body of a request.
-  interface Decoder<T> {
-    T read(byte[] body) throws JsonDecodeException;
-  }
-
-  /// The decoded body of a request.
+  /// The response with one entry.
   ///
-  /// @param failure the beginning of the error about a malformed one
-  static <T> T body(ApiCall call, Decoder<T> decoder, String failure) {
+  /// @param missingStatus 404 without a body, or 403 with the message for an unknown secret
+  record Entry<T>(JsonMapping<T> mapping, int missingStatus)
+      implements ResponseFormat<Optional<T>> {
+    @Override
+    public int status(Optional<T> found) {
+      return found.isPresent() ? 200 : missingStatus;
+    }
+
+    @Override
+    public byte[] headers(Optional<T> found) {
+      return found.isPresent() ? Headers.JSON : Headers.PLAIN_TEXT;
+    }
+
+    @Override
+    public long expectedBytes(Optional<T> found) {
+      return JSON_BYTES;
+    }
+
+    @Override
+    public void write(Optional<T> found, boolean pretty, OutputStream out) throws IOException {
+      if (found.isPresent()) {
+        Json.write(out, pretty, json -> mapping.write(json, found.get()));
+      } else {
+        out.write(AclResolver.NOT_FOUND.getBytes(UTF_8));
+      }
+    }
+  }
+
+  /// @param failure the beginning of the error about a malformed body
+  static <T> T body(ApiCall call, JsonMapping<T> mapping, String failure) {
     try {
-      return decoder.read(call.body());
+      return mapping.read(call.body());
     } catch (JsonDecodeException e) {
       throw badRequest(failure + ": " + e.getMessage());
     }
@@ -80,20 +74,27 @@ final class AclRequests {
     return ApiCall.badRequest("Bad request: " + message);
   }
 
-  /// That there is no such token.
-  static ApiException notFound() {
-    return new ApiException(ErrorKind.FORBIDDEN, NOT_FOUND);
-  }
-
-  /// The id that a path ends with.
-  ///
-  /// @param failure the beginning of the error about a malformed one
+  /// @param failure the beginning of the error about a malformed id
   static AclId id(String text, String failure) {
     return AclId.parse(text)
         .orElseThrow(() -> new ApiException(ErrorKind.REFUSED, failure + ": " + AclId.MALFORMED));
   }
 
-  /// Returns the rest of the path after the route, which must not be empty.
+  /// The id at the end of the path.
+  ///
+  /// @param kind such as `policy`
+  static AclId pathId(ApiCall call, String kind) {
+    return id(required(call, kind + " ID"), "failed acl " + kind + " lookup");
+  }
+
+  /// The id in a parameter that selects from a list of this kind.
+  static Optional<AclId> parameterId(ApiCall call, String kind, String parameter) {
+    return Optional.of(call.query().first(parameter))
+        .filter(given -> !given.isEmpty())
+        .map(given -> id(given, "failed acl " + kind + " lookup by " + parameter));
+  }
+
+  /// The rest of the path, which must not be empty.
   static String required(ApiCall call, String what) {
     String rest = call.restText();
     if (rest.isEmpty()) {
@@ -102,85 +103,19 @@ final class AclRequests {
     return rest;
   }
 
-  /// A write to a path that ends with a slash instead of an id creates an entry.
-  static Route.Endpoint createOrUpdate(Route.Endpoint create, Route.Endpoint update) {
-    return call -> (call.restText().isEmpty() ? create : update).answer(call);
+  /// A write to a path without an id creates an entry.
+  static boolean creates(ApiCall call) {
+    return call.restText().isEmpty();
   }
 
-  Snapshot state() {
-    return reading.snapshot();
+  static void delete(ApiCall call, Action<Void> delete) {
+    call.run(delete, _ -> call.json(json -> json.writeBoolean(true)));
   }
 
-  static boolean mayWrite(Authorizer caller) {
-    return caller.allows(Resource.ACL, Access.WRITE);
-  }
-
-  /// Answers a question of a caller that may read everything in the answer.
-  <T> void read(ApiCall call, BlockingQuery<ReadResult<T>> query) {
-    read(call, query, ResultFilter.none());
-  }
-
-  /// @param filter removes what the caller may not read
-  <T> void read(ApiCall call, BlockingQuery<ReadResult<T>> query, ResultFilter<T> filter) {
-    reading.answer(call, reading.options(call), query, filter);
-  }
-
-  /// Answers with the token that the request is made with, or that there is none. Needs no
-  /// permission, because the caller has the secret. Only a valid token can wait for changes.
-  void readOwnToken(ApiCall call) {
-    placement.require(call);
-    ReadOptions options = reading.options(call);
-    reading.afterBarrier(
-        call,
-        options,
-        () -> {
-          Indexed<Optional<Token>> found =
-              AclQueries.tokenBySecret(state(), WatchSet.NONE, call.effectiveToken());
-          Optional<Token> valid = found.value().filter(token -> !token.isExpired(clock.now()));
-          if (valid.isPresent() && options.blocks()) {
-            reading.awaitOwnToken(
-                call,
-                options,
-                new TokenReads.BySecret(call.effectiveToken(), clock, call.pretty()));
-            return;
-          }
-          Response reply =
-              reading.queryHeaders(
-                  call.reply(valid.isPresent() ? 200 : 403), options, found.index());
-          if (valid.isPresent()) {
-            call.json(reply, json -> AclJson.token(json, TokenView.of(state(), valid.get(), true)));
-          } else {
-            call.send(reply.headerLines(Headers.PLAIN_TEXT).body(NOT_FOUND.getBytes(UTF_8)));
-          }
-        });
-  }
-
-  /// Writes with the leader's present state, which the caller's permissions are checked with again.
-  ///
-  /// @param then answers with what was written
-  <T> void write(ApiCall call, Supplier<CompletableFuture<T>> write, Consumer<T> then) {
-    afterBarrier(
-        call,
-        () -> {
-          call.authorize();
-          call.follow(
-              write.get(),
-              written -> {
-                if (written instanceof AclEntry entry) {
-                  call.auditResources(() -> List.of(AuditResources.of(entry)));
-                }
-                then.accept(written);
-              });
-        });
-  }
-
-  void delete(ApiCall call, Supplier<CompletableFuture<Void>> delete) {
-    write(call, delete, _ -> call.json(json -> json.writeBoolean(true)));
-  }
-
-  /// Runs the step with the leader's present state.
-  void afterBarrier(ApiCall call, Runnable step) {
-    placement.require(call);
-    reading.afterBarrier(call, ReadOptions.PLAIN, step);
+  static void text(ApiCall call, int status, String text) {
+    call.send(
+        call.reply(status)
+            .header(Response.CONTENT_TYPE, Response.PLAIN_TEXT)
+            .body(text.getBytes(UTF_8)));
   }
 }

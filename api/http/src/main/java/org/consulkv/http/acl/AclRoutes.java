@@ -1,6 +1,9 @@
 package org.consulkv.http.acl;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.consulkv.http.acl.AclRequests.ACL_READ;
+import static org.consulkv.http.acl.AclRequests.MALFORMED_BODY;
+import static org.consulkv.http.acl.AclRequests.text;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.file.Path;
@@ -14,32 +17,28 @@ import org.consulkv.http.call.Guard;
 import org.consulkv.http.call.RequestRouting;
 import org.consulkv.http.call.Route;
 import org.consulkv.http.call.Routes;
-import org.consulkv.http.listener.Response;
 import org.consulkv.http.read.ReadHandler;
-import org.consulkv.ports.Clock;
-import org.consulkv.server.Server;
-import org.consulkv.server.access.Access;
-import org.consulkv.server.access.Authorizer;
-import org.consulkv.server.access.Resource;
-import org.consulkv.server.acl.AclWrites;
+import org.consulkv.server.acl.AclJson;
+import org.consulkv.server.acl.PermissionCheck;
 import org.consulkv.server.acl.RuleParser;
+import org.consulkv.server.acl.TokenReads;
+import org.consulkv.server.acl.TokenReads.AgentPolicy;
+import org.consulkv.server.acl.TokenWrites;
 import org.consulkv.server.json.JsonDecodeException;
 import org.consulkv.server.json.JsonObject;
 import org.consulkv.server.json.JsonReader;
-import org.consulkv.server.login.AuthMethods;
-import org.consulkv.state.acl.AclId;
-import org.consulkv.state.acl.AclQueries;
-import org.consulkv.state.acl.Token;
-import org.consulkv.state.radix.WatchSet;
+import org.consulkv.server.replication.ReplicationStatus;
 
 /// `/v1/acl`: all endpoints of access control.
-public final class AclRoutes {
-  /// Questions in one request to `/v1/internal/acl/authorize`.
-  private static final int MOST_QUESTIONS = 64;
-
-  private static final int GONE = 410;
-  private static final String DECODING = "Failed to decode request body";
-
+///
+/// @param dataDir of the agent, if it has one
+/// @param mayBlock reads and deletes files
+public record AclRoutes(
+    ReadHandler reading,
+    RequestRouting routing,
+    AgentPolicy agent,
+    Optional<Path> dataDir,
+    Executor mayBlock) {
   /// Endpoints of tokens with rules of their own, which Consul 1.11 removed.
   private static final String[][] REMOVED = {
     {"/v1/acl/clone/", "PUT"},
@@ -50,194 +49,85 @@ public final class AclRoutes {
     {"/v1/acl/update", "PUT"},
   };
 
-  private final AclRequests requests;
-  private final AclWrites writes;
-  private final PrimaryRouting primary;
-  private final ReplicationRoute replication;
-  private final AgentPolicy agent;
-  private final BootstrapReset reset;
-  private final Executor mayBlock;
-  private final Clock clock;
-  private final String datacenter;
-
-  /// @param dataDir of the agent, if it has one
-  /// @param mayBlock runs what reads files or asks other systems
-  public AclRoutes(
-      ReadHandler reading,
-      RequestRouting placement,
-      Server server,
-      AgentPolicy agent,
-      Optional<Path> dataDir,
-      Executor mayBlock,
-      Clock clock) {
-    requests = new AclRequests(reading, placement, clock);
-    writes = server.acl();
-    primary = new PrimaryRouting(requests, placement, server);
-    replication = new ReplicationRoute(server, placement);
-    this.agent = agent;
-    reset = new BootstrapReset(dataDir);
-    this.mayBlock = mayBlock;
-    this.clock = clock;
-    datacenter = server.config().datacenter();
-  }
-
   public void addTo(Routes routes) {
-    new AclTokenRoutes(requests, writes, agent).addTo(routes, primary);
-    new PolicyRoutes(requests, writes).addTo(routes, primary);
-    new AuthMethodRoutes(requests, writes).addTo(routes);
-    new LoginRoutes(requests, writes, new AuthMethods(clock), datacenter, mayBlock)
-        .addTo(routes, primary);
-    routes.at("/v1/acl/bootstrap").on("PUT", Guard.NONE, primary.always(this::bootstrap));
-    replication.addTo(routes);
+    var primary = new PrimaryRouting(reading, routing);
+    new AclTokenRoutes(reading, agent).addTo(routes, primary);
+    new PolicyRoutes(reading, routing).addTo(routes);
+    new AuthMethodRoutes(reading).addTo(routes);
+    LoginRoutes.addTo(routes, primary);
     TemplatedPolicyRoutes.addTo(routes);
+    routes.at("/v1/acl/bootstrap").on("PUT", Guard.NONE, routing.inPrimary(this::bootstrap));
+    routes
+        .at("/v1/acl/replication")
+        .on(
+            "GET",
+            Guard.NONE,
+            call -> call.respond(new ReplicationStatus.Get(), ReplicationStatus.JSON))
+        .answeredBy(Route.Scope.LEADER);
     routes
         .at("/v1/internal/acl/authorize")
-        .on("POST", Guard.FILTERED, this::authorize)
+        .on("POST", Guard.FILTERED, AclRoutes::authorize)
         .answeredBy(Route.Scope.SERVER);
     routes
         .at("/v1/acl/rules/translate")
-        .on("POST", AclRequests.READ, this::translate)
+        .on("POST", ACL_READ, AclRoutes::translate)
         .answeredBy(Route.Scope.AGENT);
     routes
         .at("/v1/acl/rules/translate/")
-        .on("GET", AclRequests.READ, primary.unlessReplicated(this::translateToken));
+        .on("GET", ACL_READ, primary.unlessReplicated(AclRoutes::translateToken));
     for (String[] removed : REMOVED) {
+      String message =
+          removed[0] + " was removed in Consul 1.11: use /v1/acl/token and /v1/acl/policy";
       routes
           .at(removed[0])
-          .on(removed[1], Guard.NONE, AclRoutes::refuse)
+          .on(removed[1], Guard.NONE, call -> text(call, 410, message))
           .answeredBy(Route.Scope.AGENT);
     }
   }
 
-  /// Needs no permission: it works once, or for who can write to the leader's data directory.
   private void bootstrap(ApiCall call) {
     String secret =
-        AclRequests.body(
-            call,
-            body ->
-                body.length == 0
-                    ? ""
-                    : JsonObject.of(JsonReader.read(body))
-                        .onlyKnows(List.of("BootstrapSecret"))
-                        .text("BootstrapSecret"),
-            DECODING);
-    requests.afterBarrier(
-        call,
-        () ->
-            call.follow(
-                CompletableFuture.supplyAsync(reset::index, mayBlock)
-                    .thenCompose(index -> writes.bootstrap(index, secret))
-                    .thenApplyAsync(this::resetDone, mayBlock),
+        call.rawBody().length == 0
+            ? ""
+            : AclRequests.body(call, AclJson.BOOTSTRAP, MALFORMED_BODY).secret();
+    var reset = new BootstrapReset(dataDir);
+    routing.require(call);
+    call.follow(
+        CompletableFuture.supplyAsync(reset::index, mayBlock),
+        index ->
+            call.run(
+                new TokenWrites.Bootstrap(index, secret),
                 token ->
-                    call.json(json ->
-                        AclJson.bootstrapToken(
-                            json, TokenView.of(requests.state(), token, true)))));
+                    call.follow(
+                        CompletableFuture.runAsync(reset::clear, mayBlock),
+                        _ -> call.json(json -> AclJson.BOOTSTRAP_TOKEN.write(json, token)))));
   }
 
-  private Token resetDone(Token token) {
-    reset.clear();
-    return token;
-  }
-
-  /// One question about what the caller may do.
-  ///
-  /// @param segment the name of the resource; empty for resources without names
-  private record Question(Resource resource, String segment, Access access, String word) {
-    boolean isAllowed(Authorizer authorizer) {
-      return resource.isNamed()
-          ? authorizer.allows(resource, access, segment)
-          : authorizer.allows(resource, access);
-    }
-  }
-
-  private void authorize(ApiCall call) {
-    List<Question> questions = AclRequests.body(call, AclRoutes::questions, DECODING);
-    if (questions.size() > MOST_QUESTIONS) {
-      throw AclRequests.badRequest(
-          "Refusing to process more than " + MOST_QUESTIONS + " authorizations at once");
-    }
-    Authorizer authorizer = call.authorizer();
-    call.json(json -> {
-      json.writeStartArray();
-      for (Question question : questions) {
-        json.writeStartObject();
-        json.writeStringField("Resource", question.resource().word());
-        if (!question.segment().isEmpty()) {
-          json.writeStringField("Segment", question.segment());
-        }
-        json.writeStringField("Access", question.word());
-        json.writeBooleanField("Allow", question.isAllowed(authorizer));
-        json.writeEndObject();
+  private static void authorize(ApiCall call) {
+    List<PermissionCheck> checks = new ArrayList<>();
+    try {
+      JsonNode list = JsonReader.read(call.body());
+      if (!list.isArray() && !list.isNull()) {
+        throw JsonObject.mismatch(list, "a list of objects");
       }
-      json.writeEndArray();
-    });
-  }
-
-  private static List<Question> questions(byte[] body) throws JsonDecodeException {
-    JsonNode list = JsonReader.read(body);
-    if (!list.isArray() && !list.isNull()) {
-      throw JsonObject.mismatch(list, "a list of objects");
+      for (JsonNode element : list) {
+        checks.add(AclJson.PERMISSION_CHECK.read(JsonObject.of(element)));
+      }
+    } catch (JsonDecodeException e) {
+      throw AclRequests.badRequest(MALFORMED_BODY + ": " + e.getMessage());
     }
-    List<Question> questions = new ArrayList<>();
-    for (JsonNode element : list) {
-      questions.add(question(JsonObject.of(element)));
-    }
-    return questions;
-  }
-
-  private static Question question(JsonObject fields) throws JsonDecodeException {
-    String word = fields.text("Resource");
-    Resource resource = Resource.find(word);
-    if (resource == null) {
-      throw AclRequests.badRequest("Invalid ACL resource requested: \"" + word + '"');
-    }
-    String accessWord = fields.text("Access");
-    Access access =
-        Access.parse(accessWord)
-            .filter(it -> it != Access.DENY && (it != Access.LIST || resource == Resource.KEY))
-            .orElseThrow(() ->
-                AclRequests.badRequest(
-                    "Invalid access level for " + word + " resource: " + accessWord));
-    return new Question(resource, fields.text("Segment"), access, accessWord);
+    List<PermissionCheck> answers = PermissionCheck.answer(call.caller(), checks);
+    call.json(json -> AclJson.PERMISSION_CHECK.list().write(json, answers));
   }
 
   /// Rewrites rules of Consul before 1.4.
-  private void translate(ApiCall call) {
-    answer(call, RuleParser.translateLegacy(new String(call.body(), UTF_8)));
+  private static void translate(ApiCall call) {
+    text(call, 200, RuleParser.translateLegacy(new String(call.body(), UTF_8)));
   }
 
-  /// The same for the rules of a token that has some of its own.
-  private void translateToken(ApiCall call) {
-    AclId accessor =
-        AclRequests.id(AclRequests.required(call, "token ID"), "failed acl token lookup");
-    requests.afterBarrier(
-        call,
-        () -> {
-          call.authorize();
-          Token token =
-              AclQueries.token(requests.state(), WatchSet.NONE, accessor)
-                  .value()
-                  .orElseThrow(AclRequests::notFound);
-          if (token.legacyRules().isEmpty()) {
-            throw AclRequests.badRequest("the token has no rules of its own");
-          }
-          answer(call, RuleParser.translateLegacy(token.legacyRules()));
-        });
-  }
-
-  private static void answer(ApiCall call, String text) {
-    call.send(
-        call.reply(200)
-            .header(Response.CONTENT_TYPE, Response.PLAIN_TEXT)
-            .body(text.getBytes(UTF_8)));
-  }
-
-  private static void refuse(ApiCall call) {
-    String message =
-        call.route().path() + " was removed in Consul 1.11: use /v1/acl/token and /v1/acl/policy";
-    call.send(
-        call.reply(GONE)
-            .header(Response.CONTENT_TYPE, Response.PLAIN_TEXT)
-            .body(message.getBytes(UTF_8)));
+  private static void translateToken(ApiCall call) {
+    call.run(
+        new TokenReads.TranslateRules(AclRequests.pathId(call, "token")),
+        rules -> text(call, 200, rules));
   }
 }

@@ -1,123 +1,101 @@
 package org.consulkv.http.acl;
 
+import static org.consulkv.http.acl.AclRequests.ACL_READ;
+import static org.consulkv.http.acl.AclRequests.parameterId;
+import static org.consulkv.http.acl.AclRequests.pathId;
 import static org.consulkv.http.call.Route.Trait.ERRORS_CARRY_META;
 
-import java.util.Optional;
-import org.consulkv.base.text.Ascii;
+import java.util.List;
+import org.consulkv.http.acl.AclRequests.Entry;
 import org.consulkv.http.call.ApiCall;
 import org.consulkv.http.call.Guard;
 import org.consulkv.http.call.Route;
 import org.consulkv.http.call.Routes;
-import org.consulkv.server.acl.AclWrites;
+import org.consulkv.http.read.ReadHandler;
+import org.consulkv.http.read.ResponseFormat;
+import org.consulkv.server.acl.AclJson;
 import org.consulkv.server.acl.NewToken;
+import org.consulkv.server.acl.TokenReads;
+import org.consulkv.server.acl.TokenReads.AgentPolicy;
+import org.consulkv.server.acl.TokenView;
+import org.consulkv.server.acl.TokenWrites;
 import org.consulkv.state.acl.AclId;
-import org.consulkv.state.acl.AclQueries;
 import org.consulkv.state.acl.AclQueries.TokenFilter;
-import org.consulkv.state.acl.Token;
-import org.consulkv.state.radix.WatchSet;
 
-/// `/v1/acl/token` and `/v1/acl/tokens`. Who may only read sees no secrets.
-final class AclTokenRoutes {
-  private static final String LOOKUP = "failed acl token lookup";
+/// `/v1/acl/token` and `/v1/acl/tokens`.
+record AclTokenRoutes(ReadHandler reading, AgentPolicy agent) {
+  private static final String LOOKUP =
+      "Failed acl token lookup by accessor: failed acl token lookup";
   private static final String CLONE = "/clone";
-
-  private final AclRequests requests;
-  private final AclWrites writes;
-  private final AgentPolicy agent;
-
-  AclTokenRoutes(AclRequests requests, AclWrites writes, AgentPolicy agent) {
-    this.requests = requests;
-    this.writes = writes;
-    this.agent = agent;
-  }
+  private static final Entry<TokenView> TOKEN = new Entry<>(AclJson.TOKEN, 403);
+  private static final ResponseFormat<List<TokenView>> TOKENS =
+      ResponseFormat.list(AclJson.TOKEN::write);
 
   void addTo(Routes routes, PrimaryRouting primary) {
-    Route.Endpoint create = primary.when(call -> !token(call).local(), this::create);
-    Route.Endpoint update = primary.unlessLocal(this::named, this::update);
+    Route.Endpoint create =
+        primary.unless(
+            call -> token(call).local(),
+            call -> call.respond(new TokenWrites.Create(token(call)), AclJson.TOKEN));
+    Route.Endpoint update = primary.unlessLocal(AclTokenRoutes::isLocal, AclTokenRoutes::update);
+    Route.Endpoint delete =
+        call -> AclRequests.delete(call, new TokenWrites.Delete(pathId(call, "token")));
+    Route.Endpoint readOwn =
+        call -> reading.answerOwnToken(call, new TokenReads.Own(call.effectiveToken()), TOKEN);
     routes.at("/v1/acl/token").on("PUT", Guard.ACL_WRITE, create);
     routes
         .at("/v1/acl/token/")
-        .onBlockingGet(AclRequests.READ, primary.unlessReplicated(this::read))
-        .on("PUT", Guard.ACL_WRITE, AclRequests.createOrUpdate(create, update))
-        .on("DELETE", Guard.ACL_WRITE, primary.unlessLocal(this::named, this::delete))
+        .onBlockingGet(ACL_READ, primary.unlessReplicated(this::read))
+        .on(
+            "PUT",
+            Guard.ACL_WRITE,
+            call -> (AclRequests.creates(call) ? create : update).answer(call))
+        .on("DELETE", Guard.ACL_WRITE, primary.unlessLocal(AclTokenRoutes::isLocal, delete))
         .with(ERRORS_CARRY_META);
     routes
         .at("/v1/acl/token/self")
-        .onBlockingGet(Guard.NONE, primary.unlessReplicated(requests::readOwnToken))
+        .onBlockingGet(Guard.NONE, primary.unlessReplicated(readOwn))
         .with(ERRORS_CARRY_META);
     routes
         .at("/v1/acl/tokens")
-        .onBlockingGet(AclRequests.READ, primary.unlessReplicated(this::list))
+        .onBlockingGet(ACL_READ, primary.unlessReplicated(this::list))
         .with(ERRORS_CARRY_META);
   }
 
-  /// The token that the path names, if this datacenter stores it.
-  private Optional<Token> named(ApiCall call) {
-    return AclId.parse(call.restText().split("/", 2)[0])
-        .flatMap(id -> AclQueries.token(requests.state(), WatchSet.NONE, id).value());
-  }
-
-  private void create(ApiCall call) {
-    NewToken asked = token(call);
-    requests.write(call, () -> writes.createToken(asked), token -> answer(call, token));
+  private static TokenReads.Condition isLocal(ApiCall call) {
+    return new TokenReads.IsLocal(call.restText().split("/", 2)[0]);
   }
 
   private static NewToken token(ApiCall call) {
-    return AclRequests.body(call, AclBody::token, "Token decoding failed");
+    return AclRequests.body(call, AclJson.NEW_TOKEN, "Token decoding failed");
   }
 
-  /// The caller may write, so it may see the secret.
-  private void answer(ApiCall call, Token token) {
-    call.json(json -> AclJson.token(json, TokenView.of(requests.state(), token, true)));
-  }
-
-  private void update(ApiCall call) {
+  private static void update(ApiCall call) {
     String path = call.restText();
-    NewToken asked = token(call);
-    String failure = "Failed acl token lookup by accessor: " + LOOKUP;
+    NewToken token = token(call);
     if (path.endsWith(CLONE)) {
-      AclId accessor = AclRequests.id(path.substring(0, path.length() - CLONE.length()), failure);
-      requests.write(
-          call,
-          () -> writes.cloneToken(accessor, asked.description()),
-          token -> answer(call, token));
-      return;
+      AclId accessor = AclRequests.id(path.substring(0, path.length() - CLONE.length()), LOOKUP);
+      call.respond(new TokenWrites.Clone(accessor, token.description()), AclJson.TOKEN);
+    } else {
+      call.respond(new TokenWrites.Update(AclRequests.id(path, LOOKUP), token), AclJson.TOKEN);
     }
-    AclId accessor = AclRequests.id(path, failure);
-    if (!asked.accessor().isEmpty() && !Ascii.same(asked.accessor(), path)) {
-      throw AclRequests.badRequest("Token Accessor ID in URL and payload do not match");
-    }
-    requests.write(call, () -> writes.updateToken(accessor, asked), token -> answer(call, token));
   }
 
   private void read(ApiCall call) {
-    AclId accessor = AclRequests.id(AclRequests.required(call, "token ID"), LOOKUP);
+    AclId accessor = pathId(call, "token");
     if (call.query().has("expanded")) {
-      requests.read(
-          call, new TokenReads.Expanded(accessor, agent, call.pretty()), TokenReads.HIDES_EXPANDED);
+      reading.answer(
+          call, new TokenReads.Expand(accessor, agent), new Entry<>(AclJson.EXPANDED_TOKEN, 403));
     } else {
-      requests.read(
-          call, new TokenReads.ByAccessor(accessor, call.pretty()), TokenReads.HIDES_SECRETS);
+      reading.answer(call, new TokenReads.Get(accessor), TOKEN);
     }
   }
 
-  private void delete(ApiCall call) {
-    AclId accessor = AclRequests.id(AclRequests.required(call, "token ID"), LOOKUP);
-    requests.delete(call, () -> writes.deleteToken(accessor));
-  }
-
   private void list(ApiCall call) {
-    TokenFilter filter =
-        new TokenFilter(id(call, "policy"), id(call, "role"), call.query().first("authmethod"));
-    String service = call.query().first("servicename");
-    requests.read(
-        call, new TokenReads.All(filter, service, call.pretty()), TokenReads.HIDES_SECRETS);
-  }
-
-  private static Optional<AclId> id(ApiCall call, String parameter) {
-    String given = call.query().first(parameter);
-    return given.isEmpty()
-        ? Optional.empty()
-        : Optional.of(AclRequests.id(given, "failed acl token lookup by " + parameter));
+    var links =
+        new TokenFilter(
+            parameterId(call, "token", "policy"),
+            parameterId(call, "token", "role"),
+            call.query().first("authmethod"));
+    reading.answer(call, new TokenReads.All(links, call.query().first("servicename")), TOKENS);
   }
 }

@@ -1,12 +1,9 @@
 package org.consulkv.http.acl;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import org.consulkv.http.call.ApiCall;
 import org.consulkv.http.call.Guard;
 import org.consulkv.http.call.Route;
 import org.consulkv.http.call.Routes;
-import org.consulkv.http.listener.Response;
 
 /// The endpoints of access control while it is disabled: every request is refused.
 public final class DisabledAclRoutes {
@@ -74,9 +71,6 @@ public final class DisabledAclRoutes {
 
   /// Says that access control is off.
   public static void refuse(ApiCall call) {
-    call.send(
-        call.reply(STATUS)
-            .header(Response.CONTENT_TYPE, Response.PLAIN_TEXT)
-            .body("ACL support disabled".getBytes(UTF_8)));
+    AclRequests.text(call, STATUS, "ACL support disabled");
   }
 }

@@ -25,6 +25,7 @@ import org.consulkv.server.access.Resource;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
 import org.consulkv.server.json.Json;
+import org.consulkv.server.json.JsonType;
 import org.consulkv.server.operation.Action;
 import org.jspecify.annotations.Nullable;
 
@@ -196,6 +197,11 @@ public final class ApiCall {
   public <R extends @Nullable Object> void run(Action<R> action, Consumer<R> then) {
     api.routing().require(this);
     follow(api.operations().run(caller(), action), then);
+  }
+
+  /// Runs an operation on this server, and responds with its result.
+  public <R> void respond(Action<R> action, JsonType<R> type) {
+    run(action, result -> json(json -> type.write(json, result)));
   }
 
   // TRANSITIONAL: these four go when the last route uses operations.

@@ -77,11 +77,14 @@ public final class RequestRouting {
     forwarder.toDatacenter(call, remote.datacenter);
   }
 
+  /// Whether this is the primary datacenter.
+  public boolean isPrimary() {
+    return primaryDatacenter.equals(datacenter);
+  }
+
   /// Makes the primary datacenter answer all requests to an endpoint.
   public Route.Endpoint inPrimary(Route.Endpoint endpoint) {
-    return primaryDatacenter.equals(datacenter)
-        ? endpoint
-        : call -> forwardToPrimary(call, primaryDatacenter);
+    return isPrimary() ? endpoint : call -> forwardToPrimary(call, primaryDatacenter);
   }
 
   /// Forwards a request for this datacenter to the primary one, which owns the data.

@@ -1,10 +1,12 @@
 package org.consulkv.http.keyring;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import java.io.IOException;
+import static org.consulkv.server.json.FieldOption.OMIT_EMPTY;
+import static org.consulkv.server.json.JsonTypes.INT32;
+import static org.consulkv.server.json.JsonTypes.TEXT;
+import static org.consulkv.server.json.JsonTypes.TEXT_MAP;
+
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 import org.consulkv.http.call.ApiCall;
 import org.consulkv.http.call.Guard;
@@ -14,29 +16,45 @@ import org.consulkv.node.cluster.KeyringOperations;
 import org.consulkv.node.cluster.KeyringOperations.KeyringReport;
 import org.consulkv.node.cluster.KeyringOperations.KeyringRequest;
 import org.consulkv.node.cluster.KeyringOperations.KeyringRequest.KeyringAction;
-import org.consulkv.server.access.Access;
-import org.consulkv.server.access.Resource;
+import org.consulkv.server.access.Permission;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
 import org.consulkv.server.json.JsonDecodeException;
-import org.consulkv.server.json.JsonObject;
-import org.consulkv.server.json.JsonReader;
+import org.consulkv.server.json.JsonMapping;
 import org.consulkv.server.text.GoNumberParser;
 
 /// The gossip encryption keys: `/v1/operator/keyring`.
 public final class KeyringRoutes {
 
-  private static final Guard READ =
-      Guard.on(Resource.KEYRING, Access.READ, ErrorKind.REFUSED, "Reading keyring denied by ACLs");
+  private static final Guard READ = guard("keyring:read", Permission.KEYRING_READ, "Reading");
+  private static final Guard WRITE = guard("keyring:write", Permission.KEYRING_WRITE, "Modifying");
 
-  private static final Guard WRITE =
-      Guard.on(
-          Resource.KEYRING, Access.WRITE, ErrorKind.REFUSED, "Modifying keyring denied by ACLs");
+  public static final JsonMapping<KeyringReport> REPORT =
+      JsonMapping.of(KeyringReport.class)
+          .field("WAN")
+          .field("Datacenter")
+          .computed("Segment", TEXT, _ -> "")
+          .field("Messages", TEXT_MAP, OMIT_EMPTY)
+          .field("Keys", INT32.map())
+          .field("PrimaryKeys", "primaries", INT32.map())
+          .field("NumNodes", "nodes");
+
+  /// The body of a change.
+  public record GossipKey(String key) {}
+
+  public static final JsonMapping<GossipKey> KEY =
+      JsonMapping.of(GossipKey.class).field("Key").accepts("Token");
 
   private final KeyringOperations keyrings;
 
   public KeyringRoutes(KeyringOperations keyrings) {
     this.keyrings = keyrings;
+  }
+
+  /// As in Consul, a denial has the status 500.
+  private static Guard guard(String needs, Permission permission, String verb) {
+    return Guard.of(
+        needs, _ -> permission.deniedWith(ErrorKind.REFUSED, verb + " keyring denied by ACLs"));
   }
 
   public void addTo(Routes routes) {
@@ -53,14 +71,13 @@ public final class KeyringRoutes {
     KeyringRequest request =
         new KeyringRequest(
             KeyringAction.LIST, "", relays(call), isLocalOnly(call), call.effectiveToken());
-    run(call, request, reports -> call.json(json -> write(json, reports)));
+    run(call, request, reports -> call.json(json -> REPORT.list().write(json, reports)));
   }
 
   private void change(ApiCall call, KeyringAction action) {
     String key;
     try {
-      JsonObject body = JsonObject.of(JsonReader.read(call.body()));
-      key = body.onlyKnows(List.of("Key", "Token")).text("Key");
+      key = KEY.read(call.body()).key();
     } catch (JsonDecodeException e) {
       throw ApiCall.badRequest("Bad request: Request decode failed: " + e.getMessage());
     }
@@ -132,36 +149,5 @@ public final class KeyringRoutes {
     text.append(" occurred:\n");
     errors.forEach(error -> text.append("\t* ").append(error).append('\n'));
     return text.append('\n').toString();
-  }
-
-  private static void write(JsonGenerator json, List<KeyringReport> reports) throws IOException {
-    json.writeStartArray();
-    for (KeyringReport report : reports) {
-      json.writeStartObject();
-      json.writeBooleanField("WAN", report.wan());
-      json.writeStringField("Datacenter", report.datacenter());
-      json.writeStringField("Segment", "");
-      if (!report.messages().isEmpty()) {
-        json.writeObjectFieldStart("Messages");
-        for (Map.Entry<String, String> message : report.messages().entrySet()) {
-          json.writeStringField(message.getKey(), message.getValue());
-        }
-        json.writeEndObject();
-      }
-      write(json, "Keys", report.keys());
-      write(json, "PrimaryKeys", report.primaries());
-      json.writeNumberField("NumNodes", report.nodes());
-      json.writeEndObject();
-    }
-    json.writeEndArray();
-  }
-
-  private static void write(JsonGenerator json, String name, Map<String, Integer> counts)
-      throws IOException {
-    json.writeObjectFieldStart(name);
-    for (Map.Entry<String, Integer> count : counts.entrySet()) {
-      json.writeNumberField(count.getKey(), count.getValue());
-    }
-    json.writeEndObject();
   }
 }

@@ -9,7 +9,10 @@ import org.consulkv.http.agent.ServiceJson;
 import org.consulkv.http.connect.LeafRoutes;
 import org.consulkv.http.coordinate.CoordinateRoutes;
 import org.consulkv.http.event.EventRoutes;
+import org.consulkv.http.keyring.KeyringRoutes;
 import org.consulkv.http.query.QueryRoutes;
+import org.consulkv.server.acl.AclJson;
+import org.consulkv.server.autopilot.AutopilotJson;
 import org.consulkv.server.catalog.CatalogJson;
 import org.consulkv.server.catalog.GatewayJson;
 import org.consulkv.server.catalog.InstanceJson;
@@ -19,7 +22,10 @@ import org.consulkv.server.coordinate.CoordinateJson;
 import org.consulkv.server.intention.Decision;
 import org.consulkv.server.intention.IntentionJson;
 import org.consulkv.server.json.JsonMapping;
+import org.consulkv.server.login.LoginOperations;
+import org.consulkv.server.operator.RaftConfiguration;
 import org.consulkv.server.query.QueryJson;
+import org.consulkv.server.replication.ReplicationStatus;
 import org.consulkv.server.session.SessionJson;
 
 /// Names the JSON mappings whose schemas the OpenAPI document contains. `types.txt` and the tables
@@ -62,8 +68,33 @@ final class ApiObjects {
     add("QueryExplanation", QueryRoutes.EXPLANATION);
 
     // Access control
+    add("Link", AclJson.LINK);
+    add("ServiceIdentity", AclJson.SERVICE_IDENTITY);
+    add("NodeIdentity", AclJson.NODE_IDENTITY);
+    add("TemplatedPolicy", AclJson.TEMPLATED_POLICY);
+    add("Named", AclJson.VARIABLES);
+    add("Token", AclJson.BOOTSTRAP_TOKEN, AclJson.EXPANDED_TOKEN, AclJson.NEW_TOKEN);
+    add("Policy", AclJson.POLICY);
+    add("Role", AclJson.ROLE);
+    add("AuthMethod", AclJson.AUTH_METHOD);
+    add("BindingRule", AclJson.BINDING_RULE);
+    add("PolicyTemplate", AclJson.POLICY_TEMPLATE);
+    add("Bootstrap", AclJson.BOOTSTRAP);
+    add("Login", LoginOperations.Credentials.JSON);
+    add("OidcRequest", LoginOperations.OidcStart.JSON);
+    add("OidcCallback", LoginOperations.OidcCallback.JSON);
+    add("PermissionCheck", AclJson.PERMISSION_CHECK);
+    add("Replication", ReplicationStatus.JSON);
 
     // Operator
+    add("RaftConfiguration", RaftConfiguration.JSON);
+    add("RaftServer", RaftConfiguration.Server.JSON);
+    add("AutopilotConfiguration", AutopilotJson.CONFIG);
+    add("ClusterHealth", AutopilotJson.HEALTH);
+    add("ServerHealth", AutopilotJson.SERVER_HEALTH);
+    add("AutopilotState", AutopilotJson.STATE);
+    add("Keyring", KeyringRoutes.REPORT);
+    add("GossipKey", KeyringRoutes.KEY);
 
     // Service mesh and events
     add("Intention", IntentionJson.INTENTION);

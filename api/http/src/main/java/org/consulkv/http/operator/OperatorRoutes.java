@@ -1,98 +1,123 @@
 package org.consulkv.http.operator;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import java.io.IOException;
+import static org.consulkv.server.json.JsonTypes.FLAG;
+import static org.consulkv.server.json.JsonTypes.TEXT;
+
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.OptionalLong;
 import org.consulkv.http.call.ApiCall;
 import org.consulkv.http.call.Guard;
-import org.consulkv.http.call.RequestRouting;
+import org.consulkv.http.call.Route;
 import org.consulkv.http.call.Routes;
 import org.consulkv.http.listener.Response;
+import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
-import org.consulkv.server.log.Consistency;
-import org.consulkv.server.log.ReadBarrier;
+import org.consulkv.server.autopilot.AutopilotJson;
+import org.consulkv.server.autopilot.AutopilotOperations;
+import org.consulkv.server.json.JsonDecodeException;
+import org.consulkv.server.json.JsonMapping;
+import org.consulkv.server.json.JsonType;
+import org.consulkv.server.operation.Action;
 import org.consulkv.server.operator.RaftConfiguration;
 import org.consulkv.server.operator.RaftOperations;
+import org.consulkv.state.Checksum;
+import org.consulkv.state.autopilot.AutopilotConfig;
 
-/// `/v1/operator/raft`: the Raft group.
-public final class OperatorRoutes {
-  private final RaftOperations raft;
-  private final ReadBarrier reads;
-  private final RequestRouting routing;
-
-  public OperatorRoutes(RaftOperations raft, ReadBarrier reads, RequestRouting routing) {
-    this.raft = raft;
-    this.reads = reads;
-    this.routing = routing;
-  }
+/// `/v1/operator/raft` and `/v1/operator/autopilot`. Routes that wait for a read barrier or parse a
+/// body check the permission first.
+public record OperatorRoutes(ReadHandler reading) {
+  private static final int UNHEALTHY = 429;
+  private static final Guard READ = Guard.byOperation("operator:read");
+  private static final Guard WRITE = Guard.byOperation("operator:write");
+  private static final JsonMapping<Checksum> CHECKSUM =
+      JsonMapping.of(Checksum.class)
+          .field("Index")
+          .computed("Checksum", TEXT, it -> HexFormat.of().toHexDigits(it.value()));
 
   public void addTo(Routes routes) {
     routes
         .at("/v1/operator/raft/configuration")
-        .on("GET", Guard.OPERATOR_READ, this::configuration);
-    routes.at("/v1/operator/raft/peer").on("DELETE", Guard.OPERATOR_WRITE, this::removePeer);
+        .on(
+            "GET",
+            Guard.OPERATOR_READ,
+            afterBarrier(new RaftOperations.Configuration(), RaftConfiguration.JSON));
+    routes.at("/v1/operator/raft/peer").on("DELETE", WRITE, OperatorRoutes::removePeer);
     routes
         .at("/v1/operator/raft/transfer-leader")
-        .on("POST", Guard.OPERATOR_WRITE, this::transferLeader)
+        .on("POST", WRITE, OperatorRoutes::transferLeader)
         // Consul 1.10 does not have this endpoint, and later releases do not support GET.
         .on("GET", Guard.NONE, call -> call.send(Response.of(404).outsideRoutes()));
+    routes
+        .at("/v1/operator/raft/checksums")
+        .on("GET", READ, call -> call.respond(new RaftOperations.Checksums(), CHECKSUM.list()));
+    routes
+        .at("/v1/operator/autopilot/configuration")
+        .on(
+            "GET",
+            Guard.of("operator:read", _ -> AutopilotOperations.READ),
+            afterBarrier(new AutopilotOperations.Configuration(), AutopilotJson.CONFIG))
+        .on(
+            "PUT",
+            Guard.of("operator:write", _ -> AutopilotOperations.WRITE),
+            OperatorRoutes::configure);
+    routes
+        .at("/v1/operator/autopilot/health")
+        .on("GET", READ, OperatorRoutes::health)
+        .answeredBy(Route.Scope.LEADER);
+    routes
+        .at("/v1/operator/autopilot/state")
+        .on("GET", READ, call -> call.respond(new AutopilotOperations.State(), AutopilotJson.STATE))
+        .answeredBy(Route.Scope.LEADER);
   }
 
-  private void configuration(ApiCall call) {
-    Consistency consistency = ReadOptions.of(call).consistency();
-    routing.require(call);
-    call.follow(
-        reads.barrier(consistency),
-        _ -> {
-          RaftConfiguration current = raft.configuration();
-          call.json(json -> write(json, current));
-        });
+  private <R> Route.Endpoint afterBarrier(Action<R> action, JsonType<R> type) {
+    return call -> {
+      var options = new ReadOptions(ReadOptions.of(call).consistency(), 0, Duration.ZERO);
+      call.api().routing().require(call);
+      reading.afterBarrier(call, options, () -> call.respond(action, type));
+    };
   }
 
-  private static void write(JsonGenerator json, RaftConfiguration configuration)
-      throws IOException {
-    json.writeStartObject();
-    json.writeArrayFieldStart("Servers");
-    for (RaftConfiguration.Server server : configuration.servers()) {
-      json.writeStartObject();
-      json.writeStringField("ID", server.id());
-      json.writeStringField("Node", server.node());
-      json.writeStringField("Address", server.address());
-      json.writeBooleanField("Leader", server.leader());
-      json.writeStringField("ProtocolVersion", "3");
-      json.writeBooleanField("Voter", server.voter());
-      json.writeEndObject();
+  private static void removePeer(ApiCall call) {
+    call.run(
+        new RaftOperations.Remove(call.query().first("id"), call.query().first("address")),
+        _ -> call.ok());
+  }
+
+  private static void transferLeader(ApiCall call) {
+    call.run(
+        new RaftOperations.TransferLeader(call.query().first("id")),
+        _ -> call.json(json -> FLAG.inside("Success").write(json, true)));
+  }
+
+  private static void configure(ApiCall call) {
+    AutopilotConfig config;
+    try {
+      config = AutopilotJson.CONFIG.read(call.body());
+    } catch (JsonDecodeException e) {
+      throw ApiCall.badRequest("Bad request: Error parsing autopilot config: " + e.getMessage());
     }
-    json.writeEndArray();
-    json.writeNumberField("Index", configuration.index());
-    json.writeEndObject();
+    call.respond(new AutopilotOperations.Configure(config, cas(call.query().first("cas"))), FLAG);
   }
 
-  private void removePeer(ApiCall call) {
-    String id = call.query().first("id");
-    String address = call.query().first("address");
-    if (id.isEmpty() && address.isEmpty()) {
+  private static OptionalLong cas(String text) {
+    try {
+      return text.isEmpty() ? OptionalLong.empty() : OptionalLong.of(Long.parseUnsignedLong(text));
+    } catch (NumberFormatException e) {
       throw ApiCall.badRequest(
-          "Bad request: Must specify either ?id with the server's ID or ?address with IP:port of"
-              + " peer to remove");
+          "Bad request: Error parsing cas value: Invalid cas \""
+              + text
+              + "\": must be a whole number that is not negative");
     }
-    if (!id.isEmpty() && !address.isEmpty()) {
-      throw ApiCall.badRequest("Bad request: Must specify only one of ?id or ?address");
-    }
-    routing.require(call);
-    call.follow(
-        id.isEmpty() ? raft.remove("address", address) : raft.remove("id", id),
-        _ -> call.send(call.reply(200)));
   }
 
-  private void transferLeader(ApiCall call) {
-    routing.require(call);
-    call.follow(
-        raft.transferLeader(call.query().first("id")),
-        _ ->
-            call.json(json -> {
-              json.writeStartObject();
-              json.writeBooleanField("Success", true);
-              json.writeEndObject();
-            }));
+  private static void health(ApiCall call) {
+    call.run(
+        new AutopilotOperations.Health(),
+        health ->
+            call.json(
+                call.reply(health.healthy() ? 200 : UNHEALTHY),
+                json -> AutopilotJson.HEALTH.write(json, health)));
   }
 }

@@ -205,22 +205,30 @@ public final class ReadHandler {
     }
   }
 
-  // TRANSITIONAL: must take a Read and a ResponseFormat.
-  /// Runs a blocking query about the caller's own token, after [#afterBarrier]. The deletion of the
-  /// token ends it, whatever the requested index.
-  public <T> void awaitOwnToken(
-      ApiCall call, ReadOptions options, BlockingQuery<ReadResult<T>> query) {
-    queries.add(1);
-    PreparedRead<ReadResult<T>> read =
+  /// Answers a read of the caller's own token, on a route that is open to everybody. Only a token
+  /// that exists can wait for changes, and its deletion ends the wait, whatever the index.
+  public <T> void answerOwnToken(
+      ApiCall call, Read<Optional<T>> token, ResponseFormat<Optional<T>> format) {
+    routing.require(call);
+    ReadOptions options = options(call);
+    PreparedRead<ReadResult<Optional<T>>> read =
         call.api()
             .operations()
-            .prepare(
-                call.caller(),
-                new OldRead<>(query, ResultFilter.none(), false),
-                new OldEncoder<T>());
-    var parked = new BlockedRead<T>(this, call, options);
-    parked.ask(read, times.nanos(options.maxWait()));
-    parked.watchPermissions(call, () -> read);
+            .prepare(call.caller(), token, new Formatter<>(format, call.pretty(), false));
+    afterBarrier(
+        call,
+        options,
+        () -> {
+          Indexed<ReadResult<Optional<T>>> now = read.pin().evaluate(Place.OWN_THREAD);
+          if (options.blocks() && now.value().value().isPresent()) {
+            queries.add(1);
+            var parked = new BlockedRead<Optional<T>>(this, call, options);
+            parked.ask(read, times.nanos(options.maxWait()));
+            parked.watchPermissions(call, () -> read);
+          } else {
+            send(call, call.route(), options, now);
+          }
+        });
   }
 
   /// Adds to the options whether the response counts as cached, if the client sent `?cached`.

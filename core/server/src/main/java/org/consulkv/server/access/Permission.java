@@ -19,6 +19,8 @@ public final class Permission {
   public static final Permission ACL_WRITE = of(Resource.ACL, Access.WRITE);
   public static final Permission OPERATOR_READ = of(Resource.OPERATOR, Access.READ);
   public static final Permission OPERATOR_WRITE = of(Resource.OPERATOR, Access.WRITE);
+  public static final Permission KEYRING_READ = of(Resource.KEYRING, Access.READ);
+  public static final Permission KEYRING_WRITE = of(Resource.KEYRING, Access.WRITE);
 
   private final Function<Authorizer, @Nullable Denial> check;
 

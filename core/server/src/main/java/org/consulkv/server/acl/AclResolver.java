@@ -297,7 +297,8 @@ public final class AclResolver {
     }
   }
 
-  private static ApiException notFound() {
+  /// The error for a token that does not exist.
+  public static ApiException notFound() {
     return new ApiException(ErrorKind.FORBIDDEN, NOT_FOUND);
   }
 }

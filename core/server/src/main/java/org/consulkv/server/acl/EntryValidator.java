@@ -14,7 +14,7 @@ import org.consulkv.state.configentry.ConfigValue;
 
 /// Checks policies, roles, auth methods and binding rules, as far as they do not depend on other
 /// entries. Errors have Consul's texts.
-final class EntryValidator {
+public final class EntryValidator {
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]+");
   private static final int LONGEST_NAME = 128;
   private static final int LONGEST_ROLE_NAME = 256;
@@ -55,7 +55,7 @@ final class EntryValidator {
     }
   }
 
-  static void authMethod(AuthMethod method) {
+  public static void authMethod(AuthMethod method) {
     String invalid = "Invalid Auth Method";
     name(invalid, method.name(), LONGEST_NAME);
     if (!Set.of("jwt", "kubernetes", "oidc").contains(method.type())) {
@@ -102,7 +102,7 @@ final class EntryValidator {
         .count();
   }
 
-  static void bindingRule(BindingRule rule) {
+  public static void bindingRule(BindingRule rule) {
     String invalid = "Invalid Binding Rule: ";
     if (rule.authMethod().isEmpty()) {
       throw refused(invalid + "no AuthMethod is set");

@@ -1,8 +1,13 @@
 package org.consulkv.server.acl;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
+import org.consulkv.state.acl.AclId;
 import org.consulkv.state.acl.Grants;
+import org.consulkv.state.acl.Policy;
 
 /// A built-in templated policy.
 ///
@@ -29,6 +34,26 @@ public record PolicyTemplate(String name, String description, boolean needsName)
   /// Whether this is a valid value of the variable `name`; empty stands for none.
   public boolean accepts(String variable) {
     return needsName ? GrantsValidator.IDENTITY.matcher(variable).matches() : variable.isEmpty();
+  }
+
+  /// The policy that the template stands for, with this value of the variable `name`.
+  ///
+  /// @throws ApiException if the value is not valid
+  public Policy preview(String variable) {
+    if (!accepts(variable)) {
+      throw AclWrite.badRequest(
+          "invalid Name \""
+              + variable
+              + "\" for templated policy "
+              + name
+              + (needsName
+                  ? ": must be lower case letters, digits, and inner '-' or '_'"
+                  : ": it has no variable"));
+    }
+    String rules = rules(variable);
+    AclId id = new AclId(UUID.nameUUIDFromBytes(rules.getBytes(UTF_8)));
+    String description = "synthetic policy generated from templated policy: " + name;
+    return new Policy(id, "synthetic-policy-" + id, description, rules, List.of(), 0, 0);
   }
 
   /// The rules in HCL, with this value of the variable `name`.

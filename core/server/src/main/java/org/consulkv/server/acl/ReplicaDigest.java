@@ -45,7 +45,7 @@ public record ReplicaDigest(
   ///
   /// If that takes several commands, revocations come first, entries come before those that link to
   /// them, and policies and roles are deleted last: a missing policy could be one that denies.
-  PrimaryDatacenter.Changes changesTo(Snapshot primary, boolean withTokens) {
+  public PrimaryDatacenter.Changes changesTo(Snapshot primary, boolean withTokens) {
     Map<AclId, AclEntry> newPolicies = policiesOf(primary);
     Map<AclId, AclEntry> newRoles = rolesOf(primary);
     Map<AclId, AclEntry> newTokens = withTokens ? tokensOf(primary) : Map.of();

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.ports.RandomSource;
+import org.consulkv.server.access.Denial;
 import org.consulkv.server.acl.NewGrants.Link;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
@@ -161,7 +162,7 @@ final class TokenValidator {
         && services.isEmpty()
         && nodes.isEmpty()
         && templates.isEmpty()) {
-      throw new ApiException(ErrorKind.FORBIDDEN, "Permission denied");
+      throw new ApiException(ErrorKind.FORBIDDEN, Denial.PHRASE);
     }
     boolean local = !method.tokenLocality().equals("global");
     GrantsValidator grants = new GrantsValidator(snapshot, "token", local);

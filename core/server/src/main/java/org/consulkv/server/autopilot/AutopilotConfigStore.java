@@ -49,7 +49,7 @@ public final class AutopilotConfigStore {
   ///
   /// @param expectedIndex the ModifyIndex that the current one must have; empty to replace any
   /// @return false if it has another ModifyIndex
-  public CompletableFuture<Boolean> set(AutopilotConfig config, OptionalLong expectedIndex) {
+  CompletableFuture<Boolean> set(AutopilotConfig config, OptionalLong expectedIndex) {
     return writes
         .propose(new AutopilotCommand.Set(config, expectedIndex.orElse(-1)))
         .thenApply(outcome -> outcome instanceof AutopilotOutcome.Set set && set.done());

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.consulkv.ports.Clock;
+import org.consulkv.server.access.Denial;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
 import org.consulkv.server.filter.Filter;
@@ -17,7 +18,7 @@ import org.consulkv.state.acl.BindingRule;
 ///
 /// Threading: thread-safe.
 public final class AuthMethods {
-  public static final String OIDC = "oidc";
+  static final String OIDC = "oidc";
 
   private static final String KUBERNETES = "kubernetes";
   private static final String INVALID_SELECTOR = "invalid Binding Rule: Selector is invalid: ";
@@ -37,10 +38,10 @@ public final class AuthMethods {
   }
 
   /// Checks the configuration of an auth method, as far as it is there: what must be there is
-  /// checked by [org.consulkv.server.acl.AclWrites].
+  /// checked by [org.consulkv.server.acl.EntryValidator].
   ///
   /// @throws ApiException if it is malformed
-  public static void validate(AuthMethod method) {
+  static void validate(AuthMethod method) {
     switch (method.type()) {
       case "jwt" -> JwtConfig.of(method.config());
       case OIDC -> OidcConfig.of(method.config());
@@ -54,7 +55,7 @@ public final class AuthMethods {
   /// Checks the selector and the name of a binding rule.
   ///
   /// @throws ApiException if they are malformed, or refer to what identities do not have
-  public static void validate(AuthMethod method, BindingRule rule) {
+  static void validate(AuthMethod method, BindingRule rule) {
     Predicate<String> variables;
     if (method.type().equals(KUBERNETES)) {
       var _ = filter(rule, Identity.ServiceAccount.SELECTORS);
@@ -118,7 +119,7 @@ public final class AuthMethods {
   /// Begins a login in the browser and returns the URL to open. Blocks.
   ///
   /// @throws ApiException if the request is refused, or the provider cannot be reached
-  public String beginOidc(AuthMethod method, OidcRequest request) {
+  String beginOidc(AuthMethod method, OidcRequest request) {
     if (!method.type().equals(OIDC)) {
       throw wrongType(method, "/v1/acl/login");
     }
@@ -132,12 +133,12 @@ public final class AuthMethods {
   /// The contents of the token for a verified login.
   ///
   /// @param bindings the matching rules, with the names that they compute
-  public record Accepted(String description, List<BindingRule> bindings) {}
+  record Accepted(String description, List<BindingRule> bindings) {}
 
   /// Completes a login in the browser with the parameters of the provider's redirect. Blocks.
   ///
   /// @throws ApiException if the login is refused, or the provider cannot be reached
-  public Accepted completeOidc(
+  Accepted completeOidc(
       AuthMethod method,
       List<BindingRule> rules,
       String state,
@@ -171,7 +172,7 @@ public final class AuthMethods {
   }
 
   private static ApiException denied(LoginException cause) {
-    return new ApiException(ErrorKind.FORBIDDEN, "Permission denied: " + cause.getMessage(), cause);
+    return new ApiException(ErrorKind.FORBIDDEN, Denial.PHRASE + ": " + cause.getMessage(), cause);
   }
 
   private static ApiException unavailable(AuthMethod method, IOException cause) {

@@ -1,6 +1,9 @@
 package org.consulkv.server.operator;
 
+import static org.consulkv.server.json.JsonTypes.TEXT;
+
 import java.util.List;
+import org.consulkv.server.json.JsonMapping;
 
 /// The members of the Raft group, as `GET /v1/operator/raft/configuration` returns them.
 ///
@@ -8,7 +11,19 @@ import java.util.List;
 public record RaftConfiguration(List<Server> servers, long index) {
   /// @param node the node's name; `(unknown)` if it is not in the pool
   /// @param address host and port of its server address
-  public record Server(String id, String node, String address, boolean leader, boolean voter) {}
+  public record Server(String id, String node, String address, boolean leader, boolean voter) {
+    public static final JsonMapping<Server> JSON =
+        JsonMapping.of(Server.class)
+            .field("ID")
+            .field("Node")
+            .field("Address")
+            .field("Leader")
+            .computed("ProtocolVersion", TEXT, _ -> "3")
+            .field("Voter");
+  }
+
+  public static final JsonMapping<RaftConfiguration> JSON =
+      JsonMapping.of(RaftConfiguration.class).field("Servers", Server.JSON.list()).field("Index");
 
   public RaftConfiguration {
     servers = List.copyOf(servers);

@@ -1,5 +1,7 @@
 package org.consulkv.server.operator;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -11,11 +13,17 @@ import java.util.stream.Collectors;
 import org.consulkv.ports.LogMembership;
 import org.consulkv.ports.LogStatus;
 import org.consulkv.ports.LogStatus.Peer;
+import org.consulkv.server.access.Permission;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
 import org.consulkv.server.error.LogErrors;
+import org.consulkv.server.operation.Action;
+import org.consulkv.server.operation.Context;
 import org.consulkv.server.peer.ClusterMember;
 import org.consulkv.server.peer.ClusterMembers;
+import org.consulkv.state.Checksum;
+import org.consulkv.state.store.Store;
+import org.jspecify.annotations.Nullable;
 
 /// Shows and changes the Raft group for operators. Changes require that this server is the leader.
 ///
@@ -42,8 +50,102 @@ public final class RaftOperations {
     this.removing = removing;
   }
 
+  public record Configuration() implements Action<RaftConfiguration> {
+    @Override
+    public Permission permission(Context context) {
+      return Permission.OPERATOR_READ;
+    }
+
+    @Override
+    public CompletableFuture<RaftConfiguration> run(Context context) {
+      return completedFuture(context.component(RaftOperations.class).configuration());
+    }
+  }
+
+  /// The address of the leader as in [RaftOperations#leader]. It is public, as in Consul.
+  public record Leader() implements Action<String> {
+    @Override
+    public Permission permission(Context context) {
+      return Permission.NONE;
+    }
+
+    @Override
+    public CompletableFuture<String> run(Context context) {
+      return completedFuture(context.component(RaftOperations.class).leader());
+    }
+  }
+
+  /// The addresses of all members. They are public, as in Consul.
+  public record Peers() implements Action<List<String>> {
+    @Override
+    public Permission permission(Context context) {
+      return Permission.NONE;
+    }
+
+    @Override
+    public CompletableFuture<List<String>> run(Context context) {
+      return completedFuture(
+          context.component(RaftOperations.class).configuration().servers().stream()
+              .map(RaftConfiguration.Server::address)
+              .toList());
+    }
+  }
+
+  /// Removes a server by its id or its address; the other one is empty.
+  public record Remove(String id, String address) implements Action<Void> {
+    @Override
+    public void validate() {
+      if (id.isEmpty() == address.isEmpty()) {
+        throw new ApiException(
+            ErrorKind.BAD_REQUEST,
+            id.isEmpty()
+                ? "Bad request: Must specify either ?id with the server's ID or ?address with"
+                    + " IP:port of peer to remove"
+                : "Bad request: Must specify only one of ?id or ?address");
+      }
+    }
+
+    @Override
+    public Permission permission(Context context) {
+      return Permission.OPERATOR_WRITE;
+    }
+
+    @Override
+    public CompletableFuture<Void> run(Context context) {
+      RaftOperations raft = context.component(RaftOperations.class);
+      return id.isEmpty() ? raft.remove("address", address) : raft.remove("id", id);
+    }
+  }
+
+  /// @param id the new leader; empty for any voter that is up to date
+  public record TransferLeader(String id) implements Action<Void> {
+    @Override
+    public Permission permission(Context context) {
+      return Permission.OPERATOR_WRITE;
+    }
+
+    @Override
+    public CompletableFuture<Void> run(Context context) {
+      return context.component(RaftOperations.class).transferLeader(id);
+    }
+  }
+
+  /// The latest checksums of this server's state, newest first. If two servers have different
+  /// checksums at the same index, their data differs.
+  public record Checksums() implements Action<List<Checksum>> {
+    @Override
+    public Permission permission(Context context) {
+      return Permission.OPERATOR_READ;
+    }
+
+    @Override
+    public CompletableFuture<List<Checksum>> run(Context context) {
+      return completedFuture(context.component(Store.class).checksums().sample());
+    }
+  }
+
   /// The members of the Raft group, with their current names and addresses if they are in the pool.
-  public RaftConfiguration configuration() {
+  RaftConfiguration configuration() {
     LogStatus status = log.get();
     Map<String, ClusterMember> known = known();
     List<RaftConfiguration.Server> servers =
@@ -65,7 +167,7 @@ public final class RaftOperations {
   ///
   /// Scripts wait for this before they use a new cluster. A follower therefore names its leader
   /// only after the first command, because the leader accepts none during the bootstrap.
-  public String leader() {
+  String leader() {
     if (!hasState.getAsBoolean() && !log.get().leads()) {
       return "";
     }
@@ -109,9 +211,8 @@ public final class RaftOperations {
     return remove("id", id);
   }
 
-  /// Transfers leadership.
+  /// Transfers leadership, as [TransferLeader].
   ///
-  /// @param id the new leader; empty for any voter that is up to date
   /// @return fails with an [ApiException]
   public CompletableFuture<Void> transferLeader(String id) {
     LogStatus status = log.get();
@@ -134,7 +235,7 @@ public final class RaftOperations {
         .collect(Collectors.toMap(ClusterMember::id, member -> member, (_, last) -> last));
   }
 
-  private static String host(Peer peer, @org.jspecify.annotations.Nullable ClusterMember member) {
+  private static String host(Peer peer, @Nullable ClusterMember member) {
     return member == null
         ? peer.address()
         : member.server().map(ClusterMember.ServerPart::host).orElse(peer.address());

@@ -2,9 +2,11 @@ package org.consulkv.server.operator;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -18,12 +20,16 @@ import org.consulkv.ports.LogStatus;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.ReplicatedLog;
 import org.consulkv.ports.StateMachine.SnapshotImage;
+import org.consulkv.server.access.Caller;
+import org.consulkv.server.access.Permission;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
 import org.consulkv.server.log.CommandProposer;
 import org.consulkv.server.migration.ConsulExport;
 import org.consulkv.server.migration.ConsulImport;
 import org.consulkv.server.migration.ConversionReport;
+import org.consulkv.server.operation.Action;
+import org.consulkv.server.operation.Context;
 import org.consulkv.server.peer.ClusterMember;
 import org.consulkv.server.peer.ClusterMembers;
 import org.consulkv.server.settings.ServerObserver;
@@ -43,7 +49,7 @@ import org.slf4j.LoggerFactory;
 
 /// Saves the state to a snapshot archive, and restores it from one.
 ///
-/// Threading: thread-safe. Both operations block, so call them on a thread that may.
+/// Threading: thread-safe. The methods block, so the operations call them on a virtual thread.
 public final class SnapshotOperations {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotOperations.class);
   private static final int IN_FLIGHT = 4;
@@ -80,15 +86,79 @@ public final class SnapshotOperations {
     return archive(store.snapshot().index(), store.capture());
   }
 
-  /// An archive in the format of HashiCorp Consul, and what that format cannot hold.
-  public record Export(SnapshotArchive archive, ConversionReport report) {}
+  /// An archive has all secrets, and replaces all tokens.
+  interface OnArchive<R extends @Nullable Object> extends Action<R> {
+    @Override
+    default Permission permission(Context context) {
+      return Permission.ACL_WRITE;
+    }
 
-  /// Like [#save], in the format of HashiCorp Consul.
-  public Export saveForConsul() {
-    Snapshot state = store.snapshot();
-    return new Export(
-        archive(state.index(), out -> ConsulExport.write(state, out)),
-        ConsulExport.omissions(state));
+    @Override
+    default CompletableFuture<R> run(Context context) {
+      return CompletableFuture.supplyAsync(
+          () -> {
+            try {
+              return runBlocking(context.component(SnapshotOperations.class), context.caller());
+            } catch (IOException e) {
+              throw new UncheckedIOException("failed to close an archive", e);
+            }
+          },
+          Thread::startVirtualThread);
+    }
+
+    R runBlocking(SnapshotOperations snapshots, Caller caller) throws IOException;
+  }
+
+  /// An archive, and the number of objects of each kind that its format cannot hold.
+  public record Export(SnapshotArchive archive, Map<String, Long> omitted) {}
+
+  /// As [SnapshotOperations#save].
+  ///
+  /// @param forConsul whether to use the format of HashiCorp Consul
+  public record Save(boolean forConsul) implements OnArchive<Export> {
+    @Override
+    public Export runBlocking(SnapshotOperations snapshots, Caller caller) {
+      if (!forConsul) {
+        return new Export(snapshots.save(), Map.of());
+      }
+      Snapshot state = snapshots.store.snapshot();
+      return new Export(
+          snapshots.archive(state.index(), out -> ConsulExport.write(state, out)),
+          ConsulExport.omissions(state).omitted());
+    }
+  }
+
+  /// Replaces the state by that of an archive, through the log. The archive is first received
+  /// completely and its checksums are verified; then the whole state changes at once. Fails if the
+  /// archive is invalid, another restore is in progress, or the log refuses the commands.
+  ///
+  /// @param archive is closed at the end
+  /// @param spool directory for temporary files
+  /// @param force whether to accept [ConversionReport#lostProtections]
+  public record Restore(InputStream archive, Path spool, boolean force) implements OnArchive<Void> {
+    @Override
+    public Void runBlocking(SnapshotOperations snapshots, Caller caller) throws IOException {
+      try (archive) {
+        snapshots.restore(caller, archive, spool, force);
+        return null;
+      }
+    }
+  }
+
+  /// Like [Restore], for a snapshot of a Consul cluster that continues to run; see
+  /// [ConsulImport.Target]. Also fails if clients have changed something here since the previous
+  /// copy.
+  ///
+  /// @param overwrite whether to discard such changes instead
+  public record Follow(InputStream archive, Path spool, boolean overwrite)
+      implements OnArchive<ConversionReport> {
+    @Override
+    public ConversionReport runBlocking(SnapshotOperations snapshots, Caller caller)
+        throws IOException {
+      try (archive) {
+        return snapshots.follow(caller, archive, spool, overwrite);
+      }
+    }
   }
 
   private SnapshotArchive archive(long index, SnapshotImage image) {
@@ -100,19 +170,9 @@ public final class SnapshotOperations {
     }
   }
 
-  /// Replaces the state by that of an archive, through the log. The archive is first received
-  /// completely and its checksums are verified; then the whole state changes at once.
-  ///
-  /// @param spool directory for temporary files
-  /// @throws ApiException if the archive is invalid, another restore is in progress, or the log
-  ///   refuses the commands
-  public void restore(InputStream archive, Path spool) {
-    restore(archive, spool, false);
-  }
-
-  /// @param force whether to accept [ConversionReport#lostProtections]
-  public void restore(InputStream archive, Path spool, boolean force) {
+  void restore(Caller caller, InputStream archive, Path spool, boolean force) {
     replaceState(
+            caller,
             archive,
             spool,
             received ->
@@ -128,12 +188,8 @@ public final class SnapshotOperations {
                         .log("part of the snapshot of Consul was not restored")));
   }
 
-  /// Like [#restore], for a snapshot of a Consul cluster that continues to run; see
-  /// [ConsulImport.Target].
-  ///
-  /// @param overwrite whether to discard what clients have changed here since the previous copy
-  /// @throws ApiException also if there are such changes, and they must not be discarded
-  public ConversionReport follow(InputStream archive, Path spool, boolean overwrite) {
+  private ConversionReport follow(
+      Caller caller, InputStream archive, Path spool, boolean overwrite) {
     Snapshot present = store.snapshot();
     Set<String> members =
         pool.members().stream()
@@ -141,6 +197,7 @@ public final class SnapshotOperations {
             .map(member -> FoldedName.fold(member.name()))
             .collect(Collectors.toSet());
     return replaceState(
+        caller,
         archive,
         spool,
         received ->
@@ -158,6 +215,7 @@ public final class SnapshotOperations {
   }
 
   private <R> R replaceState(
+      Caller caller,
       InputStream archive,
       Path spool,
       Function<UploadedSnapshot, R> convert,
@@ -170,6 +228,8 @@ public final class SnapshotOperations {
       R converted = convert.apply(received);
       requireVersion(received);
       requireMemory(received);
+      // The client decides how long the upload takes, and its token may be gone by now.
+      caller.current().require(Permission.ACL_WRITE);
       long upload = randomSource.below(Long.MAX_VALUE);
       try {
         Runnable ended = observer.started(Operation.RESTORE);

@@ -92,7 +92,7 @@ class AclReplicatorTest {
     Token token = servers.token(READ);
     assertThat(servers.access(token.secret())).as("before the first round").isEqualTo("read");
     servers.advanceSeconds(1);
-    servers.primary.acl().deleteToken(token.accessor()).join();
+    new AclClient(servers.primary).deleteToken(token.accessor()).join();
     assertThat(servers.access(token.secret())).isEqualTo("ACL not found");
   }
 
@@ -142,11 +142,11 @@ class AclReplicatorTest {
     String deny = "operator = \"deny\"";
     create(new Policy(denying, "a", "", deny, List.of(), 0, 0));
     create(new Role(denying, "a", "", Grants.of(denying), 0, 0));
-    servers.primary.acl().createPolicy("read", "", READ, List.of()).join();
+    new AclClient(servers.primary).createPolicy("read", "", READ, List.of()).join();
     List<NewGrants.Link> roles = ofRole ? List.of(new NewGrants.Link("", "a")) : List.of();
     NewGrants grants = ofRole ? AclServer.policies("read") : AclServer.policies("read", "a");
     var token = new NewToken("", "", "", roles, grants, false, "", "", Duration.ZERO, null);
-    String secret = servers.primary.acl().createToken(token).join().secret();
+    String secret = new AclClient(servers.primary).createToken(token).join().secret();
     servers.advanceSeconds(1);
     String denied = servers.access(secret);
     assertThat(denied).isNotEqualTo("read");
@@ -208,15 +208,15 @@ class AclReplicatorTest {
   void authMethodsOfASecondaryNeitherCreateNorDeleteGlobalTokens() {
     var config = new ConfigValue.Fields(Map.of("Host", new ConfigValue.Text("https://k8s")));
     var method = new AuthMethod("m", "kubernetes", "", "", Duration.ZERO, "global", config, 0, 0);
-    servers.primary.acl().createAuthMethod(method).join();
+    new AclClient(servers.primary).createAuthMethod(method).join();
     var binding =
         new BindingRule(Token.ANONYMOUS, "", "m", "", "policy", "global-management", "", 0, 0);
-    Token token = servers.primary.acl().login(method, "", List.of(binding), "dc1").join();
+    Token token = new AclClient(servers.primary).login(method, List.of(binding)).join();
     servers.advanceSeconds(1);
     AclServer.assertRefused(
-        servers.secondary.acl().createAuthMethod(method),
+        new AclClient(servers.secondary).createAuthMethod(method),
         "Invalid Auth Method: TokenLocality 'global' can only be used in the primary datacenter");
-    servers.secondary.acl().deleteAuthMethod("m").join();
+    new AclClient(servers.secondary).deleteAuthMethod("m").join();
     assertThat(servers.access(token.secret())).isEqualTo("write");
   }
 
@@ -241,7 +241,7 @@ class AclReplicatorTest {
 
   @Test
   void aSecondaryWritesNoPoliciesRolesOrGlobalTokens() {
-    AclWrites writes = servers.secondary.acl();
+    AclClient writes = new AclClient(servers.secondary);
     String refusal = "Only the primary datacenter can write policies, roles and global tokens";
 
     AclServer.assertRefused(writes.createPolicy("p", "", "", List.of()), refusal);
@@ -253,7 +253,7 @@ class AclReplicatorTest {
 
   @Test
   void thePrimaryAdmitsOnlyTokensThatMayReadAccessControl() {
-    var source = new ReplicationSource(servers.primary, servers.time, servers.time, Runnable::run);
+    var source = servers.source;
 
     assertThat(source.admit(servers.token("acl = \"read\"").secret())).isCompleted();
     AclServer.assertRefused(

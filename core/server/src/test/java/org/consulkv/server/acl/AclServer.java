@@ -21,13 +21,7 @@ final class AclServer {
   static final String MANAGEMENT = "management";
 
   final TestServer node = new TestServer();
-  final AclWrites writes =
-      new AclWrites(
-          node.server.writes(),
-          node.store::snapshot,
-          node.time,
-          new SeededRandomSource(2),
-          settings(""));
+  final AclClient writes = new AclClient(node.server);
   final AclResolver resolver = new AclResolver(node.time, settings(""));
   final AclMaintenance upkeep = upkeep(MANAGEMENT);
 

@@ -34,7 +34,7 @@ class AclWritesTest {
       AclId.parse("8b2e5c7a-1111-2222-3333-444455556666").orElseThrow();
 
   private final AclServer server = new AclServer();
-  private final AclWrites writes = server.writes;
+  private final AclClient writes = server.writes;
 
   @Test
   void refusesToBootstrapWhenThereIsAManagementToken() {
@@ -358,7 +358,7 @@ class AclWritesTest {
 
   @Test
   void refusesTheFirstBootstrapWithAnotherSecretThanTheReservedOne() {
-    AclWrites reserved = new TestServer().server.acl();
+    AclClient reserved = new AclClient(new TestServer().server);
     reserved.reserveBootstrap("6e1c2a0f-7d9b-4c56-9b7e-2f1f6f0c8a11");
 
     assertThatThrownBy(() -> reserved.bootstrap(7, "").join())

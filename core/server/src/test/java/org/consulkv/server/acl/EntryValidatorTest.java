@@ -15,7 +15,7 @@ import org.consulkv.state.configentry.ConfigValue;
 import org.junit.jupiter.api.Test;
 
 class EntryValidatorTest {
-  private final AclWrites writes = new AclServer().writes;
+  private final AclClient writes = new AclServer().writes;
 
   @Test
   void checksNamesAndDatacentersOfPoliciesAndRoles() {
@@ -53,17 +53,9 @@ class EntryValidatorTest {
   }
 
   private static AuthMethod method(Duration ttl) {
-    var keys = new ConfigValue.Items(List.of(new ConfigValue.Text("key")));
+    var keys = new ConfigValue.Text("https://localhost/keys");
     return new AuthMethod(
-        "ci",
-        "jwt",
-        "",
-        "",
-        ttl,
-        "",
-        ConfigValue.Fields.NONE.with("JWTValidationPubKeys", keys),
-        0,
-        0);
+        "ci", "jwt", "", "", ttl, "", ConfigValue.Fields.NONE.with("JWKSURL", keys), 0, 0);
   }
 
   private static BindingRule template(AclId id, String name, String variable) {

@@ -58,7 +58,7 @@ class PrimaryTokenCacheTest {
     Watch watch = servers.resolved(token.secret()).onChange(() -> {});
     servers.advanceSeconds(31);
     assertThat(watch.isDone()).isFalse();
-    servers.primary.acl().deleteToken(token.accessor()).join();
+    new AclClient(servers.primary).deleteToken(token.accessor()).join();
     assertThat(servers.access(token.secret())).isEqualTo("read");
     assertThat(servers.calls).isEqualTo(2);
     servers.advanceSeconds(30);
@@ -101,7 +101,7 @@ class PrimaryTokenCacheTest {
             "",
             Duration.ofMinutes(1),
             null);
-    String secret = servers.primary.acl().createToken(asked).join().secret();
+    String secret = new AclClient(servers.primary).createToken(asked).join().secret();
     assertThat(servers.access(secret)).isEqualTo("write");
     servers.reachable = false;
     servers.advanceSeconds(60);
@@ -145,9 +145,7 @@ class PrimaryTokenCacheTest {
     Token token = servers.token(READ);
     Watch watch = servers.resolved(token.secret()).onChange(() -> {});
 
-    servers
-        .primary
-        .acl()
+    new AclClient(servers.primary)
         .updatePolicy(token.grants().policies().getFirst(), "p", "", "", List.of())
         .join();
     servers.advanceSeconds(30);

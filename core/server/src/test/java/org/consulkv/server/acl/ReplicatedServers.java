@@ -16,6 +16,7 @@ import org.consulkv.server.acl.PrimaryDatacenter.GlobalToken;
 import org.consulkv.server.acl.PrimaryDatacenter.TokenRequest;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
+import org.consulkv.server.replication.ReplicationSource;
 import org.consulkv.server.settings.AclSettings;
 import org.consulkv.server.settings.ServerConfig;
 import org.consulkv.state.Outcome;
@@ -38,11 +39,13 @@ final class ReplicatedServers implements PrimaryDatacenter {
   String replicationToken = ROOT;
   boolean reachable = true;
   int calls;
-  private final ReplicationSource source;
+  final ReplicationSource source;
 
   ReplicatedServers(boolean replicatesTokens, String downPolicy) {
     primary = start(new AclSettings(true, false, "dc1", ROOT));
-    source = new ReplicationSource(primary, time, time, Runnable::run);
+    source =
+        new ReplicationSource(
+            primary.config().acl(), primary.operations(), primary.calls(), Runnable::run);
     settings =
         new AclSettings(
             true,
@@ -94,13 +97,12 @@ final class ReplicatedServers implements PrimaryDatacenter {
   /// A global token with a new policy.
   Token token(String rules, String... datacenters) {
     String name = "policy" + primary.reads().snapshot().index();
-    primary.acl().createPolicy(name, "", rules, List.of(datacenters)).join();
-    return primary.acl().createToken(NewToken.of("", AclServer.policies(name))).join();
+    new AclClient(primary).createPolicy(name, "", rules, List.of(datacenters)).join();
+    return new AclClient(primary).createToken(NewToken.of("", AclServer.policies(name))).join();
   }
 
   static CompletableFuture<Token> localToken(Server server) {
-    return server
-        .acl()
+    return new AclClient(server)
         .createToken(
             new NewToken(
                 "",

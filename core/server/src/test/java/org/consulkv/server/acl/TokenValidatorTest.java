@@ -71,9 +71,8 @@ class TokenValidatorTest {
   void takesTheLifetimeAndLocalityOfALoginFromItsMethod() {
     List<BindingRule> web = List.of(binding("service", "web"));
 
-    Token local = server.writes.login(method, "", web, "dc1").join();
-    Token global =
-        server.writes.login(method("wide", "global", Duration.ZERO), "", web, "dc1").join();
+    Token local = server.writes.login(method, web).join();
+    Token global = server.writes.login(method("wide", "global", Duration.ZERO), web).join();
 
     assertThat(local.local()).isTrue();
     assertThat(local.expirationTime()).isEqualTo(server.node.time.now().plusSeconds(300));
@@ -148,7 +147,10 @@ class TokenValidatorTest {
   }
 
   private AuthMethod method(String name, String locality, Duration ttl) {
-    Fields config = Fields.NONE.with("JWKSURL", new ConfigValue.Text("https://localhost/keys"));
+    Fields config =
+        Fields.NONE
+            .with("JWKSURL", new ConfigValue.Text("https://localhost/keys"))
+            .with("ClaimMappings", Fields.NONE.with("team", new ConfigValue.Text("team")));
     return server
         .writes
         .createAuthMethod(new AuthMethod(name, "jwt", "", "", ttl, locality, config, 0, 0))
@@ -163,7 +165,7 @@ class TokenValidatorTest {
   }
 
   private CompletableFuture<Token> login(BindingRule... bindings) {
-    return server.writes.login(method, "", List.of(bindings), "dc1");
+    return server.writes.login(method, List.of(bindings));
   }
 
   private CompletableFuture<Token> update(

@@ -18,8 +18,10 @@ import org.consulkv.ports.SystemHeap;
 import org.consulkv.server.ClusterContext;
 import org.consulkv.server.Server;
 import org.consulkv.server.TestServer;
+import org.consulkv.server.access.Caller;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.membership.FakeClusterMembers;
+import org.consulkv.server.operator.SnapshotOperations;
 import org.consulkv.server.peer.ClusterMember;
 import org.consulkv.server.peer.ClusterMember.Status;
 import org.consulkv.server.peer.ServerClient;
@@ -146,6 +148,7 @@ class StateUpgradeTest {
     long index = store.snapshot().index();
 
     assertThatThrownBy(() -> restore(server, archive, spool))
+        .cause()
         .isInstanceOf(ApiException.class)
         .hasMessageContaining("server s2 runs an older release");
 
@@ -156,7 +159,8 @@ class StateUpgradeTest {
   }
 
   private static void restore(Server server, ByteArrayOutputStream archive, Path spool) {
-    server.snapshots().restore(new ByteArrayInputStream(archive.toByteArray()), spool);
+    var in = new ByteArrayInputStream(archive.toByteArray());
+    server.operations().run(Caller.SYSTEM, new SnapshotOperations.Restore(in, spool, false)).join();
   }
 
   private void addServer(String name, boolean voter, int version) {

@@ -13,8 +13,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import org.consulkv.ports.AuditTrail;
 import org.consulkv.ports.LogException.Reason;
 import org.consulkv.server.TestServer;
+import org.consulkv.server.access.Authorizer;
+import org.consulkv.server.access.Caller;
+import org.consulkv.server.access.PermissionDeniedException;
+import org.consulkv.server.access.ResolvedToken;
 import org.consulkv.server.blocking.BlockingQuery;
 import org.consulkv.server.blocking.Waiter;
 import org.consulkv.server.error.ApiException;
@@ -49,7 +54,7 @@ class SnapshotOperationsTest {
     node.put("later", "x");
     long before = node.store.snapshot().index();
 
-    node.server.snapshots().restore(new ByteArrayInputStream(archive), spool);
+    node.server.snapshots().restore(Caller.SYSTEM, new ByteArrayInputStream(archive), spool, false);
 
     assertThat(value("key7")).isEqualTo("a value that takes some room 7");
     assertThat(node.get("later")).isEmpty();
@@ -87,7 +92,7 @@ class SnapshotOperationsTest {
     ask("a", Long.MAX_VALUE);
     ask("missing", Long.MAX_VALUE);
     assertThat(answered).isEmpty();
-    node.server.snapshots().restore(new ByteArrayInputStream(archive), spool);
+    node.server.snapshots().restore(Caller.SYSTEM, new ByteArrayInputStream(archive), spool, false);
     assertThat(answered).hasSize(2);
     assertThat(node.server.blockingQueries().parked()).isZero();
   }
@@ -99,7 +104,7 @@ class SnapshotOperationsTest {
     byte[] archive = save();
     node.put("a", "2");
     long lost = node.get("a").orElseThrow().modifyIndex();
-    node.server.snapshots().restore(new ByteArrayInputStream(archive), spool);
+    node.server.snapshots().restore(Caller.SYSTEM, new ByteArrayInputStream(archive), spool, false);
     long restored = node.store.snapshot().restoreIndex();
 
     ask("a", lost);
@@ -123,7 +128,7 @@ class SnapshotOperationsTest {
     long index = node.store.snapshot().index();
     archive[archive.length / 2] ^= 1;
     InputStream damaged = new ByteArrayInputStream(archive);
-    assertThatThrownBy(() -> node.server.snapshots().restore(damaged, spool))
+    assertThatThrownBy(() -> node.server.snapshots().restore(Caller.SYSTEM, damaged, spool, false))
         .isInstanceOf(ApiException.class);
     assertThat(value("a")).isEqualTo("2");
     assertThat(node.store.snapshot().index()).isEqualTo(index);
@@ -139,14 +144,35 @@ class SnapshotOperationsTest {
           @Override
           public int read(byte[] buffer, int offset, int length) throws IOException {
             var inner = new ByteArrayInputStream(archive);
-            assertThatThrownBy(() -> snapshots.restore(inner, spool))
+            assertThatThrownBy(() -> snapshots.restore(Caller.SYSTEM, inner, spool, false))
                 .hasMessage("another snapshot is being restored; try again later");
             return super.read(buffer, offset, length);
           }
         };
-    snapshots.restore(outer, spool);
-    snapshots.restore(new ByteArrayInputStream(archive), spool);
+    snapshots.restore(Caller.SYSTEM, outer, spool, false);
+    snapshots.restore(Caller.SYSTEM, new ByteArrayInputStream(archive), spool, false);
     assertThat(value("a")).isEqualTo("1");
+  }
+
+  @Test
+  void refusesARestoreWhoseTokenLostItsPermissionDuringTheUpload() throws IOException {
+    node.put("a", "1");
+    byte[] archive = save();
+    node.put("a", "2");
+    var in = new ByteArrayInputStream(archive);
+    Authorizer nothing = Authorizer.of(List.of(), false);
+    Caller caller =
+        Caller.of(
+            () ->
+                ResolvedToken.of(
+                    in.available() == archive.length ? Authorizer.UNRESTRICTED : nothing),
+            AuditTrail.NONE);
+
+    var restore =
+        node.server.operations().run(caller, new SnapshotOperations.Restore(in, spool, false));
+
+    assertThatThrownBy(restore::join).cause().isInstanceOf(PermissionDeniedException.class);
+    assertThat(value("a")).isEqualTo("2");
   }
 
   @Test
@@ -155,11 +181,11 @@ class SnapshotOperationsTest {
     byte[] archive = save();
     node.log.failWith(Reason.STORAGE);
     InputStream in = new ByteArrayInputStream(archive);
-    assertThatThrownBy(() -> node.server.snapshots().restore(in, spool))
+    assertThatThrownBy(() -> node.server.snapshots().restore(Caller.SYSTEM, in, spool, false))
         .isInstanceOf(ApiException.class)
         .hasMessageContaining("the log cannot be written");
     node.log.failWith(null);
-    node.server.snapshots().restore(new ByteArrayInputStream(archive), spool);
+    node.server.snapshots().restore(Caller.SYSTEM, new ByteArrayInputStream(archive), spool, false);
   }
 
   private byte[] save() throws IOException {

@@ -1,4 +1,4 @@
-package org.consulkv.http.acl;
+package org.consulkv.server.acl;
 
 import java.util.List;
 import org.consulkv.state.StateView;
@@ -8,7 +8,7 @@ import org.consulkv.state.acl.Role;
 import org.consulkv.state.radix.WatchSet;
 
 /// A role with the policies behind its links, as far as they still exist.
-record RoleView(Role role, List<Policy> policies) {
+public record RoleView(Role role, List<Policy> policies) {
   static RoleView of(StateView state, Role role) {
     return new RoleView(
         role, AclQueries.linkedPolicies(state, WatchSet.NONE, role.grants().policies()));

@@ -1,4 +1,4 @@
-package org.consulkv.http.acl;
+package org.consulkv.server.acl;
 
 import java.util.List;
 import org.consulkv.state.StateView;
@@ -11,13 +11,13 @@ import org.consulkv.state.radix.WatchSet;
 /// A token with the policies and roles behind its links, as far as they still exist.
 ///
 /// @param showsSecret whether the reader may see its secret
-record TokenView(Token token, List<Policy> policies, List<Role> roles, boolean showsSecret) {
-  static TokenView of(StateView state, Token token, boolean showsSecret) {
+public record TokenView(Token token, List<Policy> policies, List<Role> roles, boolean showsSecret) {
+  static TokenView of(StateView state, Token token) {
     return new TokenView(
         token,
         AclQueries.linkedPolicies(state, WatchSet.NONE, token.grants().policies()),
         AclQueries.linkedRoles(state, WatchSet.NONE, token.roles()),
-        showsSecret);
+        true);
   }
 
   TokenView withoutSecret() {
