@@ -26,9 +26,9 @@ class OperationsTest {
   // TRANSITIONAL: goes when all capabilities use operations.
   private static final Pattern UNFINISHED =
       Pattern.compile(
-          "http\\.(acl|configentry|connect|event|operator|query|read|snapshot|status|ui)\\..*"
-              + "|http\\.(DetachedServer|HttpServer|call\\.ApiCall).*|dns\\.PreparedQueryExecutor.*|embedded\\.EmbeddedCluster.*"
-              + "|node\\.(ClusterNode|acl\\.ReplicationRpc|connect\\.|query\\.|secure\\.).*|server\\.(acl|configentry|connect|intention)\\..*");
+          "http\\.(acl|operator|read|snapshot|status|ui)\\..*"
+              + "|http\\.(DetachedServer|HttpServer|call\\.ApiCall).*|embedded\\.EmbeddedCluster.*"
+              + "|node\\.(ClusterNode|acl\\.ReplicationRpc|secure\\.).*|server\\.acl\\..*");
 
   /// The modules that implement the state and its operations, and the benchmarks that measure them.
   private static final Pattern INSIDE = Pattern.compile("(state|server|benchmarks)\\..*");
@@ -53,6 +53,8 @@ class OperationsTest {
   private static final Map<String, String> MAY_USE_STATE =
       Map.of(
           "node.ServerNode", "assembles a server from its store and its log",
+          "node.connect.ServiceIdentities",
+              "assembles the certificate authority, and reports its expiry",
           "node.StateGauges", "counts the rows of the state for metrics",
           "node.ServerHealthGauges", "reports the state of components as metrics",
           "node.LeaderContactMetrics", "reports autopilot's view as metrics",
@@ -67,6 +69,8 @@ class OperationsTest {
           "controls its servers for the program that embeds them",
           "http.call.ApiCall",
           "authenticates requests while access control is disabled",
+          "node.ServerNode",
+          "creates the configuration entries of its own configuration",
           "node.acl.Authenticator",
           "authenticates the agent's recovery token",
           "node.secure.InitialTokens",

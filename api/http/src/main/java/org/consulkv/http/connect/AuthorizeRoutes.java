@@ -24,6 +24,7 @@ import org.consulkv.server.json.JsonDecodeException;
 import org.consulkv.server.json.JsonObject;
 import org.consulkv.server.json.JsonReader;
 import org.consulkv.server.json.JsonType;
+import org.consulkv.server.operation.Read;
 
 /// The two endpoints that decide whether one service may connect to another.
 public final class AuthorizeRoutes {
@@ -58,6 +59,7 @@ public final class AuthorizeRoutes {
     String type = call.query().value("source-type").orElse("consul");
     ConnectRequests.require(type.equals("consul"), "unsupported SourceType: " + Quoting.go(type));
     var check = new IntentionReads.Check(source, destination, byDefault(call));
+    authorizeEarly(call, check);
     reading.afterBarrier(
         call,
         reading.options(call),
@@ -74,8 +76,7 @@ public final class AuthorizeRoutes {
     }
     String source = service(field(call, "ClientCertURI"));
     var authorize = new IntentionReads.Authorize(source, target, byDefault(call));
-    // A denial must not count as a cached request.
-    var _ = call.api().operations().prepare(call.caller(), authorize);
+    authorizeEarly(call, authorize);
     reading.afterBarrier(
         call,
         reading.alwaysCached(call, target),
@@ -85,6 +86,11 @@ public final class AuthorizeRoutes {
               reading.cacheHeaders(call.reply(200), options),
               json -> Decision.JSON.write(json, decision));
         });
+  }
+
+  /// Denies before the barrier, so that the request is repeated with a refreshed token.
+  private static void authorizeEarly(ApiCall call, Read<?> read) {
+    var _ = call.api().operations().prepare(call.caller(), read);
   }
 
   /// Whether connections without an intention are allowed.
