@@ -171,7 +171,7 @@ public final class AclJson {
           .field(
               "Config", new JsonType.Custom<Fields>(DOCUMENT, ConfigJson::write, AclJson::config))
           .indexes()
-          .accepts(SET_BY_SERVER);
+          .accepts("CreateTime", "Hash");
 
   /// Without the configuration, which may hold credentials.
   public static final JsonMapping<AuthMethod> LISTED_AUTH_METHOD = AUTH_METHOD.without("Config");
@@ -187,7 +187,7 @@ public final class AclJson {
           .field(
               "BindVars", "bindVariable", VARIABLES.as(Variables::new, Variables::name), OMIT_EMPTY)
           .indexes()
-          .accepts(SET_BY_SERVER);
+          .accepts("CreateTime", "Hash");
 
   public static final JsonMapping<PolicyTemplate> POLICY_TEMPLATE =
       JsonMapping.of(PolicyTemplate.class)
