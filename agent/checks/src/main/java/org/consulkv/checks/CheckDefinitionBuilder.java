@@ -95,11 +95,6 @@ public final class CheckDefinitionBuilder {
     return this;
   }
 
-  public CheckDefinitionBuilder notes(String value) {
-    notes = value;
-    return this;
-  }
-
   public CheckDefinitionBuilder serviceId(String value) {
     serviceId = value;
     return this;
@@ -107,11 +102,6 @@ public final class CheckDefinitionBuilder {
 
   public CheckDefinitionBuilder token(String value) {
     token = value;
-    return this;
-  }
-
-  public CheckDefinitionBuilder status(@Nullable CheckStatus value) {
-    status = value;
     return this;
   }
 
@@ -127,11 +117,6 @@ public final class CheckDefinitionBuilder {
 
   public CheckDefinitionBuilder timeout(Duration value) {
     timeout = value;
-    return this;
-  }
-
-  public CheckDefinitionBuilder deregisterAfter(Duration value) {
-    deregisterAfter = value;
     return this;
   }
 
@@ -238,18 +223,8 @@ public final class CheckDefinitionBuilder {
     return this;
   }
 
-  public CheckDefinitionBuilder tlsServerName(String value) {
-    tlsServerName = value;
-    return this;
-  }
-
   public CheckDefinitionBuilder tlsSkipVerify(boolean value) {
     tlsSkipVerify = value;
-    return this;
-  }
-
-  public CheckDefinitionBuilder proxyHttp(String value) {
-    proxyHttp = value;
     return this;
   }
 

@@ -27,16 +27,7 @@ public final class RpcErrors {
         });
   }
 
-  /// Like [#translate], for a handler whose work ends when its result is cancelled.
-  public static CompletableFuture<Bytes> translateCancellable(
-      Supplier<CompletableFuture<Bytes>> call) {
-    CompletableFuture<Bytes> answer = start(call);
-    CompletableFuture<Bytes> result = translated(answer, new CompletableFuture<>());
-    var _ = result.whenComplete((_, _) -> answer.cancel(false));
-    return result;
-  }
-
-  /// Encodes the result of a blocking query. Cancelling the answer ends the wait.
+  /// Like [#translate], for the result of a blocking query. Cancelling the answer ends the wait.
   public static <T> CompletableFuture<Bytes> translateCancellable(
       CompletableFuture<T> wait, Function<T, Bytes> encode) {
     CompletableFuture<Bytes> result =

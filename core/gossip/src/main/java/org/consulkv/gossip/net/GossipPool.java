@@ -167,17 +167,9 @@ public final class GossipPool implements AutoCloseable {
     return address;
   }
 
-  public String name() {
-    return config.name();
-  }
-
   /// All known members, including this one.
   public List<Member> members() {
     return loop.members();
-  }
-
-  public Optional<Member> member(String name) {
-    return members().stream().filter(member -> member.name().equals(name)).findFirst();
   }
 
   /// Joins a pool: exchanges state with each of the addresses.
@@ -258,10 +250,6 @@ public final class GossipPool implements AutoCloseable {
         };
     query(operation.query(), operation.payload(), options, collector);
     return result;
-  }
-
-  public CompletableFuture<Keyring> keyring() {
-    return onLoop(() -> loop.serf().keyring());
   }
 
   /// The network coordinate of this member.

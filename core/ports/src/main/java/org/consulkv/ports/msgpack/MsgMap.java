@@ -23,10 +23,6 @@ public final class MsgMap {
     return List.copyOf(entries.keySet());
   }
 
-  public boolean has(String name) {
-    return entries.get(name) != null;
-  }
-
   public long integer(String name) throws MalformedException {
     return switch (entries.get(name)) {
       case null -> 0;

@@ -18,11 +18,6 @@ public enum CatalogVerb {
     this.writes = writes;
   }
 
-  /// The verb's name in the API.
-  public String word() {
-    return word;
-  }
-
   public boolean writes() {
     return writes;
   }
