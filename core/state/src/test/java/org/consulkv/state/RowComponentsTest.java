@@ -5,16 +5,23 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import org.consulkv.ports.Bytes;
 import org.consulkv.state.acl.AclEntry;
 import org.consulkv.state.acl.Policy;
 import org.consulkv.state.acl.Role;
 import org.consulkv.state.acl.Token;
+import org.consulkv.state.catalog.CatalogCommand.Register;
 import org.consulkv.state.catalog.CatalogTables;
+import org.consulkv.state.catalog.CatalogTables.NodeScopedId;
+import org.consulkv.state.catalog.Check;
+import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
 import org.consulkv.state.codec.MessageReader;
 import org.consulkv.state.configentry.ConfigEntryCodec;
 import org.consulkv.state.configentry.ConfigValue;
+import org.consulkv.state.radix.WatchSet;
 import org.consulkv.testkit.records.RecordVariants;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,6 +53,49 @@ class RowComponentsTest {
               .map(service -> service.withIndexes(0, 0))
               .contains(variant.withIndexes(0, 0));
         });
+  }
+
+  @Test
+  void theBuilderOfAServiceCopiesEveryComponent() throws Exception {
+    assertThat(RecordVariants.lost(Service.class, service -> service.toBuilder().build())).isEmpty();
+  }
+
+  @Test
+  void aRegistrationUpdatesEveryComponentOfANode() throws Exception {
+    Set<String> lost =
+        RecordVariants.lost(
+            Node.class,
+            node -> {
+              var store = new TestStore();
+              for (Node each : List.of(RecordVariants.sample(Node.class), node)) {
+                store.apply(new Register(each, false, Optional.empty(), List.of()));
+              }
+              return store.store.snapshot().first(CatalogTables.NODE_NAME, node.name(), WatchSet.NONE).orElseThrow();
+            });
+
+    assertThat(lost).containsExactlyInAnyOrder("createIndex", "modifyIndex");
+  }
+
+  /// The name and the tags are copied from the service.
+  @Test
+  void aRegistrationUpdatesEveryComponentOfACheck() throws Exception {
+    Check sample = RecordVariants.sample(Check.class);
+    Set<String> lost =
+        RecordVariants.lost(
+            Check.class,
+            check -> {
+              var store = new TestStore();
+              for (Check each : List.of(sample, check)) {
+                var node = new Node("", each.node(), "", "", null, null, 0, 0);
+                Service service = Service.of(each.node(), each.serviceId(), "s", 0);
+                store.apply(new Register(node, false, Optional.of(service), List.of(each)));
+              }
+              var id = new NodeScopedId(check.node(), check.id());
+              return store.store.snapshot().first(CatalogTables.CHECK_ID, id, WatchSet.NONE).orElseThrow();
+            });
+
+    assertThat(lost)
+        .containsExactlyInAnyOrder("serviceName", "serviceTags", "createIndex", "modifyIndex");
   }
 
   @Test

@@ -3,10 +3,12 @@ package org.consulkv.node.local;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Map;
+import java.util.Set;
 import org.consulkv.checks.CheckDefinition;
 import org.consulkv.checks.CheckSettings.Origin;
 import org.consulkv.hcl.SyntaxException;
 import org.consulkv.server.json.JsonDocument;
+import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.MeshSettings;
 import org.consulkv.state.catalog.Proxy;
 import org.consulkv.state.catalog.Service;
@@ -18,32 +20,13 @@ class SavedJsonTest {
   @Test
   void savesEveryComponentOfAService() throws SyntaxException {
     for (var variant : RecordVariants.variants(Service.class).entrySet()) {
-      Service service = withDocuments(variant.getValue()).withIndexes(0, 0);
+      Service service = variant.getValue().withIndexes(0, 0);
       var saved = new LocalService(service, "token", Origin.REMOTE, true);
 
       assertThat(SavedJson.service(SavedJson.service(saved), service.node()))
           .as(variant.getKey())
           .contains(saved);
     }
-  }
-
-  /// Some texts of a proxy have to be JSON.
-  private static Service withDocuments(Service service) {
-    Proxy proxy = service.mesh().proxy();
-    Proxy valid =
-        proxy.toBuilder()
-            .config(document(proxy.config()))
-            .expose("{\"Checks\":true}")
-            .upstreams(
-                proxy.upstreams().stream()
-                    .map(it -> it.with(document(it.config()), it.meshGateway()))
-                    .toList())
-            .build();
-    return service.withMesh(new MeshSettings(service.mesh().connectNative(), valid));
-  }
-
-  private static String document(String text) {
-    return JsonDocument.of(Map.of("a", text));
   }
 
   @Test
@@ -55,5 +38,29 @@ class SavedJsonTest {
           .as(variant.getKey())
           .contains(variant.getValue());
     }
+  }
+
+  /// An agent knows its node, runs the check again, and sets neither a port nor a definition.
+  @Test
+  void savesEveryComponentOfTheEntryOfACheck() throws Exception {
+    Set<String> lost =
+        RecordVariants.lost(
+            Check.class,
+            check -> {
+              byte[] file = SavedJson.check(new LocalCheck(check, null, "", Origin.REMOTE));
+              return SavedJson.check(file, check.node()).orElseThrow().check();
+            });
+
+    assertThat(lost)
+        .filteredOn(path -> !path.startsWith("definition."))
+        .containsExactlyInAnyOrder("status", "output", "exposedPort", "createIndex", "modifyIndex");
+  }
+
+  @Test
+  void savesEveryComponentOfAHeartbeat() throws Exception {
+    assertThat(
+            RecordVariants.lost(
+                SavedJson.Heartbeat.class, it -> SavedJson.heartbeat(SavedJson.heartbeat(it))))
+        .isEmpty();
   }
 }

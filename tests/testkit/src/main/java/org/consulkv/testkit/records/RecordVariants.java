@@ -1,5 +1,10 @@
 package org.consulkv.testkit.records;
 
+import java.util.Set;
+import java.util.LinkedHashSet;
+import java.util.Objects;
+import java.util.Collection;
+
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
@@ -18,12 +23,16 @@ import org.jspecify.annotations.Nullable;
 /// Varies every component of a record, so that a test of a comparison or a format fails when a new
 /// component is forgotten.
 public final class RecordVariants {
+  /// Texts with a syntax, by the name of their component.
+  private static final Map<String, String> TEXT_FORMATS =
+      Map.of("config", "{\"a\":#}", "expose", "{\"Paths\":[{\"ListenerPort\":#}]}", "ttl", "#0s");
+
   private RecordVariants() {}
 
   /// Returns a record in which every component is set. Each collection has one element, and a
   /// sealed interface is represented by its first record that has components.
   public static <R> R sample(Class<R> type) {
-    return type.cast(value(type, 1));
+    return type.cast(build(type, "", (path, leaf) -> value(path, leaf, 1)));
   }
 
   /// Returns copies of [#sample] that differ from it in one value, by the path of that value, such
@@ -35,15 +44,79 @@ public final class RecordVariants {
         "",
         (path, leaf) -> {
           paths.add(path);
-          return value(leaf, 1);
+          return value(path, leaf, 1);
         });
     Map<String, R> variants = new LinkedHashMap<>();
     for (String varied : paths) {
       variants.put(
           varied.substring(1),
-          type.cast(build(type, "", (path, leaf) -> value(leaf, path.equals(varied) ? 2 : 1))));
+          type.cast(build(type, "", (path, leaf) -> value(path, leaf, path.equals(varied) ? 2 : 1))));
     }
     return variants;
+  }
+
+  /// Converts a record.
+  public interface Conversion<R, V> {
+    V apply(R record) throws Exception;
+  }
+
+  /// Returns the paths of the values that a round trip through a format loses or changes.
+  public static <R> Set<String> lost(Class<R> type, Conversion<R, R> roundTrip) throws Exception {
+    Set<String> lost = new LinkedHashSet<>();
+    for (R variant : variants(type).values()) {
+      Map<String, List<Object>> after = values(roundTrip.apply(variant));
+      values(variant)
+          .forEach((path, values) -> {
+            if (!values.equals(after.get(path))) {
+              lost.add(path.substring(1));
+            }
+          });
+    }
+    return lost;
+  }
+
+  /// Returns the paths of the values on which a result, such as a hash or a text, does not depend.
+  public static <R> Set<String> unseen(Class<R> type, Conversion<R, ?> view) throws Exception {
+    Object usual = view.apply(sample(type));
+    Set<String> unseen = new LinkedHashSet<>();
+    for (Map.Entry<String, R> variant : variants(type).entrySet()) {
+      if (Objects.deepEquals(usual, view.apply(variant.getValue()))) {
+        unseen.add(variant.getKey());
+      }
+    }
+    return unseen;
+  }
+
+  private static Map<String, List<Object>> values(Object record)
+      throws ReflectiveOperationException {
+    Map<String, List<Object>> values = new LinkedHashMap<>();
+    collect(record, "", values);
+    return values;
+  }
+
+  private static void collect(@Nullable Object value, String path, Map<String, List<Object>> values)
+      throws ReflectiveOperationException {
+    switch (value) {
+      case null -> {}
+      case Optional<?> optional -> collect(optional.orElse(null), path, values);
+      case Collection<?> all -> {
+        for (Object each : all) {
+          collect(each, path, values);
+        }
+      }
+      case Map<?, ?> map -> {
+        collect(map.keySet(), path + ".key", values);
+        collect(map.values(), path, values);
+      }
+      case Record record -> {
+        for (RecordComponent each : record.getClass().getRecordComponents()) {
+          var accessor = each.getAccessor();
+          accessor.setAccessible(true);
+          collect(accessor.invoke(record), path + "." + each.getName(), values);
+        }
+      }
+      default -> values.computeIfAbsent(path, _ -> new ArrayList<>()).add(value);
+    }
   }
 
   private interface Leaves {
@@ -89,9 +162,10 @@ public final class RecordVariants {
   }
 
   /// @param number 1 or 2, which give different values
-  private static Object value(Class<?> type, int number) {
-    if (type.isRecord()) {
-      return build(type, "", (_, leaf) -> value(leaf, number));
+  private static Object value(String path, Class<?> type, int number) {
+    String format = TEXT_FORMATS.get(path.substring(path.lastIndexOf('.') + 1));
+    if (type == String.class && format != null) {
+      return format.replace("#", String.valueOf(number));
     }
     if (type.isEnum()) {
       return type.getEnumConstants()[number - 1];
