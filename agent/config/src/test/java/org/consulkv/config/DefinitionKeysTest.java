@@ -43,7 +43,8 @@ class DefinitionKeysTest {
   }
 
   private static Stream<String> activeKeys(String section) throws IOException {
-    try (InputStream keys = DefinitionKeysTest.class.getResourceAsStream("/org/consulkv/base/config/keys.txt")) {
+    try (InputStream keys =
+        DefinitionKeysTest.class.getResourceAsStream("/org/consulkv/base/config/keys.txt")) {
       return new String(Objects.requireNonNull(keys).readAllBytes(), UTF_8)
           .lines()
           .dropWhile(line -> !line.equals("[" + section + "]"))

@@ -57,7 +57,8 @@ class RowComponentsTest {
 
   @Test
   void theBuilderOfAServiceCopiesEveryComponent() throws Exception {
-    assertThat(RecordVariants.lost(Service.class, service -> service.toBuilder().build())).isEmpty();
+    assertThat(RecordVariants.lost(Service.class, service -> service.toBuilder().build()))
+        .isEmpty();
   }
 
   @Test
@@ -70,7 +71,11 @@ class RowComponentsTest {
               for (Node each : List.of(RecordVariants.sample(Node.class), node)) {
                 store.apply(new Register(each, false, Optional.empty(), List.of()));
               }
-              return store.store.snapshot().first(CatalogTables.NODE_NAME, node.name(), WatchSet.NONE).orElseThrow();
+              return store
+                  .store
+                  .snapshot()
+                  .first(CatalogTables.NODE_NAME, node.name(), WatchSet.NONE)
+                  .orElseThrow();
             });
 
     assertThat(lost).containsExactlyInAnyOrder("createIndex", "modifyIndex");
@@ -91,7 +96,11 @@ class RowComponentsTest {
                 store.apply(new Register(node, false, Optional.of(service), List.of(each)));
               }
               var id = new NodeScopedId(check.node(), check.id());
-              return store.store.snapshot().first(CatalogTables.CHECK_ID, id, WatchSet.NONE).orElseThrow();
+              return store
+                  .store
+                  .snapshot()
+                  .first(CatalogTables.CHECK_ID, id, WatchSet.NONE)
+                  .orElseThrow();
             });
 
     assertThat(lost)

@@ -2,15 +2,11 @@ package org.consulkv.node.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.Map;
 import java.util.Set;
 import org.consulkv.checks.CheckDefinition;
 import org.consulkv.checks.CheckSettings.Origin;
 import org.consulkv.hcl.SyntaxException;
-import org.consulkv.server.json.JsonDocument;
 import org.consulkv.state.catalog.Check;
-import org.consulkv.state.catalog.MeshSettings;
-import org.consulkv.state.catalog.Proxy;
 import org.consulkv.state.catalog.Service;
 import org.consulkv.testkit.records.RecordVariants;
 import org.junit.jupiter.api.Test;

@@ -39,19 +39,7 @@ public final class AgentRoutes {
   private static final ResultFilter<List<Member>> READABLE = AgentPermissions.byNode(Member::name);
 
   private static final Selectors<Member> MEMBER =
-      Selectors.<Member>builder()
-          .text("Name", Member::name)
-          .text("Addr", Member::address)
-          .number("Port", Member::port)
-          .textMap("Tags", Member::tags)
-          .number("Status", Member::status)
-          .number("ProtocolMin", Member::protocolMin)
-          .number("ProtocolMax", Member::protocolMax)
-          .number("ProtocolCur", Member::protocolCurrent)
-          .number("DelegateMin", Member::delegateMin)
-          .number("DelegateMax", Member::delegateMax)
-          .number("DelegateCur", Member::delegateCurrent)
-          .build();
+      Selectors.of(AgentJson.MEMBER);
 
   private final Agent agent;
   private final LocalFilters filters;
@@ -77,7 +65,7 @@ public final class AgentRoutes {
 
   private void self(ApiCall call) {
     AgentSelf self = agent.self();
-    call.json(json -> AgentJson.self(json, self));
+    call.json(json -> AgentJson.SELF.write(json, self));
   }
 
   /// Lists the members of a pool. Network segments are not supported; `_all` selects all members.
@@ -91,7 +79,7 @@ public final class AgentRoutes {
         call.caller().readable(READABLE, agent.members(MembershipRoutes.namesWan(call)));
     call.follow(
         filters.select(call.query().first("filter"), text -> Filter.parse(text, MEMBER), members),
-        selected -> call.json(json -> AgentJson.members(json, selected)));
+        selected -> call.json(json -> AgentJson.MEMBER.list().write(json, selected)));
   }
 
   private void metrics(ApiCall call) {
@@ -99,7 +87,7 @@ public final class AgentRoutes {
         call.query().first("format").equals("prometheus")
             || AcceptedMetricsFormat.isPrometheus(call.header("Accept"));
     if (!prometheus) {
-      call.json(json -> AgentJson.metrics(json, agent.metrics().dump()));
+      call.json(json -> AgentJson.METRICS.write(json, agent.metrics().dump()));
       return;
     }
     Optional<String> text = agent.metrics().prometheus();

@@ -52,7 +52,7 @@ public final class MetricsStreamRoute {
           Json.bytes(
               false,
               json -> {
-                AgentJson.metrics(json, dump);
+                AgentJson.METRICS.write(json, dump);
                 json.writeRaw('\n');
               });
       var _ = answer.offer(line); // a slow client misses an interval

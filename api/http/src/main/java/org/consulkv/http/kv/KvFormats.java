@@ -10,6 +10,7 @@ import org.consulkv.http.call.Headers;
 import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.server.json.Json;
 import org.consulkv.server.kv.KvJson;
+import org.consulkv.server.kv.KvMappings;
 import org.consulkv.server.kv.KvPage;
 import org.consulkv.server.kv.ListCursor;
 import org.consulkv.state.history.HistoryQueries;
@@ -38,7 +39,7 @@ final class KvFormats {
 
   static final ResponseFormat<List<HistoryQueries.Version>> VERSIONS =
       new ListFormat<>(
-          KvJson::versions,
+          (json, versions) -> KvMappings.VERSION.list().write(json, versions),
           version -> 160 + (version.entry() == null ? 0 : entryBytes(version.entry())),
           true);
 

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import org.consulkv.config.definition.CheckJson;
 import org.consulkv.config.definition.ServiceDefinitionReader;
+import org.consulkv.http.agent.AgentJson;
 import org.consulkv.http.agent.ServiceJson;
 import org.consulkv.http.connect.LeafRoutes;
 import org.consulkv.http.coordinate.CoordinateRoutes;
@@ -22,6 +23,7 @@ import org.consulkv.server.coordinate.CoordinateJson;
 import org.consulkv.server.intention.Decision;
 import org.consulkv.server.intention.IntentionJson;
 import org.consulkv.server.json.JsonMapping;
+import org.consulkv.server.kv.KvMappings;
 import org.consulkv.server.login.LoginOperations;
 import org.consulkv.server.operator.RaftConfiguration;
 import org.consulkv.server.query.QueryJson;
@@ -35,8 +37,10 @@ final class ApiObjects {
   private final Map<String, List<JsonMapping<?>>> mappings = new LinkedHashMap<>();
 
   private ApiObjects() {
-    // Sessions
-    add("Session", SessionJson.SESSION);
+    // Keys and sessions
+    add("KvEntry", KvMappings.DETAILED);
+    add("KvVersion", KvMappings.VERSION);
+    add("Session", SessionJson.SESSION, SessionJson.REQUEST);
 
     // Catalog
     add("Node", CatalogJson.NODE);
@@ -52,6 +56,11 @@ final class ApiObjects {
     add("Instance", InstanceJson.HEALTH);
     add("CatalogInstance", InstanceJson.FLAT);
     add("NodeWithServices", InstanceJson.NODE_SERVICES);
+
+    // Agent
+    add("AgentSelf", AgentJson.SELF);
+    add("Member", AgentJson.MEMBER);
+    add("Metrics", AgentJson.METRICS);
 
     // Gateways and coordinates
     add("GatewayService", GatewayJson.SERVICE);

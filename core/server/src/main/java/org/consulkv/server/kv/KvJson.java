@@ -14,7 +14,8 @@ import org.consulkv.state.kv.KvDetails;
 import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.session.SessionId;
 
-/// Writes keys and entries as JSON.
+/// Writes keys and entries as JSON. This is the hot path of the benchmark of reads, so it is written
+/// by hand; [KvMappings] describes the same JSON.
 public final class KvJson {
   private static final SerializedString LOCK_INDEX = new SerializedString("LockIndex");
   private static final SerializedString KEY = new SerializedString("Key");
@@ -79,29 +80,6 @@ public final class KvJson {
     json.writeNumber(entry.createIndex());
     json.writeFieldName(MODIFY_INDEX);
     json.writeNumber(entry.modifyIndex());
-  }
-
-  public static void versions(JsonGenerator json, List<HistoryQueries.Version> versions)
-      throws IOException {
-    json.writeStartArray();
-    for (HistoryQueries.Version version : versions) {
-      KvEntry entry = version.entry();
-      json.writeStartObject();
-      json.writeNumberField("Index", version.index());
-      if (version.timeMillis() != 0) {
-        json.writeStringField("Time", Instant.ofEpochMilli(version.timeMillis()).toString());
-        json.writeStringField("AccessorID", version.author());
-      }
-      json.writeBooleanField("Deleted", entry == null);
-      json.writeFieldName("KV");
-      if (entry == null) {
-        json.writeNull();
-      } else {
-        entry(json, entry);
-      }
-      json.writeEndObject();
-    }
-    json.writeEndArray();
   }
 
   public static void keys(JsonGenerator json, List<Key> keys) throws IOException {

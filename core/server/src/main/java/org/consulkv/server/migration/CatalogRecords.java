@@ -15,7 +15,7 @@ final class CatalogRecords {
   private CatalogRecords() {}
 
   static Node node(RecordFields in) {
-    return read(NODE, in, "Node");
+    return MappedRecords.read(NODE, in, "Node");
   }
 
   /// The registration of a node without a service or check.
@@ -28,7 +28,7 @@ final class CatalogRecords {
 
   static Service service(String node, RecordFields in) {
     in.ignore("LocallyRegisteredAsSidecar");
-    return read(CatalogJson.SERVICE, in, "ID", "Service").toBuilder().node(node).build();
+    return MappedRecords.read(CatalogJson.SERVICE, in, "ID", "Service").toBuilder().node(node).build();
   }
 
   static RecordBuilder write(Service service) {
@@ -40,21 +40,11 @@ final class CatalogRecords {
   }
 
   static Check check(RecordFields in) {
-    return read(CatalogJson.CHECK, in, "Node", "CheckID");
+    return MappedRecords.read(CatalogJson.CHECK, in, "Node", "CheckID");
   }
 
   static RecordBuilder write(Check check) {
     return MappedRecords.write(CatalogJson.CHECK, check);
-  }
-
-  /// Reads an object, after checking its indexes and the texts that must not be empty.
-  private static <T> T read(JsonMapping<T> mapping, RecordFields in, String... required) {
-    for (String name : required) {
-      var _ = in.requiredText(name);
-    }
-    var _ = in.createIndex();
-    var _ = in.modifyIndex();
-    return MappedRecords.read(mapping, in);
   }
 
   static NodeCoordinate coordinate(RecordFields in, long index) {

@@ -1,9 +1,9 @@
 package org.consulkv.server.migration;
 
 import static org.consulkv.server.json.FieldOption.AFTER_CONSUL_1_10;
+import static org.consulkv.server.json.FieldOption.FILTER_ONLY;
 import static org.consulkv.server.json.FieldOption.NULLABLE;
 import static org.consulkv.server.json.JsonTypes.DOCUMENT;
-
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,8 +23,16 @@ import org.jspecify.annotations.Nullable;
 final class MappedRecords {
   private MappedRecords() {}
 
-  /// @throws IllegalArgumentException if a field has the wrong type
-  static <T> T read(JsonMapping<T> mapping, RecordFields in) {
+  /// Reads an object that has indexes.
+  ///
+  /// @param required the texts that must not be empty
+  /// @throws IllegalArgumentException if a field is invalid
+  static <T> T read(JsonMapping<T> mapping, RecordFields in, String... required) {
+    for (String name : required) {
+      var _ = in.requiredText(name);
+    }
+    var _ = in.createIndex();
+    var _ = in.modifyIndex();
     try {
       return mapping.read(new Source(in));
     } catch (JsonDecodeException e) {
@@ -38,7 +46,7 @@ final class MappedRecords {
     for (MappedField field : mapping.fields()) {
       Object part = field.get(value);
       boolean isEmpty = part == null || field.type().isEmpty(part);
-      if (!field.isComputed() && !(isEmpty && field.has(AFTER_CONSUL_1_10))) {
+      if (!field.has(FILTER_ONLY) && !(isEmpty && field.has(AFTER_CONSUL_1_10))) {
         boolean isNil = !field.has(NULLABLE) && part instanceof List<?> && isEmpty;
         record.with(field.name(), part == null || isNil ? null : plain(field.type(), part));
       }

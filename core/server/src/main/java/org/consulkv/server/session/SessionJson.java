@@ -1,10 +1,10 @@
 package org.consulkv.server.session;
 
+import static org.consulkv.server.json.FieldOption.NULLABLE;
 import static org.consulkv.server.json.FieldOption.OMIT_EMPTY;
 import static org.consulkv.server.json.FieldOption.readBy;
 import static org.consulkv.server.json.JsonTypes.NANOS;
 import static org.consulkv.server.json.JsonTypes.TEXT;
-
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -34,19 +34,19 @@ public final class SessionJson {
 
   public static final JsonMapping<Session> SESSION =
       JsonMapping.of(Session.class)
-          .field("ID", TEXT.from(SessionId::text))
+          .field("ID", TEXT.as(SessionId::text, text -> SessionId.parse(text).orElse(null)))
           .field("Name")
           .field("Node")
           .field("LockDelay", NANOS)
-          .field("Behavior", TEXT.from(Session.Behavior::word))
+          .field("Behavior", TEXT.as(Session.Behavior::word, SessionJson::behavior))
           .field("TTL")
           .field("Checks", OMIT_EMPTY)
-          .field("NodeChecks")
-          .field("ServiceChecks", SERVICE_CHECK.list())
+          .field("NodeChecks", NULLABLE)
+          .field("ServiceChecks", SERVICE_CHECK.list(), NULLABLE)
           .indexes();
 
   /// The body of `PUT /v1/session/create`. Unlike other bodies, it may have unknown fields.
-  private static final JsonMapping<NewSession> REQUEST =
+  public static final JsonMapping<NewSession> REQUEST =
       JsonMapping.of(NewSession.class)
           .field("Checks", readBy(SessionJson::checks))
           .field("NodeChecks", readBy((in, _) -> nodeChecks(in)))
@@ -92,6 +92,14 @@ public final class SessionJson {
             || nodeChecks.isEmpty()
             || (checks.equals(NewSession.DEFAULT_NODE_CHECKS) && nodeChecks.containsAll(checks));
     return ignored ? List.of() : checks;
+  }
+
+  private static Session.Behavior behavior(String word) throws JsonDecodeException {
+    return switch (word) {
+      case "delete" -> Session.Behavior.DELETE;
+      case "release", "" -> Session.Behavior.RELEASE;
+      default -> throw new JsonDecodeException("field Behavior is neither release nor delete");
+    };
   }
 
   private static Duration lockDelay(FieldSource in, String name) throws JsonDecodeException {

@@ -48,13 +48,18 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// Every component of every stored record survives Consul's snapshots, except those listed here.
 class ConsulRecordsTest {
   /// @param omitted prefixes of the paths of the components that do not survive
-  private record Format<R>(
+  record Format<R>(
       Table<R> table,
       Class<R> type,
       Function<R, RecordBuilder> write,
       Function<RecordFields, R> read,
       List<String> omitted) {
-    Format(Table<R> table, Class<R> type, Function<R, RecordBuilder> write, Function<RecordFields, R> read, String... omitted) {
+    Format(
+        Table<R> table,
+        Class<R> type,
+        Function<R, RecordBuilder> write,
+        Function<RecordFields, R> read,
+        String... omitted) {
       this(table, type, write, read, List.of(omitted));
     }
 
@@ -70,19 +75,55 @@ class ConsulRecordsTest {
     return List.of(
         new Format<>(CatalogTables.NODES, Node.class, CatalogRecords::write, CatalogRecords::node),
         // The node is in the enclosing record.
-        new Format<>(CatalogTables.SERVICES, Service.class, CatalogRecords::write, in -> CatalogRecords.service("", in), "node"),
-        new Format<>(CatalogTables.CHECKS, Check.class, CatalogRecords::write, CatalogRecords::check),
+        new Format<>(
+            CatalogTables.SERVICES,
+            Service.class,
+            CatalogRecords::write,
+            in -> CatalogRecords.service("", in),
+            "node"),
+        new Format<>(
+            CatalogTables.CHECKS, Check.class, CatalogRecords::write, CatalogRecords::check),
         // Consul has one index for all coordinates.
-        new Format<>(CoordinateTable.TABLE, NodeCoordinate.class, CatalogRecords::write, in -> CatalogRecords.coordinate(in, 0), "modifyIndex"),
+        new Format<>(
+            CoordinateTable.TABLE,
+            NodeCoordinate.class,
+            CatalogRecords::write,
+            in -> CatalogRecords.coordinate(in, 0),
+            "modifyIndex"),
         new Format<>(KvTable.TABLE, KvEntry.class, StoreRecords::write, StoreRecords::key),
         new Format<>(SessionTable.TABLE, Session.class, StoreRecords::write, StoreRecords::session),
-        new Format<>(QueryTable.TABLE, PreparedQuery.class, StoreRecords::write, StoreRecords::query, "service.failover.targets"),
-        new Format<>(AutopilotTable.TABLE, AutopilotConfig.class, StoreRecords::write, StoreRecords::autopilot),
-        new Format<>(AclTables.TOKENS, Token.class, token -> AclRecords.write(token, links), AclRecords::token, "grants.templates"),
+        new Format<>(
+            QueryTable.TABLE,
+            PreparedQuery.class,
+            StoreRecords::write,
+            StoreRecords::query,
+            "service.failover.targets"),
+        new Format<>(
+            AutopilotTable.TABLE,
+            AutopilotConfig.class,
+            StoreRecords::write,
+            StoreRecords::autopilot),
+        new Format<>(
+            AclTables.TOKENS,
+            Token.class,
+            token -> AclRecords.write(token, links),
+            AclRecords::token,
+            "grants.templates"),
         new Format<>(AclTables.POLICIES, Policy.class, AclRecords::write, AclRecords::policy),
-        new Format<>(AclTables.ROLES, Role.class, role -> AclRecords.write(role, links), AclRecords::role, "grants.templates"),
-        new Format<>(AclTables.AUTH_METHODS, AuthMethod.class, AclRecords::write, AclRecords::authMethod),
-        new Format<>(AclTables.BINDING_RULES, BindingRule.class, AclRecords::write, AclRecords::bindingRule, "bindVariable"));
+        new Format<>(
+            AclTables.ROLES,
+            Role.class,
+            role -> AclRecords.write(role, links),
+            AclRecords::role,
+            "grants.templates"),
+        new Format<>(
+            AclTables.AUTH_METHODS, AuthMethod.class, AclRecords::write, AclRecords::authMethod),
+        new Format<>(
+            AclTables.BINDING_RULES,
+            BindingRule.class,
+            AclRecords::write,
+            AclRecords::bindingRule,
+            "bindVariable"));
   }
 
   @ParameterizedTest
@@ -100,7 +141,11 @@ class ConsulRecordsTest {
               return read;
             });
 
-    assertThat(lost.stream().map(path -> format.omitted().stream().filter(path::startsWith).findFirst().orElse(path)).distinct())
+    assertThat(
+            lost.stream()
+                .map(path ->
+                    format.omitted().stream().filter(path::startsWith).findFirst().orElse(path))
+                .distinct())
         .containsExactlyInAnyOrderElementsOf(format.omitted());
     assertThat(unread).isEmpty();
   }

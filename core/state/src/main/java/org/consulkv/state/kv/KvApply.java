@@ -129,18 +129,13 @@ public final class KvApply {
         key,
         old.modifyIndex(),
         index);
-    boolean same =
-        old.lockIndex() == lockIndex
-            && Objects.equals(old.holder(), holder)
-            && old.hasContent(value, flags);
     if (holder == null) {
       removeFence(txn, old);
     }
-    if (!same) {
-      Key kept = old.key();
-      txn.put(
-          KvTable.TABLE,
-          new KvEntry(kept, value, flags, lockIndex, holder, old.createIndex(), index));
+    Key kept = old.key();
+    long created = old.createIndex();
+    if (!new KvEntry(kept, value, flags, lockIndex, holder, created, old.modifyIndex()).equals(old)) {
+      txn.put(KvTable.TABLE, new KvEntry(kept, value, flags, lockIndex, holder, created, index));
     }
     return KvOutcome.DONE;
   }

@@ -1,20 +1,19 @@
 package org.consulkv.testkit.records;
 
-import java.util.Set;
-import java.util.LinkedHashSet;
-import java.util.Objects;
-import java.util.Collection;
-
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.consulkv.ports.Bytes;
@@ -50,7 +49,8 @@ public final class RecordVariants {
     for (String varied : paths) {
       variants.put(
           varied.substring(1),
-          type.cast(build(type, "", (path, leaf) -> value(path, leaf, path.equals(varied) ? 2 : 1))));
+          type.cast(
+              build(type, "", (path, leaf) -> value(path, leaf, path.equals(varied) ? 2 : 1))));
     }
     return variants;
   }

@@ -1,0 +1,72 @@
+package org.consulkv.server.kv;
+
+import static org.consulkv.server.json.JsonTypes.TIME;
+import static org.consulkv.server.json.JsonTypes.FLAG;
+import static org.consulkv.server.json.JsonTypes.DURATION;
+
+import static org.consulkv.server.json.FieldOption.EMPTY_AS_NULL;
+import static org.consulkv.server.json.FieldOption.NULLABLE;
+import static org.consulkv.server.json.FieldOption.OMIT_EMPTY;
+import static org.consulkv.server.json.FieldOption.OMIT_NULL;
+import static org.consulkv.server.json.JsonTypes.TEXT;
+import static org.consulkv.server.json.JsonTypes.UNSIGNED;
+
+import java.time.Duration;
+import java.time.Instant;
+import org.consulkv.server.json.Json;
+import org.consulkv.server.json.JsonMapping;
+import org.consulkv.server.json.JsonType;
+import org.consulkv.state.history.HistoryQueries.Version;
+import org.consulkv.state.kv.Key;
+import org.consulkv.state.kv.KvDetails;
+import org.consulkv.state.kv.KvEntry;
+import org.consulkv.state.session.SessionId;
+import org.jspecify.annotations.Nullable;
+
+/// The JSON of keys. Reads of keys are a hot path, so [KvJson] writes entries without this mapping;
+/// a test compares the two.
+public final class KvMappings {
+  /// Each byte of a key that is not valid UTF-8 is replaced.
+  private static final JsonType<Key> KEY =
+      new JsonType.Custom<>(
+          TEXT,
+          (json, key) -> Json.text(json, key.encoded().shared()),
+          (in, name) -> Key.of(in.text(name)));
+
+  /// An entry with the details that a caller asked for.
+  public record Detailed(KvEntry entry, KvDetails details) {}
+
+  private static final JsonMapping<KvEntry> ENTRY =
+      JsonMapping.of(KvEntry.class)
+          .field("LockIndex")
+          .field("Key", KEY)
+          .field("Flags", UNSIGNED)
+          .field("Value", EMPTY_AS_NULL)
+          .field("Session", "holder", TEXT.from(SessionId::text), OMIT_NULL)
+          .indexes();
+
+  public static final JsonMapping<Detailed> DETAILED =
+      JsonMapping.of(Detailed.class)
+          .include("entry", ENTRY)
+          .field("TTL", "details.ttl", OMIT_EMPTY)
+          .computed("ExpiresIn", DURATION, it -> expiresIn(it.details()), OMIT_NULL)
+          .field("Fence", "details.fence", OMIT_EMPTY);
+
+  public static final JsonMapping<Version> VERSION =
+      JsonMapping.of(Version.class)
+          .field("Index")
+          .computed("Time", TIME, it -> isDated(it) ? Instant.ofEpochMilli(it.timeMillis()) : null, OMIT_NULL)
+          .computed("AccessorID", TEXT, it -> isDated(it) ? it.author() : null, OMIT_NULL)
+          .computed("Deleted", FLAG, it -> it.entry() == null)
+          .field("KV", "entry", ENTRY, NULLABLE);
+
+  private KvMappings() {}
+
+  private static @Nullable Duration expiresIn(KvDetails details) {
+    return details.ttl().isZero() ? null : Duration.ofMillis(details.expiresIn().toMillis());
+  }
+
+  private static boolean isDated(Version version) {
+    return version.timeMillis() != 0;
+  }
+}

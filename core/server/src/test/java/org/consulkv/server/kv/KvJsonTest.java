@@ -1,0 +1,18 @@
+package org.consulkv.server.kv;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.consulkv.server.json.Json;
+import org.consulkv.testkit.records.RecordExtremes;
+import org.junit.jupiter.api.Test;
+
+class KvJsonTest {
+  @Test
+  void theHandWrittenEncoderEqualsTheMapping() {
+    RecordExtremes.of(KvMappings.Detailed.class)
+        .forEach((path, it) ->
+            assertThat(Json.bytes(false, json -> KvJson.entry(json, it.entry(), it.details())))
+                .as(path)
+                .isEqualTo(KvMappings.DETAILED.bytes(it)));
+  }
+}
