@@ -6,10 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaAccess;
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -157,6 +159,23 @@ class ArchitectureTest {
     onlyUsedBy(
         "java\\.lang\\..*\\.(setAccessible|trySetAccessible|privateLookupIn)\\(.*",
         "state\\.HeapSize|server\\.json\\.RecordAccess|testkit\\..*|.*\\.jmh_generated\\..*");
+  }
+
+  /// A mapping names components by strings, which are checked when its class is initialized.
+  @Test
+  void everyJsonMappingCanBeCreated() throws ClassNotFoundException {
+    List<String> owners =
+        CLASSES.stream()
+            .filter(type ->
+                type.getFields().stream()
+                    .anyMatch(field -> field.getRawType().getSimpleName().equals("JsonMapping")))
+            .map(JavaClass::getName)
+            .toList();
+
+    assertThat(owners).contains("org.consulkv.server.catalog.CatalogJson");
+    for (String owner : owners) {
+      assertThat(Class.forName(owner)).isNotNull();
+    }
   }
 
   /// Java has no API for what these classes do. Speed is no reason to add one.

@@ -3,13 +3,10 @@ package org.consulkv.http.agent;
 import static org.consulkv.server.json.JsonTypes.ANY;
 import static org.consulkv.server.json.JsonTypes.TEXT_MAP;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import java.io.IOException;
 import java.util.List;
 import org.consulkv.node.AgentSelf;
 import org.consulkv.node.cluster.Member;
 import org.consulkv.node.metrics.MetricsDump;
-import org.consulkv.server.json.Json;
 import org.consulkv.server.json.JsonMapping;
 
 /// The JSON of `/v1/agent/self`, `/members` and `/metrics`.

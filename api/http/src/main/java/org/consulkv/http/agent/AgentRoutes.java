@@ -38,8 +38,7 @@ public final class AgentRoutes {
 
   private static final ResultFilter<List<Member>> READABLE = AgentPermissions.byNode(Member::name);
 
-  private static final Selectors<Member> MEMBER =
-      Selectors.of(AgentJson.MEMBER);
+  private static final Selectors<Member> MEMBER = Selectors.of(AgentJson.MEMBER);
 
   private final Agent agent;
   private final LocalFilters filters;

@@ -4,18 +4,16 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.io.SerializedString;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.server.json.Json;
-import org.consulkv.state.history.HistoryQueries;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvDetails;
 import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.session.SessionId;
 
-/// Writes keys and entries as JSON. This is the hot path of the benchmark of reads, so it is written
-/// by hand; [KvMappings] describes the same JSON.
+/// Writes keys and entries as JSON. This is the hot path of the benchmark of reads, so it is
+/// written by hand; [KvMappings] describes the same JSON.
 public final class KvJson {
   private static final SerializedString LOCK_INDEX = new SerializedString("LockIndex");
   private static final SerializedString KEY = new SerializedString("Key");

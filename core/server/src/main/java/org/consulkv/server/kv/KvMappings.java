@@ -1,14 +1,13 @@
 package org.consulkv.server.kv;
 
-import static org.consulkv.server.json.JsonTypes.TIME;
-import static org.consulkv.server.json.JsonTypes.FLAG;
-import static org.consulkv.server.json.JsonTypes.DURATION;
-
 import static org.consulkv.server.json.FieldOption.EMPTY_AS_NULL;
 import static org.consulkv.server.json.FieldOption.NULLABLE;
 import static org.consulkv.server.json.FieldOption.OMIT_EMPTY;
 import static org.consulkv.server.json.FieldOption.OMIT_NULL;
+import static org.consulkv.server.json.JsonTypes.DURATION;
+import static org.consulkv.server.json.JsonTypes.FLAG;
 import static org.consulkv.server.json.JsonTypes.TEXT;
+import static org.consulkv.server.json.JsonTypes.TIME;
 import static org.consulkv.server.json.JsonTypes.UNSIGNED;
 
 import java.time.Duration;
@@ -55,7 +54,11 @@ public final class KvMappings {
   public static final JsonMapping<Version> VERSION =
       JsonMapping.of(Version.class)
           .field("Index")
-          .computed("Time", TIME, it -> isDated(it) ? Instant.ofEpochMilli(it.timeMillis()) : null, OMIT_NULL)
+          .computed(
+              "Time",
+              TIME,
+              it -> isDated(it) ? Instant.ofEpochMilli(it.timeMillis()) : null,
+              OMIT_NULL)
           .computed("AccessorID", TEXT, it -> isDated(it) ? it.author() : null, OMIT_NULL)
           .computed("Deleted", FLAG, it -> it.entry() == null)
           .field("KV", "entry", ENTRY, NULLABLE);

@@ -4,9 +4,11 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import org.consulkv.base.text.Ascii;
+import org.consulkv.server.acl.AclJson;
 import org.consulkv.server.acl.ConsulHash;
 import org.consulkv.server.acl.RuleParser;
 import org.consulkv.server.error.ApiException;
+import org.consulkv.server.json.JsonMapping;
 import org.consulkv.state.StateView;
 import org.consulkv.state.acl.AclEntry;
 import org.consulkv.state.acl.AclId;
@@ -24,6 +26,10 @@ final class AclRecords {
   /// Blocks of Consul Enterprise that contain further rules.
   private static final Set<String> SCOPES =
       Set.of("namespace", "namespace_prefix", "partition", "partition_prefix");
+
+  /// Consul 1.10 has no variables.
+  private static final JsonMapping<BindingRule> EXPORTED_RULE =
+      AclJson.BINDING_RULE.without("BindVars");
 
   private AclRecords() {}
 
@@ -117,14 +123,8 @@ final class AclRecords {
 
   static Policy policy(RecordFields in) {
     in.ignore("Hash");
-    return new Policy(
-        new AclId(in.uuid("ID")),
-        in.requiredText("Name"),
-        in.text("Description"),
-        in.text("Rules"),
-        in.texts("Datacenters"),
-        in.createIndex(),
-        in.modifyIndex());
+    var _ = in.uuid("ID");
+    return MappedRecords.read(AclJson.POLICY, in, "Name");
   }
 
   static void reportIneffectiveRules(Policy policy, ConversionReport report, ImportedNames names) {
@@ -145,14 +145,7 @@ final class AclRecords {
   }
 
   static RecordBuilder write(Policy policy) {
-    return indexed(policy)
-        .with("Hash", ConsulHash.of(policy))
-        .with("ID", policy.id().text())
-        .with("Name", policy.name())
-        .with("Description", policy.description())
-        .with("Rules", policy.rules())
-        .withTexts("Datacenters", policy.datacenters())
-        .with("Syntax", 0);
+    return MappedRecords.write(AclJson.POLICY, policy).with("Syntax", 0);
   }
 
   static Role role(RecordFields in) {
@@ -198,25 +191,11 @@ final class AclRecords {
   }
 
   static BindingRule bindingRule(RecordFields in) {
-    return new BindingRule(
-        new AclId(in.uuid("ID")),
-        in.text("Description"),
-        in.requiredText("AuthMethod"),
-        in.text("Selector"),
-        in.text("BindType"),
-        in.text("BindName"),
-        in.object("BindVars").text("Name"),
-        in.createIndex(),
-        in.modifyIndex());
+    var _ = in.uuid("ID");
+    return MappedRecords.read(AclJson.BINDING_RULE, in, "AuthMethod");
   }
 
   static RecordBuilder write(BindingRule rule) {
-    return indexed(rule)
-        .with("ID", rule.id().text())
-        .with("Description", rule.description())
-        .with("AuthMethod", rule.authMethod())
-        .with("Selector", rule.selector())
-        .with("BindType", rule.bindType())
-        .with("BindName", rule.bindName());
+    return MappedRecords.write(EXPORTED_RULE, rule);
   }
 }

@@ -28,7 +28,9 @@ final class CatalogRecords {
 
   static Service service(String node, RecordFields in) {
     in.ignore("LocallyRegisteredAsSidecar");
-    return MappedRecords.read(CatalogJson.SERVICE, in, "ID", "Service").toBuilder().node(node).build();
+    return MappedRecords.read(CatalogJson.SERVICE, in, "ID", "Service").toBuilder()
+        .node(node)
+        .build();
   }
 
   static RecordBuilder write(Service service) {

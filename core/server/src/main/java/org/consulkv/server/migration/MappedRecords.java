@@ -4,6 +4,8 @@ import static org.consulkv.server.json.FieldOption.AFTER_CONSUL_1_10;
 import static org.consulkv.server.json.FieldOption.FILTER_ONLY;
 import static org.consulkv.server.json.FieldOption.NULLABLE;
 import static org.consulkv.server.json.JsonTypes.DOCUMENT;
+import static org.consulkv.server.json.JsonTypes.UNSIGNED;
+
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -57,7 +59,10 @@ final class MappedRecords {
   @SuppressWarnings("unchecked") // The JSON type determines the class of the value.
   private static @Nullable Object plain(JsonType<?> type, Object value) {
     return switch (type) {
-      case JsonScalar<?> _ -> type.equals(DOCUMENT) ? Documents.fromJson((String) value) : value;
+      case JsonScalar<?> _ when type.equals(DOCUMENT) -> Documents.fromJson((String) value);
+      case JsonScalar<?> _ when type.equals(UNSIGNED) && (Long) value < 0 ->
+          new RecordBuilder.Unsigned((Long) value);
+      case JsonScalar<?> _ -> value;
       case JsonMapping<?> mapping -> write((JsonMapping<Object>) mapping, value);
       case JsonType.ListOf<?> list ->
           ((List<Object>) value).stream().map(each -> plain(list.element(), each)).toList();

@@ -1,7 +1,9 @@
 package org.consulkv.server.migration;
 
-import java.util.List;
+import static org.consulkv.server.json.JsonTypes.DURATION;
+
 import org.consulkv.base.text.GoDuration;
+import org.consulkv.server.autopilot.AutopilotJson;
 import org.consulkv.server.json.JsonMapping;
 import org.consulkv.server.query.QueryJson;
 import org.consulkv.server.session.SessionJson;
@@ -9,9 +11,6 @@ import org.consulkv.state.autopilot.AutopilotConfig;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.query.PreparedQuery;
-import org.consulkv.state.query.PreparedQuery.FailoverTarget;
-import org.consulkv.state.query.PreparedQuery.ServiceQuery;
-import org.consulkv.state.query.QueryId;
 import org.consulkv.state.session.Session;
 import org.consulkv.state.session.SessionId;
 
@@ -19,7 +18,14 @@ import org.consulkv.state.session.SessionId;
 final class StoreRecords {
   /// Consul 1.10 has no failover targets.
   private static final JsonMapping<PreparedQuery> EXPORTED_QUERY =
-      QueryJson.QUERY.change("Service", QueryJson.SERVICE.change("Failover", QueryJson.FAILOVER.without("Targets")));
+      QueryJson.QUERY.change(
+          "Service", QueryJson.SERVICE.change("Failover", QueryJson.FAILOVER.without("Targets")));
+
+  /// Consul accepts negative durations.
+  private static final JsonMapping<AutopilotConfig> AUTOPILOT =
+      AutopilotJson.CONFIG
+          .change("LastContactThreshold", DURATION)
+          .change("ServerStabilizationTime", DURATION);
 
   private StoreRecords() {}
 
@@ -66,28 +72,10 @@ final class StoreRecords {
   }
 
   static AutopilotConfig autopilot(RecordFields in) {
-    return new AutopilotConfig(
-        in.flag("CleanupDeadServers"),
-        in.duration("LastContactThreshold"),
-        in.number("MaxTrailingLogs"),
-        in.number("MinQuorum"),
-        in.duration("ServerStabilizationTime"),
-        in.text("RedundancyZoneTag"),
-        in.flag("DisableUpgradeMigration"),
-        in.text("UpgradeVersionTag"),
-        in.createIndex(),
-        in.modifyIndex());
+    return MappedRecords.read(AUTOPILOT, in);
   }
 
   static RecordBuilder write(AutopilotConfig config) {
-    return RecordBuilder.indexed(config.createIndex(), config.modifyIndex())
-        .with("CleanupDeadServers", config.cleanupDeadServers())
-        .with("LastContactThreshold", config.lastContactThreshold())
-        .with("MaxTrailingLogs", new RecordBuilder.Unsigned(config.maxTrailingLogs()))
-        .with("MinQuorum", new RecordBuilder.Unsigned(config.minQuorum()))
-        .with("ServerStabilizationTime", config.serverStabilizationTime())
-        .with("RedundancyZoneTag", config.redundancyZoneTag())
-        .with("DisableUpgradeMigration", config.disableUpgradeMigration())
-        .with("UpgradeVersionTag", config.upgradeVersionTag());
+    return MappedRecords.write(AUTOPILOT, config);
   }
 }

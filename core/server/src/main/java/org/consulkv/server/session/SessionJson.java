@@ -5,6 +5,7 @@ import static org.consulkv.server.json.FieldOption.OMIT_EMPTY;
 import static org.consulkv.server.json.FieldOption.readBy;
 import static org.consulkv.server.json.JsonTypes.NANOS;
 import static org.consulkv.server.json.JsonTypes.TEXT;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;

@@ -1,7 +1,6 @@
 package org.consulkv.state.kv;
 
 import java.time.Duration;
-import java.util.Objects;
 import java.util.Optional;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.Invariant;
@@ -134,7 +133,8 @@ public final class KvApply {
     }
     Key kept = old.key();
     long created = old.createIndex();
-    if (!new KvEntry(kept, value, flags, lockIndex, holder, created, old.modifyIndex()).equals(old)) {
+    if (!new KvEntry(kept, value, flags, lockIndex, holder, created, old.modifyIndex())
+        .equals(old)) {
       txn.put(KvTable.TABLE, new KvEntry(kept, value, flags, lockIndex, holder, created, index));
     }
     return KvOutcome.DONE;

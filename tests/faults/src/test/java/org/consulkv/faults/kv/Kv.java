@@ -109,7 +109,7 @@ public final class Kv {
 
   /// The retained versions of a key that was never deleted, the newest first.
   public Outcome<List<Entry>> versions(String key) {
-    return outcome(client.get("/v1/kv-history/" + key), reply -> KvMappings.VERSION.list().write(reply.body()));
+    return outcome(client.get("/v1/kv-history/" + key), reply -> KvJson.versions(reply.body()));
   }
 
   /// @param index the expected ModifyIndex; 0 if the key must not exist
