@@ -143,10 +143,6 @@ public final class Serf {
     return members.find(name);
   }
 
-  public Keyring keyring() {
-    return internal.keyring();
-  }
-
   /// The network coordinates of this member and of others.
   public CoordinateStore coordinates() {
     return coordinates;

@@ -21,7 +21,7 @@ class EncryptedGossipPoolTest {
   @ProcessTier
   void changesKeysTogetherWithARealSerfAgent() throws Exception {
     try (SerfAgent serf = SerfAgent.start("real", "-encrypt=" + FIRST);
-        TestMember ours = TestMember.start("ours", Keyring.of(FIRST), c -> c)) {
+        TestMember ours = TestMember.start("ours", Keyring.of(FIRST))) {
       ours.join(serf.address());
       ours.await(Joined.class, "real");
       serf.awaitLine("EventMemberJoin: ours");
@@ -46,7 +46,7 @@ class EncryptedGossipPoolTest {
 
   @Test
   void refusesToRemoveThePrimaryKey() throws Exception {
-    try (TestMember ours = TestMember.start("ours", Keyring.of(FIRST), c -> c)) {
+    try (TestMember ours = TestMember.start("ours", Keyring.of(FIRST))) {
       Summary refused = change(ours, new KeyOperation.Remove(Keyring.decoded(FIRST)));
 
       assertThat(refused.errors()).isEqualTo(1);
@@ -59,7 +59,7 @@ class EncryptedGossipPoolTest {
   @ProcessTier
   void rejectsMembersWithAnotherKeyOrNone() throws Exception {
     try (SerfAgent serf = SerfAgent.start("real", "-encrypt=" + FIRST);
-        TestMember other = TestMember.start("other", Keyring.of(SECOND), c -> c);
+        TestMember other = TestMember.start("other", Keyring.of(SECOND));
         TestMember plain = TestMember.start("plain")) {
       var addresses = List.of(serf.address());
 

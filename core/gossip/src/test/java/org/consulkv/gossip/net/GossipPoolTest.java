@@ -13,7 +13,6 @@ import org.consulkv.gossip.serf.PoolEvent.Joined;
 import org.consulkv.gossip.serf.PoolEvent.User;
 import org.consulkv.gossip.serf.QueryListener;
 import org.consulkv.gossip.serf.QueryOptions;
-import org.consulkv.gossip.serf.SerfConfig;
 import org.consulkv.gossip.swim.Address;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.SystemClock;
@@ -41,7 +40,7 @@ class GossipPoolTest {
 
   private static TestMember listeningOn(String name, InetAddress address) throws Exception {
     return TestMember.start(
-        name, Keyring.NONE, config -> config.withBind(new InetSocketAddress(address, 0)));
+        TestMember.config(name, new InetSocketAddress(address, 0), null, false));
   }
 
   @Test
@@ -82,7 +81,7 @@ class GossipPoolTest {
 
   @Test
   void requiresAnAdvertiseAddressIfItListensOnAllAddresses() {
-    var everywhere = PoolConfig.of(SerfConfig.LAN, "ours", new InetSocketAddress(0));
+    var everywhere = TestMember.config("ours", new InetSocketAddress(0), null, false);
 
     assertThatThrownBy(() ->
             GossipPool.start(

@@ -7,7 +7,6 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
-import org.consulkv.gossip.serf.Keyring;
 import org.consulkv.gossip.serf.PoolEvent.Joined;
 import org.consulkv.gossip.serf.PoolEvent.User;
 import org.consulkv.ports.Bytes;
@@ -95,9 +94,6 @@ class PoolJoinTest {
   }
 
   private TestMember restarting(Path file, boolean evenAfterLeave) throws Exception {
-    return TestMember.start(
-        "restarts",
-        Keyring.NONE,
-        config -> config.withSnapshot(file, evenAfterLeave).withBind(address));
+    return TestMember.start(TestMember.config("restarts", address, file, evenAfterLeave));
   }
 }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -12,16 +14,17 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.function.UnaryOperator;
 import org.consulkv.gossip.serf.Keyring;
 import org.consulkv.gossip.serf.PoolEvent;
 import org.consulkv.gossip.serf.QueryListener;
 import org.consulkv.gossip.serf.QueryOptions;
 import org.consulkv.gossip.serf.SerfConfig;
 import org.consulkv.gossip.swim.Address;
+import org.consulkv.gossip.swim.ProtocolVersions;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.SystemClock;
 import org.consulkv.ports.SystemRandomSource;
+import org.jspecify.annotations.Nullable;
 
 /// A member of this implementation on the loopback address, with its events.
 final class TestMember implements AutoCloseable {
@@ -37,15 +40,33 @@ final class TestMember implements AutoCloseable {
   }
 
   static TestMember start(String name) throws IOException {
-    return start(name, Keyring.NONE, config -> config);
+    return start(name, Keyring.NONE);
   }
 
-  static TestMember start(String name, Keyring keyring, UnaryOperator<PoolConfig> change)
-      throws IOException {
-    PoolConfig config =
-        PoolConfig.of(
-            SerfConfig.LOCAL, name, new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-    return new TestMember(change.apply(config.withTags(Map.of("language", "java"))), keyring);
+  static TestMember start(String name, Keyring keyring) throws IOException {
+    var loopback = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+    return new TestMember(config(name, loopback, null, false), keyring);
+  }
+
+  static TestMember start(PoolConfig config) throws IOException {
+    return new TestMember(config, Keyring.NONE);
+  }
+
+  static PoolConfig config(
+      String name, InetSocketAddress bind, @Nullable Path snapshot, boolean rejoinAfterLeave) {
+    return new PoolConfig(
+        SerfConfig.LOCAL,
+        name,
+        bind,
+        null,
+        Map.of("language", "java"),
+        ProtocolVersions.OURS,
+        true,
+        PoolConfig.EncryptionMode.FULL,
+        Duration.ofSeconds(10),
+        PoolConfig.MemberAdmission.ALL,
+        snapshot,
+        rejoinAfterLeave);
   }
 
   GossipPool pool() {
