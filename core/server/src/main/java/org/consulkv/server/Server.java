@@ -59,7 +59,6 @@ import org.consulkv.state.Snapshot;
 import org.consulkv.state.kv.KvCommand;
 import org.consulkv.state.kv.KvQueries;
 import org.consulkv.state.store.Store;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -361,25 +360,6 @@ public final class Server implements AutoCloseable {
   /// Resolves the permissions of a request's token.
   public AclResolver aclResolver() {
     return aclResolver;
-  }
-
-  /// Starts a call as soon as its token can be resolved ([AclResolver#load]), which is usually at
-  /// once. Cancelling the result cancels the call.
-  public <T extends @Nullable Object> CompletableFuture<T> withToken(
-      String secret, Supplier<CompletableFuture<T>> call) {
-    CompletableFuture<Void> loaded = aclResolver.load(store.snapshot(), secret);
-    if (loaded.isDone()) {
-      return call.get();
-    }
-    CompletableFuture<Void> ended = new CompletableFuture<>();
-    CompletableFuture<T> result =
-        loaded.thenCompose(_ -> {
-          CompletableFuture<T> running = call.get();
-          var _ = ended.thenRun(() -> running.cancel(false));
-          return running;
-        });
-    var _ = result.whenComplete((_, _) -> ended.complete(null));
-    return result;
   }
 
   public AclReplicator aclReplicator() {

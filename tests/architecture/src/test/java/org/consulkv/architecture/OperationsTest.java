@@ -25,10 +25,7 @@ class OperationsTest {
 
   // TRANSITIONAL: goes when all capabilities use operations.
   private static final Pattern UNFINISHED =
-      Pattern.compile(
-          "http\\.(acl|operator|read|snapshot|status|ui)\\..*"
-              + "|http\\.(DetachedServer|HttpServer|call\\.ApiCall).*|embedded\\.EmbeddedCluster.*"
-              + "|node\\.(ClusterNode|acl\\.ReplicationRpc|secure\\.).*|server\\.acl\\..*");
+      Pattern.compile("http\\.(DetachedServer|HttpServer|call\\.ApiCall|read\\.).*");
 
   /// The modules that implement the state and its operations, and the benchmarks that measure them.
   private static final Pattern INSIDE = Pattern.compile("(state|server|benchmarks)\\..*");
@@ -52,14 +49,22 @@ class OperationsTest {
 
   private static final Map<String, String> MAY_USE_STATE =
       Map.of(
-          "node.ServerNode", "assembles a server from its store and its log",
+          "node.ServerNode",
+          "assembles a server from its store and its log",
           "node.connect.ServiceIdentities",
-              "assembles the certificate authority, and reports its expiry",
-          "node.StateGauges", "counts the rows of the state for metrics",
-          "node.ServerHealthGauges", "reports the state of components as metrics",
-          "node.LeaderContactMetrics", "reports autopilot's view as metrics",
-          "node.GracefulShutdown", "hands over the leadership and ends blocking queries",
-          "node.RaftPeerRemoval", "removes this server from the Raft group when it leaves");
+          "assembles the certificate authority, and reports its expiry",
+          "node.acl.ReplicationRpc",
+          "connects a secondary datacenter's server to the primary",
+          "node.StateGauges",
+          "counts the rows of the state for metrics",
+          "node.ServerHealthGauges",
+          "reports the state of components as metrics",
+          "node.LeaderContactMetrics",
+          "reports autopilot's view as metrics",
+          "node.GracefulShutdown",
+          "hands over the leadership and ends blocking queries",
+          "node.RaftPeerRemoval",
+          "removes this server from the Raft group when it leaves");
 
   private static final Map<String, String> MAY_BYPASS_TOKENS =
       Map.of(
