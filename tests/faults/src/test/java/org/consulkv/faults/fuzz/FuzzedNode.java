@@ -34,7 +34,9 @@ final class FuzzedNode implements AutoCloseable {
 
   /// An error that reports a malformed message of a client. Consul logs these as errors, too.
   private static final Pattern MALFORMED_MESSAGE =
-      Pattern.compile("[ =]from=/?127\\.0\\.0\\.1:\\d+$");
+      Pattern.compile(
+          "(unrecognized RPC byte|memberlist: failed to receive): .*"
+              + " address=/?127\\.0\\.0\\.1:\\d+$");
 
   /// Occurs in stored data, and in no request. Base64 encodes it as a repetition of `enp6`.
   static final String CONFIDENTIAL = "zzzzzzzzzzzz";
