@@ -74,6 +74,8 @@ import org.consulkv.ports.SystemRandomSource;
 import org.consulkv.server.Server;
 import org.consulkv.server.access.TokenSource;
 import org.consulkv.server.acl.TokenReads.AgentPolicy;
+import org.consulkv.server.log.ReadBarrier;
+import org.consulkv.server.operation.OperationExecutor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -188,10 +190,11 @@ public final class HttpServer implements AutoCloseable {
             agent.router(), agent.server(), timeouts, agentConfig.cache(), mayBlock);
     RequestRouting routing =
         new RequestRouting(config.datacenter(), agentConfig.node().primaryDatacenter(), forwarder);
-    Server server = agent.server().orElseGet(DetachedServer::of);
+
     Authenticator access =
         new Authenticator(
-            agentConfig.acl().enabled() || server.config().acl().enabled(),
+            agentConfig.acl().enabled()
+                || agent.server().filter(it -> it.config().acl().enabled()).isPresent(),
             agent
                 .server()
                 .<TokenSource>map(Server::tokens)
@@ -203,16 +206,17 @@ public final class HttpServer implements AutoCloseable {
             config.nodeName());
     return new ApiDispatcher(
         new Api(config, routing, access, agent.server().map(Server::operations)),
-        routes(agent, server, config, routing, mayBlock),
+        routes(agent, config, routing, mayBlock),
         audit,
         agent.requestLimiter());
   }
 
   private static LazyRoutes routes(
-      Agent agent, Server server, ApiConfig config, RequestRouting routing, Executor mayBlock) {
+      Agent agent, ApiConfig config, RequestRouting routing, Executor mayBlock) {
+    Optional<OperationExecutor> operations = agent.server().map(Server::operations);
     ReadHandler reading =
         new ReadHandler(
-            server.reads(),
+            () -> operations.map(OperationExecutor::contact).orElse(ReadBarrier.Contact.NONE),
             routing,
             new SystemRandomSource(),
             config.defaultWait(),
@@ -220,7 +224,9 @@ public final class HttpServer implements AutoCloseable {
             agent.metrics().counter(CounterMetric.RPC_QUERY));
     agent
         .metrics()
-        .gauge(GaugeMetric.RPC_QUERIES_BLOCKING, () -> server.blockingQueries().parked());
+        .gauge(
+            GaugeMetric.RPC_QUERIES_BLOCKING,
+            () -> operations.map(OperationExecutor::waiting).orElse(0));
     var kv = new KvRoutes(reading);
     Supplier<Routes> kvAndStatus =
         () -> {

@@ -23,10 +23,6 @@ import org.junit.jupiter.api.Test;
 class OperationsTest {
   private static final String ROOT = "org.consulkv.";
 
-  // TRANSITIONAL: goes when all capabilities use operations.
-  private static final Pattern UNFINISHED =
-      Pattern.compile("http\\.(DetachedServer|HttpServer|call\\.ApiCall|read\\.).*");
-
   /// The modules that implement the state and its operations, and the benchmarks that measure them.
   private static final Pattern INSIDE = Pattern.compile("(state|server|benchmarks)\\..*");
 
@@ -147,15 +143,11 @@ class OperationsTest {
                 .sorted())
         .as("forbidden uses; write an operation instead")
         .isEmpty();
-    assertThat(found.keySet())
-        .as("exceptions that are needed")
-        .containsAll(
-            exceptions.keySet().stream().filter(UNFINISHED.asMatchPredicate().negate()).toList());
+    assertThat(found.keySet()).as("exceptions that are needed").containsAll(exceptions.keySet());
   }
 
   private static Stream<JavaClass> classes() {
-    return ArchitectureTest.CLASSES.stream()
-        .filter(type -> !UNFINISHED.matcher(name(type)).matches());
+    return ArchitectureTest.CLASSES.stream();
   }
 
   /// Includes calls that return such a type, whose result could be passed on without naming it.

@@ -4,21 +4,16 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import com.tngtech.archunit.library.dependencies.SlicesRuleDefinition;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /// Each package can be read without the ones that use it. The rule covers generated classes too.
 class PackageCyclesTest {
-  private static final Pattern EXEMPT = Pattern.compile("org\\.consulkv\\.(http|server)(\\..*)?");
-
   /// Makes a slice of every package, including the root package of each module.
   private static final class Packages implements SliceAssignment {
     @Override
     public SliceIdentifier getIdentifierOf(JavaClass type) {
       String name = type.getPackageName();
-      return name.startsWith("org.consulkv") && !EXEMPT.matcher(name).matches()
-          ? SliceIdentifier.of(name)
-          : SliceIdentifier.ignore();
+      return name.startsWith("org.consulkv") ? SliceIdentifier.of(name) : SliceIdentifier.ignore();
     }
 
     @Override

@@ -49,10 +49,6 @@ public final class Api {
     return access;
   }
 
-  public boolean isServer() {
-    return operations.isPresent();
-  }
-
   /// The executor of this server. Client agents forward the requests that need it.
   public OperationExecutor operations() {
     return operations.orElseThrow(() -> new IllegalStateException("a client agent has no state"));

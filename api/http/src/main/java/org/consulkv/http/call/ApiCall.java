@@ -2,12 +2,10 @@ package org.consulkv.http.call;
 
 import io.netty.handler.codec.http.HttpHeaders;
 import java.net.InetSocketAddress;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.consulkv.base.text.AddressFormat;
 import org.consulkv.http.listener.Exchange;
 import org.consulkv.http.listener.HttpLimits;
@@ -16,12 +14,8 @@ import org.consulkv.http.request.QueryString;
 import org.consulkv.http.request.RequestPath;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.ports.Bytes;
-import org.consulkv.server.access.Access;
-import org.consulkv.server.access.Authorizer;
 import org.consulkv.server.access.Caller;
-import org.consulkv.server.access.Permission;
-import org.consulkv.server.access.ResolvedToken;
-import org.consulkv.server.access.Resource;
+import org.consulkv.server.access.PermissionDeniedException;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
 import org.consulkv.server.json.Json;
@@ -148,7 +142,7 @@ public final class ApiCall {
               ? api.access().refresh(effectiveToken())
               : Optional.empty();
       if (refreshed.isEmpty()) {
-        if (ApiErrors.isDenial(e)) {
+        if (PermissionDeniedException.isDenial(e)) {
           audit().denied();
         }
         denied.accept(this, e);
@@ -202,23 +196,6 @@ public final class ApiCall {
   /// Runs an operation on this server, and responds with its result.
   public <R> void respond(Action<R> action, JsonType<R> type) {
     run(action, result -> json(json -> type.write(json, result)));
-  }
-
-  // TRANSITIONAL: these four go when the last route uses operations.
-  public Authorizer authorizer() {
-    return caller().authorizer();
-  }
-
-  public Optional<ResolvedToken> resolvedToken() {
-    return isAuthenticated() ? Optional.of(caller().token()) : Optional.empty();
-  }
-
-  public void require(Resource resource, Access access, String name) {
-    caller().require(Permission.of(resource, access, name));
-  }
-
-  public void auditResources(Supplier<List<String>> names) {
-    audit().concerns(names);
   }
 
   private Route.Method required() {

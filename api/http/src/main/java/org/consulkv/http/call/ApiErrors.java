@@ -2,8 +2,6 @@ package org.consulkv.http.call;
 
 import java.util.concurrent.CompletionException;
 import org.consulkv.ports.LogException;
-import org.consulkv.server.access.Denial;
-import org.consulkv.server.access.PermissionDeniedException;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
 import org.slf4j.Logger;
@@ -58,13 +56,5 @@ public final class ApiErrors {
       case OVERLOADED -> 503;
       case NO_LEADER, STORAGE, UNKNOWN_OUTCOME, REFUSED, INTERNAL -> 500;
     };
-  }
-
-  /// As in Consul, some endpoints report a denial with status 500.
-  static boolean isDenial(ApiException error) {
-    String message = String.valueOf(error.getMessage());
-    return PermissionDeniedException.isDenial(error)
-        || message.startsWith(Denial.PHRASE)
-        || message.matches("\\w+ keyring denied.*");
   }
 }

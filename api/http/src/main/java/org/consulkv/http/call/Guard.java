@@ -1,11 +1,9 @@
 package org.consulkv.http.call;
 
-import java.util.function.Consumer;
 import java.util.function.Function;
 import org.consulkv.server.access.Access;
 import org.consulkv.server.access.Permission;
 import org.consulkv.server.access.Resource;
-import org.consulkv.server.error.ErrorKind;
 
 /// How a method of a route is authorized. Every method declares it, also if it needs nothing.
 ///
@@ -64,22 +62,5 @@ public record Guard(Kind kind, String needs, Function<ApiCall, Permission> permi
 
   private static Guard ofOwnNode(Resource resource, Access access) {
     return on(resource, access, call -> call.api().config().nodeName());
-  }
-
-  // TRANSITIONAL: goes when the last route uses operations.
-  public static Guard on(Resource resource, Access access, ErrorKind kind, String message) {
-    return of(
-        resource.word() + ":" + access.word(),
-        call -> Permission.of(resource, access, call.restText()).deniedWith(kind, message));
-  }
-
-  // TRANSITIONAL: goes when the last route uses operations.
-  public static Guard rule(String needs, Consumer<ApiCall> check) {
-    return of(
-        needs,
-        call -> {
-          check.accept(call);
-          return Permission.NONE;
-        });
   }
 }

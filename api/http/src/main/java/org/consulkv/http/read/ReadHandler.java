@@ -6,7 +6,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.consulkv.http.call.Api;
 import org.consulkv.http.call.ApiCall;
 import org.consulkv.http.call.ApiErrors;
 import org.consulkv.http.call.Headers;
@@ -18,20 +17,14 @@ import org.consulkv.node.metrics.Metrics.Counter;
 import org.consulkv.ports.HeapShare;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.server.access.Caller;
-import org.consulkv.server.access.Permission;
-import org.consulkv.server.access.ResultFilter;
-import org.consulkv.server.blocking.BlockingQuery;
 import org.consulkv.server.blocking.QueryEvaluator.Place;
 import org.consulkv.server.error.ErrorKind;
 import org.consulkv.server.log.Consistency;
 import org.consulkv.server.log.ReadBarrier;
-import org.consulkv.server.operation.Context;
 import org.consulkv.server.operation.PreparedRead;
 import org.consulkv.server.operation.Read;
-import org.consulkv.server.operation.ReadContext;
 import org.consulkv.server.operation.ResultEncoder;
 import org.consulkv.state.Indexed;
-import org.consulkv.state.Snapshot;
 import org.consulkv.state.radix.RowMeter;
 import org.jspecify.annotations.Nullable;
 
@@ -43,8 +36,7 @@ public final class ReadHandler {
   /// Largest memory of a compiled filter per character of its text.
   private static final int COMPILED_BYTES = 16;
 
-  private final ReadBarrier reads;
-
+  private final Supplier<ReadBarrier.Contact> contact;
   private final RequestRouting routing;
   private final WaitTimes times;
   private final Counter queries;
@@ -55,15 +47,16 @@ public final class ReadHandler {
   /// Whether a leader has confirmed once that the state was up to date.
   private volatile boolean wasCurrent;
 
+  /// @param contact reports when this agent last heard from the leader
   public ReadHandler(
-      ReadBarrier reads,
+      Supplier<ReadBarrier.Contact> contact,
       RequestRouting routing,
       RandomSource randomSource,
       Duration defaultWait,
       Duration maxWait,
       Counter queries) {
-    this.reads = reads;
 
+    this.contact = contact;
     this.routing = routing;
     this.queries = queries;
     times = new WaitTimes(randomSource, defaultWait, maxWait);
@@ -84,7 +77,7 @@ public final class ReadHandler {
     if (maxStale == null) {
       return requested;
     }
-    boolean tooOld = call.api().isServer() && contact(call.api()).last().compareTo(maxStale) > 0;
+    boolean tooOld = contact.get().last().compareTo(maxStale) > 0;
     return requested.with(tooOld ? Consistency.DEFAULT : Consistency.STALE);
   }
 
@@ -112,17 +105,12 @@ public final class ReadHandler {
   /// @param format a constant or a record, so that equal requests share their response
   public <T> void answer(
       ApiCall call, ReadOptions options, Read<T> read, ResponseFormat<T> format) {
-    answerEncoded(
-        call, options, read, new Formatter<>(format, call.pretty(), !selectsByContent(call)));
-  }
-
-  private <T, V> void answerEncoded(
-      ApiCall call, ReadOptions options, Read<T> read, ResultEncoder<T, ReadResult<V>> encoder) {
+    var encoder = new Formatter<>(format, call.pretty(), !selectsByContent(call));
     routing.require(call);
-    Supplier<PreparedRead<ReadResult<V>>> prepare =
+    Supplier<PreparedRead<ReadResult<T>>> prepare =
         () -> call.api().operations().prepare(call.caller(), read, encoder);
     Caller first = call.caller();
-    PreparedRead<ReadResult<V>> prepared = prepare.get();
+    PreparedRead<ReadResult<T>> prepared = prepare.get();
     queries.add(1);
     afterBarrier(
         call,
@@ -146,62 +134,6 @@ public final class ReadHandler {
     @Override
     public ReadResult<T> encode(T value, boolean filtered) {
       return new ReadResult<>(value, format, pretty, filtered);
-    }
-  }
-
-  // TRANSITIONAL: goes when the last route uses operations.
-  public <T> void answer(
-      ApiCall call,
-      ReadOptions options,
-      BlockingQuery<ReadResult<T>> query,
-      ResultFilter<T> filter) {
-    answerEncoded(
-        call, options, new OldRead<>(query, filter, !selectsByContent(call)), new OldEncoder<T>());
-  }
-
-  // TRANSITIONAL: use answer, whose caller has no permissions on an open route.
-  public <T> void answerPublic(
-      ApiCall call, ReadOptions options, BlockingQuery<ReadResult<T>> query) {
-    answer(call, options, query, ResultFilter.none());
-  }
-
-  // TRANSITIONAL: goes when the last route uses operations.
-  private record OldEncoder<T>() implements ResultEncoder<ReadResult<T>, ReadResult<T>> {
-    @Override
-    public ReadResult<T> encode(ReadResult<T> value, boolean filtered) {
-      return value;
-    }
-  }
-
-  // TRANSITIONAL: goes when the last route uses operations.
-  private record OldRead<T>(
-      BlockingQuery<ReadResult<T>> query, ResultFilter<T> old, boolean reports)
-      implements Read<ReadResult<T>> {
-    @Override
-    public Permission permission(Context context) {
-      return Permission.NONE;
-    }
-
-    @Override
-    public Indexed<ReadResult<T>> evaluate(ReadContext context) {
-      return (query instanceof SelfFilteringQuery<T> own
-              ? own.forCaller(context.authorizer())
-              : query)
-          .evaluate(context.snapshot(), context.watches());
-    }
-
-    @Override
-    public ResultFilter<ReadResult<T>> filter() {
-      return query instanceof SelfFilteringQuery<T>
-          ? ResultFilter.whileReading(_ -> false)
-          : new ResultFilter<>(
-              old.passesAll(),
-              (caller, result) -> result.filter(value -> old.keep().apply(caller, value), reports));
-    }
-
-    @Override
-    public @Nullable Object version(Snapshot snapshot) {
-      return query.version(snapshot);
     }
   }
 
@@ -253,11 +185,6 @@ public final class ReadHandler {
     return times.nanos(maxWait);
   }
 
-  // TRANSITIONAL: goes when the last route uses operations.
-  public Snapshot snapshot() {
-    return reads.snapshot();
-  }
-
   /// Runs the step when the state is as recent as the client requires, which may be immediately.
   public void afterBarrier(ApiCall call, ReadOptions options, Runnable step) {
     afterBarrier(call, options, _ -> step.run());
@@ -266,7 +193,7 @@ public final class ReadHandler {
   /// Runs the step when the state is as recent as the client requires. If there is no leader and
   /// the client accepts cached responses, the step runs with options that say so.
   public void afterBarrier(ApiCall call, ReadOptions options, Consumer<ReadOptions> step) {
-    if (allowsMissingLeader(call, options) && !contact(call.api()).knownLeader()) {
+    if (allowsMissingLeader(options) && !contact.get().knownLeader()) {
       step.accept(options.withoutLeader());
       return;
     }
@@ -281,7 +208,7 @@ public final class ReadHandler {
           if (failure.isEmpty()) {
             call.authorize(); // tokens and policies may have changed in the meantime
             current(options, step);
-          } else if (allowsMissingLeader(call, options) && isLeaderMissing(failure.get())) {
+          } else if (allowsMissingLeader(options) && isLeaderMissing(failure.get())) {
             step.accept(options.withoutLeader());
           } else {
             call.fail(failure.get());
@@ -302,14 +229,10 @@ public final class ReadHandler {
 
   /// Whether the current state may be returned without a leader. A server that was never up to date
   /// may have an empty state.
-  private boolean allowsMissingLeader(ApiCall call, ReadOptions options) {
+  private boolean allowsMissingLeader(ReadOptions options) {
     return wasCurrent
         && !options.maxLeaderless().isNegative()
-        && options.maxLeaderless().compareTo(contact(call.api()).last()) >= 0;
-  }
-
-  private static ReadBarrier.Contact contact(Api api) {
-    return api.operations().contact();
+        && options.maxLeaderless().compareTo(contact.get().last()) >= 0;
   }
 
   /// @param again prepares the read for the caller's current permissions
@@ -436,7 +359,7 @@ public final class ReadHandler {
   }
 
   private long age(ReadOptions options) {
-    return options.consistency() == Consistency.STALE ? reads.contact().last().toSeconds() : 0;
+    return options.consistency() == Consistency.STALE ? contact.get().last().toSeconds() : 0;
   }
 
   /// Adds `X-Consul-KnownLeader` and `X-Consul-LastContact`.
@@ -444,12 +367,12 @@ public final class ReadHandler {
     if (options.consistency() != Consistency.STALE) {
       return reply.headerLines(Headers.LEADER_IS_HERE);
     }
-    ReadBarrier.Contact contact = reads.contact();
-    if (contact.isCurrent()) {
+    ReadBarrier.Contact leader = contact.get();
+    if (leader.isCurrent()) {
       return reply.headerLines(Headers.LEADER_IS_HERE);
     }
     return reply
-        .header(Headers.KNOWN_LEADER, String.valueOf(contact.knownLeader()))
-        .header(Headers.LAST_CONTACT, TimeUnit.NANOSECONDS.toMillis(contact.last().toNanos()));
+        .header(Headers.KNOWN_LEADER, String.valueOf(leader.knownLeader()))
+        .header(Headers.LAST_CONTACT, TimeUnit.NANOSECONDS.toMillis(leader.last().toNanos()));
   }
 }

@@ -5,7 +5,6 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.util.function.UnaryOperator;
 import org.consulkv.http.listener.BoundedOutput;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.listener.SharedBody;
@@ -45,15 +44,6 @@ public final class ReadResult<T> implements QueryEvaluator.Measured {
     this.format = format;
     this.pretty = pretty;
     this.filtered = filtered;
-  }
-
-  /// Removes what the caller may not read.
-  ///
-  /// @param filter returns the same object if nothing was removed
-  @SuppressWarnings("ReferenceEquality") // see above
-  ReadResult<T> filter(UnaryOperator<T> filter, boolean reportsRemoval) {
-    T readable = filter.apply(value);
-    return readable == value ? this : new ReadResult<>(readable, format, pretty, reportsRemoval);
   }
 
   /// Whether anything was removed that the caller may not read.

@@ -50,6 +50,9 @@ public final class ReadBarrier {
   ///
   /// @param last time since then; zero on the leader
   public record Contact(boolean knownLeader, Duration last) {
+    /// For client agents, which have no state that could be behind.
+    public static final Contact NONE = new Contact(false, Duration.ZERO);
+
     static final Contact LEADER = new Contact(true, Duration.ZERO);
 
     /// Whether the values are those of a leader, which most responses have.

@@ -94,6 +94,11 @@ public final class OperationExecutor {
     return reads.snapshot().index();
   }
 
+  /// The number of blocking queries that wait.
+  public int waiting() {
+    return blocking.parked();
+  }
+
   /// Runs the evaluation of a long read on another thread, as [QueryEvaluator#execute].
   public void evaluateLater(long queryBytes, Runnable evaluation) {
     blocking.evaluator().execute(queryBytes, evaluation);
