@@ -134,9 +134,8 @@ final class ClusterNode implements AutoCloseable {
     ForceLeave.addMethod(node.rpcMethods(), server);
     ReplicationRpc.start(
         server, node.rpcMethods(), router, tokens, dependencies.clock(), dependencies.timers());
-    server
-        .queries()
-        .reach(new RemoteQueryClient(router, cluster::datacenters, config.node().datacenter()));
+    server.failOverTo(
+        new RemoteQueryClient(router, cluster::datacenters, config.node().datacenter()));
     return new ClusterNode(
         node,
         node.rpc(),

@@ -49,6 +49,7 @@ import org.consulkv.server.operation.OperationExecutor;
 import org.consulkv.server.operator.RaftOperations;
 import org.consulkv.server.operator.SnapshotOperations;
 import org.consulkv.server.query.PreparedQueries;
+import org.consulkv.server.query.RemoteDatacenters;
 import org.consulkv.server.session.EndedSessions;
 import org.consulkv.server.session.Sessions;
 import org.consulkv.server.settings.AclSettings;
@@ -348,8 +349,9 @@ public final class Server implements AutoCloseable {
     return sessions;
   }
 
-  public PreparedQueries queries() {
-    return queries;
+  /// Lets prepared queries fail over to other datacenters.
+  public void failOverTo(RemoteDatacenters datacenters) {
+    queries.reach(datacenters);
   }
 
   /// For the tasks of a leader that the agent starts.
