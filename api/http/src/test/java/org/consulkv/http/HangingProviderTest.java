@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.consulkv.ports.SystemRandomSource;
 import org.consulkv.server.login.AuthMethods;
 import org.consulkv.state.acl.AuthMethod;
 import org.consulkv.state.configentry.ConfigValue;
@@ -23,7 +24,7 @@ class HangingProviderTest {
   private static final String CLAIMS = "{\"nbf\":1,\"exp\":4000000000}";
 
   private final VirtualTime time = new VirtualTime();
-  private final AuthMethods methods = new AuthMethods(time);
+  private final AuthMethods methods = new AuthMethods(time, new SystemRandomSource());
   private final IdentityProvider provider = new IdentityProvider("RS256");
   private final AuthMethod jwt = method("jwt", "JWKSURL", provider.url + "/keys");
   private final String valid = provider.sign(CLAIMS);

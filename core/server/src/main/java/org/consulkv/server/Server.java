@@ -234,7 +234,7 @@ public final class Server implements AutoCloseable {
     components.install(AclSettings.class, config.acl());
     components.install(AclResolver.class, aclResolver);
     components.install(BootstrapReservation.class, new BootstrapReservation());
-    components.install(AuthMethods.class, new AuthMethods(clock));
+    components.install(AuthMethods.class, new AuthMethods(clock, randomSource));
     components.install(AclReplicator.class, aclReplicator);
     components.install(SnapshotOperations.class, snapshots);
     components.install(RaftOperations.class, raft);

@@ -3,7 +3,9 @@ package org.consulkv.server.filter;
 import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import org.consulkv.ports.Clock;
 import org.consulkv.ports.RegexLimits;
+import org.consulkv.ports.SystemClock;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
 import org.consulkv.server.filter.Expression.And;
@@ -16,6 +18,9 @@ import org.consulkv.server.filter.Expression.Or;
 ///
 /// Threading: immutable, so thread-safe.
 public final class Filter<T> implements Predicate<T> {
+  /// Filters are limited by the time that they occupy a thread, which virtual time cannot show.
+  private static final Clock WORK_CLOCK = new SystemClock();
+
   private final String text;
   private final Selectors<T> selectors;
   private final Predicate<T> predicate;
@@ -103,7 +108,7 @@ public final class Filter<T> implements Predicate<T> {
     if (isEmpty()) {
       return predicate;
     }
-    var limit = new TimeLimit(System::nanoTime);
+    var limit = new TimeLimit(WORK_CLOCK::nanos);
     return value -> limit.test(predicate, value);
   }
 
@@ -111,7 +116,7 @@ public final class Filter<T> implements Predicate<T> {
   ///
   /// @throws ApiException if the evaluation takes too long
   public List<T> of(List<T> values) {
-    return isEmpty() ? values : of(values, System::nanoTime);
+    return isEmpty() ? values : of(values, WORK_CLOCK::nanos);
   }
 
   List<T> of(List<T> values, LongSupplier nanoTime) {

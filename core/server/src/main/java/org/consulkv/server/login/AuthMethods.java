@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.consulkv.ports.Clock;
+import org.consulkv.ports.RandomSource;
 import org.consulkv.server.access.Denial;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
@@ -31,10 +32,10 @@ public final class AuthMethods {
 
   private record MethodClient(String method, String address) {}
 
-  public AuthMethods(Clock clock) {
+  public AuthMethods(Clock clock, RandomSource randomSource) {
     this.clock = clock;
     keys = new KeyCache(clock);
-    oidc = new OidcFlow(clock, keys);
+    oidc = new OidcFlow(clock, randomSource, keys);
   }
 
   /// Checks the configuration of an auth method, as far as it is there: what must be there is

@@ -6,17 +6,19 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.net.URLEncoder;
+import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.consulkv.base.text.FormEncoding;
 import org.consulkv.ports.Clock;
+import org.consulkv.ports.RandomSource;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
 import org.consulkv.server.login.PendingLogins.Login;
@@ -32,10 +34,12 @@ final class OidcFlow {
   private static final Base64.Encoder BASE64_URL = Base64.getUrlEncoder().withoutPadding();
 
   private final Clock clock;
+  private final RandomSource randomSource;
   private final KeyCache providers;
   private final PendingLogins pending;
 
-  OidcFlow(Clock clock, KeyCache providers) {
+  OidcFlow(Clock clock, RandomSource randomSource, KeyCache providers) {
+    this.randomSource = randomSource;
     this.clock = clock;
     this.providers = providers;
     pending = new PendingLogins(clock);
@@ -200,10 +204,14 @@ final class OidcFlow {
     return new JsonClient(config.idTokens().certificates());
   }
 
-  private static String randomText() {
-    byte[] bytes = new byte[32];
-    new SecureRandom().nextBytes(bytes);
-    return BASE64_URL.encodeToString(bytes);
+  /// 244 random bits as 43 characters, the shortest code verifier of RFC 7636.
+  private String randomText() {
+    ByteBuffer bytes = ByteBuffer.allocate(32);
+    while (bytes.hasRemaining()) {
+      UUID id = randomSource.uuid();
+      bytes.putLong(id.getMostSignificantBits()).putLong(id.getLeastSignificantBits());
+    }
+    return BASE64_URL.encodeToString(bytes.array());
   }
 
   private static String challenge(String verifier) {

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
 import java.util.TreeMap;
+import org.consulkv.ports.SystemRandomSource;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
 import org.consulkv.state.acl.AuthMethod;
@@ -51,7 +52,7 @@ class JwtFuzzTest {
           "\"",
           "");
 
-  private final AuthMethods methods = new AuthMethods(new VirtualTime());
+  private final AuthMethods methods = new AuthMethods(new VirtualTime(), new SystemRandomSource());
   private final KeyPair keys;
   private final AuthMethod method;
 
