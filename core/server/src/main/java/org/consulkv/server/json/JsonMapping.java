@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 import org.consulkv.server.json.MappedField.Origin;
 import org.consulkv.server.json.RecordAccess.Component;
 import org.consulkv.server.json.RecordAccess.Draft;
@@ -213,9 +212,17 @@ public final class JsonMapping<T> implements JsonType<T> {
   }
 
   /// Writes the fields into an object that the caller has started.
+  @SuppressWarnings("ReferenceEquality") // Each component has one instance.
   public void writeFields(JsonGenerator json, T value) throws IOException {
+    // The fields of an included record follow each other, so it is fetched once.
+    Component holder = null;
+    Object start = value;
     for (MappedField field : written) {
-      field.write(json, value);
+      if (field.holder() != holder) {
+        holder = field.holder();
+        start = holder == null ? value : holder.get(value);
+      }
+      field.write(json, start);
     }
   }
 
@@ -248,10 +255,6 @@ public final class JsonMapping<T> implements JsonType<T> {
       }
     }
     return true;
-  }
-
-  MappedField[] fieldsWrittenFor(T value) {
-    return Stream.of(written).filter(it -> !it.isOmitted(value)).toArray(MappedField[]::new);
   }
 
   private T build(FieldSource in, @Nullable T defaults) throws JsonDecodeException {

@@ -1,5 +1,7 @@
 package org.consulkv.server.json;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.io.SerializedString;
 import java.io.IOException;
@@ -21,17 +23,18 @@ public final class MappedField {
   private final Origin origin;
   private final List<FieldOption> options;
   private final List<String> aliases = new ArrayList<>();
+  private final @Nullable Component holder;
   private final Component[] steps;
 
-  /// The default, if it is an object, and those of its fields that are written. Most values share
-  /// this instance, so their other fields need not be looked at.
+  /// The default, if it is an object. Most values share this instance, so it is encoded only once.
   private final @Nullable Object usual;
 
-  private final MappedField[] usualFields;
+  private final SerializedString usualJson;
   private final boolean omitEmpty;
   private final boolean omitNull;
   private final boolean emptyAsNull;
   private final boolean nullAsEmpty;
+  private final boolean isPlainText;
 
   /// The place of a field's value in its owner.
   ///
@@ -47,24 +50,31 @@ public final class MappedField {
     this.type = (JsonType<Object>) type;
     this.origin = origin;
     this.options = List.copyOf(options);
-    steps = origin.path().toArray(new Component[0]);
+    List<Component> path = origin.path();
+    boolean isNested = path.size() > (origin.function() != null || origin.group() ? 0 : 1);
+    holder = isNested ? path.getFirst() : null;
+    steps = path.subList(isNested ? 1 : 0, path.size()).toArray(new Component[0]);
     omitEmpty = has(FieldOption.OMIT_EMPTY);
     omitNull = omitEmpty || has(FieldOption.OMIT_NULL);
     nullAsEmpty = has(FieldOption.NULL_AS_EMPTY);
     emptyAsNull = has(FieldOption.EMPTY_AS_NULL);
+    isPlainText =
+        type instanceof JsonScalar<?> scalar
+            && scalar.kind() == JsonScalar.Kind.TEXT
+            && !emptyAsNull;
     Object fallback = null;
-    MappedField[] shown = {};
+    String encoded = "";
     for (FieldOption option : options) {
       if (option instanceof FieldOption.Aliases(List<String> names)) {
         aliases.addAll(names);
       } else if (option instanceof FieldOption.Default(Object value)
           && this.type instanceof JsonMapping<Object> mapping) {
         fallback = value;
-        shown = mapping.fieldsWrittenFor(value);
+        encoded = new String(mapping.bytes(value), UTF_8);
       }
     }
     usual = omitEmpty || emptyAsNull ? null : fallback;
-    usualFields = shown;
+    usualJson = new SerializedString(encoded);
   }
 
   public String name() {
@@ -90,14 +100,21 @@ public final class MappedField {
 
   /// The value of this field in an object of the mapping's type.
   public @Nullable Object get(Object owner) {
-    Object value = owner;
-    for (Component step : steps) {
-      value = step.get(value);
-      if (value == null) {
-        return null;
-      }
+    return getFrom(holder == null ? owner : holder.get(owner));
+  }
+
+  /// The first component of a path with several; null if the owner holds the value itself.
+  @Nullable Component holder() {
+    return holder;
+  }
+
+  /// @param start the value of the [#holder], or the owner if there is none
+  private @Nullable Object getFrom(@Nullable Object start) {
+    Object value = start;
+    for (int i = 0; i < steps.length && value != null; i++) {
+      value = steps[i].get(value);
     }
-    if (origin.function() != null) {
+    if (value != null && origin.function() != null) {
       value = origin.function().apply(value);
     }
     return value instanceof Optional<?> optional ? optional.orElse(null) : value;
@@ -130,26 +147,23 @@ public final class MappedField {
     return new MappedField(name(), type, moved, options);
   }
 
-  boolean isOmitted(Object owner) {
-    Object value = get(owner);
-    return value == null ? omitNull : omitEmpty && type.isEmpty(value);
-  }
-
+  /// @param start as for [#getFrom]
   @SuppressWarnings("ReferenceEquality") // An equal value is written in the same way, but slower.
-  void write(JsonGenerator json, Object owner) throws IOException {
-    Object value = get(owner);
+  void write(JsonGenerator json, @Nullable Object start) throws IOException {
+    Object value = getFrom(start);
     if (value == null) {
       if (!omitNull) {
         json.writeFieldName(name);
         writeNull(json);
       }
-    } else if (value == usual) {
-      json.writeFieldName(name);
-      json.writeStartObject();
-      for (MappedField field : usualFields) {
-        field.write(json, value);
+    } else if (value instanceof String text && isPlainText) {
+      if (!omitEmpty || !text.isEmpty()) {
+        json.writeFieldName(name);
+        json.writeString(text);
       }
-      json.writeEndObject();
+    } else if (value == usual && json.getPrettyPrinter() == null) {
+      json.writeFieldName(name);
+      json.writeRawValue(usualJson);
     } else if (!(omitEmpty || emptyAsNull) || !type.isEmpty(value)) {
       json.writeFieldName(name);
       type.write(json, value);
