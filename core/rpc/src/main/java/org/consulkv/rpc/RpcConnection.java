@@ -91,7 +91,7 @@ final class RpcConnection {
     ChannelFuture connecting =
         new Bootstrap()
             .group(loop)
-            .channel(SocketTransport.connecting())
+            .channel(SocketTransport.best().connecting())
             .option(ChannelOption.TCP_NODELAY, true)
             .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) limits.connectTimeout().toMillis())
             .handler(

@@ -64,7 +64,8 @@ public final class RpcConnections implements RpcClient {
       RpcLimits limits,
       Predicate<InetSocketAddress> reachable) {
     return new RpcConnections(
-        SocketTransport.loops(name, Math.clamp(Runtime.getRuntime().availableProcessors(), 1, 4)),
+        SocketTransport.best()
+            .loops(name, Math.clamp(Runtime.getRuntime().availableProcessors(), 1, 4)),
         tls,
         limits,
         reachable);

@@ -63,8 +63,8 @@ public final class RpcServer implements AutoCloseable {
       InetSocketAddress bind, RpcMethods methods, Supplier<Optional<RpcTls>> tls, RpcLimits limits)
       throws IOException {
     EventLoopGroup loops =
-        SocketTransport.loops(
-            "rpc-server", Math.clamp(Runtime.getRuntime().availableProcessors(), 1, 4));
+        SocketTransport.best()
+            .loops("rpc-server", Math.clamp(Runtime.getRuntime().availableProcessors(), 1, 4));
     ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
     Semaphore streams = new Semaphore(limits.streams());
     AtomicInteger open = new AtomicInteger();
@@ -72,7 +72,7 @@ public final class RpcServer implements AutoCloseable {
     ChannelFuture binding =
         new ServerBootstrap()
             .group(loops)
-            .channel(SocketTransport.listening())
+            .channel(SocketTransport.best().listening())
             .option(ChannelOption.SO_BACKLOG, BACKLOG)
             .option(ChannelOption.SO_REUSEADDR, true)
             .childOption(ChannelOption.TCP_NODELAY, true)

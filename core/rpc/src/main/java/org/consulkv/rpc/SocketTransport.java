@@ -5,33 +5,67 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollDatagramChannel;
 import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.epoll.EpollServerDomainSocketChannel;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioDatagramChannel;
+import io.netty.channel.socket.nio.NioServerDomainSocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.channel.unix.DomainSocketAddress;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.Promise;
+import java.net.SocketAddress;
+import java.net.UnixDomainSocketAddress;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/// Chooses epoll where it is available, and NIO elsewhere.
-final class SocketTransport {
-  private static final boolean EPOLL = Epoll.isAvailable();
+/// Netty's transport: epoll where its native library is available, NIO elsewhere. Channels must
+/// come from the same transport as their event loops.
+public enum SocketTransport {
+  EPOLL,
+  NIO;
+
   private static final Duration SELECT_TIMEOUT = Duration.ofSeconds(5);
 
-  private SocketTransport() {}
+  public static SocketTransport best() {
+    return Epoll.isAvailable() ? EPOLL : NIO;
+  }
 
-  static MultiThreadIoEventLoopGroup loops(String name, int count) {
+  /// Creates event loops on daemon threads, which do not keep the process alive.
+  public MultiThreadIoEventLoopGroup loops(String name, int count) {
     return new MultiThreadIoEventLoopGroup(
         count,
         new DefaultThreadFactory(name, true),
-        EPOLL ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
+        this == EPOLL ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
   }
 
-  static Class<? extends ServerChannel> listening() {
-    return EPOLL ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
+  public Class<? extends ServerChannel> listening() {
+    return this == EPOLL ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
+  }
+
+  public Class<? extends Channel> connecting() {
+    return this == EPOLL ? EpollSocketChannel.class : NioSocketChannel.class;
+  }
+
+  public Class<? extends Channel> udp() {
+    return this == EPOLL ? EpollDatagramChannel.class : NioDatagramChannel.class;
+  }
+
+  public Class<? extends ServerChannel> unixListening() {
+    return this == EPOLL
+        ? EpollServerDomainSocketChannel.class
+        : NioServerDomainSocketChannel.class;
+  }
+
+  public SocketAddress unixAddress(Path path) {
+    return this == EPOLL
+        ? new DomainSocketAddress(path.toFile())
+        : UnixDomainSocketAddress.of(path);
   }
 
   /// Closes a listening channel, and waits up to 5 s until the system refuses connections to it. It
@@ -47,9 +81,5 @@ final class SocketTransport {
       });
       boolean _ = selected.awaitUninterruptibly(SELECT_TIMEOUT.toMillis());
     }
-  }
-
-  static Class<? extends Channel> connecting() {
-    return EPOLL ? EpollSocketChannel.class : NioSocketChannel.class;
   }
 }

@@ -18,12 +18,12 @@ class SocketTransportTest {
 
   @Test
   void refusesConnectionsAsSoonAsItHasStoppedListening() throws IOException {
-    EventLoopGroup loops = SocketTransport.loops("test", 1);
+    EventLoopGroup loops = SocketTransport.best().loops("test", 1);
     try {
       var bootstrap =
           new ServerBootstrap()
               .group(loops)
-              .channel(SocketTransport.listening())
+              .channel(SocketTransport.best().listening())
               .childHandler(new LoggingHandler());
       for (int round = 0; round < ROUNDS; round++) {
         Channel listening =

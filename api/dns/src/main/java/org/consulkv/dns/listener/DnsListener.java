@@ -7,8 +7,10 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
+import io.netty.channel.FixedRecvByteBufAllocator;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
+import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.handler.timeout.IdleStateHandler;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -26,6 +28,7 @@ import org.consulkv.ports.ConnectionSlots;
 import org.consulkv.ports.MemoryBudget;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.rpc.FrameDecoder;
+import org.consulkv.rpc.SocketTransport;
 
 /// Listens for DNS queries over UDP and TCP.
 ///
@@ -35,6 +38,9 @@ public final class DnsListener implements AutoCloseable {
   private static final int LENGTH_BYTES = 2;
   private static final WriteBufferWaterMark UNSENT =
       new WriteBufferWaterMark(DnsLimits.UNSENT_BYTES / 2, DnsLimits.UNSENT_BYTES);
+
+  /// Datagrams that are read with one system call.
+  private static final int DATAGRAMS = 32;
 
   private final AnswerSource source;
   private final RandomSource randomSource;
@@ -59,7 +65,7 @@ public final class DnsListener implements AutoCloseable {
     this.randomSource = randomSource;
     timer = new QuestionHandler.Timer(clock, recorder);
     this.transport = transport;
-    loops = transport.loops(count);
+    loops = transport.loops("dns", count);
   }
 
   /// Starts to listen, with one event loop for each processor.
@@ -110,19 +116,33 @@ public final class DnsListener implements AutoCloseable {
             .childOption(ChannelOption.TCP_NODELAY, true)
             .childHandler(new TcpInitializer());
     InetSocketAddress address = bind("tcp", requested, tcp.bind(requested));
-    int sockets = transport.sharesPorts() ? count : 1;
+    // With epoll, the event loops share the port with a socket each.
+    int sockets = transport == SocketTransport.EPOLL ? count : 1;
     for (int i = 0; i < sockets; i++) {
       Bootstrap udp =
           new Bootstrap()
               .group(loops)
-              .channel(transport.sockets().udp())
+              .channel(transport.udp())
               .option(ChannelOption.SO_RCVBUF, DnsLimits.SOCKET_BYTES)
               .option(ChannelOption.SO_SNDBUF, DnsLimits.SOCKET_BYTES)
               .option(ChannelOption.WRITE_BUFFER_WATER_MARK, UNSENT)
               .handler(new UdpInitializer());
-      transport.tune(udp, sockets > 1);
+      tune(udp, sockets > 1);
       InetSocketAddress _ = bind("udp", address, udp.bind(address));
     }
+  }
+
+  /// With epoll, a socket reads and sends many datagrams per system call.
+  ///
+  /// @param shared whether several sockets are bound to the same port
+  private void tune(Bootstrap udp, boolean shared) {
+    int bufferBytes = DnsLimits.QUESTION_BYTES;
+    if (transport == SocketTransport.EPOLL) {
+      udp.option(EpollChannelOption.SO_REUSEPORT, shared)
+          .option(EpollChannelOption.MAX_DATAGRAM_PAYLOAD_SIZE, DnsLimits.QUESTION_BYTES);
+      bufferBytes *= DATAGRAMS;
+    }
+    udp.option(ChannelOption.RECVBUF_ALLOCATOR, new FixedRecvByteBufAllocator(bufferBytes));
   }
 
   private InetSocketAddress bind(String network, InetSocketAddress requested, ChannelFuture binding)
@@ -153,10 +173,8 @@ public final class DnsListener implements AutoCloseable {
 
   private QuestionHandler questionHandler(EventLoop loop, RandomGenerator random) {
     return switch (source) {
-      case AnswerSource.Local local ->
-          new LocalQuestionHandler(local, loop, transport.sockets(), random);
-      case AnswerSource.Remote remote ->
-          new RemoteQuestionHandler(remote, loop, transport.sockets(), random);
+      case AnswerSource.Local local -> new LocalQuestionHandler(local, loop, transport, random);
+      case AnswerSource.Remote remote -> new RemoteQuestionHandler(remote, loop, transport, random);
     };
   }
 

@@ -19,6 +19,7 @@ import org.consulkv.dns.message.DnsQuery;
 import org.consulkv.dns.message.DnsResponse;
 import org.consulkv.dns.message.ResponseBuilder;
 import org.consulkv.dns.recursion.Recursor;
+import org.consulkv.rpc.SocketTransport;
 import org.consulkv.server.access.Caller;
 import org.consulkv.server.catalog.CatalogLookup;
 import org.consulkv.server.error.ApiException;
@@ -51,10 +52,13 @@ final class LocalQuestionHandler implements QuestionHandler {
   private long stateIndex = -1;
 
   LocalQuestionHandler(
-      AnswerSource.Local source, EventLoop loop, Recursor.Sockets sockets, RandomGenerator random) {
+      AnswerSource.Local source,
+      EventLoop loop,
+      SocketTransport transport,
+      RandomGenerator random) {
     this.source = source;
     waiting = new WaitingQuestions(loop);
-    Recursor recursor = new Recursor(loop, sockets, random);
+    Recursor recursor = new Recursor(loop, transport, random);
     recursion = new RecursionHandler(recursor);
     aliases = new ExternalAliasResolver(recursor, random);
     forwarded = new ForwardedAnswers(aliases);

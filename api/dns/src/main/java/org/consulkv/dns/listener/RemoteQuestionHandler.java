@@ -21,6 +21,7 @@ import org.consulkv.dns.message.ResponseBuilder;
 import org.consulkv.dns.recursion.Recursor;
 import org.consulkv.node.cache.CachedResponse;
 import org.consulkv.ports.Bytes;
+import org.consulkv.rpc.SocketTransport;
 import org.xbill.DNS.Name;
 import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Record;
@@ -41,12 +42,12 @@ final class RemoteQuestionHandler implements QuestionHandler {
   RemoteQuestionHandler(
       AnswerSource.Remote source,
       EventLoop loop,
-      Recursor.Sockets sockets,
+      SocketTransport transport,
       RandomGenerator random) {
     this.source = source;
     waiting = new WaitingQuestions(loop);
     this.random = random;
-    Recursor recursor = new Recursor(loop, sockets, random);
+    Recursor recursor = new Recursor(loop, transport, random);
     recursion = new RecursionHandler(recursor);
     forwarded = new ForwardedAnswers(new ExternalAliasResolver(recursor, random));
     config = source.config().get();

@@ -1,9 +1,6 @@
 package org.consulkv.dns.recursion;
 
-import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
-import io.netty.channel.socket.DatagramChannel;
-import io.netty.channel.socket.SocketChannel;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -19,6 +16,7 @@ import org.consulkv.config.DnsConfig;
 import org.consulkv.config.address.IpAddresses;
 import org.consulkv.dns.limit.DnsLimits;
 import org.consulkv.ports.Bytes;
+import org.consulkv.rpc.SocketTransport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.xbill.DNS.Rcode;
@@ -31,14 +29,14 @@ public final class Recursor {
   private static final int RCODE_MASK = 0xf;
 
   private final EventLoop loop;
-  private final Sockets sockets;
+  private final SocketTransport transport;
   private final RandomGenerator random;
   private int pending;
   private boolean failing;
 
-  public Recursor(EventLoop loop, Sockets sockets, RandomGenerator random) {
+  public Recursor(EventLoop loop, SocketTransport transport, RandomGenerator random) {
     this.loop = loop;
-    this.sockets = sockets;
+    this.transport = transport;
     this.random = random;
   }
 
@@ -81,7 +79,7 @@ public final class Recursor {
     int id = random.nextInt(1 << 16);
     message[0] = (byte) (id >> 8);
     message[1] = (byte) id;
-    new RecursorExchange(loop, sockets, address(server), message, query.tcp(), query.timeout())
+    new RecursorExchange(loop, transport, address(server), message, query.tcp(), query.timeout())
         .start(answer -> {
           if (answer.isEmpty() || !isFinal(answer.get()[3] & RCODE_MASK)) {
             next(query, servers);
@@ -108,12 +106,5 @@ public final class Recursor {
   private static InetSocketAddress address(String server) {
     HostPort parsed = HostPort.parse(server);
     return new InetSocketAddress(IpAddresses.parse(parsed.host()).orElseThrow(), parsed.port());
-  }
-
-  /// The socket classes that match the event loops.
-  public record Sockets(Class<? extends DatagramChannel> udp, Class<? extends SocketChannel> tcp) {
-    Class<? extends Channel> of(boolean overTcp) {
-      return overTcp ? tcp : udp;
-    }
   }
 }

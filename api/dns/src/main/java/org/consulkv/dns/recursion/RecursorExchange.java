@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.consulkv.dns.limit.DnsLimits;
+import org.consulkv.rpc.SocketTransport;
 import org.jspecify.annotations.Nullable;
 
 /// One query to one recursor. It has a socket of its own, because a random port makes it hard to
@@ -31,7 +32,7 @@ final class RecursorExchange {
   private static final int LENGTH_BYTES = 2;
 
   private final EventLoop loop;
-  private final Recursor.Sockets sockets;
+  private final SocketTransport transport;
   private final InetSocketAddress server;
   private final byte[] message;
   private final boolean tcp;
@@ -42,13 +43,13 @@ final class RecursorExchange {
 
   RecursorExchange(
       EventLoop loop,
-      Recursor.Sockets sockets,
+      SocketTransport transport,
       InetSocketAddress server,
       byte[] message,
       boolean tcp,
       Duration timeout) {
     this.loop = loop;
-    this.sockets = sockets;
+    this.transport = transport;
     this.server = server;
     this.message = message;
     this.tcp = tcp;
@@ -63,7 +64,7 @@ final class RecursorExchange {
     Bootstrap bootstrap =
         new Bootstrap()
             .group(loop)
-            .channel(sockets.of(tcp))
+            .channel(tcp ? transport.connecting() : transport.udp())
             .handler(
                 new ChannelInitializer<Channel>() {
                   @Override

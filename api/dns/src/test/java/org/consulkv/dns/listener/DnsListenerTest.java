@@ -24,6 +24,7 @@ import org.consulkv.dns.limit.DnsLimits;
 import org.consulkv.dns.lookup.QueryExecutor;
 import org.consulkv.ports.SystemClock;
 import org.consulkv.ports.SystemRandomSource;
+import org.consulkv.rpc.SocketTransport;
 import org.consulkv.state.catalog.CatalogQueries.Health;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

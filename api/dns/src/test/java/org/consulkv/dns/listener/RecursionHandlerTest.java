@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.consulkv.dns.TestCatalog;
+import org.consulkv.rpc.SocketTransport;
 import org.consulkv.testkit.machine.Await;
 import org.junit.jupiter.api.Test;
 import org.xbill.DNS.Flags;

@@ -13,6 +13,7 @@ import org.consulkv.config.ListenAddress;
 import org.consulkv.dns.TestCatalog;
 import org.consulkv.ports.SystemClock;
 import org.consulkv.ports.SystemRandomSource;
+import org.consulkv.rpc.SocketTransport;
 import org.xbill.DNS.DClass;
 import org.xbill.DNS.Message;
 import org.xbill.DNS.Name;

@@ -34,6 +34,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.consulkv.config.ListenAddress;
 import org.consulkv.ports.ConnectionsByAddress;
 import org.consulkv.ports.MemoryBudget;
+import org.consulkv.rpc.SocketTransport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -70,17 +71,19 @@ public final class HttpListener implements AutoCloseable {
     this.transport = transport;
     encoder = new ResponseEncoder(config.responseHeaders());
     maxConnectionsPerClient = config.maxConnectionsPerClient();
-    loops = transport.loops(config.loops());
+    // One loop per processor is half of Netty's default: more only compete for the processors.
+    int count = config.loops() == 0 ? Runtime.getRuntime().availableProcessors() : config.loops();
+    loops = transport.loops("http", count);
   }
 
   /// Loads the classes and native libraries of a listener. This takes about 0.1 s, which a
   /// background thread can do while the log is being opened.
   public static void load() {
-    MultiThreadIoEventLoopGroup loop = SocketTransport.best().loops(1);
+    MultiThreadIoEventLoopGroup loop = SocketTransport.best().loops("http", 1);
     ChannelFuture bound =
         new ServerBootstrap()
             .group(loop)
-            .channel(SocketTransport.best().tcp())
+            .channel(SocketTransport.best().listening())
             .childHandler(new HttpRequestDecoder())
             .bind(InetAddress.getLoopbackAddress(), 0)
             .awaitUninterruptibly();
@@ -148,10 +151,10 @@ public final class HttpListener implements AutoCloseable {
   private void bind(ListenAddress address, boolean secure) throws IOException {
     switch (address) {
       case ListenAddress.Tcp(String host, int port) ->
-          bind(address, transport.tcp(), new InetSocketAddress(host, port), secure);
+          bind(address, transport.listening(), new InetSocketAddress(host, port), secure);
       case ListenAddress.Unix(var path) -> {
         UnixSockets.prepare(path);
-        bind(address, transport.unix(), transport.unixAddress(path), secure);
+        bind(address, transport.unixListening(), transport.unixAddress(path), secure);
         socketFiles.add(path);
         UnixSockets.own(path, config.unixSockets());
       }

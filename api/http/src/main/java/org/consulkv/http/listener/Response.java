@@ -300,10 +300,6 @@ public final class Response {
     return longBody != null;
   }
 
-  @Nullable LongBody longBody() {
-    return longBody;
-  }
-
   /// Writes the whole body and blocks as long as `out` does. The caller must still call [#release].
   public void writeBodyTo(OutputStream out) throws IOException {
     if (longBody == null) {

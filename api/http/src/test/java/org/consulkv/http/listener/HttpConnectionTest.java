@@ -14,6 +14,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.consulkv.ports.MemoryBudget;
 import org.consulkv.ports.SystemClock;
+import org.consulkv.rpc.SocketTransport;
 import org.consulkv.testkit.machine.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

@@ -6,8 +6,6 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.ports.Timers;
-import org.consulkv.ports.rpc.CallAudit;
-import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.server.access.Caller;
 import org.consulkv.server.blocking.ParkedQuery;
 import org.consulkv.server.blocking.Waiter;
@@ -67,15 +65,6 @@ public final class CallExecutor {
   public <R extends @Nullable Object> CompletableFuture<R> run(
       String secret, AuditTrail audit, Action<R> action) {
     return asCaller(secret, audit, caller -> operations.run(caller, action));
-  }
-
-  /// Runs an action for the peer of the current call, and records it in the audit log.
-  ///
-  /// @param operation the name of the action in the audit log
-  public <R extends @Nullable Object> CompletableFuture<R> runAudited(
-      CallAudit audit, String method, String operation, String secret, Action<R> action) {
-    var call = new CallAudit.Call(method, operation, RpcPeer.current(), secret, action::resources);
-    return audit.run(call, trail -> run(secret, trail, action));
   }
 
   /// Waits for the barrier, and then resolves the token and reads.
