@@ -11,7 +11,7 @@ import org.consulkv.base.text.FoldedName;
 import org.jspecify.annotations.Nullable;
 
 /// A check as its user defined it, with the fields of the API and of configuration files. Missing
-/// fields are empty, zero or null. See [CheckDefinitionBuilder].
+/// fields are empty, zero or null.
 ///
 /// @param id unique on the agent
 /// @param serviceId the service that it checks; empty for the node
@@ -60,6 +60,9 @@ public record CheckDefinition(
     boolean tlsSkipVerify,
     String proxyHttp) {
 
+  /// A definition without fields. As in the API, H2PING uses TLS by default.
+  public static final CheckDefinition EMPTY = of("", "", Duration.ZERO, "");
+
   /// The minimum interval.
   public static final Duration MIN_INTERVAL = Duration.ofSeconds(1);
 
@@ -68,14 +71,107 @@ public record CheckDefinition(
     args = List.copyOf(args);
   }
 
-  /// Creates an empty builder.
-  public static CheckDefinitionBuilder builder() {
-    return new CheckDefinitionBuilder();
+  /// A check that connects to `host:port`.
+  public static CheckDefinition ofTcp(String name, String address, Duration interval) {
+    return of(name, address, interval, "");
   }
 
-  /// Creates a builder with the fields of this definition.
-  public CheckDefinitionBuilder toBuilder() {
-    return new CheckDefinitionBuilder(this);
+  /// A check that mirrors the health of a service on the same node.
+  public static CheckDefinition ofAlias(String name, String serviceId) {
+    return of(name, "", Duration.ZERO, serviceId);
+  }
+
+  private static CheckDefinition of(
+      String name, String tcp, Duration interval, String aliasService) {
+    return new CheckDefinition(
+        "",
+        name,
+        "",
+        "",
+        "",
+        null,
+        Duration.ZERO,
+        interval,
+        Duration.ZERO,
+        Duration.ZERO,
+        0,
+        0,
+        0,
+        0,
+        "",
+        "",
+        Map.of(),
+        "",
+        false,
+        tcp,
+        false,
+        "",
+        "",
+        false,
+        "",
+        true,
+        List.of(),
+        "",
+        "",
+        "",
+        "",
+        aliasService,
+        "",
+        false,
+        "");
+  }
+
+  /// Uses the name as the id if there is none.
+  public CheckDefinition withDefaultId() {
+    return id.isEmpty() ? withIdentity(name, name, serviceId) : this;
+  }
+
+  /// Uses this token if there is none.
+  public CheckDefinition withDefaultToken(String fallback) {
+    return token.isEmpty() ? copy(id, name, serviceId, fallback) : this;
+  }
+
+  public CheckDefinition withIdentity(String newId, String newName, String newServiceId) {
+    return copy(newId, newName, newServiceId, token);
+  }
+
+  private CheckDefinition copy(String newId, String newName, String newServiceId, String newToken) {
+    return new CheckDefinition(
+        newId,
+        newName,
+        notes,
+        newServiceId,
+        newToken,
+        status,
+        ttl,
+        interval,
+        timeout,
+        deregisterAfter,
+        successBeforePassing,
+        failuresBeforeWarning,
+        failuresBeforeCritical,
+        outputMaxSize,
+        http,
+        method,
+        header,
+        body,
+        disableRedirects,
+        tcp,
+        tcpUseTls,
+        udp,
+        grpc,
+        grpcUseTls,
+        h2ping,
+        h2pingUseTls,
+        args,
+        shell,
+        dockerContainerId,
+        osService,
+        aliasNode,
+        aliasService,
+        tlsServerName,
+        tlsSkipVerify,
+        proxyHttp);
   }
 
   /// Why the definition is invalid, as an error message of the API without its first words,

@@ -31,7 +31,7 @@ class AliasCheckTest {
 
   @BeforeEach
   void start() {
-    runners.start(CheckDefinition.builder().id("mirror").aliasService("db").build());
+    runners.start(new CheckDefinitionBuilder().id("mirror").aliasService("db").build());
   }
 
   private RecordedResults.Report after(Aliased... checks) {

@@ -4,11 +4,12 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import org.consulkv.testkit.records.RecordVariants;
 import org.junit.jupiter.api.Test;
 
 class CheckDefinitionTest {
   private static CheckDefinitionBuilder check() {
-    return CheckDefinition.builder().id("c");
+    return new CheckDefinitionBuilder().id("c");
   }
 
   @Test
@@ -86,8 +87,29 @@ class CheckDefinitionTest {
   }
 
   @Test
+  void hasFactoriesThatSetOnlyTheirFields() {
+    assertThat(CheckDefinition.EMPTY).isEqualTo(new CheckDefinitionBuilder().build());
+    assertThat(CheckDefinition.ofTcp("n", "a:1", ofSeconds(1)))
+        .isEqualTo(
+            new CheckDefinitionBuilder().name("n").tcp("a:1").interval(ofSeconds(1)).build());
+    assertThat(CheckDefinition.ofAlias("n", "web"))
+        .isEqualTo(new CheckDefinitionBuilder().name("n").aliasService("web").build());
+  }
+
+  @Test
+  void keepsItsOtherFieldsInACopy() {
+    CheckDefinition check = RecordVariants.sample(CheckDefinition.class);
+    assertThat(check.withIdentity("i", "n", "s"))
+        .isEqualTo(new CheckDefinitionBuilder(check).id("i").name("n").serviceId("s").build());
+    CheckDefinition bare = new CheckDefinitionBuilder(check).id("").token("").build();
+    assertThat(bare.withDefaultId().withDefaultToken("t"))
+        .isEqualTo(new CheckDefinitionBuilder(check).id(check.name()).token("t").build());
+    assertThat(check.withDefaultId().withDefaultToken("t")).isEqualTo(check);
+  }
+
+  @Test
   void isEqualToTheResultOfItsBuilder() {
     CheckDefinition check = check().http("http://x").interval(ofSeconds(1)).build();
-    assertThat(check.toBuilder().build()).isEqualTo(check);
+    assertThat(new CheckDefinitionBuilder(check).build()).isEqualTo(check);
   }
 }

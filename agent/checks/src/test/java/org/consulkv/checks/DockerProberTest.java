@@ -49,7 +49,7 @@ class DockerProberTest {
   @Test
   void passesTheArgumentsUnchangedWhateverTheShell() throws IOException {
     CheckDefinition check =
-        CheckDefinition.builder()
+        new CheckDefinitionBuilder()
             .dockerContainerId("web")
             .shell("/bin/bash")
             .args(List.of("sh", "-c", "exit 2"))

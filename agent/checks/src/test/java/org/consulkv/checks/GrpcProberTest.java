@@ -86,7 +86,7 @@ class GrpcProberTest {
   }
 
   private CheckResult grpc(String target) {
-    return probes.result(CheckDefinition.builder().grpc(target).build());
+    return probes.result(new CheckDefinitionBuilder().grpc(target).build());
   }
 
   @Test
@@ -149,11 +149,16 @@ class GrpcProberTest {
             .start();
     try {
       CheckDefinition check =
-          CheckDefinition.builder().grpc("localhost:" + server.getPort()).grpcUseTls(true).build();
+          new CheckDefinitionBuilder()
+              .grpc("localhost:" + server.getPort())
+              .grpcUseTls(true)
+              .build();
       assertThat(probes.result(check).output()).contains("unknown authority");
-      assertThat(probes.result(check.toBuilder().tlsSkipVerify(true).build()).status())
+      assertThat(
+              probes.result(new CheckDefinitionBuilder(check).tlsSkipVerify(true).build()).status())
           .isEqualTo(CheckStatus.PASSING);
-      assertThat(probes.result(check.toBuilder().grpcUseTls(false).build()).status())
+      assertThat(
+              probes.result(new CheckDefinitionBuilder(check).grpcUseTls(false).build()).status())
           .isEqualTo(CheckStatus.CRITICAL);
       assertThat(ping("localhost:" + server.getPort(), true).status())
           .isEqualTo(CheckStatus.PASSING);
@@ -164,7 +169,7 @@ class GrpcProberTest {
 
   private CheckResult ping(String target, boolean tls) {
     return probes.result(
-        CheckDefinition.builder().h2ping(target).h2pingUseTls(tls).tlsSkipVerify(true).build());
+        new CheckDefinitionBuilder().h2ping(target).h2pingUseTls(tls).tlsSkipVerify(true).build());
   }
 
   @Test

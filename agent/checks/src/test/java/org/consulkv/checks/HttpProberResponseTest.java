@@ -104,7 +104,7 @@ class HttpProberResponseTest {
   }
 
   private CheckResult get(String url) {
-    return probes.result(CheckDefinition.builder().http(url).build());
+    return probes.result(new CheckDefinitionBuilder().http(url).build());
   }
 
   @Test
@@ -131,7 +131,7 @@ class HttpProberResponseTest {
   void sendsTheDefinedRequest() {
     CheckResult result =
         probes.result(
-            CheckDefinition.builder()
+            new CheckDefinitionBuilder()
                 .http(base + "/echo?a=b%20c")
                 .method("PUT")
                 .header(Map.of("X-Many", List.of("1", "2"), "host", List.of("example.org")))
@@ -152,7 +152,7 @@ class HttpProberResponseTest {
   void doesNotFollowRedirectsIfDisabled() {
     CheckResult result =
         probes.result(
-            CheckDefinition.builder().http(base + "/from").disableRedirects(true).build());
+            new CheckDefinitionBuilder().http(base + "/from").disableRedirects(true).build());
     assertThat(result.output()).contains(": 302 ");
     assertThat(result.status()).isEqualTo(CheckStatus.CRITICAL);
   }
@@ -197,7 +197,7 @@ class HttpProberResponseTest {
   void closesTheConnectionWhenCancelled() throws IOException, InterruptedException {
     try (ServerSocket silent = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
       String url = "http://127.0.0.1:" + silent.getLocalPort() + "/";
-      Prober prober = probes.prober(CheckDefinition.builder().http(url).build());
+      Prober prober = probes.prober(new CheckDefinitionBuilder().http(url).build());
       CompletableFuture<CheckResult> result = new CompletableFuture<>();
       Prober.Running running = prober.start(result::complete);
       try (var connection = silent.accept()) {
@@ -227,7 +227,7 @@ class HttpProberResponseTest {
           .isEqualTo(
               CheckResult.critical(
                   "Get \"" + url + "\": x509: certificate signed by unknown authority"));
-      CheckDefinition trusting = CheckDefinition.builder().http(url).tlsSkipVerify(true).build();
+      CheckDefinition trusting = new CheckDefinitionBuilder().http(url).tlsSkipVerify(true).build();
       assertThat(probes.result(trusting).status()).isEqualTo(CheckStatus.PASSING);
     } finally {
       tls.stop(0);

@@ -79,7 +79,7 @@ class HttpProberTest {
   }
 
   private CheckResult get(String url) {
-    return probes.result(CheckDefinition.builder().http(url).build());
+    return probes.result(new CheckDefinitionBuilder().http(url).build());
   }
 
   private String request() throws InterruptedException {
@@ -114,7 +114,7 @@ class HttpProberTest {
   @Test
   void usesTheStatusLineIfTheBodyTimesOut() {
     String url = serve(false, "HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nhalf");
-    CheckDefinition check = CheckDefinition.builder().http(url).build();
+    CheckDefinition check = new CheckDefinitionBuilder().http(url).build();
     Prober prober = probes.prober(check);
     CompletableFuture<CheckResult> result = new CompletableFuture<>();
     Prober.Running running = prober.start(result::complete);
@@ -147,7 +147,7 @@ class HttpProberTest {
   void sendsAContentLengthForMethodsWithABody(String method, boolean announced)
       throws InterruptedException {
     String url = serve(true, "HTTP/1.1 200 OK\r\n\r\n");
-    probes.result(CheckDefinition.builder().http(url).method(method).build());
+    probes.result(new CheckDefinitionBuilder().http(url).method(method).build());
     assertThat(request().contains("\r\nContent-Length: 0\r\n")).isEqualTo(announced);
   }
 }

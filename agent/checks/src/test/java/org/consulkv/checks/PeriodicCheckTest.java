@@ -31,7 +31,7 @@ class PeriodicCheckTest {
   }
 
   private static CheckDefinitionBuilder check() {
-    return CheckDefinition.builder().id("web").tcp("127.0.0.1:80").interval(ofSeconds(10));
+    return new CheckDefinitionBuilder().id("web").tcp("127.0.0.1:80").interval(ofSeconds(10));
   }
 
   @SeededTest

@@ -37,7 +37,7 @@ class ScriptProberTest {
   }
 
   private CheckResult run(String... args) {
-    return probes.result(CheckDefinition.builder().args(List.of(args)).build());
+    return probes.result(new CheckDefinitionBuilder().args(List.of(args)).build());
   }
 
   @Test
@@ -82,7 +82,7 @@ class ScriptProberTest {
                 AliasSource.NONE,
                 reported)) {
       runners.start(
-          CheckDefinition.builder()
+          new CheckDefinitionBuilder()
               .id("slow")
               .args(List.of("sh", "-c", "(sleep 600 & echo $! >>" + pids + "; wait) & wait"))
               .interval(ofSeconds(1))
@@ -103,7 +103,9 @@ class ScriptProberTest {
   void reportsTheOutputBeforeATimeout() {
     Prober prober =
         probes.prober(
-            CheckDefinition.builder().args(List.of("sh", "-c", "echo waiting; sleep 60")).build());
+            new CheckDefinitionBuilder()
+                .args(List.of("sh", "-c", "echo waiting; sleep 60"))
+                .build());
     Prober.Running running = prober.start(_ -> {});
     CheckResult nothing = prober.timedOut(ofMillis(300));
     CheckResult expected = CheckResult.critical("Timed out (300ms) running check\n\nwaiting\n");

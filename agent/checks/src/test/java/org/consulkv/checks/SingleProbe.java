@@ -20,7 +20,8 @@ final class SingleProbe implements AutoCloseable {
   }
 
   Prober prober(CheckDefinition check) {
-    CheckDefinition timed = check.toBuilder().interval(Duration.ofSeconds(10)).build();
+    CheckDefinition timed =
+        new CheckDefinitionBuilder(check).interval(Duration.ofSeconds(10)).build();
     return probers.prober((Probe.Active) timed.probe(), timed, 4096);
   }
 

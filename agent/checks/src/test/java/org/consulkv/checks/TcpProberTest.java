@@ -26,11 +26,11 @@ class TcpProberTest {
   }
 
   private CheckResult tcp(String target) {
-    return probes.result(CheckDefinition.builder().tcp(target).build());
+    return probes.result(new CheckDefinitionBuilder().tcp(target).build());
   }
 
   private CheckResult udp(String target) {
-    return probes.result(CheckDefinition.builder().udp(target).build());
+    return probes.result(new CheckDefinitionBuilder().udp(target).build());
   }
 
   private static ServerSocket listener() throws IOException {
@@ -72,13 +72,14 @@ class TcpProberTest {
                 .createServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
       Thread.ofVirtual().start(() -> accept(listener));
       CheckDefinition check =
-          CheckDefinition.builder()
+          new CheckDefinitionBuilder()
               .tcp("localhost:" + listener.getLocalPort())
               .tcpUseTls(true)
               .build();
       assertThat(probes.result(check).output())
           .isEqualTo("x509: certificate signed by unknown authority");
-      assertThat(probes.result(check.toBuilder().tlsSkipVerify(true).build()).status())
+      assertThat(
+              probes.result(new CheckDefinitionBuilder(check).tlsSkipVerify(true).build()).status())
           .isEqualTo(CheckStatus.PASSING);
     }
   }
@@ -116,7 +117,7 @@ class TcpProberTest {
   void passesWithoutAnAnswer() throws IOException {
     try (DatagramSocket server = new DatagramSocket(loopback())) {
       String target = "127.0.0.1:" + server.getLocalPort();
-      Prober prober = probes.prober(CheckDefinition.builder().udp(target).build());
+      Prober prober = probes.prober(new CheckDefinitionBuilder().udp(target).build());
       CompletableFuture<CheckResult> result = new CompletableFuture<>();
       Prober.Running running = prober.start(result::complete);
       server.receive(new DatagramPacket(new byte[100], 100));

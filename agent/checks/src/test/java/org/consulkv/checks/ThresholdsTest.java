@@ -14,7 +14,7 @@ class ThresholdsTest {
   private static List<Optional<CheckStatus>> after(
       int passing, int warning, int critical, CheckStatus... results) {
     Thresholds thresholds =
-        new Thresholds(CheckDefinition.builder().thresholds(passing, warning, critical).build());
+        new Thresholds(new CheckDefinitionBuilder().thresholds(passing, warning, critical).build());
     return Stream.of(results).map(thresholds::on).toList();
   }
 

@@ -27,7 +27,7 @@ class TtlCheckTest {
 
   @BeforeEach
   void start() {
-    runners.start(CheckDefinition.builder().id("job").ttl(ofSeconds(30)).build());
+    runners.start(new CheckDefinitionBuilder().id("job").ttl(ofSeconds(30)).build());
   }
 
   private static RecordedResults.Report report(CheckStatus status, String output) {
@@ -85,7 +85,8 @@ class TtlCheckTest {
 
   @Test
   void truncatesOutputToTheLimitOfItsDefinition() {
-    runners.start(CheckDefinition.builder().id("job").ttl(ofSeconds(30)).outputMaxSize(10).build());
+    runners.start(
+        new CheckDefinitionBuilder().id("job").ttl(ofSeconds(30)).outputMaxSize(10).build());
     runners.heartbeat("job", CheckStatus.PASSING, "x".repeat(20));
     assertThat(reported.all().getFirst().output())
         .isEqualTo("x".repeat(10) + " ... (captured 10 of 20 bytes)");
@@ -102,7 +103,7 @@ class TtlCheckTest {
   @Test
   void isTheOnlyTypeThatAcceptsHeartbeats() {
     runners.start(
-        CheckDefinition.builder().id("web").tcp("127.0.0.1:80").interval(ofSeconds(5)).build());
+        new CheckDefinitionBuilder().id("web").tcp("127.0.0.1:80").interval(ofSeconds(5)).build());
     assertThat(runners.heartbeat("web", CheckStatus.PASSING, "")).isFalse();
     assertThat(runners.heartbeat("nosuch", CheckStatus.PASSING, "")).isFalse();
   }

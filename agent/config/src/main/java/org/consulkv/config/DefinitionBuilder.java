@@ -65,7 +65,7 @@ final class DefinitionBuilder {
 
   private static CheckDefinition check(SettingsFields fields) {
     CheckDefinition read = read(CheckJson.DEFINITION::read, fields);
-    CheckDefinition check = read.id().isEmpty() ? read.toBuilder().id(read.name()).build() : read;
+    CheckDefinition check = read.withDefaultId();
     String fault =
         check.id().isEmpty()
             ? "Missing check name"

@@ -3,7 +3,6 @@ package org.consulkv.pki;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.security.InvalidKeyException;
-import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.Base64;
@@ -13,6 +12,7 @@ import java.util.Optional;
 import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
+import org.consulkv.base.digest.Sha256;
 
 /// Encrypts private keys with AES-256-GCM before they are stored.
 ///
@@ -74,12 +74,8 @@ public record KeyEncryption(List<String> keys) {
     return Optional.empty();
   }
 
-  private static String id(String key) throws GeneralSecurityException {
-    return HexFormat.of()
-        .formatHex(
-            MessageDigest.getInstance("SHA-256").digest(Base64.getDecoder().decode(key)),
-            0,
-            ID_BYTES);
+  private static String id(String key) {
+    return HexFormat.of().formatHex(Sha256.of(Base64.getDecoder().decode(key)), 0, ID_BYTES);
   }
 
   private static Cipher cipher(int mode, String key, byte[] nonce) throws GeneralSecurityException {

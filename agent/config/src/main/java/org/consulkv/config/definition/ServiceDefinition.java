@@ -8,7 +8,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.consulkv.checks.CheckDefinition;
-import org.consulkv.checks.CheckDefinitionBuilder;
 import org.consulkv.state.catalog.MeshSettings;
 import org.consulkv.state.catalog.Proxy;
 import org.consulkv.state.catalog.Proxy.Upstream;
@@ -102,14 +101,10 @@ public record ServiceDefinition(
   }
 
   private static CheckDefinition complete(CheckDefinition check, Service service, String number) {
-    CheckDefinitionBuilder builder = check.toBuilder().serviceId(service.id());
-    if (check.id().isEmpty()) {
-      builder.id("service:" + service.id() + number);
-    }
-    if (check.name().isEmpty()) {
-      builder.name("Service '" + service.name() + "' check");
-    }
-    return builder.build();
+    return check.withIdentity(
+        check.id().isEmpty() ? "service:" + service.id() + number : check.id(),
+        check.name().isEmpty() ? "Service '" + service.name() + "' check" : check.name(),
+        service.id());
   }
 
   /// Returns this definition with a token, unless it already has one.

@@ -17,9 +17,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads the definition of a service from a request or a configuration file.
 public final class ServiceDefinitionReader {
-  private static final CheckDefinition EMPTY_CHECK =
-      CheckDefinition.builder().h2pingUseTls(true).build();
-
   /// The fields of a definition that describe the service itself.
   public static final JsonMapping<Service> SERVICE =
       CatalogJson.SERVICE
@@ -83,7 +80,7 @@ public final class ServiceDefinitionReader {
     List<CheckDefinition> checks = new ArrayList<>();
     for (FieldSource check : checkFields(fields)) {
       CheckDefinition read = mapping.read(check);
-      if (!read.equals(EMPTY_CHECK)) {
+      if (!read.equals(CheckDefinition.EMPTY)) {
         checks.add(read);
       }
     }

@@ -104,20 +104,16 @@ public record Sidecar(
   /// Checks whether the sidecar accepts connections, and whether its parent is healthy.
   private static List<CheckDefinition> defaultChecks(Service sidecar, String parentId) {
     CheckDefinition alias =
-        CheckDefinition.builder()
-            .name("Connect Sidecar Aliasing " + parentId)
-            .aliasService(parentId)
-            .build();
+        CheckDefinition.ofAlias("Connect Sidecar Aliasing " + parentId, parentId);
     if (sidecar.port() == 0) {
       return List.of(alias);
     }
     String address = sidecar.address().isEmpty() ? LOOPBACK : sidecar.address();
     CheckDefinition listening =
-        CheckDefinition.builder()
-            .name("Connect Sidecar Listening")
-            .tcp(AddressFormat.hostPort(address, sidecar.port()))
-            .interval(CHECK_INTERVAL)
-            .build();
+        CheckDefinition.ofTcp(
+            "Connect Sidecar Listening",
+            AddressFormat.hostPort(address, sidecar.port()),
+            CHECK_INTERVAL);
     return List.of(listening, alias);
   }
 

@@ -1,5 +1,7 @@
 package org.consulkv.node.event;
 
+import static org.consulkv.server.error.ApiException.refused;
+
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
 import java.util.Collection;
@@ -7,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import org.consulkv.ports.RegexLimits;
 import org.consulkv.server.error.ApiException;
-import org.consulkv.server.error.ErrorKind;
 
 /// Decides whether an event is for this node. The regular expressions have RE2's syntax and match
 /// any part of a name.
@@ -44,10 +45,6 @@ final class EventFilter {
     } catch (PatternSyntaxException | RegexLimits.Exceeded e) {
       throw refused("Invalid " + what + " filter: " + e.getMessage());
     }
-  }
-
-  private static ApiException refused(String message) {
-    return new ApiException(ErrorKind.REFUSED, message);
   }
 
   /// @param services the node's services by name, with the tags of each

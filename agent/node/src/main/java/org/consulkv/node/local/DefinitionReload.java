@@ -12,6 +12,7 @@ import org.consulkv.config.definition.Definitions;
 import org.consulkv.config.definition.ServiceDefinition;
 import org.consulkv.config.definition.Sidecar;
 import org.consulkv.config.definition.Sidecar.SidecarPorts;
+import org.consulkv.server.error.ApiException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,7 +42,7 @@ final class DefinitionReload {
       registrations.requireAllowed(check, Origin.LOCAL);
       String service = check.serviceId();
       if (!service.isEmpty() && !services.contains(service) && state.service(service).isEmpty()) {
-        throw Registrations.refused("ServiceID \"" + service + "\" does not exist");
+        throw ApiException.refused("ServiceID \"" + service + "\" does not exist");
       }
     }
   }

@@ -6,13 +6,12 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.consulkv.base.digest.Sha256;
 import org.consulkv.base.file.DurableFiles;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.hcl.SyntaxException;
@@ -138,11 +137,6 @@ final class RegistrationFiles {
   }
 
   private static String name(String id) {
-    try {
-      MessageDigest digest = MessageDigest.getInstance("SHA-256");
-      return HexFormat.of().formatHex(digest.digest(FoldedName.fold(id).getBytes(UTF_8)));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java has SHA-256", e);
-    }
+    return HexFormat.of().formatHex(Sha256.of(FoldedName.fold(id).getBytes(UTF_8)));
   }
 }

@@ -1,5 +1,7 @@
 package org.consulkv.node.local;
 
+import static org.consulkv.server.error.ApiException.refused;
+
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -238,10 +240,6 @@ public final class Registrations {
     return FoldedName.same(id, Check.SERF_HEALTH)
         ? Optional.of("CheckID \"" + id + "\" is reserved for the servers")
         : RegistrationValidator.reservedIdProblem(id, serviceId);
-  }
-
-  static ApiException refused(String message) {
-    return new ApiException(ErrorKind.REFUSED, message);
   }
 
   /// Adds the saved status to a check that is being restored. An unchanged check from a file keeps

@@ -102,11 +102,7 @@ final class SavedJson {
     CheckDefinition definition =
         saved.definition() == null || check.type().equals("maintenance")
             ? null
-            : saved.definition().toBuilder()
-                .id(check.id())
-                .name(check.name())
-                .serviceId(check.serviceId())
-                .build();
+            : saved.definition().withIdentity(check.id(), check.name(), check.serviceId());
     return Optional.of(new LocalCheck(check, definition, saved.token(), Origin.REMOTE));
   }
 

@@ -1,5 +1,6 @@
 package org.consulkv.node.local;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
@@ -10,7 +11,9 @@ import java.util.stream.Stream;
 import org.consulkv.checks.CheckDefinition;
 import org.consulkv.checks.CheckSettings.Origin;
 import org.consulkv.checks.CheckStatus;
+import org.consulkv.config.definition.CheckJson;
 import org.consulkv.config.definition.Definitions;
+import org.consulkv.server.json.JsonDecodeException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -56,10 +59,11 @@ class DefinitionReloadTest {
   }
 
   @Test
-  void showsATypeOnlyForChecksOfServices() {
+  void showsATypeOnlyForChecksOfServices() throws JsonDecodeException {
     CheckDefinition ttl =
-        CheckDefinition.builder().id("node").name("node").ttl(Duration.ofMinutes(1)).build();
-    CheckDefinition ofWeb = ttl.toBuilder().id("more").serviceId("web").build();
+        CheckJson.REQUEST.read(
+            "{\"ID\":\"node\",\"Name\":\"node\",\"TTL\":\"1m\"}".getBytes(UTF_8));
+    CheckDefinition ofWeb = ttl.withIdentity("more", "node", "web");
     agent.registrations.reload(new Definitions(services(WEB).services(), List.of(ttl, ofWeb)));
     assertThat(agent.catalogCheck("node").type()).isEmpty();
     assertThat(agent.catalogCheck("more").type()).isEmpty();

@@ -9,7 +9,6 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.security.DigestInputStream;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
@@ -17,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipException;
+import org.consulkv.base.digest.Sha256;
 import org.consulkv.base.tar.Tar;
 import org.consulkv.cli.json.JsonError;
 import org.consulkv.cli.json.JsonObject;
@@ -105,7 +105,7 @@ final class SnapshotFile {
   private void readAll(InputStream tar, StateSink sink) throws IOException {
     for (Optional<Tar.Header> next = header(tar); next.isPresent(); next = header(tar)) {
       Tar.Header header = next.get();
-      MessageDigest digest = sha256();
+      MessageDigest digest = Sha256.newDigest();
       var content = new DigestInputStream(Tar.content(tar, header.size()), digest);
       content.on(isHashed(header.name()));
       if (header.isFile()) {
@@ -183,14 +183,6 @@ final class SnapshotFile {
     if (sums.containsKey("meta.json") || sums.containsKey("state.bin")) {
       throw new IOException(
           "failed checking integrity of snapshot: list missing hash for some files");
-    }
-  }
-
-  private static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JDK has SHA-256", e);
     }
   }
 }

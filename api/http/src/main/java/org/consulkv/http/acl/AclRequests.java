@@ -16,7 +16,6 @@ import org.consulkv.server.acl.AclResolver;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
 import org.consulkv.server.json.Json;
-import org.consulkv.server.json.JsonDecodeException;
 import org.consulkv.server.json.JsonMapping;
 import org.consulkv.server.operation.Action;
 import org.consulkv.state.acl.AclId;
@@ -63,11 +62,7 @@ final class AclRequests {
 
   /// @param failure the beginning of the error about a malformed body
   static <T> T body(ApiCall call, JsonMapping<T> mapping, String failure) {
-    try {
-      return mapping.read(call.body());
-    } catch (JsonDecodeException e) {
-      throw badRequest(failure + ": " + e.getMessage());
-    }
+    return call.decode("Bad request: " + failure + ": ", mapping::read);
   }
 
   static ApiException badRequest(String message) {

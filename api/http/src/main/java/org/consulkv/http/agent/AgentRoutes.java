@@ -27,7 +27,6 @@ import org.consulkv.server.error.ErrorKind;
 import org.consulkv.server.filter.Filter;
 import org.consulkv.server.filter.Selectors;
 import org.consulkv.server.json.Json;
-import org.consulkv.server.json.JsonDecodeException;
 import org.consulkv.server.json.JsonObject;
 import org.consulkv.server.json.JsonReader;
 
@@ -145,13 +144,9 @@ public final class AgentRoutes {
       DisabledAclRoutes.refuse(call);
       return;
     }
-    String secret;
-    try {
-      secret =
-          JsonObject.of(JsonReader.read(call.body())).onlyKnows(List.of("Token")).text("Token");
-    } catch (JsonDecodeException e) {
-      throw ApiCall.badRequest("Request decode failed: " + e.getMessage());
-    }
+    String secret =
+        call.decode(bytes ->
+            JsonObject.of(JsonReader.read(bytes)).onlyKnows(List.of("Token")).text("Token"));
     String name = call.restText();
     Optional<AgentTokens.Kind> kind = AgentTokens.Kind.parse(name);
     if (kind.isEmpty()) {

@@ -6,10 +6,9 @@ import static org.consulkv.server.json.FieldOption.OMIT_NULL;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
+import org.consulkv.base.digest.Sha256;
 import org.consulkv.server.catalog.CatalogJson;
 import org.consulkv.server.catalog.MeshValidator;
 import org.consulkv.server.catalog.ProxyJson;
@@ -58,13 +57,8 @@ public record ServiceJson(String datacenter) {
 
   /// The hash of the service's definition.
   String hash(Service service) {
-    try {
-      MessageDigest digest = MessageDigest.getInstance("SHA-256");
-      byte[] all = digest.digest(Json.bytes(false, json -> write(json, service)));
-      return HexFormat.of().formatHex(all, 0, HASH_BYTES);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("SHA-256 is not available", e);
-    }
+    byte[] all = Sha256.of(Json.bytes(false, json -> write(json, service)));
+    return HexFormat.of().formatHex(all, 0, HASH_BYTES);
   }
 
   /// Writes an object with all services by id.

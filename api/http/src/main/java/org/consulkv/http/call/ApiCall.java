@@ -19,6 +19,7 @@ import org.consulkv.server.access.PermissionDeniedException;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
 import org.consulkv.server.json.Json;
+import org.consulkv.server.json.JsonDecodeException;
 import org.consulkv.server.json.JsonType;
 import org.consulkv.server.operation.Action;
 import org.jspecify.annotations.Nullable;
@@ -345,6 +346,25 @@ public final class ApiCall {
   public String token() {
     String given = query.first("token");
     return given.isEmpty() ? Headers.token(headers) : given;
+  }
+
+  /// Reads a value from the body of a request.
+  public interface BodyReader<T> {
+    T read(byte[] body) throws JsonDecodeException;
+  }
+
+  /// Reads the [#body()]; a malformed one is a bad request.
+  public <T> T decode(BodyReader<T> reader) {
+    return decode("Request decode failed: ", reader);
+  }
+
+  /// @param errorPrefix the beginning of the error about a malformed body
+  public <T> T decode(String errorPrefix, BodyReader<T> reader) {
+    try {
+      return reader.read(body());
+    } catch (JsonDecodeException e) {
+      throw badRequest(errorPrefix + e.getMessage());
+    }
   }
 
   /// The request's body, to be parsed. The memory for that is reserved until the response is sent.

@@ -16,7 +16,6 @@ public final class Headers {
   public static final HeaderName KNOWN_LEADER = HeaderName.of("X-Consul-Knownleader");
   public static final HeaderName LAST_CONTACT = HeaderName.of("X-Consul-Lastcontact");
   public static final HeaderName CONSISTENCY = HeaderName.of("X-Consul-Effective-Consistency");
-  public static final HeaderName DEFAULT_ACL_POLICY = HeaderName.of("X-Consul-Default-Acl-Policy");
 
   /// Set if the caller sent a token and entries that it may not read were removed from the result.
   public static final HeaderName FILTERED = HeaderName.of("X-Consul-Results-Filtered-By-Acls");

@@ -6,7 +6,6 @@ import org.consulkv.http.call.RequestRouting;
 import org.consulkv.http.call.Route;
 import org.consulkv.http.call.Routes;
 import org.consulkv.server.catalog.CatalogWrites;
-import org.consulkv.server.json.JsonDecodeException;
 import org.consulkv.state.catalog.CatalogCommand;
 
 /// The writes of `/v1/catalog`.
@@ -38,17 +37,9 @@ public final class RegisterRoutes {
     write(call, RegisterBody::deregister);
   }
 
-  private interface Reader<C extends CatalogCommand> {
-    RegisterBody<C> read(byte[] body) throws JsonDecodeException;
-  }
-
-  private <C extends CatalogCommand> void write(ApiCall call, Reader<C> reader) {
-    RegisterBody<C> body;
-    try {
-      body = reader.read(call.body());
-    } catch (JsonDecodeException e) {
-      throw ApiCall.badRequest("Request decode failed: " + e.getMessage());
-    }
+  private <C extends CatalogCommand> void write(
+      ApiCall call, ApiCall.BodyReader<RegisterBody<C>> reader) {
+    RegisterBody<C> body = call.decode(reader);
     var change = new CatalogWrites.Change(body.command(), false);
     call.caller().audit().concerns(change::resources); // also if it is forwarded
     routing.require(body.datacenter());

@@ -15,7 +15,6 @@ import org.consulkv.server.configentry.ConfigOperations;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
 import org.consulkv.server.json.ConfigJson;
-import org.consulkv.server.json.JsonDecodeException;
 import org.consulkv.server.text.GoNumberParser;
 import org.consulkv.state.configentry.ConfigEntry;
 import org.consulkv.state.configentry.ConfigValue.Fields;
@@ -42,12 +41,7 @@ public final class ConfigRoutes {
   }
 
   private void put(ApiCall call) {
-    Fields body;
-    try {
-      body = ConfigJson.read(call.body());
-    } catch (JsonDecodeException e) {
-      throw ApiCall.badRequest("Bad request: Request decoding failed: " + e.getMessage());
-    }
+    Fields body = call.decode("Bad request: Request decoding failed: ", ConfigJson::read);
     OptionalLong expectedIndex = expectedIndex(call.query().first("cas"));
     routing.require(call);
     call.run(

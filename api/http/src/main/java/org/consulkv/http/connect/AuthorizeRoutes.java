@@ -20,7 +20,6 @@ import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
 import org.consulkv.server.intention.Decision;
 import org.consulkv.server.intention.IntentionReads;
-import org.consulkv.server.json.JsonDecodeException;
 import org.consulkv.server.json.JsonObject;
 import org.consulkv.server.json.JsonReader;
 import org.consulkv.server.json.JsonType;
@@ -122,10 +121,7 @@ public final class AuthorizeRoutes {
   }
 
   private static String field(ApiCall call, String name) {
-    try {
-      return JsonObject.of(JsonReader.read(call.body())).text(name);
-    } catch (JsonDecodeException e) {
-      throw ApiCall.badRequest(ConnectRequests.UNDECODABLE + e.getMessage());
-    }
+    return call.decode(
+        ConnectRequests.UNDECODABLE, bytes -> JsonObject.of(JsonReader.read(bytes)).text(name));
   }
 }

@@ -19,7 +19,6 @@ import org.consulkv.server.connect.CaJson;
 import org.consulkv.server.connect.CaOperations;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
-import org.consulkv.server.json.JsonDecodeException;
 import org.consulkv.server.text.GoNumberParser;
 import org.consulkv.state.connect.ServiceCa;
 
@@ -69,11 +68,8 @@ public final class CaRoutes {
   }
 
   private void configure(ApiCall call) {
-    try {
-      call.run(new CaOperations.Configure(CaJson.CONFIGURATION.read(call.body())), _ -> call.ok());
-    } catch (JsonDecodeException e) {
-      throw ApiCall.badRequest(ConnectRequests.UNDECODABLE + e.getMessage());
-    }
+    var wanted = call.decode(ConnectRequests.UNDECODABLE, CaJson.CONFIGURATION::read);
+    call.run(new CaOperations.Configure(wanted), _ -> call.ok());
   }
 
   private void roots(ApiCall call) {

@@ -13,7 +13,6 @@ import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.node.coordinate.DatacenterCoordinates;
 import org.consulkv.server.coordinate.CoordinateJson;
 import org.consulkv.server.coordinate.CoordinateOperations;
-import org.consulkv.server.json.JsonDecodeException;
 import org.consulkv.server.json.JsonMapping;
 import org.consulkv.server.json.JsonTypes;
 import org.consulkv.state.coordinate.NodeCoordinate;
@@ -81,12 +80,7 @@ public final class CoordinateRoutes {
   }
 
   private void update(ApiCall call) {
-    UpdateBody body;
-    try {
-      body = UPDATE.read(call.body());
-    } catch (JsonDecodeException e) {
-      throw ApiCall.badRequest("Request decode failed: " + e.getMessage());
-    }
+    UpdateBody body = call.decode(UPDATE::read);
     var update = new CoordinateOperations.Update(body.coordinate(), false);
     call.caller().audit().concerns(update::resources); // also if it is forwarded
     routing.require(body.datacenter());

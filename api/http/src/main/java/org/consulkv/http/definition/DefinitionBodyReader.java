@@ -16,13 +16,8 @@ public final class DefinitionBodyReader {
 
   /// @throws org.consulkv.server.error.ApiException if the definition is malformed or invalid
   public static ServiceDefinition service(ApiCall call) {
-    ServiceDefinition read;
-    try {
-      JsonObject fields = JsonObject.of(JsonReader.read(call.body()));
-      read = ServiceDefinitionReader.read(fields);
-    } catch (JsonDecodeException e) {
-      throw ApiCall.badRequest("Request decode failed: " + e.getMessage());
-    }
+    ServiceDefinition read =
+        call.decode(bytes -> ServiceDefinitionReader.read(JsonObject.of(JsonReader.read(bytes))));
     refuse(read.fault());
     return read.withDefaultToken(call.token());
   }
@@ -45,10 +40,7 @@ public final class DefinitionBodyReader {
       throw ApiCall.badRequest("Bad check status");
     }
     refuse(read.fault().map(fault -> "Invalid check: " + fault));
-    return read.toBuilder()
-        .id(read.id().isEmpty() ? read.name() : read.id())
-        .token(read.token().isEmpty() ? call.token() : read.token())
-        .build();
+    return read.withDefaultId().withDefaultToken(call.token());
   }
 
   private static void refuse(Optional<String> fault) {

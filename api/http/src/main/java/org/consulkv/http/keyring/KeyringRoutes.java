@@ -19,7 +19,6 @@ import org.consulkv.node.cluster.KeyringOperations.KeyringRequest.KeyringAction;
 import org.consulkv.server.access.Permission;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
-import org.consulkv.server.json.JsonDecodeException;
 import org.consulkv.server.json.JsonMapping;
 import org.consulkv.server.text.GoNumberParser;
 
@@ -75,12 +74,7 @@ public final class KeyringRoutes {
   }
 
   private void change(ApiCall call, KeyringAction action) {
-    String key;
-    try {
-      key = KEY.read(call.body()).key();
-    } catch (JsonDecodeException e) {
-      throw ApiCall.badRequest("Bad request: Request decode failed: " + e.getMessage());
-    }
+    String key = call.decode("Bad request: Request decode failed: ", KEY::read).key();
     int relays = relays(call);
     if (isLocalOnly(call)) {
       throw ApiCall.badRequest(

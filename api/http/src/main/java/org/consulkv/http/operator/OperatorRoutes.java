@@ -15,7 +15,6 @@ import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
 import org.consulkv.server.autopilot.AutopilotJson;
 import org.consulkv.server.autopilot.AutopilotOperations;
-import org.consulkv.server.json.JsonDecodeException;
 import org.consulkv.server.json.JsonMapping;
 import org.consulkv.server.json.JsonType;
 import org.consulkv.server.operation.Action;
@@ -92,12 +91,8 @@ public record OperatorRoutes(ReadHandler reading) {
   }
 
   private static void configure(ApiCall call) {
-    AutopilotConfig config;
-    try {
-      config = AutopilotJson.CONFIG.read(call.body());
-    } catch (JsonDecodeException e) {
-      throw ApiCall.badRequest("Bad request: Error parsing autopilot config: " + e.getMessage());
-    }
+    AutopilotConfig config =
+        call.decode("Bad request: Error parsing autopilot config: ", AutopilotJson.CONFIG::read);
     call.respond(new AutopilotOperations.Configure(config, cas(call.query().first("cas"))), FLAG);
   }
 

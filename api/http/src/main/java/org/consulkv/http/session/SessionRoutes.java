@@ -8,7 +8,6 @@ import org.consulkv.http.call.Routes;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.node.metrics.SampleMetric;
-import org.consulkv.server.json.JsonDecodeException;
 import org.consulkv.server.session.NewSession;
 import org.consulkv.server.session.SessionJson;
 import org.consulkv.server.session.SessionOperations;
@@ -41,12 +40,7 @@ public final class SessionRoutes {
   }
 
   private void create(ApiCall call) {
-    NewSession session;
-    try {
-      session = SessionJson.request(call.body(), call.nodeName());
-    } catch (JsonDecodeException e) {
-      throw ApiCall.badRequest("Request decode failed: " + e.getMessage());
-    }
+    NewSession session = call.decode(bytes -> SessionJson.request(bytes, call.nodeName()));
     call.run(
         new SessionOperations.Create(session),
         id ->

@@ -6,11 +6,11 @@ import java.io.OutputStream;
 import java.lang.ref.WeakReference;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.consulkv.base.digest.Sha256;
 import org.consulkv.http.call.ApiCall;
 import org.consulkv.http.call.Headers;
 import org.consulkv.http.call.Route;
@@ -131,7 +131,7 @@ final class ResultStream extends EventStream {
   }
 
   private void deliverLong(Response reply, String id) {
-    MessageDigest hash = sha256();
+    MessageDigest hash = Sha256.newDigest();
     transfer(
         reply,
         out -> {
@@ -145,7 +145,7 @@ final class ResultStream extends EventStream {
   /// A result with the known index differs if the caller's permissions have changed. A long one
   /// cannot be kept in memory, so it is then read a second time.
   private void compareLong(Response reply) {
-    MessageDigest hash = sha256();
+    MessageDigest hash = Sha256.newDigest();
     transfer(
         reply,
         _ -> reply.writeBodyTo(new DigestOutputStream(OutputStream.nullOutputStream(), hash)),
@@ -193,7 +193,7 @@ final class ResultStream extends EventStream {
   private static String digestOf(byte[] body) {
     HashedBody last = LAST_HASHED.get();
     if (last == null || !last.body().refersTo(body)) {
-      last = new HashedBody(new WeakReference<>(body), shortened(sha256().digest(body)));
+      last = new HashedBody(new WeakReference<>(body), shortened(Sha256.of(body)));
       LAST_HASHED.set(last);
     }
     return last.digest();
@@ -201,13 +201,5 @@ final class ResultStream extends EventStream {
 
   private static String shortened(byte[] hash) {
     return HexFormat.of().formatHex(hash, 0, Long.BYTES);
-  }
-
-  private static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JDK has SHA-256", e);
-    }
   }
 }

@@ -1,5 +1,7 @@
 package org.consulkv.server.acl;
 
+import static org.consulkv.server.error.ApiException.refused;
+
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.text.Ascii;
@@ -120,9 +122,5 @@ public interface AclWrite<R extends @Nullable Object> extends Action<R> {
 
   static ApiException badRequest(String message) {
     return new ApiException(ErrorKind.BAD_REQUEST, "Bad request: " + message);
-  }
-
-  static ApiException refused(String message) {
-    return new ApiException(ErrorKind.REFUSED, message);
   }
 }

@@ -1,13 +1,13 @@
 package org.consulkv.server.acl;
 
+import static org.consulkv.server.error.ApiException.refused;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.consulkv.base.text.GoDuration;
-import org.consulkv.server.error.ApiException;
-import org.consulkv.server.error.ErrorKind;
 import org.consulkv.state.acl.AuthMethod;
 import org.consulkv.state.acl.BindingRule;
 import org.consulkv.state.configentry.ConfigValue;
@@ -129,9 +129,5 @@ public final class EntryValidator {
                   ? "BindVars.Name is required"
                   : "BindVars is only for templated policies with variables"));
     }
-  }
-
-  private static ApiException refused(String message) {
-    return new ApiException(ErrorKind.REFUSED, message);
   }
 }

@@ -1,5 +1,7 @@
 package org.consulkv.server.acl;
 
+import static org.consulkv.server.error.ApiException.refused;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -167,9 +169,5 @@ final class GrantsValidator {
               + policy.name()
               + '"');
     }
-  }
-
-  private static ApiException refused(String message) {
-    return new ApiException(ErrorKind.REFUSED, message);
   }
 }

@@ -3,6 +3,7 @@ package org.consulkv.server.acl;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.consulkv.server.error.ApiException;
 import org.consulkv.server.operation.Context;
 import org.consulkv.server.operation.ReadContext;
 import org.consulkv.state.Indexed;
@@ -43,7 +44,7 @@ public final class PolicyOperations {
       String name = policy.name();
       EntryValidator.policyName(name);
       if (AclQueries.policy(context.snapshot(), WatchSet.NONE, name).value().isPresent()) {
-        throw AclWrite.refused(
+        throw ApiException.refused(
             "Invalid Policy: A Policy with Name \"" + name + "\" already exists");
       }
       return AclWrite.store(context, policy.validated(AclWrite.newId(context)), true);
@@ -61,13 +62,14 @@ public final class PolicyOperations {
       Policy before =
           AclQueries.policy(context.snapshot(), WatchSet.NONE, id)
               .value()
-              .orElseThrow(() -> AclWrite.refused("cannot find policy " + id));
+              .orElseThrow(() -> ApiException.refused("cannot find policy " + id));
       if (id.equals(Policy.GLOBAL_MANAGEMENT)) {
         if (!policy.rules().equals(before.rules())) {
-          throw AclWrite.refused("Changing the Rules for " + BUILT_IN + " is not permitted");
+          throw ApiException.refused("Changing the Rules for " + BUILT_IN + " is not permitted");
         }
         if (!policy.datacenters().equals(before.datacenters())) {
-          throw AclWrite.refused("Changing the Datacenters of " + BUILT_IN + " is not permitted");
+          throw ApiException.refused(
+              "Changing the Datacenters of " + BUILT_IN + " is not permitted");
         }
       }
       EntryValidator.policyName(policy.name());
@@ -79,7 +81,7 @@ public final class PolicyOperations {
     @Override
     public CompletableFuture<Void> run(Context context) {
       if (id.equals(Policy.GLOBAL_MANAGEMENT)) {
-        throw AclWrite.refused("Delete operation not permitted on " + BUILT_IN);
+        throw ApiException.refused("Delete operation not permitted on " + BUILT_IN);
       }
       return AclWrite.delete(context, new AclCommand.DeletePolicy(id));
     }

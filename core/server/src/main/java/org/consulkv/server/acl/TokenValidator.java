@@ -1,5 +1,7 @@
 package org.consulkv.server.acl;
 
+import static org.consulkv.server.error.ApiException.refused;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -268,9 +270,5 @@ final class TokenValidator {
     return left.compareTo(Duration.ofNanos(Long.MAX_VALUE)) > 0
         ? GoDuration.format(Duration.ofNanos(Long.MAX_VALUE))
         : GoDuration.format(left);
-  }
-
-  private static ApiException refused(String message) {
-    return new ApiException(ErrorKind.REFUSED, message);
   }
 }

@@ -45,7 +45,7 @@ public final class TokenWrites {
     public CompletableFuture<TokenView> run(Context context) {
       Token before =
           TokenReads.find(context.snapshot(), accessor)
-              .orElseThrow(() -> AclWrite.refused("Cannot find token \"" + accessor + '"'));
+              .orElseThrow(() -> ApiException.refused("Cannot find token \"" + accessor + '"'));
       return store(context, validator(context).update(before, token), false);
     }
   }
@@ -66,7 +66,7 @@ public final class TokenWrites {
     @Override
     public CompletableFuture<Void> run(Context context) {
       if (accessor.equals(Token.ANONYMOUS)) {
-        throw AclWrite.refused("Delete operation not permitted on the anonymous token");
+        throw ApiException.refused("Delete operation not permitted on the anonymous token");
       }
       return AclWrite.delete(context, new AclCommand.DeleteToken(accessor));
     }
@@ -99,7 +99,7 @@ public final class TokenWrites {
             ErrorKind.FORBIDDEN, Denial.PHRASE + ": this server bootstraps access control itself");
       }
       if (context.component(AclSettings.class).secondary().isPresent()) {
-        throw AclWrite.refused("Only the primary datacenter can be bootstrapped");
+        throw ApiException.refused("Only the primary datacenter can be bootstrapped");
       }
       Token token =
           Token.of(

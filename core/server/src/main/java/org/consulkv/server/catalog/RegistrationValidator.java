@@ -1,5 +1,7 @@
 package org.consulkv.server.catalog;
 
+import static org.consulkv.server.error.ApiException.refused;
+
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -194,10 +196,5 @@ public final class RegistrationValidator {
       return check.ofType("http");
     }
     return check.definition().tcp().isEmpty() ? check : check.ofType("tcp");
-  }
-
-  /// An error that Consul reports with status 500.
-  public static ApiException refused(String message) {
-    return new ApiException(ErrorKind.REFUSED, message);
   }
 }

@@ -1,11 +1,10 @@
 package org.consulkv.server.configentry;
 
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.consulkv.base.digest.Sha256;
 import org.consulkv.ports.Bytes;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.configentry.ConfigCommand;
@@ -70,10 +69,6 @@ public record ConfigDigest(List<Entry> entries) {
   }
 
   private static Bytes hash(byte[] encoded) {
-    try {
-      return Bytes.owning(MessageDigest.getInstance("SHA-256").digest(encoded));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("the JDK lacks SHA-256", e);
-    }
+    return Bytes.owning(Sha256.of(encoded));
   }
 }

@@ -14,6 +14,11 @@ public class ApiException extends RuntimeException {
     this.kind = kind;
   }
 
+  /// An error that Consul reports with status 500.
+  public static ApiException refused(String message) {
+    return new ApiException(ErrorKind.REFUSED, message);
+  }
+
   public ErrorKind kind() {
     return kind;
   }

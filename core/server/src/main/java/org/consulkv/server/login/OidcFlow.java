@@ -7,8 +7,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,6 +14,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.consulkv.base.digest.Sha256;
 import org.consulkv.base.text.FormEncoding;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.RandomSource;
@@ -215,11 +214,6 @@ final class OidcFlow {
   }
 
   private static String challenge(String verifier) {
-    try {
-      return BASE64_URL.encodeToString(
-          MessageDigest.getInstance("SHA-256").digest(verifier.getBytes(UTF_8)));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JDK has SHA-256", e);
-    }
+    return BASE64_URL.encodeToString(Sha256.of(verifier.getBytes(UTF_8)));
   }
 }

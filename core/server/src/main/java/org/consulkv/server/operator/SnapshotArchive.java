@@ -6,11 +6,11 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.zip.GZIPOutputStream;
+import org.consulkv.base.digest.Sha256;
 import org.consulkv.base.tar.Tar;
 import org.consulkv.ports.LogStatus.Peer;
 import org.consulkv.ports.StateMachine.SnapshotImage;
@@ -39,7 +39,7 @@ public final class SnapshotArchive {
 
   static SnapshotArchive of(
       SnapshotImage image, long index, long term, List<Peer> peers, Instant at) throws IOException {
-    MessageDigest sum = sha256();
+    MessageDigest sum = Sha256.newDigest();
     var counter = new Counter();
     try (var out = new DigestOutputStream(counter, sum)) {
       image.writeTo(out);
@@ -56,7 +56,7 @@ public final class SnapshotArchive {
   /// Writes the whole archive and leaves the stream open.
   public void writeTo(OutputStream out) throws IOException {
     byte[] metaJson = meta.toJson();
-    MessageDigest metaSum = sha256();
+    MessageDigest metaSum = Sha256.newDigest();
     metaSum.update(metaJson);
     String sums = hex(metaSum) + "  " + META + "\n" + stateSum + "  " + STATE + "\n";
     var gzip = new GZIPOutputStream(out, 1 << 16);
@@ -74,14 +74,6 @@ public final class SnapshotArchive {
     Tar.writeHeader(out, name, content.length, at.getEpochSecond());
     out.write(content);
     Tar.writePadding(out, content.length);
-  }
-
-  static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException absent) { // every JDK must have it
-      throw new IllegalStateException(absent);
-    }
   }
 
   static String hex(MessageDigest digest) {

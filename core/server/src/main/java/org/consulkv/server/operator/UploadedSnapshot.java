@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipException;
+import org.consulkv.base.digest.Sha256;
 import org.consulkv.base.file.DurableFiles;
 import org.consulkv.base.tar.Tar;
 import org.consulkv.server.error.ApiException;
@@ -157,7 +158,7 @@ final class UploadedSnapshot implements AutoCloseable {
                 + " MB, which does not fit into the memory of this server (-Xmx)");
       }
       remainingBytes -= header.size();
-      MessageDigest digest = SnapshotArchive.sha256();
+      MessageDigest digest = Sha256.newDigest();
       switch (header.name()) {
         case SnapshotArchive.META -> copySmall(tar, header, digest);
         case SnapshotArchive.STATE -> {

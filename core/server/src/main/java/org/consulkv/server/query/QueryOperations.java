@@ -1,5 +1,7 @@
 package org.consulkv.server.query;
 
+import static org.consulkv.server.error.ApiException.refused;
+
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -8,8 +10,6 @@ import org.consulkv.server.access.Access;
 import org.consulkv.server.access.Permission;
 import org.consulkv.server.access.Resource;
 import org.consulkv.server.access.ResultFilter;
-import org.consulkv.server.error.ApiException;
-import org.consulkv.server.error.ErrorKind;
 import org.consulkv.server.log.CommandProposer;
 import org.consulkv.server.operation.Action;
 import org.consulkv.server.operation.Context;
@@ -302,9 +302,5 @@ public final class QueryOperations {
     if (outcome instanceof Outcome.Failed failed) {
       throw refused("raft apply failed: " + failed.message());
     }
-  }
-
-  private static ApiException refused(String message) {
-    return new ApiException(ErrorKind.REFUSED, message);
   }
 }

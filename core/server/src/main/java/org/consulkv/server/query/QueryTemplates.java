@@ -1,5 +1,7 @@
 package org.consulkv.server.query;
 
+import static org.consulkv.server.error.ApiException.refused;
+
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
 import java.util.LinkedHashMap;
@@ -8,7 +10,6 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.consulkv.ports.RegexLimits;
 import org.consulkv.server.error.ApiException;
-import org.consulkv.server.error.ErrorKind;
 import org.consulkv.state.query.PreparedQuery;
 import org.consulkv.state.query.PreparedQuery.Failover;
 import org.consulkv.state.query.PreparedQuery.FailoverTarget;
@@ -98,9 +99,5 @@ final class QueryTemplates {
     Map<String, String> filled = new LinkedHashMap<>();
     texts.forEach((key, value) -> filled.put(key, text.apply(value)));
     return filled;
-  }
-
-  private static ApiException refused(String message) {
-    return new ApiException(ErrorKind.REFUSED, message);
   }
 }

@@ -1,9 +1,10 @@
 package org.consulkv.server.session;
 
+import static org.consulkv.server.error.ApiException.refused;
+
 import java.time.Duration;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.server.error.ApiException;
-import org.consulkv.server.error.ErrorKind;
 import org.consulkv.state.session.Session;
 import org.consulkv.state.session.SessionId;
 
@@ -67,9 +68,5 @@ final class SessionValidator {
       case "delete" -> Session.Behavior.DELETE;
       default -> throw refused("Invalid Behavior setting '" + word + "'");
     };
-  }
-
-  private static ApiException refused(String message) {
-    return new ApiException(ErrorKind.REFUSED, message);
   }
 }

@@ -36,20 +36,20 @@ final class TxnValidator {
   private static void requireKey(KvVerb verb, Key key) {
     boolean tree = verb == KvVerb.GET_TREE || verb == KvVerb.DELETE_TREE;
     if (key.encoded().isEmpty() && !tree) {
-      throw RegistrationValidator.refused("Must provide key");
+      throw ApiException.refused("Must provide key");
     }
   }
 
   private static void requireNode(Node node) {
     if (node.name().isEmpty()) {
-      throw RegistrationValidator.refused("Must provide node");
+      throw ApiException.refused("Must provide node");
     }
     RegistrationValidator.requireNodeId(node);
   }
 
   private static void requireService(CatalogVerb verb, Service service) {
     if (service.name().isEmpty()) {
-      throw RegistrationValidator.refused("Must provide service name with ID");
+      throw ApiException.refused("Must provide service name with ID");
     }
     if (stores(verb)) {
       RegistrationValidator.requireService(service);

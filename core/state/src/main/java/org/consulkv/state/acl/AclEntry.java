@@ -1,7 +1,6 @@
 package org.consulkv.state.acl;
 
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
+import org.consulkv.base.digest.Sha256;
 import org.consulkv.ports.Bytes;
 import org.consulkv.state.codec.MessageWriter;
 
@@ -20,10 +19,6 @@ public sealed interface AclEntry permits Token, Policy, Role, AuthMethod, Bindin
     var content = new MessageWriter();
     AclEntry entry = this instanceof Token token ? token.withSecret("") : this;
     AclCodec.writeAclEntry(entry.withIndexes(0, 0), content);
-    try {
-      return Bytes.owning(MessageDigest.getInstance("SHA-256").digest(content.toByteArray()));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("SHA-256 is not available", e);
-    }
+    return Bytes.owning(Sha256.of(content.toByteArray()));
   }
 }

@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Builds a [CheckDefinition]. All fields are optional; by default, H2PING uses TLS.
+/// Builds a [CheckDefinition] for a test. All fields are optional; by default, H2PING uses TLS.
 ///
 /// Threading: confined to one thread.
-public final class CheckDefinitionBuilder {
+final class CheckDefinitionBuilder {
   private String id = "";
   private String name = "";
   private String notes = "";
@@ -85,151 +85,151 @@ public final class CheckDefinitionBuilder {
     proxyHttp = from.proxyHttp();
   }
 
-  public CheckDefinitionBuilder id(String value) {
+  CheckDefinitionBuilder id(String value) {
     id = value;
     return this;
   }
 
-  public CheckDefinitionBuilder name(String value) {
+  CheckDefinitionBuilder name(String value) {
     name = value;
     return this;
   }
 
-  public CheckDefinitionBuilder serviceId(String value) {
+  CheckDefinitionBuilder serviceId(String value) {
     serviceId = value;
     return this;
   }
 
-  public CheckDefinitionBuilder token(String value) {
+  CheckDefinitionBuilder token(String value) {
     token = value;
     return this;
   }
 
-  public CheckDefinitionBuilder ttl(Duration value) {
+  CheckDefinitionBuilder ttl(Duration value) {
     ttl = value;
     return this;
   }
 
-  public CheckDefinitionBuilder interval(Duration value) {
+  CheckDefinitionBuilder interval(Duration value) {
     interval = value;
     return this;
   }
 
-  public CheckDefinitionBuilder timeout(Duration value) {
+  CheckDefinitionBuilder timeout(Duration value) {
     timeout = value;
     return this;
   }
 
   /// How many results in a row change the status; zero if not configured.
-  public CheckDefinitionBuilder thresholds(int passing, int warning, int critical) {
+  CheckDefinitionBuilder thresholds(int passing, int warning, int critical) {
     successBeforePassing = passing;
     failuresBeforeWarning = warning;
     failuresBeforeCritical = critical;
     return this;
   }
 
-  public CheckDefinitionBuilder outputMaxSize(int value) {
+  CheckDefinitionBuilder outputMaxSize(int value) {
     outputMaxSize = value;
     return this;
   }
 
-  public CheckDefinitionBuilder http(String value) {
+  CheckDefinitionBuilder http(String value) {
     http = value;
     return this;
   }
 
-  public CheckDefinitionBuilder method(String value) {
+  CheckDefinitionBuilder method(String value) {
     method = value;
     return this;
   }
 
-  public CheckDefinitionBuilder header(Map<String, List<String>> value) {
+  CheckDefinitionBuilder header(Map<String, List<String>> value) {
     header = value;
     return this;
   }
 
-  public CheckDefinitionBuilder body(String value) {
+  CheckDefinitionBuilder body(String value) {
     body = value;
     return this;
   }
 
-  public CheckDefinitionBuilder disableRedirects(boolean value) {
+  CheckDefinitionBuilder disableRedirects(boolean value) {
     disableRedirects = value;
     return this;
   }
 
-  public CheckDefinitionBuilder tcp(String value) {
+  CheckDefinitionBuilder tcp(String value) {
     tcp = value;
     return this;
   }
 
-  public CheckDefinitionBuilder tcpUseTls(boolean value) {
+  CheckDefinitionBuilder tcpUseTls(boolean value) {
     tcpUseTls = value;
     return this;
   }
 
-  public CheckDefinitionBuilder udp(String value) {
+  CheckDefinitionBuilder udp(String value) {
     udp = value;
     return this;
   }
 
-  public CheckDefinitionBuilder grpc(String value) {
+  CheckDefinitionBuilder grpc(String value) {
     grpc = value;
     return this;
   }
 
-  public CheckDefinitionBuilder grpcUseTls(boolean value) {
+  CheckDefinitionBuilder grpcUseTls(boolean value) {
     grpcUseTls = value;
     return this;
   }
 
-  public CheckDefinitionBuilder h2ping(String value) {
+  CheckDefinitionBuilder h2ping(String value) {
     h2ping = value;
     return this;
   }
 
-  public CheckDefinitionBuilder h2pingUseTls(boolean value) {
+  CheckDefinitionBuilder h2pingUseTls(boolean value) {
     h2pingUseTls = value;
     return this;
   }
 
-  public CheckDefinitionBuilder args(List<String> value) {
+  CheckDefinitionBuilder args(List<String> value) {
     args = value;
     return this;
   }
 
-  public CheckDefinitionBuilder shell(String value) {
+  CheckDefinitionBuilder shell(String value) {
     shell = value;
     return this;
   }
 
-  public CheckDefinitionBuilder dockerContainerId(String value) {
+  CheckDefinitionBuilder dockerContainerId(String value) {
     dockerContainerId = value;
     return this;
   }
 
-  public CheckDefinitionBuilder osService(String value) {
+  CheckDefinitionBuilder osService(String value) {
     osService = value;
     return this;
   }
 
-  public CheckDefinitionBuilder aliasNode(String value) {
+  CheckDefinitionBuilder aliasNode(String value) {
     aliasNode = value;
     return this;
   }
 
-  public CheckDefinitionBuilder aliasService(String value) {
+  CheckDefinitionBuilder aliasService(String value) {
     aliasService = value;
     return this;
   }
 
-  public CheckDefinitionBuilder tlsSkipVerify(boolean value) {
+  CheckDefinitionBuilder tlsSkipVerify(boolean value) {
     tlsSkipVerify = value;
     return this;
   }
 
   /// Creates the definition without validating it, see [CheckDefinition#fault].
-  public CheckDefinition build() {
+  CheckDefinition build() {
     return new CheckDefinition(
         id,
         name,
