@@ -10,6 +10,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
@@ -129,24 +130,35 @@ final class RatisLogAppender extends LogAppenderBase {
     getLeaderState().onAppendEntriesReply(this, reply);
   }
 
+  /// Sends one part of a snapshot, and waits for the reply.
+  interface PartSender {
+    InstallSnapshotReplyProto send(InstallSnapshotRequestProto part) throws IOException;
+  }
+
   /// Sends the parts of a snapshot until the follower rejects one. Blocks.
   ///
   /// @return the last reply; null if there was nothing to send
   /// @throws InterruptedIOException if this appender is stopped
-  private @Nullable InstallSnapshotReplyProto sendSnapshot(
-      Iterable<InstallSnapshotRequestProto> snapshot) throws IOException {
+  static @Nullable InstallSnapshotReplyProto sendSnapshot(
+      Iterable<InstallSnapshotRequestProto> snapshot, BooleanSupplier leads, PartSender sender)
+      throws IOException {
     Iterator<InstallSnapshotRequestProto> parts = snapshot.iterator();
     @Nullable InstallSnapshotReplyProto reply = null;
     while (parts.hasNext() && (reply == null || reply.getServerReply().getSuccess())) {
       InstallSnapshotRequestProto part = onVirtualThread(parts::next);
       // Ratis puts the server's current term into a part, which may be that of the next leader.
-      if (!isRunning()) {
+      if (!leads.getAsBoolean()) {
         throw new InterruptedIOException("this server is no longer the leader");
       }
-      getFollower().updateLastRpcSendTime(false);
-      reply = transport.installSnapshot(part);
-      getFollower().updateLastRpcResponseTime();
+      reply = sender.send(part);
     }
+    return reply;
+  }
+
+  private InstallSnapshotReplyProto sendPart(InstallSnapshotRequestProto part) throws IOException {
+    getFollower().updateLastRpcSendTime(false);
+    InstallSnapshotReplyProto reply = transport.installSnapshot(part);
+    getFollower().updateLastRpcResponseTime();
     return reply;
   }
 
@@ -250,7 +262,10 @@ final class RatisLogAppender extends LogAppenderBase {
           .log("sending snapshot");
       try {
         InstallSnapshotReplyProto reply =
-            sendSnapshot(newInstallSnapshotRequests(UUID.randomUUID().toString(), sent));
+            sendSnapshot(
+                newInstallSnapshotRequests(UUID.randomUUID().toString(), sent),
+                RatisLogAppender.this::isRunning,
+                RatisLogAppender.this::sendPart);
         if (reply != null) {
           installed(sent, reply);
         }

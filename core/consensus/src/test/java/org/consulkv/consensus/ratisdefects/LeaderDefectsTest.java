@@ -26,13 +26,16 @@ import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerConfigKeys.Log.Appender;
 import org.apache.ratis.server.RaftServerConfigKeys.Read;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.util.AwaitForSignal;
+import org.apache.ratis.util.SizeInBytes;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -150,6 +153,58 @@ class LeaderDefectsTest {
     assertThat(ratis.division().getInfo().getRoleInfoProto().getLeaderInfo().getFollowerInfoList())
         .as(fixed("RatisLogAppender.isFollowerRemoved"))
         .anyMatch(follower -> follower.getId().getId().toStringUtf8().equals("n2"));
+  }
+
+  @Test
+  void cannotStartALeaderWhileAServerChangesItsRole() throws IOException {
+    ratis.start();
+    LogEntryProto.Builder joint = configuration(1, 0, "n0", "n1").toBuilder();
+    peers("n0", "n1", "n2")
+        .forEach(peer -> joint.getConfigurationEntryBuilder().addOldPeers(peer.getRaftPeerProto()));
+    joint
+        .getConfigurationEntryBuilder()
+        .addListeners(
+            peers("n2").getFirst().getRaftPeerProto().toBuilder()
+                .setStartupRole(RaftPeerRole.LISTENER));
+    ratis.append(entries(1, joint.build()));
+    RaftServer.Division division = ratis.division();
+
+    ratis.startElection();
+    await("the server has won the election", () -> division.getInfo().isLeader());
+
+    synchronized (division) { // Ratis holds this lock until the leader has started
+      assertThat(ratis.log().getNextIndex())
+          .as(fixed("the removal before a change of the role in RatisMembership"))
+          .isEqualTo(1); // a leader that starts appends an entry
+    }
+  }
+
+  @Test
+  void sendsAPartOfASnapshotInTheTermOfItsSuccessor() throws IOException {
+    Appender.setSnapshotChunkSizeMax(ratis.properties, SizeInBytes.valueOf(2));
+    ratis.start();
+    ratis.install(Messages.snapshot(1, 10)); // three bytes, so two parts
+    ratis.append(Messages.commands(11, 11));
+    ratis.transport.onAppend =
+        request -> recipient(request).equals("n2") ? Messages.emptyLog(request) : accepted(request);
+    var termOfFirstPart = new CompletableFuture<Long>();
+    var termOfSecondPart = new CompletableFuture<Long>();
+    ratis.transport.onSnapshot =
+        part -> {
+          if (termOfFirstPart.complete(part.getLeaderTerm())) {
+            awaitInterrupt(); // the reply arrives just as the leader steps down
+          } else {
+            termOfSecondPart.complete(part.getLeaderTerm());
+          }
+          return Messages.received(part);
+        };
+    ratis.elect();
+    long nextTerm = await(termOfFirstPart) + 1;
+
+    var _ = UnmodifiedRatis.inBackground(() -> await(ratis.send(entries(nextTerm))));
+
+    assertThatResult(termOfSecondPart, fixed("the check of RatisLogAppender.sendSnapshot"))
+        .isEqualTo(nextTerm);
   }
 
   @Test

@@ -7,6 +7,7 @@ import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
@@ -131,6 +132,24 @@ final class Messages {
         .setServerReply(replyTo(request.getServerRequest()))
         .setResult(AppendResult.NOT_LEADER)
         .setTerm(request.getLeaderTerm() + 1)
+        .build();
+  }
+
+  /// The reply of a follower whose log is empty.
+  static AppendEntriesReplyProto emptyLog(AppendEntriesRequestProto request) {
+    return AppendEntriesReplyProto.newBuilder()
+        .setServerReply(replyTo(request.getServerRequest()))
+        .setResult(AppendResult.INCONSISTENCY)
+        .setTerm(request.getLeaderTerm())
+        .setNextIndex(0)
+        .build();
+  }
+
+  /// The reply of a follower that has stored a part of a snapshot.
+  static InstallSnapshotReplyProto received(InstallSnapshotRequestProto request) {
+    return InstallSnapshotReplyProto.newBuilder()
+        .setServerReply(replyTo(request.getServerRequest()).setSuccess(true))
+        .setTerm(request.getLeaderTerm())
         .build();
   }
 

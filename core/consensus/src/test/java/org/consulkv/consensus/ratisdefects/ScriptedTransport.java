@@ -30,6 +30,8 @@ final class ScriptedTransport implements RaftServerRpc, ServerFactory {
 
   volatile Answer<AppendEntriesRequestProto, AppendEntriesReplyProto> onAppend = Messages::accepted;
   volatile Answer<RequestVoteRequestProto, RequestVoteReplyProto> onVote = Messages::granted;
+  volatile Answer<InstallSnapshotRequestProto, InstallSnapshotReplyProto> onSnapshot =
+      Messages::received;
 
   /// The behaviour of the peers for one kind of request.
   interface Answer<Q, A> {
@@ -74,8 +76,9 @@ final class ScriptedTransport implements RaftServerRpc, ServerFactory {
   }
 
   @Override
-  public InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request) {
-    throw new UnsupportedOperationException("no test lets the server send a snapshot");
+  public InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request)
+      throws IOException {
+    return onSnapshot.to(request);
   }
 
   @Override

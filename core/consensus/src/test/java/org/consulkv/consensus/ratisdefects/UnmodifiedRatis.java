@@ -181,6 +181,11 @@ final class UnmodifiedRatis implements AutoCloseable {
 
   /// Makes the server start an election, and waits until it is the leader.
   void elect() throws IOException {
+    startElection();
+    await(machine.leaderReady);
+  }
+
+  void startElection() throws IOException {
     TermIndex last =
         Objects.requireNonNullElse(log().getLastEntryTermIndex(), TermIndex.valueOf(0, 0));
     var request =
@@ -189,7 +194,6 @@ final class UnmodifiedRatis implements AutoCloseable {
             .setLeaderLastEntry(last.toProto());
     assertThat(server().startLeaderElection(request.build()).getServerReply().getSuccess())
         .isTrue();
-    await(machine.leaderReady);
   }
 
   CompletableFuture<RaftClientReply> submit(RaftClientRequest.Type type) throws IOException {
