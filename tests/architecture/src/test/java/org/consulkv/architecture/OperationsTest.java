@@ -79,6 +79,50 @@ class OperationsTest {
           "node.sync.LeaderCatalogClient",
           "reads the server's own registrations");
 
+  /// The packages that enforce permissions for what an agent does without a server.
+  private static final Map<String, String> MAY_CHECK_PERMISSIONS =
+      Map.of(
+          "http.agent", "answers the agent's own endpoints",
+          "http.call", "enforces the guards of routes, and limits the size of requests",
+          "http.event", "lists the events that this agent has received",
+          "node.keyring", "changes the gossip keys",
+          "node.local", "resolves aliases of local checks",
+          "node.sync", "refuses a large change before it is decoded",
+          "node.tls", "refuses a request for a certificate before it checks its names");
+
+  private static final Map<String, String> MAY_PROPOSE =
+      Map.of(
+          "node.InstrumentedLog", "measures the proposals of the server",
+          "node.bootstrap.BootstrapLog", "refuses the proposals of the server until it has a log");
+
+  @Test
+  void onlyLocalEndpointsCheckPermissionsOutsideOperations() {
+    Set<String> checks = Set.of("require", "has", "hasAnyPermission", "readable");
+    Predicate<AccessTarget> isCheck =
+        target ->
+            name(target.getOwner()).equals("server.access.Caller")
+                && checks.contains(target.getName());
+
+    assertThat(
+            classes()
+                .filter(type -> !INSIDE.matcher(name(type)).matches())
+                .filter(type -> accesses(type, isCheck).findAny().isPresent())
+                .map(type -> type.getPackageName().replace(ROOT, "")))
+        .as("packages that check permissions; declare them in an operation instead")
+        .hasSameElementsAs(MAY_CHECK_PERMISSIONS.keySet());
+  }
+
+  /// The log accepts encoded commands, which need none of the classes of the state.
+  @Test
+  void onlyTheServerProposesToTheLog() {
+    Predicate<AccessTarget> isProposal =
+        target ->
+            target.getName().equals("propose")
+                && target.getOwner().isAssignableTo(ROOT + "ports.ReplicatedLog");
+
+    assertOnly(MAY_PROPOSE, type -> accesses(type, isProposal));
+  }
+
   @Test
   void onlyTheServerEvaluatesRules() {
     assertOnly(MAY_USE_RULES, type -> uses(type, RULES));
