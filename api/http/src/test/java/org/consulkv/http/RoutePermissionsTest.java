@@ -213,13 +213,13 @@ class RoutePermissionsTest {
 
   /// One method of one route.
   private record Case(Route route, Route.Method method) {
-    Guard permission() {
-      return method.permission();
+    Guard guard() {
+      return method.guard();
     }
 
     @Override
     public String toString() {
-      return method.name() + " " + route.path() + " " + permission().kind();
+      return method.name() + " " + route.path() + " " + guard().kind();
     }
   }
 
@@ -241,7 +241,7 @@ class RoutePermissionsTest {
         .routes()
         .all()
         .flatMap(route -> route.methods().stream().map(method -> new Case(route, method)))
-        .filter(one -> kinds.contains(one.permission().kind()))
+        .filter(one -> kinds.contains(one.guard().kind()))
         .map(one -> dynamicTest(one.toString(), () -> check.of(one)));
   }
 
@@ -256,9 +256,9 @@ class RoutePermissionsTest {
   }
 
   private static boolean writes(Case one) {
-    return one.permission().needs().isEmpty()
+    return one.guard().needs().isEmpty()
         ? !one.method.name().equals("GET")
-        : one.permission().needs().endsWith(":write");
+        : one.guard().needs().endsWith(":write");
   }
 
   /// Changes whenever something else than tokens is written, of which expired ones are deleted.
@@ -431,7 +431,7 @@ class RoutePermissionsTest {
       fill();
     }
     assertThat(isDenied(answer)).as(answer.text()).isFalse();
-    if (one.permission().kind() == Kind.FILTERED) {
+    if (one.guard().kind() == Kind.FILTERED) {
       assertThat(answer.header("X-Consul-Results-Filtered-By-ACLs")).isEmpty();
     }
   }

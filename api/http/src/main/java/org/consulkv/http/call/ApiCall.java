@@ -207,7 +207,7 @@ public final class ApiCall {
   }
 
   public Guard guard() {
-    return required().permission();
+    return required().guard();
   }
 
   /// The decoded path.

@@ -34,11 +34,11 @@ public final class RequestBudget {
   /// [#authorize].
   ///
   /// @return fails with an [ApiException] if the caller is known to have no permission
-  public static CompletableFuture<Void> admitLarge(ApiCall call, Guard permission) {
+  public static CompletableFuture<Void> admitLarge(ApiCall call, Guard guard) {
     Authenticator access = call.api().access();
     String secret = call.effectiveToken();
     if (!access.isEnabled()
-        || permission.kind() == Guard.Kind.OPEN
+        || guard.kind() == Guard.Kind.OPEN
         || (!secret.isEmpty() && call.api().routing().leavesDatacenter(call))
         || isKnownToHavePermission(access, secret)) {
       return GRANTED;

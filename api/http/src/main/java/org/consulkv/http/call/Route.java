@@ -60,18 +60,13 @@ public final class Route {
 
   /// @param bodyLimit largest request body in bytes
   public record Method(
-      String name,
-      Guard permission,
-      Endpoint endpoint,
-      long bodyLimit,
-      Scope scope,
-      Recorder recorder) {
+      String name, Guard guard, Endpoint endpoint, long bodyLimit, Scope scope, Recorder recorder) {
     Method measuredBy(Recorder other) {
-      return new Method(name, permission, endpoint, bodyLimit, scope, other);
+      return new Method(name, guard, endpoint, bodyLimit, scope, other);
     }
 
     Method answeredBy(Scope other) {
-      return new Method(name, permission, endpoint, bodyLimit, other, recorder);
+      return new Method(name, guard, endpoint, bodyLimit, other, recorder);
     }
   }
 
@@ -94,26 +89,26 @@ public final class Route {
 
   /// Adds a method. The header `Allow` lists methods in the order in which they were added.
   ///
-  /// @param permission what the caller needs
-  public Route on(String method, Guard permission, Endpoint endpoint) {
-    boolean isOpen = permission.kind() == Guard.Kind.OPEN;
+  /// @param guard what the caller needs
+  public Route on(String method, Guard guard, Endpoint endpoint) {
+    boolean isOpen = guard.kind() == Guard.Kind.OPEN;
     long bodyLimit = isOpen ? HttpLimits.SMALL_REQUEST_BYTES : HttpLimits.BODY_BYTES;
-    return on(method, permission, endpoint, bodyLimit);
+    return on(method, guard, endpoint, bodyLimit);
   }
 
   /// Adds a method. Any server answers a GET and the leader everything else, unless [#answeredBy]
   /// changes this.
-  public Route on(String method, Guard permission, Endpoint endpoint, long bodyLimit) {
+  public Route on(String method, Guard guard, Endpoint endpoint, long bodyLimit) {
     Scope scope =
         concernsOneAgent() ? Scope.AGENT : method.equals("GET") ? Scope.SERVER : Scope.LEADER;
-    methods.add(new Method(method, permission, endpoint, bodyLimit, scope, (_, _) -> {}));
+    methods.add(new Method(method, guard, endpoint, bodyLimit, scope, (_, _) -> {}));
     allow += "," + method;
     return this;
   }
 
   /// Adds a GET that supports blocking queries, and therefore streams.
-  public Route onBlockingGet(Guard permission, Endpoint endpoint) {
-    return on("GET", permission, endpoint).with(Trait.BLOCKING);
+  public Route onBlockingGet(Guard guard, Endpoint endpoint) {
+    return on("GET", guard, endpoint).with(Trait.BLOCKING);
   }
 
   public Route with(Trait... more) {

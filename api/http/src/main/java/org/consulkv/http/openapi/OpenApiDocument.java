@@ -66,7 +66,7 @@ final class OpenApiDocument {
     operation
         .put("operationId", row.words().get(2))
         .put("summary", row.text())
-        .put("description", describe(method.permission()))
+        .put("description", describe(method.guard()))
         .putArray("tags")
         .add(path.split("[/-]", 2)[0]);
     ArrayNode list = operation.putArray("parameters");
@@ -106,10 +106,10 @@ final class OpenApiDocument {
     }
   }
 
-  private static String describe(Guard permission) {
-    return switch (permission.kind()) {
+  private static String describe(Guard guard) {
+    return switch (guard.kind()) {
       case OPEN -> "Needs no permission.";
-      case REQUIRED -> "Needs the permission `" + permission.needs() + "`.";
+      case REQUIRED -> "Needs the permission `" + guard.needs() + "`.";
       case FILTERED -> "Returns only what the token may read.";
       case ENDPOINT -> "Needs permissions for what the request concerns.";
     };
