@@ -27,9 +27,6 @@ class KeyDescriptionsTest {
           "audit.sink", "audit { sink \"main\" { path = \"audit.json\" %s } }",
           "check", "check { %s }",
           "service", "service { name = \"web\" %s }",
-          "service.proxy.expose.paths",
-              "service { name = \"web\" proxy { expose { paths = [{ %s }] } } }",
-          "service.proxy.upstreams", "service { name = \"web\" proxy { upstreams = [{ %s }] } }",
           "watches", "watches = [{ type = \"nodes\" %s }]");
 
   private enum Role {
@@ -164,6 +161,9 @@ class KeyDescriptionsTest {
     if (list == null) {
       return KeyExamples.companions(key.path()) + "\n" + entry;
     }
+    if (!ELEMENTS.containsKey(list.path())) {
+      return setting(list, "[{ " + entry + " }]");
+    }
     String others =
         switch (list.path()) {
           case "check" ->
@@ -175,8 +175,7 @@ class KeyDescriptionsTest {
               key.path().equals("watches.args") ? "handler = \"true\"" : "args = [\"true\"]";
           default -> "";
         };
-    return Objects.requireNonNull(ELEMENTS.get(list.path()), list.path())
-        .replace("%s", others + " " + entry);
+    return Objects.requireNonNull(ELEMENTS.get(list.path())).replace("%s", others + " " + entry);
   }
 
   private static AgentConfig load(Role role, String hcl) {
