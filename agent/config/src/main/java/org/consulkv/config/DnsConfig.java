@@ -12,7 +12,8 @@ import org.consulkv.base.text.FoldedName;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.config.address.IpAddresses;
 
-/// `dns_config` and the top-level keys that belong to it.
+/// `dns_config` and the top-level keys that belong to it. Forwarded questions carry this record, so
+/// each component is also a field in `dns_calls.proto`.
 ///
 /// @param altDomain a second domain that is answered like `domain`, with its final dot
 /// @param recursors DNS servers for names in other domains, in order of preference; such questions

@@ -21,6 +21,9 @@ class DocumentationTest {
   private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)$");
   private static final Pattern CLASS = Pattern.compile("`((?:[a-z]+\\.)+[A-Z][A-Za-z]+)`");
 
+  /// A package. The names of most other modules also begin keys, calls or file names.
+  private static final Pattern PACKAGE = Pattern.compile("`((?:http|server|cli)(?:\\.[a-z]+)+)`");
+
   /// A path in the repository. `agent/` and `app/` also begin names of scenarios and keys.
   private static final Pattern PATH =
       Pattern.compile(
@@ -69,6 +72,22 @@ class DocumentationTest {
           .forEach(name -> missing.add(page.getFileName() + ": " + name));
     }
     assertThat(missing).as("classes that a page names and that do not exist").isEmpty();
+  }
+
+  @Test
+  void everyPackageNamedInTheInternalsExists() throws IOException {
+    String sources = Repository.sources().toString();
+    List<String> missing = new ArrayList<>();
+    for (Path page :
+        Repository.filesUnder(Repository.ROOT.resolve("docs/internals"), ".md").toList()) {
+      PACKAGE
+          .matcher(Files.readString(page, UTF_8))
+          .results()
+          .map(name -> name.group(1))
+          .filter(name -> !sources.contains("/org/consulkv/" + name.replace('.', '/') + "/"))
+          .forEach(name -> missing.add(page.getFileName() + ": " + name));
+    }
+    assertThat(missing).as("packages that a page names and that do not exist").isEmpty();
   }
 
   @Test

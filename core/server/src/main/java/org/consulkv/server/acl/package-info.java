@@ -1,5 +1,5 @@
-/// Access control on servers: the language of rules, authorizers that are compiled from them, the
-/// resolver that finds the authorizer of a token, and checked writes of tokens, policies and roles.
+/// Access control on servers: the parser of rules, the resolver that finds the authorizer of a
+/// token, and the operations on tokens, policies and roles.
 @NullMarked
 package org.consulkv.server.acl;
 

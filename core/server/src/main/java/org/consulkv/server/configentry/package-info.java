@@ -1,4 +1,4 @@
-/// Configuration entries: the fields and rules of each kind, and writes.
+/// Configuration entries: the fields and rules of each kind, their operations and replication.
 @NullMarked
 package org.consulkv.server.configentry;
 

@@ -1,4 +1,4 @@
-/// Collects network coordinates and writes them in batches.
+/// The operations on network coordinates, which are written in batches.
 @NullMarked
 package org.consulkv.server.coordinate;
 

@@ -1,7 +1,7 @@
 package org.consulkv.server.error;
 
-/// Why a request failed. Each protocol has its own representation; `http.ApiErrors` maps kinds to
-/// HTTP statuses.
+/// Why a request failed. Each protocol has its own representation; `http.call.ApiErrors` maps kinds
+/// to HTTP statuses.
 public enum ErrorKind {
   /// The request is malformed.
   BAD_REQUEST,

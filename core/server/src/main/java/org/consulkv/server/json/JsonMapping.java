@@ -34,7 +34,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Strings, booleans, `int`, `long`, `double`, `Duration`, `Instant`, `Bytes`, and lists, maps and
 /// optionals of them need no declared type; see [JsonTypes]. A name that is not a component fails
-/// when the mapping is created.
+/// when the mapping is created. Not all of them can be read: a list must hold strings, doubles or
+/// objects, and a map strings, lists of strings or objects.
 ///
 /// Reading calls the record's canonical constructor. A field that is missing or `null`, and a
 /// component without a field, have their zero value. Unknown fields in a request are refused,

@@ -1,4 +1,4 @@
-/// Reads and writes JSON as Consul does.
+/// Reads and writes JSON as Consul does. Start with [org.consulkv.server.json.JsonMapping].
 @NullMarked
 package org.consulkv.server.json;
 

@@ -1,4 +1,5 @@
-/// Writes to the key-value store, lock delays and the removal of tombstones.
+/// The operations on keys and their JSON, lock delays, and the leader's work on expiry, history and
+/// tombstones.
 @NullMarked
 package org.consulkv.server.kv;
 

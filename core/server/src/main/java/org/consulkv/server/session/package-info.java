@@ -1,4 +1,4 @@
-/// Creates, renews and expires sessions on the leader.
+/// The operations on sessions and their JSON. The leader creates, renews and expires sessions.
 @NullMarked
 package org.consulkv.server.session;
 
