@@ -3,7 +3,6 @@ package org.consulkv.cli.connect;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
-import java.util.List;
 import org.consulkv.cli.client.Request;
 import org.consulkv.cli.command.Command;
 import org.consulkv.cli.command.CommandError;
@@ -30,12 +29,6 @@ public final class ConnectCommands {
       case "intention match" -> new IntentionMatch();
       default -> null;
     };
-  }
-
-  static void requireNone(List<String> arguments) {
-    if (!arguments.isEmpty()) {
-      throw new CommandError("Too many arguments (expected 0, got " + arguments.size() + ")");
-    }
   }
 
   static JsonObject object(@Nullable Object json) {

@@ -35,7 +35,7 @@ final class IntentionList extends ClientCommand {
 
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
-    ConnectCommands.requireNone(arguments);
+    refuseArguments(arguments);
     List<JsonObject> all = JsonObject.objectsOf(client.get(Intentions.PATH).sendOk().json());
     if (all.isEmpty()) {
       terminal.error("There are no intentions.");

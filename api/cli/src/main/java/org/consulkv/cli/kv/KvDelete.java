@@ -46,11 +46,7 @@ public final class KvDelete extends ClientCommand {
 
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
-    KeyArgument argument = KeyArgument.of(arguments);
-    if (!argument.error().isEmpty()) {
-      return terminal.fail(argument.error());
-    }
-    String key = argument.text();
+    String key = KeyArgument.of(arguments);
     String error = error(key);
     if (!error.isEmpty()) {
       return terminal.fail(error);

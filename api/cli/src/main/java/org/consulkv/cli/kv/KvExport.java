@@ -38,11 +38,7 @@ public final class KvExport extends ClientCommand {
 
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
-    KeyArgument argument = KeyArgument.of(arguments);
-    if (!argument.error().isEmpty()) {
-      return terminal.fail(argument.error());
-    }
-    String prefix = argument.text();
+    String prefix = KeyArgument.of(arguments);
     Response response =
         KvPair.orNotFound(
             client

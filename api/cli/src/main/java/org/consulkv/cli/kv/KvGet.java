@@ -73,11 +73,7 @@ public final class KvGet extends ClientCommand {
 
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
-    KeyArgument argument = KeyArgument.of(arguments);
-    if (!argument.error().isEmpty()) {
-      return terminal.fail(argument.error());
-    }
-    String key = argument.text();
+    String key = KeyArgument.of(arguments);
     if (key.isEmpty() && !keys.isOn() && !recurse.isOn()) {
       return terminal.fail("Error! Missing KEY argument");
     }

@@ -48,11 +48,7 @@ public final class KvHistory extends ClientCommand {
 
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
-    KeyArgument argument = KeyArgument.required(arguments, false);
-    if (!argument.error().isEmpty()) {
-      return terminal.fail(argument.error());
-    }
-    String key = argument.text();
+    String key = KeyArgument.required(arguments, false);
     Request request = client.get("/v1/kv-history/" + PercentEncoding.key(key));
     if (limit.isSet()) {
       request.param("limit", limit.text());

@@ -37,15 +37,11 @@ public final class KvPurge extends ClientCommand {
 
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
-    KeyArgument argument = KeyArgument.required(arguments, false);
-    if (!argument.error().isEmpty()) {
-      return terminal.fail(argument.error());
-    }
-    client.put("/v1/kv-purge/" + PercentEncoding.key(argument.text())).sendOk().close();
-    terminal.print("Success! Purged the former values of: " + argument.text());
-    if (argument.text().endsWith("/")) {
-      terminal.error(
-          "Warning: the keys under " + argument.text() + " were not purged. Purge each of them.");
+    String key = KeyArgument.required(arguments, false);
+    client.put("/v1/kv-purge/" + PercentEncoding.key(key)).sendOk().close();
+    terminal.print("Success! Purged the former values of: " + key);
+    if (key.endsWith("/")) {
+      terminal.error("Warning: the keys under " + key + " were not purged. Purge each of them.");
     }
     return ExitCode.OK;
   }

@@ -40,11 +40,7 @@ public final class KvRenew extends ClientCommand {
 
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
-    KeyArgument argument = KeyArgument.required(arguments, false);
-    if (!argument.error().isEmpty()) {
-      return terminal.fail(argument.error());
-    }
-    String key = argument.text();
+    String key = KeyArgument.required(arguments, false);
     Request request = client.put("/v1/kv-renew/" + PercentEncoding.key(key));
     if (ttl.isSet()) {
       request.param("ttl", ttl.text());

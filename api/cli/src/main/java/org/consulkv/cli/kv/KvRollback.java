@@ -47,11 +47,7 @@ public final class KvRollback extends ClientCommand {
 
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
-    KeyArgument argument = KeyArgument.required(arguments, recurse.isOn());
-    if (!argument.error().isEmpty()) {
-      return terminal.fail(argument.error());
-    }
-    String key = argument.text();
+    String key = KeyArgument.required(arguments, recurse.isOn());
     if (!at.isSet()) {
       return terminal.fail("Error! Missing -at");
     }
