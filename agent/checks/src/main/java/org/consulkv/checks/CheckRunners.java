@@ -29,16 +29,6 @@ public final class CheckRunners implements AutoCloseable {
   private final ProberFactory probers;
   private final ConcurrentMap<FoldedName, RunningCheck> running = new ConcurrentHashMap<>();
 
-  public CheckRunners(
-      CheckSettings settings,
-      Clock clock,
-      Timers timers,
-      RandomSource randomSource,
-      AliasSource aliases,
-      CheckListener listener) {
-    this(settings, clock, timers, randomSource, aliases, listener, () -> CheckTls.SYSTEM);
-  }
-
   /// @param tls read again for every connection
   public CheckRunners(
       CheckSettings settings,

@@ -80,7 +80,8 @@ class ScriptProberTest {
                 timers,
                 new SystemRandomSource(),
                 AliasSource.NONE,
-                reported)) {
+                reported,
+                () -> CheckTls.SYSTEM)) {
       runners.start(
           new CheckDefinitionBuilder()
               .id("slow")

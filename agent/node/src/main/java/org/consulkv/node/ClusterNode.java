@@ -47,41 +47,24 @@ import org.jspecify.annotations.Nullable;
 /// sends requests to servers.
 ///
 /// Threading: started and closed by the thread that runs the agent.
-final class ClusterNode implements AutoCloseable {
-  private final @Nullable ServerNode server;
-  private final RpcClient rpc;
-  private final VerifiedServers servers;
-  private final RpcMethods rpcMethods;
-  private final Router router;
-  private final RequestLimiter requestLimiter;
-  private final CatalogClient catalog;
-  private final CatalogCheckSource aliases;
-  private final ReloadableConfig reloadable;
-  private final AgentTokens tokens;
-
-  private ClusterNode(
-      @Nullable ServerNode server,
-      RpcClient rpc,
-      VerifiedServers servers,
-      RpcMethods rpcMethods,
-      Router router,
-      RequestLimiter requestLimiter,
-      CatalogClient catalog,
-      CatalogCheckSource aliases,
-      ReloadableConfig reloadable,
-      AgentTokens tokens) {
-    this.server = server;
-    this.rpc = rpc;
-    this.servers = servers;
-    this.rpcMethods = rpcMethods;
-    this.router = router;
-    this.requestLimiter = requestLimiter;
-    this.catalog = catalog;
-    this.aliases = aliases;
-    this.reloadable = reloadable;
-    this.tokens = tokens;
-  }
-
+///
+/// @param serverNode null for a client agent
+/// @param rpcMethods the methods for calls from other agents, which only call servers
+/// @param catalog accesses the catalog, locally or through a server
+/// @param aliases watches the checks of other nodes
+/// @param tokens the tokens that this agent uses for its own calls
+record ClusterNode(
+    @Nullable ServerNode serverNode,
+    RpcClient rpc,
+    VerifiedServers servers,
+    RpcMethods rpcMethods,
+    Router router,
+    RequestLimiter requestLimiter,
+    CatalogClient catalog,
+    CatalogCheckSource aliases,
+    ReloadableConfig reloadable,
+    AgentTokens tokens)
+    implements AutoCloseable {
   /// @param fatal receives the error that stopped a server's log permanently
   /// @throws AgentException if a server's port is in use, its log cannot be opened, or the agent's
   ///   tokens cannot be read
@@ -202,10 +185,6 @@ final class ClusterNode implements AutoCloseable {
         CacheCounters.of(metrics));
   }
 
-  RequestLimiter requestLimiter() {
-    return requestLimiter;
-  }
-
   /// Reads the files that a new configuration names.
   ///
   /// @return applies the configuration
@@ -220,30 +199,11 @@ final class ClusterNode implements AutoCloseable {
 
   /// The server; empty for a client agent.
   Optional<Server> server() {
-    return Optional.ofNullable(server).map(ServerNode::server);
+    return Optional.ofNullable(serverNode).map(ServerNode::server);
   }
 
   AgentTls tls() {
     return reloadable.agentTls();
-  }
-
-  Router router() {
-    return router;
-  }
-
-  /// The methods for calls from other agents, which only call servers.
-  RpcMethods rpcMethods() {
-    return rpcMethods;
-  }
-
-  /// Accesses the catalog, locally or through a server.
-  CatalogClient catalog() {
-    return catalog;
-  }
-
-  /// The tokens that this agent uses for its own calls.
-  AgentTokens tokens() {
-    return tokens;
   }
 
   /// Creates a resolver for the tokens of callers; empty without access control.
@@ -252,32 +212,27 @@ final class ClusterNode implements AutoCloseable {
       return Optional.empty();
     }
     return Optional.of(
-        server == null
+        serverNode == null
             ? new RemoteTokens(router::toServer, router::nanos, acl)
-            : server.server().tokens());
-  }
-
-  /// Watches the checks of other nodes.
-  CatalogCheckSource aliases() {
-    return aliases;
+            : serverNode.server().tokens());
   }
 
   /// Transfers leadership and completes open requests. Completes when this agent may stop, and
   /// never fails.
   CompletableFuture<Void> prepareStop() {
-    return server == null ? CompletableFuture.completedFuture(null) : server.prepareStop();
+    return serverNode == null ? CompletableFuture.completedFuture(null) : serverNode.prepareStop();
   }
 
   /// Leaves the Raft group, if this agent is a server. Never fails.
   CompletableFuture<Void> leave(Timers timers) {
-    return server == null ? CompletableFuture.completedFuture(null) : server.leave(timers);
+    return serverNode == null ? CompletableFuture.completedFuture(null) : serverNode.leave(timers);
   }
 
   @Override
   public void close() {
     router.close();
-    if (server != null) {
-      server.close();
+    if (serverNode != null) {
+      serverNode.close();
     } else {
       servers.close();
       rpc.close();

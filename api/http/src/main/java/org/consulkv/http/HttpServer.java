@@ -108,10 +108,6 @@ public final class HttpServer implements AutoCloseable {
     return start(agent, config.addresses().http(), config.addresses().https());
   }
 
-  static HttpServer start(Agent agent, List<ListenAddress> addresses) throws IOException {
-    return start(agent, addresses, List.of());
-  }
-
   static HttpServer start(Agent agent, List<ListenAddress> addresses, List<ListenAddress> secure)
       throws IOException {
     AgentConfig config = agent.config();

@@ -84,7 +84,7 @@ class ChangeStreamModelTest {
   private FakeAgent startAgent(String name, Optional<Server> server) throws IOException {
     Router router = network.router("dc1", TestNetwork.led("elsewhere"), timers);
     FakeAgent agent = new FakeAgent(RunningApi.config(name, "dc1"), server, router, timers);
-    agents.add(HttpServer.start(agent, List.of(new ListenAddress.Tcp("127.0.0.1", 0))));
+    agents.add(HttpServer.start(agent, List.of(new ListenAddress.Tcp("127.0.0.1", 0)), List.of()));
     return agent;
   }
 

@@ -8,10 +8,12 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.DoubleSupplier;
 import org.consulkv.checks.AliasSource;
 import org.consulkv.checks.CheckRunners;
 import org.consulkv.checks.CheckSettings;
+import org.consulkv.checks.CheckTls;
 import org.consulkv.config.AclConfig;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.node.Agent;
@@ -21,6 +23,7 @@ import org.consulkv.node.cluster.KeyringOperations;
 import org.consulkv.node.cluster.Member;
 import org.consulkv.node.connect.ServiceIdentities;
 import org.consulkv.node.coordinate.DatacenterCoordinates;
+import org.consulkv.node.event.UserEvent;
 import org.consulkv.node.event.UserEvents;
 import org.consulkv.node.limit.RequestLimiter;
 import org.consulkv.node.local.DeferredOutputs;
@@ -56,8 +59,10 @@ final class FakeAgent implements Agent {
   private final Registrations registrations;
   private final ServiceIdentities identities;
   private final CompletableFuture<Integer> ended = new CompletableFuture<>();
+  private final AtomicLong lamportTime = new AtomicLong(1);
   private final UserEvents events =
-      new UserEvents("node1", () -> Map.of("web", Set.of("v1")), new SystemRandomSource());
+      new UserEvents(
+          "node1", () -> Map.of("web", Set.of("v1")), new SystemRandomSource(), this::loopBack);
   private final List<LogStream.Sink> sinks = new CopyOnWriteArrayList<>();
 
   /// @param server empty for a client agent
@@ -72,12 +77,19 @@ final class FakeAgent implements Agent {
         new LocalState(
             new Node(RunningApi.NODE_ID, "node1", "127.0.0.1", "dc1", null, null, 0, 0),
             clock,
-            new DeferredOutputs(timers, randomSource, Duration.ZERO));
+            new DeferredOutputs(timers, randomSource, Duration.ZERO),
+            AgentTokens.DISABLED);
     identities =
         new ServiceIdentities(config, server, router, rpc, tokens, clock, timers, randomSource);
     var runners =
         new CheckRunners(
-            CheckSettings.DEFAULT, clock, timers, randomSource, AliasSource.NONE, local::report);
+            CheckSettings.DEFAULT,
+            clock,
+            timers,
+            randomSource,
+            AliasSource.NONE,
+            local::report,
+            () -> CheckTls.SYSTEM);
     registrations =
         new Registrations(
             local, runners, CheckSettings.DEFAULT, Optional.empty(), clock, timers, Runnable::run);
@@ -250,5 +262,19 @@ final class FakeAgent implements Agent {
   @Override
   public RequestLimiter requestLimiter() {
     return new RequestLimiter(config.limits()::requests, new SystemClock(), metrics());
+  }
+
+  /// Delivers an event as a pool of one member does.
+  private CompletableFuture<Void> loopBack(UserEvent event) {
+    events.receive(
+        new UserEvent(
+            event.id(),
+            event.name(),
+            event.payload(),
+            event.nodeFilter(),
+            event.serviceFilter(),
+            event.tagFilter(),
+            lamportTime.incrementAndGet()));
+    return CompletableFuture.completedFuture(null);
   }
 }

@@ -59,7 +59,7 @@ final class ForwardingCluster implements AutoCloseable {
     FakeAgent agent =
         new FakeAgent(RunningApi.config(name, "dc1", settings), server, router, timers);
     try {
-      return HttpServer.start(agent, List.of(new ListenAddress.Tcp("127.0.0.1", 0)));
+      return HttpServer.start(agent, List.of(new ListenAddress.Tcp("127.0.0.1", 0)), List.of());
     } catch (IOException e) {
       throw new AssertionError(e);
     }

@@ -17,6 +17,7 @@ import org.consulkv.config.ConfigInput;
 import org.consulkv.config.ConfigLoader;
 import org.consulkv.config.ListenAddress;
 import org.consulkv.consensus.InMemoryLog;
+import org.consulkv.consensus.LogLimits;
 import org.consulkv.http.listener.RawClient;
 import org.consulkv.node.router.Router.Leadership;
 import org.consulkv.ports.SystemClock;
@@ -56,7 +57,7 @@ final class RunningApi implements AutoCloseable {
   final Store store = new Store();
   private final List<Throwable> fatal = new ArrayList<>();
   private final InMemoryLog<Outcome> log =
-      new InMemoryLog<>(NODE_ID, "127.0.0.1:8300", store, fatal::add);
+      new InMemoryLog<>(NODE_ID, "127.0.0.1:8300", store, fatal::add, LogLimits.DEFAULT);
   private final SystemTimers timers = new SystemTimers();
   final Server server;
   final FakeAgent agent;
@@ -133,7 +134,7 @@ final class RunningApi implements AutoCloseable {
         new FakeAgent(config, Optional.of(server), network.router(datacenter, own, timers), timers);
     network.add(name, datacenter, agent.rpc());
     try {
-      http = HttpServer.start(agent, List.of(new ListenAddress.Tcp("127.0.0.1", 0)));
+      http = HttpServer.start(agent, List.of(new ListenAddress.Tcp("127.0.0.1", 0)), List.of());
     } catch (IOException e) {
       throw new AssertionError(e);
     }

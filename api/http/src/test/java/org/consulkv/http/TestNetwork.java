@@ -68,7 +68,7 @@ final class TestNetwork implements ServerDirectory, RpcClient {
         new SystemRandomSource(),
         RpcRateLimiter.NONE,
         _ -> {},
-        CacheCounters.none());
+        new CacheCounters(_ -> {}, _ -> {}, _ -> {}));
   }
 
   /// The view of an agent for which this server is the leader.

@@ -40,11 +40,6 @@ public final class InMemoryLog<R> implements ReplicatedLog<R> {
   /// @param fatal notified on the apply thread if applying a command failed; the log is closed by
   ///   then and the node must stop
   public InMemoryLog(
-      String id, String address, StateMachine<R> machine, Consumer<? super Throwable> fatal) {
-    this(id, address, machine, fatal, LogLimits.DEFAULT);
-  }
-
-  public InMemoryLog(
       String id,
       String address,
       StateMachine<R> machine,

@@ -70,69 +70,6 @@ public record RatisLogConfig(
     }
   }
 
-  /// A server that starts a cluster by itself, with fsync and the default limits.
-  ///
-  /// @param advertise the address at which other servers reach this one, as `10.0.0.1:8300`
-  public static RatisLogConfig singleServer(
-      String id, InetSocketAddress bind, String advertise, Path directory) {
-    return new RatisLogConfig(
-        id,
-        bind,
-        directory,
-        List.of(new Peer(id, advertise, true)),
-        true,
-        5,
-        () -> Snapshots.DEFAULT,
-        LogLimits.DEFAULT,
-        Optional::empty,
-        RpcLimits.DEFAULT,
-        RaftObserver.NONE);
-  }
-
-  public RatisLogConfig withSnapshots(Snapshots changed) {
-    return withSnapshots(() -> changed);
-  }
-
-  RatisLogConfig withSnapshots(Supplier<Snapshots> changed) {
-    return new RatisLogConfig(
-        id,
-        bind,
-        directory,
-        initialMembers,
-        fsync,
-        raftMultiplier,
-        changed,
-        limits,
-        tls,
-        rpc,
-        observer);
-  }
-
-  public RatisLogConfig withLimits(LogLimits changed) {
-    return new RatisLogConfig(
-        id,
-        bind,
-        directory,
-        initialMembers,
-        fsync,
-        raftMultiplier,
-        snapshots,
-        changed,
-        tls,
-        rpc,
-        observer);
-  }
-
-  public RatisLogConfig withInitialMembers(List<Peer> changed) {
-    return new RatisLogConfig(
-        id, bind, directory, changed, fsync, raftMultiplier, snapshots, limits, tls, rpc, observer);
-  }
-
-  public RatisLogConfig withRaftMultiplier(int changed) {
-    return new RatisLogConfig(
-        id, bind, directory, initialMembers, fsync, changed, snapshots, limits, tls, rpc, observer);
-  }
-
   /// Whether this server is the only voter of a new log.
   boolean startsAsSoleVoter() {
     return initialMembers.stream().filter(Peer::voter).map(Peer::id).toList().equals(List.of(id));

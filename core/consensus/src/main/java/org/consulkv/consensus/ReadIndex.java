@@ -137,7 +137,8 @@ final class ReadIndex {
         .call(leader, READ, Bytes.EMPTY, Durations.multiply(timeout, 2))
         .handle((answer, failure) -> {
           if (failure != null) {
-            throw noLeader("the leader cannot be reached: " + cause(failure).getMessage());
+            throw noLeader(
+                "the leader cannot be reached: " + AsyncErrors.cause(failure).getMessage());
           }
           return readPoint(toLong(answer));
         });
@@ -171,7 +172,7 @@ final class ReadIndex {
     return found.handle((value, failure) -> {
       if (failure != null) {
         throw new RpcException(
-            RpcException.Reason.NO_LEADER, String.valueOf(cause(failure).getMessage()));
+            RpcException.Reason.NO_LEADER, String.valueOf(AsyncErrors.cause(failure).getMessage()));
       }
       return Bytes.owning(ByteBuffer.allocate(Long.BYTES).putLong(value).array());
     });
@@ -179,10 +180,6 @@ final class ReadIndex {
 
   private static long toLong(Bytes bytes) {
     return ByteBuffer.wrap(bytes.shared()).getLong();
-  }
-
-  private static Throwable cause(Throwable failure) {
-    return AsyncErrors.cause(failure);
   }
 
   private static LogException noLeader(String why) {

@@ -73,7 +73,10 @@ class DiskSpaceGuardTest {
 
   @Test
   void logAcceptsWritesAgainAfterASegmentCouldNotBeCreated() throws IOException {
-    server.with(server.config().withLimits(LogLimits.DEFAULT.withCommandBytes(8 << 20))).open();
+    server
+        .with(
+            TestLogConfig.withLimits(server.config(), LogLimits.DEFAULT.withCommandBytes(8 << 20)))
+        .open();
     server.commit(MEGABYTE.repeat(8)); // the next one like it starts a segment, at entry 2
     Path obstacle = server.current().resolve("log_inprogress_2");
     Files.createSymbolicLink(obstacle, directory.resolve("missing").resolve("folder"));

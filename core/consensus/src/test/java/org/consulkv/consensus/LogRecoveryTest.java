@@ -72,7 +72,7 @@ class LogRecoveryTest {
   void serversWithTheSameNewMembersFormACluster() throws IOException {
     List<Peer> left = List.of(new Peer("n1", "", true), new Peer("n2", "", true));
     RatisLogConfig config =
-        RestartableLog.singleServer("n2", FreePort.next(), directory.resolve("n2"));
+        TestLogConfig.singleServer("n2", FreePort.next(), directory.resolve("n2"));
     LogRecovery.rewrite(survivor.config(), left);
     LogRecovery.rewrite(config, left);
     servers.restart(survivor);

@@ -198,10 +198,7 @@ class RaftReceiverTest {
 
   private void withFollower(Steps steps) throws IOException {
     Path files = Files.createDirectories(directory.resolve("raft"));
-    RatisLogConfig config =
-        RestartableLog.singleServer("n0", FreePort.next(), files)
-            .withInitialMembers(members(3))
-            .withRaftMultiplier(10);
+    RatisLogConfig config = TestLogConfig.member("n0", FreePort.next(), files, members(3), 10);
     try (RaftRpc rpc = RaftRpc.open(config, _ -> Optional.empty(), methods, RaftPeerFilter.NONE)) {
       var machine =
           new RatisStateMachine<>(

@@ -31,7 +31,10 @@ class RatisLogCrashTest {
     var server = new RestartableLog(directories[0]);
     long index = 0;
     for (int i = 0; i < directories.length; i++) {
-      server.with(server.config().withSnapshots(new Snapshots(1, Duration.ofDays(1), 0))).open();
+      server
+          .with(
+              TestLogConfig.withSnapshots(server.config(), new Snapshots(1, Duration.ofDays(1), 0)))
+          .open();
       LogStatus recovered = server.log().status();
       assertThat(server.stateMachine().commands())
           .containsAll(acknowledged)

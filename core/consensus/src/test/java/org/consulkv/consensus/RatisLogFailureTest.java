@@ -29,7 +29,7 @@ class RatisLogFailureTest {
   @Test
   void acknowledgesCommittedWritesThatAreAppliedAfterLeadershipEnded() throws Exception {
     Path files = directory.resolve("raft");
-    RatisLogConfig config = RestartableLog.singleServer("n0", FreePort.next(), files);
+    RatisLogConfig config = TestLogConfig.singleServer("n0", FreePort.next(), files);
     Files.createDirectories(files);
     try (RaftRpc rpc =
         RaftRpc.open(config, _ -> Optional.empty(), new RpcMethods(), RaftPeerFilter.NONE)) {

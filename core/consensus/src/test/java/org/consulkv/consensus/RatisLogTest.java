@@ -132,7 +132,7 @@ class RatisLogTest {
   void reportsAPortThatIsInUse() throws IOException {
     try (var taken = new ServerSocket(0)) {
       RatisLogConfig config =
-          RestartableLog.singleServer("n2", taken.getLocalPort(), directory.resolve("n2"));
+          TestLogConfig.singleServer("n2", taken.getLocalPort(), directory.resolve("n2"));
       assertThatThrownBy(() -> RatisLog.open(config, new RecordingStateMachine(), broken -> {}))
           .isInstanceOf(IOException.class)
           .hasMessageContaining("cannot listen on")
@@ -144,12 +144,15 @@ class RatisLogTest {
   void failsLinearizableReadsWithoutAMajority() throws IOException {
     int port = FreePort.next();
     RatisLogConfig config =
-        RestartableLog.singleServer("n2", port, directory.resolve("n2"))
-            .withInitialMembers(
-                List.of(
-                    new Peer("n2", "127.0.0.1:" + port, true),
-                    new Peer("n3", "127.0.0.1:" + FreePort.next(), true),
-                    new Peer("n4", "127.0.0.1:" + FreePort.next(), true)));
+        TestLogConfig.member(
+            "n2",
+            port,
+            directory.resolve("n2"),
+            List.of(
+                new Peer("n2", "127.0.0.1:" + port, true),
+                new Peer("n3", "127.0.0.1:" + FreePort.next(), true),
+                new Peer("n4", "127.0.0.1:" + FreePort.next(), true)),
+            5);
     try (var one = RatisLog.open(config, new RecordingStateMachine(), broken -> {})) {
       assertThat(RestartableLog.reasonOf(one.readBarrier())).isEqualTo(Reason.NO_LEADER);
       assertThat(RestartableLog.reasonOf(one.propose(Bytes.utf8("x")))).isEqualTo(Reason.NO_LEADER);

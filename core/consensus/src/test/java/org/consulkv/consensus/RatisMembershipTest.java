@@ -283,7 +283,7 @@ class RatisMembershipTest {
     int port = FreePort.next();
     Path folder = directory.resolve("old");
     try (RestartableLog old =
-        new RestartableLog(folder).with(RestartableLog.singleServer("old", port, folder)).open()) {
+        new RestartableLog(folder).with(TestLogConfig.singleServer("old", port, folder)).open()) {
       old.commit("a");
       RestartableLog second = servers.start("n1", List.of());
       old.with(servers.addressBook()).reopen();

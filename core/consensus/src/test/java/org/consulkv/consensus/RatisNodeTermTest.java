@@ -21,6 +21,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferExce
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.LogStatus.Peer;
 import org.consulkv.ports.rpc.RpcMethods;
+import org.consulkv.rpc.RpcLimits;
 import org.consulkv.rpc.RpcServer;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.machine.FreePort;
@@ -41,12 +42,12 @@ class RatisNodeTermTest {
     int port = FreePort.next();
     Path files = directory.resolve("raft");
     RatisLogConfig config =
-        RestartableLog.singleServer("n0", port, files)
-            .withInitialMembers(List.of(new Peer("n0", "", true), new Peer("n1", "", true)))
-            .withRaftMultiplier(1);
+        TestLogConfig.member(
+            "n0", port, files, List.of(new Peer("n0", "", true), new Peer("n1", "", true)), 1);
     Files.createDirectories(files);
     var bind = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-    try (RpcServer other = RpcServer.start(bind, voter.methods());
+    try (RpcServer other =
+            RpcServer.start(bind, voter.methods(), Optional::empty, RpcLimits.DEFAULT);
         RaftRpc rpc =
             RaftRpc.open(
                 config, _ -> Optional.of(other.address()), new RpcMethods(), RaftPeerFilter.NONE)) {

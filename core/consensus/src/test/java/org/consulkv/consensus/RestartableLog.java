@@ -4,8 +4,6 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -40,12 +38,7 @@ final class RestartableLog implements AutoCloseable {
   RestartableLog(Path directory) {
     this.directory = directory;
     this.disk = new DiskSpaceGuard(directory, () -> Long.MAX_VALUE);
-    this.config = singleServer("n1", FreePort.next(), directory.resolve("raft"));
-  }
-
-  static RatisLogConfig singleServer(String id, int port, Path directory) {
-    var bind = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
-    return RatisLogConfig.singleServer(id, bind, "127.0.0.1:" + port, directory);
+    this.config = TestLogConfig.singleServer("n1", FreePort.next(), directory.resolve("raft"));
   }
 
   RestartableLog with(RatisLogConfig changed) {

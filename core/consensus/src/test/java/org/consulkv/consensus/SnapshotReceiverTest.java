@@ -36,7 +36,7 @@ class SnapshotReceiverTest {
     servers = new TestServers(directory);
     leader = servers.start("n0", List.of(new Peer("n0", "", true)));
     leader.close();
-    leader.with(leader.config().withSnapshots(ON_REQUEST_ONLY)).open();
+    leader.with(TestLogConfig.withSnapshots(leader.config(), ON_REQUEST_ONLY)).open();
     leader.commit("first");
   }
 

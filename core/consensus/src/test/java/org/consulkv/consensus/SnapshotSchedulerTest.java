@@ -32,7 +32,7 @@ class SnapshotSchedulerTest {
   @BeforeEach
   void open() throws IOException {
     server = new RestartableLog(directory);
-    server.with(server.config().withSnapshots(new Snapshots(10, NEVER, 0))).open();
+    server.with(TestLogConfig.withSnapshots(server.config(), new Snapshots(10, NEVER, 0))).open();
   }
 
   @AfterEach
@@ -81,7 +81,11 @@ class SnapshotSchedulerTest {
   @Test
   void takesASnapshotAfterEnoughCommands() throws IOException {
     server.close();
-    server.with(server.config().withSnapshots(new Snapshots(10, Duration.ofMillis(1), 0))).open();
+    server
+        .with(
+            TestLogConfig.withSnapshots(
+                server.config(), new Snapshots(10, Duration.ofMillis(1), 0)))
+        .open();
     server.commitMany("a", 100);
     Await.until(() -> server.log().status().snapshotIndex() > 0);
     assertThat(snapshotFiles()).isNotEmpty();
@@ -90,7 +94,9 @@ class SnapshotSchedulerTest {
   @Test
   void takesASnapshotAfterEnoughBytes() throws IOException {
     server.close();
-    server.with(server.config().withSnapshots(new Snapshots(1_000_000, NEVER, 10_000))).open();
+    server
+        .with(TestLogConfig.withSnapshots(server.config(), new Snapshots(1_000_000, NEVER, 10_000)))
+        .open();
     String large = "x".repeat(60_000);
     for (int i = 0; i < 18; i++) {
       server.commitMany(large, 100); // 6 MB each
@@ -106,7 +112,7 @@ class SnapshotSchedulerTest {
   void appliesChangedSettings() throws IOException {
     server.close();
     var settings = new AtomicReference<>(new Snapshots(1_000, NEVER, 1_000));
-    server.with(server.config().withSnapshots(settings::get)).open();
+    server.with(TestLogConfig.withSnapshots(server.config(), settings::get)).open();
     String large = "x".repeat(60_000);
     for (int i = 0; i < 5; i++) {
       server.commitMany(large, 100); // 6 MB each, so that segments of 16 MB fill up

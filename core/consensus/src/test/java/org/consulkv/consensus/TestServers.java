@@ -57,9 +57,7 @@ final class TestServers implements AutoCloseable {
   RestartableLog start(String id, List<Peer> members, int port) throws IOException {
     addresses.put(id, new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
     RatisLogConfig config =
-        RestartableLog.singleServer(id, port, directory.resolve(id))
-            .withInitialMembers(members)
-            .withRaftMultiplier(RAFT_MULTIPLIER);
+        TestLogConfig.member(id, port, directory.resolve(id), members, RAFT_MULTIPLIER);
     RestartableLog server =
         new RestartableLog(directory.resolve(id)).with(config).with(addressBook()).open();
     running.add(server);

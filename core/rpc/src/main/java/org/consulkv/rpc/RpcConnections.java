@@ -45,11 +45,6 @@ public final class RpcConnections implements RpcClient {
     this.limits = limits;
   }
 
-  /// Without encryption.
-  public static RpcConnections start() {
-    return start("rpc-client", Optional::empty, RpcLimits.DEFAULT);
-  }
-
   /// @param name prefix of the thread names
   /// @param tls read again for every connection
   public static RpcConnections start(

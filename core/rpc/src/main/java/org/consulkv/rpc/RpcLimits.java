@@ -60,20 +60,6 @@ public record RpcLimits(
         idleTimeout);
   }
 
-  RpcLimits withStallTimeout(Duration changed) {
-    return new RpcLimits(
-        messageBytes,
-        callsPerConnection,
-        connections,
-        connectionsPerAddress,
-        handshakeTimeout,
-        streams,
-        connectTimeout,
-        heartbeatInterval,
-        changed,
-        idleTimeout);
-  }
-
   public RpcLimits withMessageBytes(int changed) {
     return new RpcLimits(
         changed,

@@ -48,13 +48,6 @@ public final class RpcServer implements AutoCloseable {
     this.connections = connections;
   }
 
-  /// Starts to listen, without encryption.
-  ///
-  /// @throws IOException if the address cannot be bound
-  public static RpcServer start(InetSocketAddress bind, RpcMethods methods) throws IOException {
-    return start(bind, methods, Optional::empty, RpcLimits.DEFAULT);
-  }
-
   /// Starts to listen.
   ///
   /// @param tls read again for every connection

@@ -32,7 +32,8 @@ class RpcConnectionsTest {
 
   private final RpcMethods methods = new RpcMethods();
   private final CompletableFuture<CompletableFuture<Bytes>> held = new CompletableFuture<>();
-  private final RpcConnections client = RpcConnections.start();
+  private final RpcConnections client =
+      RpcConnections.start("rpc-client", Optional::empty, RpcLimits.DEFAULT);
 
   @SuppressWarnings("NullAway.Init") // by the method below
   private RpcServer server;
@@ -55,7 +56,7 @@ class RpcConnectionsTest {
               held.complete(answer);
               return answer;
             });
-    server = RpcServer.start(local(FreePort.next()), methods);
+    server = RpcServer.start(local(FreePort.next()), methods, Optional::empty, RpcLimits.DEFAULT);
   }
 
   @AfterEach
@@ -151,7 +152,7 @@ class RpcConnectionsTest {
     server.close();
     assertThat(failure(waiting).reason()).isEqualTo(Reason.LOST);
     assertThat(failure(call(address, "echo", "nobody")).reason()).isEqualTo(Reason.UNREACHABLE);
-    server = RpcServer.start(address, methods);
+    server = RpcServer.start(address, methods, Optional::empty, RpcLimits.DEFAULT);
     assertThat(call("echo", "again").get(20, SECONDS).toUtf8()).isEqualTo("again");
   }
 
@@ -214,7 +215,7 @@ class RpcConnectionsTest {
     assertThat(List.of(server.address()))
         .allSatisfy(taken ->
             org.assertj.core.api.Assertions.assertThatThrownBy(
-                    () -> RpcServer.start(taken, methods))
+                    () -> RpcServer.start(taken, methods, Optional::empty, RpcLimits.DEFAULT))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("cannot listen on")
                 .hasMessageContaining(":" + taken.getPort()));

@@ -9,6 +9,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -27,7 +28,8 @@ class RpcServerStopTest {
   private static final Duration LONG = Duration.ofSeconds(20);
   private static final int ROUNDS = 20;
 
-  private final RpcConnections client = RpcConnections.start();
+  private final RpcConnections client =
+      RpcConnections.start("rpc-client", Optional::empty, RpcLimits.DEFAULT);
 
   @AfterEach
   void close() {
@@ -103,7 +105,11 @@ class RpcServerStopTest {
   }
 
   private static RpcServer start(RpcMethods methods) throws IOException {
-    return RpcServer.start(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), methods);
+    return RpcServer.start(
+        new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+        methods,
+        Optional::empty,
+        RpcLimits.DEFAULT);
   }
 
   /// The reason for which a call failed; null if it succeeded.

@@ -88,7 +88,7 @@ class RpcServerTest {
     server.close();
     listen(LONG);
     maxConnections.set(2);
-    try (var client = RpcConnections.start()) {
+    try (var client = RpcConnections.start("rpc-client", Optional::empty, RpcLimits.DEFAULT)) {
       try (Socket first = caller()) {
         assertThat(echo(client)).isEqualTo("hello");
         try (Socket third = caller()) {
@@ -116,7 +116,7 @@ class RpcServerTest {
   }
 
   private boolean canCall() {
-    try (var client = RpcConnections.start()) {
+    try (var client = RpcConnections.start("rpc-client", Optional::empty, RpcLimits.DEFAULT)) {
       return echo(client).equals("hello");
     } catch (Exception refused) {
       return false;

@@ -27,7 +27,8 @@ import org.junit.jupiter.api.Test;
 
 class StreamCallTest {
   private final RpcMethods methods = new RpcMethods();
-  private final RpcConnections client = RpcConnections.start();
+  private final RpcConnections client =
+      RpcConnections.start("rpc-client", Optional::empty, RpcLimits.DEFAULT);
 
   @SuppressWarnings("NullAway.Init") // by the method below
   private RpcServer server;
@@ -40,7 +41,12 @@ class StreamCallTest {
         (in, out) -> {
           throw new RpcException(Reason.REFUSED, "not today");
         });
-    server = RpcServer.start(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), methods);
+    server =
+        RpcServer.start(
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+            methods,
+            Optional::empty,
+            RpcLimits.DEFAULT);
   }
 
   @AfterEach
@@ -147,7 +153,19 @@ class StreamCallTest {
 
   @Test
   void timesOutIfTheServerReadsNothing() throws IOException {
-    RpcLimits shortTimeout = RpcLimits.DEFAULT.withStallTimeout(Duration.ofMillis(300));
+    RpcLimits usual = RpcLimits.DEFAULT;
+    var shortTimeout =
+        new RpcLimits(
+            usual.messageBytes(),
+            usual.callsPerConnection(),
+            usual.connections(),
+            usual.connectionsPerAddress(),
+            usual.handshakeTimeout(),
+            usual.streams(),
+            usual.connectTimeout(),
+            usual.heartbeatInterval(),
+            Duration.ofMillis(300),
+            usual.idleTimeout());
     try (ServerSocket stopped = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         RpcConnections client = RpcConnections.start("hasty", Optional::empty, shortTimeout)) {
       var to = (InetSocketAddress) stopped.getLocalSocketAddress();

@@ -14,9 +14,4 @@ public record CacheCounters(Counter fetched, Counter failed, Counter expired) {
         metrics.counter(CounterMetric.CACHE_FETCH_ERROR),
         metrics.counter(CounterMetric.CACHE_EVICT_EXPIRED));
   }
-
-  /// Counts nothing.
-  public static CacheCounters none() {
-    return new CacheCounters(_ -> {}, _ -> {}, _ -> {});
-  }
 }

@@ -26,8 +26,4 @@ public record UserEvent(
   public long index() {
     return id.getMostSignificantBits() ^ id.getLeastSignificantBits();
   }
-
-  UserEvent at(long time) {
-    return new UserEvent(id, name, payload, nodeFilter, serviceFilter, tagFilter, time);
-  }
 }

@@ -31,7 +31,6 @@ public final class UserEvents {
   private final Function<UserEvent, CompletableFuture<Void>> broadcast;
   private final Deque<UserEvent> received = new ArrayDeque<>();
   private final Set<Runnable> listeners = new LinkedHashSet<>();
-  private long lamportTime = 1;
 
   /// @param node this node's name
   /// @param services this node's services by name, with their tags
@@ -49,17 +48,6 @@ public final class UserEvents {
     this.broadcast = broadcast;
   }
 
-  /// For a single node, which only sends events to itself.
-  public UserEvents(
-      String node,
-      Supplier<? extends Map<String, ? extends Collection<String>>> services,
-      RandomSource randomSource) {
-    this.node = node;
-    this.services = services;
-    this.randomSource = randomSource;
-    broadcast = this::receiveLocally;
-  }
-
   /// Sends an event to all nodes that match its filters.
   ///
   /// @return the event with its id, but without its Lamport time; completes when this node has
@@ -71,15 +59,6 @@ public final class UserEvents {
         new UserEvent(randomSource.uuid(), name, payload, nodeFilter, serviceFilter, tagFilter, 0);
     EventFilter _ = EventFilter.of(event);
     return broadcast.apply(event).thenApply(_ -> event);
-  }
-
-  private CompletableFuture<Void> receiveLocally(UserEvent event) {
-    long time;
-    synchronized (this) {
-      time = ++lamportTime;
-    }
-    receive(event.at(time));
-    return CompletableFuture.completedFuture(null);
   }
 
   /// Receives an event. It is ignored if its filters do not match this node, or are malformed.

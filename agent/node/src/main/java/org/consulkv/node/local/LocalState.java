@@ -42,13 +42,6 @@ public final class LocalState {
   private final Map<String, Long> criticalSinceNanos = new TreeMap<>(FoldedName.ORDER);
   private final UnsyncedItems unsynced = new UnsyncedItems();
 
-  /// Creates the state of an agent without access control.
-  ///
-  /// @param node this agent's node, as it should be in the catalog
-  public LocalState(Node node, Clock clock, DeferredOutputs deferrals) {
-    this(node, clock, deferrals, AgentTokens.DISABLED);
-  }
-
   /// @param node this agent's node, as it should be in the catalog
   /// @param tokens with which the catalog is written
   public LocalState(Node node, Clock clock, DeferredOutputs deferrals, AgentTokens tokens) {

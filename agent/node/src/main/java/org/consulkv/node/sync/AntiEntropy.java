@@ -4,12 +4,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.function.IntSupplier;
 import org.consulkv.node.local.LocalChangeNotifier.Subscription;
 import org.consulkv.node.local.LocalState;
 import org.consulkv.node.local.SyncPlan.SyncStep;
+import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.Timers.Scheduled;
@@ -170,7 +170,7 @@ public final class AntiEntropy implements AutoCloseable {
         return;
       }
       if (failure != null) {
-        Throwable cause = cause(failure);
+        Throwable cause = AsyncErrors.cause(failure);
         LOG.atError().addKeyValue("error", cause.getMessage()).log("failed to sync remote state");
         schedule(intervals.untilRetry(isLeaderless(cause), randomSource));
       }
@@ -189,12 +189,6 @@ public final class AntiEntropy implements AutoCloseable {
       timer.cancel();
     }
     timer = timers.after(pause, this::syncAll);
-  }
-
-  private static Throwable cause(Throwable failure) {
-    return failure instanceof CompletionException && failure.getCause() != null
-        ? failure.getCause()
-        : failure;
   }
 
   private static boolean isLeaderless(Throwable cause) {

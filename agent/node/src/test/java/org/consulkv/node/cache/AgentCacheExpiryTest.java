@@ -24,7 +24,7 @@ class AgentCacheExpiryTest {
           time,
           time,
           new SeededRandomSource(1),
-          CacheCounters.none());
+          new CacheCounters(_ -> {}, _ -> {}, _ -> {}));
 
   private CompletableFuture<CachedResponse<String>> read(Freshness wanted) {
     return cache.fresh("k", servers, wanted);

@@ -6,14 +6,18 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import org.consulkv.ports.Bytes;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.testkit.time.SeededRandomSource;
 import org.junit.jupiter.api.Test;
 
 class UserEventsTest {
+  private final AtomicLong lamportTime = new AtomicLong(1);
   private final UserEvents events =
-      new UserEvents("node1", () -> Map.of("web", List.of("v1")), new SeededRandomSource(1));
+      new UserEvents(
+          "node1", () -> Map.of("web", List.of("v1")), new SeededRandomSource(1), this::loopBack);
 
   @Test
   void listsTheOldestEventFirst() {
@@ -92,5 +96,19 @@ class UserEventsTest {
     int before = events.list("").size();
     events.fire("a", Bytes.EMPTY, node, service, tag).join();
     return events.list("").size() > before;
+  }
+
+  /// Delivers an event as a pool of one member does.
+  private CompletableFuture<Void> loopBack(UserEvent event) {
+    events.receive(
+        new UserEvent(
+            event.id(),
+            event.name(),
+            event.payload(),
+            event.nodeFilter(),
+            event.serviceFilter(),
+            event.tagFilter(),
+            lamportTime.incrementAndGet()));
+    return CompletableFuture.completedFuture(null);
   }
 }

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.consulkv.checks.CheckSettings.Origin;
+import org.consulkv.node.acl.AgentTokens;
 import org.consulkv.server.catalog.CatalogView;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Node;
@@ -26,7 +27,10 @@ class CatalogDiffTest {
     VirtualTime time = new VirtualTime();
     var state =
         new LocalState(
-            NODE, time, new DeferredOutputs(time, new SeededRandomSource(1), Duration.ZERO));
+            NODE,
+            time,
+            new DeferredOutputs(time, new SeededRandomSource(1), Duration.ZERO),
+            AgentTokens.DISABLED);
     var _ =
         state.put(
             new LocalService(service, "", Origin.LOCAL, false),

@@ -13,11 +13,13 @@ import org.consulkv.checks.CheckRunners;
 import org.consulkv.checks.CheckSettings;
 import org.consulkv.checks.CheckSettings.Origin;
 import org.consulkv.checks.CheckStatus;
+import org.consulkv.checks.CheckTls;
 import org.consulkv.config.definition.CheckJson;
 import org.consulkv.config.definition.ServiceDefinition;
 import org.consulkv.config.definition.ServiceDefinitionReader;
 import org.consulkv.hcl.JsonSyntaxParser;
 import org.consulkv.hcl.SyntaxException;
+import org.consulkv.node.acl.AgentTokens;
 import org.consulkv.node.sync.AntiEntropy;
 import org.consulkv.node.sync.LeaderCatalogClient;
 import org.consulkv.node.sync.SyncIntervals;
@@ -66,7 +68,9 @@ public final class SimulatedAgent {
     Node node =
         new Node(
             ID, "node1", "127.0.0.1", "dc1", config.taggedAddresses(), config.nodeMeta(), 0, 0);
-    state = new LocalState(node, time, new DeferredOutputs(time, randomSource, deferral));
+    state =
+        new LocalState(
+            node, time, new DeferredOutputs(time, randomSource, deferral), AgentTokens.DISABLED);
     runners =
         new CheckRunners(
             CheckSettings.DEFAULT,
@@ -75,7 +79,8 @@ public final class SimulatedAgent {
             randomSource,
             new LocalAliasSource(
                 state, CatalogCheckSource.of(server, time), Optional.empty(), () -> "", time),
-            state::report);
+            state::report,
+            () -> CheckTls.SYSTEM);
     registrations =
         new Registrations(
             state, runners, CheckSettings.DEFAULT, directory, time, time, Runnable::run);

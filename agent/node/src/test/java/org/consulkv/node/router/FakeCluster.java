@@ -51,7 +51,7 @@ final class FakeCluster implements RpcClient, ServerDirectory, Leadership {
         new SeededRandomSource(seed),
         RpcRateLimiter.NONE,
         _ -> {},
-        CacheCounters.none());
+        new CacheCounters(_ -> {}, _ -> {}, _ -> {}));
   }
 
   /// Adds a server that answers with its name.

@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import org.consulkv.checks.CheckRunners;
 import org.consulkv.checks.CheckSettings;
 import org.consulkv.checks.CheckSettings.Origin;
+import org.consulkv.checks.CheckTls;
 import org.consulkv.gossip.serf.Keyring;
 import org.consulkv.gossip.serf.Member;
 import org.consulkv.gossip.serf.MemberStatus;
@@ -25,6 +26,7 @@ import org.consulkv.gossip.swim.ProtocolVersions;
 import org.consulkv.gossip.swim.Swim;
 import org.consulkv.gossip.swim.SwimMetrics;
 import org.consulkv.gossip.wire.SwimCodec;
+import org.consulkv.node.acl.AgentTokens;
 import org.consulkv.node.local.DeferredOutputs;
 import org.consulkv.node.local.LocalAliasSource;
 import org.consulkv.node.local.LocalState;
@@ -110,7 +112,8 @@ final class SimulatedProcess implements ClusterMembers {
             new Node(
                 id, name, ip, "dc1", Map.of("lan", ip), Map.of("consul-network-segment", ""), 0, 0),
             cluster.time,
-            new DeferredOutputs(timers, cluster.randomSource, Duration.ZERO));
+            new DeferredOutputs(timers, cluster.randomSource, Duration.ZERO),
+            AgentTokens.DISABLED);
     CheckRunners runners =
         new CheckRunners(
             CheckSettings.DEFAULT,
@@ -118,7 +121,8 @@ final class SimulatedProcess implements ClusterMembers {
             timers,
             cluster.randomSource,
             new LocalAliasSource(state, (_, _, _) -> () -> {}, Optional.empty(), () -> "", timers),
-            state::report);
+            state::report,
+            () -> CheckTls.SYSTEM);
     registrations =
         new Registrations(
             state,

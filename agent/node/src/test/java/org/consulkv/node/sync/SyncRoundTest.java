@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import org.consulkv.node.acl.AgentTokens;
 import org.consulkv.node.local.CatalogItem;
 import org.consulkv.node.local.DeferredOutputs;
 import org.consulkv.node.local.LocalState;
@@ -42,7 +43,8 @@ class SyncRoundTest {
       new LocalState(
           new Node("", "n1", "127.0.0.1", "dc1", Map.of(), Map.of(), 0, 0),
           time,
-          new DeferredOutputs(time, new SeededRandomSource(1), Duration.ZERO));
+          new DeferredOutputs(time, new SeededRandomSource(1), Duration.ZERO),
+          AgentTokens.DISABLED);
 
   @BeforeEach
   void listen() {

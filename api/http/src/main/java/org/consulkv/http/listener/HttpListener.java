@@ -93,17 +93,10 @@ public final class HttpListener implements AutoCloseable {
     ByteBufAllocator.DEFAULT.directBuffer().release();
   }
 
-  /// Starts listening.
-  ///
-  /// @throws IOException if an address cannot be bound; then none is
-  public static HttpListener start(ListenerConfig config, RequestHandlers application)
-      throws IOException {
-    return start(config, application, SocketTransport.best(), null);
-  }
-
   /// Starts listening, with TLS on `tlsAddresses`.
   ///
   /// @param tls the certificates; if null, connections to `tlsAddresses` are closed
+  /// @throws IOException if an address cannot be bound; then none is
   public static HttpListener start(
       ListenerConfig config, RequestHandlers application, @Nullable SslContext tls)
       throws IOException {

@@ -34,10 +34,6 @@ public final class ReadResult<T> implements QueryEvaluator.Measured {
   private volatile long valueBytes;
 
   /// @param pretty whether JSON is indented
-  public ReadResult(T value, ResponseFormat<T> format, boolean pretty) {
-    this(value, format, pretty, false);
-  }
-
   /// @param filtered whether anything was left out that the caller may not read
   public ReadResult(T value, ResponseFormat<T> format, boolean pretty, boolean filtered) {
     this.value = value;

@@ -16,7 +16,7 @@ class ProtocolErrorTest {
   private HttpListener start() {
     try {
       return HttpListener.start(
-          EchoApplication.config(EchoApplication.loopback(), 200), application);
+          EchoApplication.config(EchoApplication.loopback(), 200), application, null);
     } catch (IOException e) {
       throw new AssertionError(e);
     }

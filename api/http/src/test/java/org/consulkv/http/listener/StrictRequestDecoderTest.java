@@ -38,7 +38,8 @@ class StrictRequestDecoderTest {
               }
             };
     try {
-      return HttpListener.start(EchoApplication.config(EchoApplication.loopback(), 200), counting);
+      return HttpListener.start(
+          EchoApplication.config(EchoApplication.loopback(), 200), counting, null);
     } catch (IOException e) {
       throw new AssertionError(e);
     }

@@ -19,7 +19,7 @@ class ResponseCacheTest {
   private record TestQuery(int number, int bytes) {
     Indexed<ReadResult<String>> evaluate() {
       EVALUATIONS.incrementAndGet();
-      return new Indexed<>(1, new ReadResult<>("x".repeat(bytes), FORM, false));
+      return new Indexed<>(1, new ReadResult<>("x".repeat(bytes), FORM, false, false));
     }
   }
 

@@ -28,9 +28,4 @@ public record NewToken(
   public NewToken {
     roles = List.copyOf(roles);
   }
-
-  /// A global token with random ids that does not expire.
-  public static NewToken of(String description, NewGrants grants) {
-    return new NewToken("", "", description, List.of(), grants, false, "", "", Duration.ZERO, null);
-  }
 }

@@ -133,10 +133,6 @@ public final class Selectors<T> {
       return field(name, new TextField<>(value));
     }
 
-    public Builder<T> number(String name, ToLongFunction<T> value) {
-      return field(name, new NumberField<>(value));
-    }
-
     /// An unsigned number that also supports `<`, `<=`, `>` and `>=`.
     public Builder<T> ordered(String name, ToLongFunction<T> value) {
       return field(name, new Field.OrderedField<>(value));
@@ -145,15 +141,6 @@ public final class Selectors<T> {
     /// A document of any structure.
     public Builder<T> json(String name, Function<T, JsonNode> value) {
       return field(name, new JsonField<>(value));
-    }
-
-    public Builder<T> flag(String name, Predicate<T> value) {
-      return field(name, new FlagField<>(value));
-    }
-
-    /// A list of strings; null is an empty list.
-    public Builder<T> texts(String name, Function<T, @Nullable List<String>> value) {
-      return field(name, new TextListField<>(value));
     }
 
     /// A map of strings with arbitrary keys; null is an empty map.
@@ -167,21 +154,9 @@ public final class Selectors<T> {
       return field(name, new MapField<>(value, new TextListField<>(texts -> texts)));
     }
 
-    /// A map of objects with arbitrary keys; null is an empty map.
-    public <V> Builder<T> map(
-        String name, Function<T, @Nullable Map<String, V>> value, Selectors<V> inner) {
-      return field(name, new MapField<>(value, inner::matching));
-    }
-
     /// A nested object; null if it is missing.
     public <V> Builder<T> object(String name, Function<T, @Nullable V> value, Selectors<V> inner) {
       return field(name, new ObjectField<>(value, inner));
-    }
-
-    /// A list of objects. A comparison is true if it is true for any element.
-    public <V> Builder<T> list(
-        String name, Function<T, @Nullable List<V>> value, Selectors<V> inner) {
-      return field(name, new ListField<>(value, inner));
     }
 
     private Builder<T> field(String name, Field<T> field) {

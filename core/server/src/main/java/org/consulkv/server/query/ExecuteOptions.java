@@ -9,9 +9,4 @@ package org.consulkv.server.query;
 /// @param source the client's address, for `_ip`; may be empty
 /// @param token the request's ACL token, for queries without a token of their own; may be empty
 public record ExecuteOptions(
-    int limit, boolean connect, String agent, String near, String source, String token) {
-  /// All instances in random order.
-  public static ExecuteOptions of(String agent) {
-    return new ExecuteOptions(0, false, agent, "", "", "");
-  }
-}
+    int limit, boolean connect, String agent, String near, String source, String token) {}

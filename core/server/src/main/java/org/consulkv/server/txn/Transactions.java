@@ -37,13 +37,6 @@ public final class Transactions {
     this.limit = limit;
   }
 
-  /// Creates a transaction.
-  ///
-  /// @throws ApiException if it has too many operations
-  public TxnCommand check(List<TxnOp> operations) {
-    return check(new TxnCommand(operations));
-  }
-
   /// Returns the transaction.
   ///
   /// @throws ApiException if it has too many operations

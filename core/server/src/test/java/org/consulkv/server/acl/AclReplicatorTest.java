@@ -246,7 +246,7 @@ class AclReplicatorTest {
 
     AclServer.assertRefused(writes.createPolicy("p", "", "", List.of()), refusal);
     AclServer.assertRefused(writes.createRole("r", "", NewGrants.NONE), refusal);
-    AclServer.assertRefused(writes.createToken(NewToken.of("", NewGrants.NONE)), refusal);
+    AclServer.assertRefused(writes.createToken(AclServer.newToken("", NewGrants.NONE)), refusal);
     AclServer.assertRefused(
         writes.bootstrap(0, ""), "Only the primary datacenter can be bootstrapped");
   }

@@ -49,7 +49,7 @@ class AclResolverTest {
     server.token("anyone", READ);
     server
         .writes
-        .updateToken(Token.ANONYMOUS, NewToken.of("", AclServer.policies("anyone")))
+        .updateToken(Token.ANONYMOUS, AclServer.newToken("", AclServer.policies("anyone")))
         .join();
     assertThat(
             server
@@ -143,7 +143,7 @@ class AclResolverTest {
 
   @Test
   void refusesAnExpiredTokenBeforeItIsDeleted() {
-    NewToken asked = NewToken.of("", NewGrants.NONE);
+    NewToken asked = AclServer.newToken("", NewGrants.NONE);
     Token token =
         server
             .writes
@@ -248,7 +248,7 @@ class AclResolverTest {
                 .writes
                 .updatePolicy(policyOf(token), "p", "", gen.oneOf(READ, WRITE, ""), List.of())
                 .join();
-        case 1 -> server.writes.createToken(NewToken.of("", NewGrants.NONE)).join();
+        case 1 -> server.writes.createToken(AclServer.newToken("", NewGrants.NONE)).join();
         case 2 -> server.node.put("a", "b");
         default -> {}
       }
@@ -294,7 +294,10 @@ class AclResolverTest {
     List.of("q", "r", "s").forEach(name -> server.token(name, rules));
     assertThat(server.allows(one, Access.READ, "a")).isFalse();
     Token all =
-        server.writes.createToken(NewToken.of("", AclServer.policies("p", "q", "r", "s"))).join();
+        server
+            .writes
+            .createToken(AclServer.newToken("", AclServer.policies("p", "q", "r", "s")))
+            .join();
     assertThatThrownBy(() -> server.allows(all, Access.READ, "a"))
         .hasMessageContaining("more than 100000 rules");
   }
@@ -303,7 +306,7 @@ class AclResolverTest {
   void refusesATokenWithTooManyLinks() {
     server.token("p", READ);
     var links = AclServer.policies(Collections.nCopies(2049, "p").toArray(String[]::new));
-    assertThatThrownBy(() -> server.writes.createToken(NewToken.of("", links)).join())
+    assertThatThrownBy(() -> server.writes.createToken(AclServer.newToken("", links)).join())
         .hasMessageContaining("Invalid Policies: a token may have at most 2048");
   }
 

@@ -2,6 +2,7 @@ package org.consulkv.server.acl;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.server.TestServer;
@@ -54,7 +55,7 @@ final class AclServer {
   /// A token with a new policy of this name.
   Token token(String policy, String rules) {
     writes.createPolicy(policy, "", rules, List.of()).join();
-    return writes.createToken(NewToken.of("", policies(policy))).join();
+    return writes.createToken(newToken("", policies(policy))).join();
   }
 
   static NewGrants policies(String... names) {
@@ -78,5 +79,10 @@ final class AclServer {
 
   static void assertRefused(CompletableFuture<?> answer, String message) {
     assertThatThrownBy(answer::join).cause().isInstanceOf(ApiException.class).hasMessage(message);
+  }
+
+  /// A global token with random ids that does not expire.
+  static NewToken newToken(String description, NewGrants grants) {
+    return new NewToken("", "", description, List.of(), grants, false, "", "", Duration.ZERO, null);
   }
 }

@@ -105,7 +105,7 @@ class AclWritesTest {
     assertRefused(
         writes.updatePolicy(UNKNOWN, "z", "", "", List.of()), "cannot find policy " + UNKNOWN);
     assertRefused(
-        writes.updateToken(UNKNOWN, NewToken.of("x", NewGrants.NONE)),
+        writes.updateToken(UNKNOWN, AclServer.newToken("x", NewGrants.NONE)),
         "Cannot find token \"" + UNKNOWN + "\"");
     assertRefused(writes.cloneToken(UNKNOWN, ""), "ACL not found");
     writes.deleteToken(UNKNOWN).join();
@@ -115,13 +115,14 @@ class AclWritesTest {
   @Test
   void refusesLinksToNothing() {
     assertRefused(
-        writes.createToken(NewToken.of("", policies("nosuch"))),
+        writes.createToken(AclServer.newToken("", policies("nosuch"))),
         "No such ACL policy with name \"nosuch\"");
     assertRefused(
-        writes.createToken(NewToken.of("", policies(""))), "No such ACL policy with name \"\"");
+        writes.createToken(AclServer.newToken("", policies(""))),
+        "No such ACL policy with name \"\"");
     assertRefused(
         writes.createToken(
-            NewToken.of(
+            AclServer.newToken(
                 "",
                 new NewGrants(
                     List.of(new Link(UNKNOWN.text(), "")), List.of(), List.of(), List.of()))),
@@ -217,7 +218,8 @@ class AclWritesTest {
   @Test
   void keepsWhatIdentifiesATokenInUpdates() {
     Token token = expiring(Duration.ofHours(2), null).join();
-    Token updated = writes.updateToken(token.accessor(), NewToken.of("two", NewGrants.NONE)).join();
+    Token updated =
+        writes.updateToken(token.accessor(), AclServer.newToken("two", NewGrants.NONE)).join();
     assertThat(updated.description()).isEqualTo("two");
     assertThat(updated.secret()).isEqualTo(token.secret());
     assertThat(updated.expirationTime()).isEqualTo(token.expirationTime());

@@ -98,7 +98,9 @@ final class ReplicatedServers implements PrimaryDatacenter {
   Token token(String rules, String... datacenters) {
     String name = "policy" + primary.reads().snapshot().index();
     new AclClient(primary).createPolicy(name, "", rules, List.of(datacenters)).join();
-    return new AclClient(primary).createToken(NewToken.of("", AclServer.policies(name))).join();
+    return new AclClient(primary)
+        .createToken(AclServer.newToken("", AclServer.policies(name)))
+        .join();
   }
 
   static CompletableFuture<Token> localToken(Server server) {

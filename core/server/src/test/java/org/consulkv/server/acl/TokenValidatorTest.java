@@ -138,7 +138,7 @@ class TokenValidatorTest {
                     tooMany(new Grants.TemplatedPolicy("builtin/dns", "", List.of()))))
         .forEach((field, grants) ->
             assertRefused(
-                server.writes.createToken(NewToken.of("", grants)),
+                server.writes.createToken(AclServer.newToken("", grants)),
                 "Invalid " + field + ": a token may have at most 2048"));
   }
 

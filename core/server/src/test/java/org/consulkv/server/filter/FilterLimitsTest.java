@@ -15,6 +15,7 @@ import org.consulkv.server.blocking.QueryEvaluator;
 import org.consulkv.server.blocking.QueryEvaluator.Place;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
+import org.consulkv.server.json.JsonMapping;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.radix.RowMeter;
@@ -117,9 +118,11 @@ class FilterLimitsTest {
     Filter<String> manyComparisons = parse("Node == b or ".repeat(1000) + "Node == b");
     assertThatThrownBy(() -> manyComparisons.of(List.of("a"), slow))
         .hasMessageContaining("takes longer");
-    Selectors<List<String>> lists =
-        Selectors.<List<String>>builder().list("All", list -> list, TEXT).build();
-    List<List<String>> longList = List.of(Collections.nCopies(1000, "a"));
+    record Item(String node) {}
+    record Items(List<Item> all) {}
+    JsonMapping<Item> item = JsonMapping.of(Item.class).field("Node");
+    Selectors<Items> lists = Selectors.of(JsonMapping.of(Items.class).field("All", item.list()));
+    List<Items> longList = List.of(new Items(Collections.nCopies(1000, new Item("a"))));
     assertThatThrownBy(() -> Filter.parse("All.Node == b", lists).of(longList, slow))
         .hasMessageContaining("takes longer");
   }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.List;
 import java.util.Map;
 import org.consulkv.server.error.ApiException;
+import org.consulkv.server.json.JsonMapping;
 import org.consulkv.testkit.seed.Gen;
 import org.consulkv.testkit.seed.SeededTest;
 import org.jspecify.annotations.Nullable;
@@ -21,18 +22,19 @@ class FilterTest {
       List<Port> ports,
       Map<String, Port> named) {}
 
-  private static final Selectors<Port> PORT =
-      Selectors.<Port>builder().number("Number", Port::number).flag("Open", Port::open).build();
+  private static final JsonMapping<Port> PORT =
+      JsonMapping.of(Port.class).field("Number").field("Open");
 
   private static final Selectors<Host> HOST =
-      Selectors.<Host>builder()
-          .text("Name", Host::name)
-          .texts("Tags", Host::tags)
-          .textMap("Meta", Host::meta)
-          .list("Ports", Host::ports, PORT)
-          .map("Named", Host::named, PORT)
-          .object("First", host -> host.ports().isEmpty() ? null : host.ports().getFirst(), PORT)
-          .build();
+      Selectors.of(
+          JsonMapping.of(Host.class)
+              .field("Name")
+              .field("Tags")
+              .field("Meta")
+              .field("Ports", PORT.list())
+              .field("Named", PORT.map())
+              .computed(
+                  "First", PORT, host -> host.ports().isEmpty() ? null : host.ports().getFirst()));
 
   private static final Host WEB =
       new Host(

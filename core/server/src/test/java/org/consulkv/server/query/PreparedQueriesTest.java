@@ -27,6 +27,8 @@ import org.consulkv.state.query.QueryId;
 import org.junit.jupiter.api.Test;
 
 class PreparedQueriesTest {
+  private static final ExecuteOptions ALL_INSTANCES =
+      new ExecuteOptions(0, false, "node1", "", "", "");
   private final TestServer one = new TestServer();
 
   @Test
@@ -141,9 +143,8 @@ class PreparedQueriesTest {
 
   @Test
   void executingFindsNothingWithoutSuchAQuery() {
-    assertThat(execute("nosuch", ExecuteOptions.of("node1"))).isEmpty();
-    assertThat(execute("8b2e5c7a-1111-2222-3333-444455556666", ExecuteOptions.of("node1")))
-        .isEmpty();
+    assertThat(execute("nosuch", ALL_INSTANCES)).isEmpty();
+    assertThat(execute("8b2e5c7a-1111-2222-3333-444455556666", ALL_INSTANCES)).isEmpty();
   }
 
   @Test
@@ -246,7 +247,7 @@ class PreparedQueriesTest {
   }
 
   private List<String> found(String name) {
-    return execute(name, ExecuteOptions.of("node1")).orElseThrow().nodes().stream()
+    return execute(name, ALL_INSTANCES).orElseThrow().nodes().stream()
         .map(health -> health.node().name())
         .toList();
   }

@@ -18,6 +18,7 @@ import org.consulkv.state.catalog.Service;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.txn.CatalogVerb;
 import org.consulkv.state.txn.KvVerb;
+import org.consulkv.state.txn.TxnCommand;
 import org.consulkv.state.txn.TxnOp;
 import org.consulkv.state.txn.TxnOutcome;
 import org.consulkv.state.txn.TxnOutcome.Failure;
@@ -31,8 +32,9 @@ class TransactionsTest {
 
   @Test
   void transactionMayHave64OperationsAndNoMore() {
-    assertThat(transactions.check(Collections.nCopies(64, set("a"))).operations()).hasSize(64);
-    assertThatThrownBy(() -> transactions.check(Collections.nCopies(65, set("a"))))
+    assertThat(transactions.check(new TxnCommand(Collections.nCopies(64, set("a")))).operations())
+        .hasSize(64);
+    assertThatThrownBy(() -> transactions.check(new TxnCommand(Collections.nCopies(65, set("a")))))
         .hasMessage("Transaction contains too many operations (65 > 64)")
         .isInstanceOfSatisfying(
             ApiException.class,
@@ -85,7 +87,10 @@ class TransactionsTest {
 
   private TxnOutcome write(TxnOp... operations) {
     return transactions
-        .write(Authorizer.UNRESTRICTED, transactions.check(List.of(operations)), () -> "")
+        .write(
+            Authorizer.UNRESTRICTED,
+            transactions.check(new TxnCommand(List.of(operations))),
+            () -> "")
         .join();
   }
 

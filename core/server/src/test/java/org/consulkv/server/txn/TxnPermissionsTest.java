@@ -80,7 +80,8 @@ class TxnPermissionsTest {
     var meter = new RowMeter(Long.MAX_VALUE);
     var tree = new TxnOutcome.KvTree(store.snapshot().metered(meter), Key.of(""), false);
 
-    TxnPermissions.forEachReadable(caller, new TxnOutcome.Committed(List.of(tree)), _ -> true);
+    TxnPermissions.forEachReadable(
+        caller, new TxnOutcome.Committed(List.of(tree), null), _ -> true);
 
     assertThat(meter.stop()).isEqualTo(2);
   }

@@ -19,9 +19,6 @@ public sealed interface TxnOutcome extends Outcome {
   /// @param results the results of all operations, in their order
   /// @param succeeded whether the conditions held; null for a transaction without branches
   record Committed(List<Item> results, @Nullable Boolean succeeded) implements TxnOutcome {
-    public Committed(List<Item> results) {
-      this(results, null);
-    }
 
     public Committed {
       results = List.copyOf(results);

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
@@ -22,12 +23,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import org.consulkv.consensus.InMemoryLog;
 import org.consulkv.consensus.LogLimits;
+import org.consulkv.consensus.RaftObserver;
 import org.consulkv.consensus.RatisLog;
 import org.consulkv.consensus.RatisLogConfig;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.LogStatus.Peer;
 import org.consulkv.ports.ReplicatedLog;
 import org.consulkv.ports.StateMachine;
+import org.consulkv.rpc.RpcLimits;
 
 /// Measures commands per second and the CPU time of each, with proposers that wait for the outcome
 /// as HTTP clients do.
@@ -91,12 +94,25 @@ public final class LogThroughput {
     if (kind.equals("three")) {
       return three(directory, machine, limits);
     }
+    List<Peer> alone = List.of(new Peer("bench", "127.0.0.1:" + port, true));
     return RatisLog.open(
-        RatisLogConfig.singleServer(
-                "bench", new InetSocketAddress(local, port), "127.0.0.1:" + port, directory)
-            .withLimits(limits),
-        machine,
-        LogThroughput::stop);
+        config("bench", port, directory, alone, limits), machine, LogThroughput::stop);
+  }
+
+  private static RatisLogConfig config(
+      String id, int port, Path directory, List<Peer> members, LogLimits limits) {
+    return new RatisLogConfig(
+        id,
+        new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
+        directory,
+        members,
+        true,
+        5,
+        () -> RatisLogConfig.Snapshots.DEFAULT,
+        limits,
+        Optional::empty,
+        RpcLimits.DEFAULT,
+        RaftObserver.NONE);
   }
 
   private static int freePort(InetAddress local) throws IOException {
@@ -119,13 +135,7 @@ public final class LogThroughput {
     var machines = List.of(machine, new CountingStateMachine(), new CountingStateMachine());
     for (int i = 0; i < 3; i++) {
       RatisLogConfig config =
-          RatisLogConfig.singleServer(
-                  "n" + i,
-                  new InetSocketAddress(local, ports.get(i)),
-                  members.get(i).address(),
-                  directory.resolve("n" + i))
-              .withInitialMembers(members)
-              .withLimits(limits);
+          config("n" + i, ports.get(i), directory.resolve("n" + i), members, limits);
       logs.add(RatisLog.open(config, machines.get(i), LogThroughput::stop));
     }
     while (logs.stream().noneMatch(RatisLog::leads)) {

@@ -1,0 +1,65 @@
+package org.consulkv.consensus;
+
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.consulkv.consensus.RatisLogConfig.Snapshots;
+import org.consulkv.ports.LogStatus.Peer;
+import org.consulkv.rpc.RpcLimits;
+
+/// Configurations of logs on the loopback address, with fsync and without TLS.
+final class TestLogConfig {
+  private TestLogConfig() {}
+
+  /// A server that starts a cluster by itself.
+  static RatisLogConfig singleServer(String id, int port, Path directory) {
+    return member(id, port, directory, List.of(new Peer(id, "127.0.0.1:" + port, true)), 5);
+  }
+
+  static RatisLogConfig member(
+      String id, int port, Path directory, List<Peer> initialMembers, int raftMultiplier) {
+    return new RatisLogConfig(
+        id,
+        new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
+        directory,
+        initialMembers,
+        true,
+        raftMultiplier,
+        () -> Snapshots.DEFAULT,
+        LogLimits.DEFAULT,
+        Optional::empty,
+        RpcLimits.DEFAULT,
+        RaftObserver.NONE);
+  }
+
+  static RatisLogConfig withSnapshots(RatisLogConfig config, Snapshots snapshots) {
+    return withSnapshots(config, () -> snapshots);
+  }
+
+  static RatisLogConfig withSnapshots(RatisLogConfig config, Supplier<Snapshots> snapshots) {
+    return copy(config, snapshots, config.limits());
+  }
+
+  static RatisLogConfig withLimits(RatisLogConfig config, LogLimits limits) {
+    return copy(config, config.snapshots(), limits);
+  }
+
+  private static RatisLogConfig copy(
+      RatisLogConfig from, Supplier<Snapshots> snapshots, LogLimits limits) {
+    return new RatisLogConfig(
+        from.id(),
+        from.bind(),
+        from.directory(),
+        from.initialMembers(),
+        from.fsync(),
+        from.raftMultiplier(),
+        snapshots,
+        limits,
+        from.tls(),
+        from.rpc(),
+        from.observer());
+  }
+}
