@@ -41,6 +41,7 @@ class ArchitectureTest {
         .resideInAnyPackage(
             "org.consulkv.state..",
             "org.consulkv.ports..",
+            "org.consulkv.base.digest",
             "org.consulkv.base.text..",
             "java.lang..",
             "java.util..",
@@ -49,7 +50,6 @@ class ArchitectureTest {
             "java.nio.charset",
             "java.time",
             "java.math",
-            "java.security",
             "com.google.protobuf",
             "com.google.errorprone.annotations..",
             "org.jspecify.annotations")
