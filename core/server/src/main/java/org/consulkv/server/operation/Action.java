@@ -13,8 +13,8 @@ public non-sealed interface Action<R extends @Nullable Object> extends Operation
     return false;
   }
 
-  /// Runs after validation and authorization, on an event loop or a thread of the log: must not
-  /// block. If the permission depends on stored data, the command must carry what was authorized.
+  /// Runs after validation and authorization, possibly on an event loop: must not block. If the
+  /// permission depends on stored data, the command must carry what was authorized.
   ///
   /// @return only what the caller may read; fails with an [ApiException]
   CompletableFuture<R> run(Context context);

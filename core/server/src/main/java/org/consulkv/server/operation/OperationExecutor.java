@@ -37,7 +37,9 @@ public final class OperationExecutor {
     if (action.needsCurrentState(context(caller))) {
       CompletableFuture<Void> barrier = reads.barrier(Consistency.DEFAULT);
       if (!barrier.isDone() || barrier.isCompletedExceptionally()) {
-        return barrier.thenCompose(_ -> action.run(authorize(caller.current(), action)));
+        // Parsing a large policy on a thread of the log would delay heartbeats and all writes.
+        return barrier.thenComposeAsync(
+            _ -> action.run(authorize(caller.current(), action)), Thread::startVirtualThread);
       }
     }
     return action.run(authorize(caller, action));

@@ -38,6 +38,8 @@ import org.consulkv.state.store.CommandCodec;
 import org.junit.jupiter.api.Test;
 
 class OperationExecutorTest {
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
   private final TestServer node = new TestServer();
   private final OperationExecutor executor = node.server.operations();
   private final List<String> audited = new ArrayList<>();
@@ -132,9 +134,36 @@ class OperationExecutorTest {
     node.log.lead(true);
     node.time.advance(Duration.ofSeconds(1));
     assertThat(result)
-        .failsWithin(Duration.ZERO)
+        .failsWithin(TIMEOUT)
         .withThrowableThat()
         .withCauseInstanceOf(PermissionDeniedException.class);
+  }
+
+  private record FindThread() implements Action<Thread> {
+    @Override
+    public Permission permission(Context context) {
+      return Permission.NONE;
+    }
+
+    @Override
+    public boolean needsCurrentState(Context context) {
+      return true;
+    }
+
+    @Override
+    public CompletableFuture<Thread> run(Context context) {
+      return CompletableFuture.completedFuture(Thread.currentThread());
+    }
+  }
+
+  @Test
+  void runsNoActionOnTheThreadThatEndsTheWaitForTheCurrentState() {
+    node.log.lead(false);
+    CompletableFuture<Thread> thread = executor.run(Caller.SYSTEM, new FindThread());
+
+    node.log.lead(true);
+    node.time.advance(Duration.ofSeconds(1));
+    assertThat(thread).succeedsWithin(TIMEOUT).isNotSameAs(Thread.currentThread());
   }
 
   @Test
@@ -206,7 +235,7 @@ class OperationExecutorTest {
         .isInstanceOf(SessionOutcome.Created.class);
     node.time.advance(Duration.ofSeconds(1));
     assertThat(destroyed)
-        .failsWithin(Duration.ZERO)
+        .failsWithin(TIMEOUT)
         .withThrowableThat()
         .withCauseInstanceOf(PermissionDeniedException.class);
   }
