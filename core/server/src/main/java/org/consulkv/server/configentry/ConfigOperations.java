@@ -54,7 +54,7 @@ public final class ConfigOperations {
 
     @Override
     public boolean needsCurrentState(Context context) {
-      return true;
+      return context.caller().has(permission(context)); // a denial does not wait for a leader
     }
 
     @Override

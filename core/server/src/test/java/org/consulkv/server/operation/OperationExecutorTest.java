@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
@@ -23,11 +24,14 @@ import org.consulkv.server.access.ResolvedToken;
 import org.consulkv.server.access.Resource;
 import org.consulkv.server.access.ResultFilter;
 import org.consulkv.server.access.Rule;
+import org.consulkv.server.configentry.ConfigOperations;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
 import org.consulkv.server.kv.KvReads;
 import org.consulkv.server.session.SessionOperations;
 import org.consulkv.state.Indexed;
+import org.consulkv.state.configentry.ConfigEntry;
+import org.consulkv.state.configentry.ConfigValue;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvCommand;
 import org.consulkv.state.session.Session;
@@ -137,6 +141,19 @@ class OperationExecutorTest {
         .failsWithin(TIMEOUT)
         .withThrowableThat()
         .withCauseInstanceOf(PermissionDeniedException.class);
+  }
+
+  @Test
+  void deniesAConfigurationEntryWithoutWaitingForALeader() {
+    node.log.lead(false);
+    var put =
+        new ConfigOperations.Put(
+            ConfigEntry.of(ConfigEntry.SERVICE_DEFAULTS, "web", ConfigValue.Fields.NONE),
+            OptionalLong.empty());
+
+    assertThatThrownBy(() -> executor.run(caller("a/", Access.WRITE), put).getNow(null))
+        .isInstanceOf(PermissionDeniedException.class);
+    assertThat(audited).containsExactly("service-defaults:web", "denied");
   }
 
   private record FindThread() implements Action<Thread> {
