@@ -17,8 +17,9 @@ import org.consulkv.benchmarks.load.Workload.Measurement;
 /// Runs the workloads and prints their results as a Markdown table.
 ///
 /// Arguments: the executables, separated by commas; the number of rounds; the seconds per round;
-/// and the names of the workloads (default: all). Several executables, and workloads that are
-/// joined by `+`, are measured in [Turns]. Each row shows the round with the median result.
+/// and the names of the workloads (default: all but the [LongRows]). Several executables, and
+/// workloads that are joined by `+`, are measured in [Turns]. Each row shows the round with the
+/// median result.
 public final class BenchmarkTable {
   private static final int PUT_KEYS = 10_000;
   private static final int TXN_SETS = 10;
@@ -29,9 +30,9 @@ public final class BenchmarkTable {
     Duration measured = Duration.ofSeconds(Integer.parseInt(args[2]));
     List<String> names = List.of(args).subList(3, args.length);
 
-    Set<String> known = workloads().keySet();
+    Set<String> known = all().keySet();
     List<List<String>> groups =
-        (names.isEmpty() ? known : names)
+        (names.isEmpty() ? workloads().keySet() : names)
             .stream().map(group -> List.of(group.split("[+]", -1))).toList();
     if (!groups.stream().allMatch(known::containsAll)) {
       System.err.println("Unknown workload. Choose from: " + String.join(" ", known));
@@ -62,7 +63,7 @@ public final class BenchmarkTable {
     Turns turns = new Turns();
     List<Callable<Row>> rows = new ArrayList<>();
     for (String name : names) {
-      Workload workload = Objects.requireNonNull(workloads().get(name));
+      Workload workload = Objects.requireNonNull(all().get(name));
       for (String executable : executables) {
         // Agents run in directories of their own. A name without a slash is looked up in the PATH.
         Path consul =
@@ -73,6 +74,12 @@ public final class BenchmarkTable {
       }
     }
     return turns.runAll(rows);
+  }
+
+  private static Map<String, Workload> all() {
+    Map<String, Workload> rows = workloads();
+    rows.putAll(LongRows.all());
+    return rows;
   }
 
   private static Map<String, Workload> workloads() {

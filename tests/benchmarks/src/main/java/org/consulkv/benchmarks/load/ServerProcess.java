@@ -4,10 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.File;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -188,6 +190,7 @@ final class ServerProcess implements AutoCloseable {
     builder.redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.appendTo(log));
     builder.environment().keySet().removeIf(name -> name.startsWith("CONSUL_"));
     builder.environment().put("CONSUL_BUILD", "0");
+    builder.environment().put("CONSUL_JAVA_OPTS", System.getenv().getOrDefault("AGENT_OPTS", ""));
     return builder.start();
   }
 
@@ -236,8 +239,42 @@ final class ServerProcess implements AutoCloseable {
 
   /// Resident memory in bytes.
   long residentBytes() throws IOException {
+    return statusBytes("VmRSS:");
+  }
+
+  /// The most resident memory since the start, in bytes.
+  long peakResidentBytes() throws IOException {
+    return statusBytes("VmHWM:");
+  }
+
+  /// The size of the data directory in bytes.
+  long diskBytes() {
+    return size(folder.resolve("data").toFile());
+  }
+
+  /// Files that the agent deletes meanwhile count as empty.
+  private static long size(File file) {
+    File[] children = file.listFiles();
+    return children == null
+        ? file.length()
+        : Stream.of(children).mapToLong(ServerProcess::size).sum();
+  }
+
+  /// Returns the body of a successful GET.
+  String text(String path) throws IOException {
+    try (InputStream body =
+        URI.create("http://127.0.0.1:" + http.getPort() + path).toURL().openStream()) {
+      return new String(body.readAllBytes(), UTF_8);
+    }
+  }
+
+  boolean isAlive() {
+    return process.isAlive();
+  }
+
+  private long statusBytes(String field) throws IOException {
     for (String line : Files.readAllLines(Path.of("/proc/" + process.pid() + "/status"), UTF_8)) {
-      if (line.startsWith("VmRSS:")) {
+      if (line.startsWith(field)) {
         return Long.parseLong(line.replaceAll("[^0-9]", "")) * 1024;
       }
     }

@@ -1,10 +1,6 @@
 package org.consulkv.benchmarks.load;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -68,7 +64,7 @@ record ThreeServers(List<ServerProcess> all) implements AutoCloseable {
     return setting -> {
       try (ThreeServers servers = start(ServerProcess::etcd, Requests.etcdPut("bench/first"))) {
         for (ServerProcess member : servers.all()) {
-          if (text(member, "/metrics").contains("\netcd_server_is_leader 1") == leader) {
+          if (member.text("/metrics").contains("\netcd_server_is_leader 1") == leader) {
             return workload.measure(setting, member, servers.all());
           }
         }
@@ -89,7 +85,7 @@ record ThreeServers(List<ServerProcess> all) implements AutoCloseable {
   }
 
   ServerProcess leader() throws IOException {
-    String address = text(all.getFirst(), "/v1/status/leader").replace("\"", "").strip();
+    String address = all.getFirst().text("/v1/status/leader").replace("\"", "").strip();
     for (ServerProcess server : all) {
       if (server.serverAddress().equals(address)) {
         return server;
@@ -105,13 +101,6 @@ record ThreeServers(List<ServerProcess> all) implements AutoCloseable {
   List<ServerProcess> followers() throws IOException {
     ServerProcess leader = leader();
     return all.stream().filter(server -> server != leader).toList();
-  }
-
-  private static String text(ServerProcess server, String path) throws IOException {
-    URI uri = URI.create("http://127.0.0.1:" + server.http().getPort() + path);
-    try (InputStream body = uri.toURL().openStream()) {
-      return new String(body.readAllBytes(), UTF_8);
-    }
   }
 
   @Override

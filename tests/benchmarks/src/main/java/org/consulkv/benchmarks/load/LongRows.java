@@ -1,0 +1,23 @@
+package org.consulkv.benchmarks.load;
+
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/// The rows that take minutes, and therefore run only when they are named. System properties make
+/// them smaller for a trial: `keys`, and `seconds` for the rows that have a fixed duration.
+final class LongRows {
+  static Map<String, Workload> all() {
+    int keys = Integer.getInteger("keys", 1_000_000);
+    var rows = new LinkedHashMap<String, Workload>();
+    rows.put("million-keys", new MillionKeys(keys, 9_600, duration(Duration.ofMinutes(10))));
+    rows.put("million-keys-2000", new MillionKeys(keys, 2_000, duration(Duration.ofMinutes(10))));
+    return rows;
+  }
+
+  private static Duration duration(Duration normal) {
+    return Duration.ofSeconds(Long.getLong("seconds", normal.toSeconds()));
+  }
+
+  private LongRows() {}
+}
