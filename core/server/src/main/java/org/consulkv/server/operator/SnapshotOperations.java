@@ -49,10 +49,11 @@ import org.slf4j.LoggerFactory;
 
 /// Saves the state to a snapshot archive, and restores it from one.
 ///
-/// Threading: thread-safe. The methods block, so the operations call them on a virtual thread.
+/// Threading: thread-safe. The methods block and compute for seconds, so each operation has a
+/// platform thread: a virtual one would keep its carrier from other requests.
 public final class SnapshotOperations {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotOperations.class);
-  private static final int IN_FLIGHT = 4;
+  private static final int IN_FLIGHT = 16;
 
   private final ReplicatedLog<Outcome> log;
   private final Store store;
@@ -103,7 +104,7 @@ public final class SnapshotOperations {
               throw new UncheckedIOException("failed to close an archive", e);
             }
           },
-          Thread::startVirtualThread);
+          task -> Thread.ofPlatform().daemon().name("snapshot-archive").start(task));
     }
 
     R runBlocking(SnapshotOperations snapshots, Caller caller) throws IOException;

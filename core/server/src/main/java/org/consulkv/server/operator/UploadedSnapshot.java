@@ -162,7 +162,8 @@ final class UploadedSnapshot implements AutoCloseable {
       switch (header.name()) {
         case SnapshotArchive.META -> copySmall(tar, header, digest);
         case SnapshotArchive.STATE -> {
-          try (OutputStream out = Files.newOutputStream(stateFile)) {
+          Files.delete(stateFile); // it has only reserved the name
+          try (OutputStream out = DurableFiles.createSecret(stateFile)) {
             copy(tar, header.size(), digest, out);
           }
         }

@@ -10,8 +10,9 @@ import org.jspecify.annotations.Nullable;
 /// step replaces the state at once.
 public sealed interface RestoreCommand extends Command {
 
-  /// Recommended maximum size of a part.
-  int CHUNK_BYTES = 512 * 1024;
+  /// Recommended maximum size of a part. Parts stay in the heap until the last step, and collectors
+  /// give an object of half a region (512 KiB or more) a whole one.
+  int CHUNK_BYTES = 120 * 1024;
 
   /// Starts an upload and removes the parts of any other.
   ///
