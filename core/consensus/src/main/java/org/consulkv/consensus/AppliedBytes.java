@@ -2,16 +2,12 @@ package org.consulkv.consensus;
 
 import java.util.ArrayDeque;
 
-/// Sizes of the last log entries, recorded once per megabyte, to find how far back a given number
+/// Sizes of the entries in the log, recorded once per megabyte, to find how far back a given number
 /// of bytes reaches.
 ///
 /// Threading: guarded by its own lock.
 final class AppliedBytes {
   private static final long MARK_INTERVAL_BYTES = 1 << 20;
-
-  /// Older marks are dropped, so [#indexBefore] finds nothing further back than this many
-  /// megabytes.
-  private static final int MAX_MARKS = 1024;
 
   /// @param index of an entry
   /// @param total bytes of all entries up to and including it
@@ -25,10 +21,12 @@ final class AppliedBytes {
     Mark last = marks.peekLast();
     if (last == null || total - last.total() >= MARK_INTERVAL_BYTES) {
       marks.add(new Mark(index, total));
-      if (marks.size() > MAX_MARKS) {
-        marks.remove();
-      }
     }
+  }
+
+  /// Forgets the entries that the log has dropped.
+  synchronized void truncate(long firstIndex) {
+    marks.removeIf(mark -> mark.index() < firstIndex);
   }
 
   /// Bytes of all entries applied since this process started.
@@ -37,7 +35,7 @@ final class AppliedBytes {
   }
 
   /// Returns the index of the last entry that is followed by about `bytes` bytes of entries; -1 if
-  /// the entries since the start, or the marks, do not reach that far back.
+  /// the entries in the log that this process has applied do not reach that far back.
   synchronized long indexBefore(long bytes) {
     long index = -1;
     for (Mark mark : marks) {

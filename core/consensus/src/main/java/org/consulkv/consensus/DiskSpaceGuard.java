@@ -35,16 +35,20 @@ final class DiskSpaceGuard {
     return new DiskSpaceGuard(directory, store::getUsableSpace);
   }
 
-  /// @throws LogException with [Reason#STORAGE] if writing `bytes` would leave less than
-  ///   [#RESERVED_BYTES]
-  void require(long bytes) {
-    long free;
+  /// @throws LogException with [Reason#STORAGE] if it cannot be determined
+  long freeBytes() {
     try {
-      free = freeSpace.bytes();
+      return freeSpace.bytes();
     } catch (IOException e) {
       throw new LogException(
           Reason.STORAGE, "cannot determine the free disk space of " + directory, e);
     }
+  }
+
+  /// @throws LogException with [Reason#STORAGE] if writing `bytes` would leave less than
+  ///   [#RESERVED_BYTES]
+  void require(long bytes) {
+    long free = freeBytes();
     long needed = bytes + RESERVED_BYTES;
     if (free < needed) {
       throw new LogException(

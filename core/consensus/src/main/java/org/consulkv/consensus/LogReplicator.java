@@ -16,7 +16,8 @@ import org.slf4j.LoggerFactory;
 /// follower needs. When entries are committed that the follower has, it is notified at once instead
 /// of with the next heartbeat.
 ///
-/// Threading: confined to the thread that replicates to this follower, except for [#unanswered].
+/// Threading: confined to the thread that replicates to this follower, except for [#unanswered] and
+/// [#isResponsive].
 final class LogReplicator {
   private static final Logger LOG = LoggerFactory.getLogger(LogReplicator.class);
 
@@ -49,8 +50,7 @@ final class LogReplicator {
 
   private long retryAtNanos;
 
-  /// Whether the last request was answered.
-  private boolean responsive;
+  private volatile boolean responsive;
 
   /// The follower as the leader sees it, and the connection to it.
   interface Follower {
@@ -125,6 +125,11 @@ final class LogReplicator {
   /// Number of unanswered requests with entries.
   int unanswered() {
     return requests.get();
+  }
+
+  /// Whether the last request was answered.
+  boolean isResponsive() {
+    return responsive;
   }
 
   /// Sends everything that is due now.

@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 /// Runs a [LogReplicator] for one follower of the Ratis leader.
 ///
 /// Threading: the replicator runs on a thread of its own; replies arrive on network threads.
-final class RatisLogAppender extends LogAppenderBase {
+final class RatisLogAppender extends LogAppenderBase implements LogRetention.Follower {
   private static final Logger LOG = LoggerFactory.getLogger(RatisLogAppender.class);
 
   private final RaftTransport transport;
@@ -71,7 +71,27 @@ final class RatisLogAppender extends LogAppenderBase {
   }
 
   @Override
+  public boolean isResponsive() {
+    return replicator.isResponsive();
+  }
+
+  @Override
+  public long matchIndex() {
+    return getFollower().getMatchIndex();
+  }
+
+  @Override
   public void run() throws InterruptedException, IOException {
+    LogRetention retention = ((RatisStateMachine<?>) getServer().getStateMachine()).retention();
+    retention.add(this);
+    try {
+      replicate();
+    } finally {
+      retention.remove(this);
+    }
+  }
+
+  private void replicate() throws InterruptedException, IOException {
     thread = Thread.currentThread();
     if (isFollowerRemoved()) {
       getLeaderState().restart(this); // ends this appender without starting another

@@ -256,15 +256,11 @@ final class RatisNode<R> implements RaftState {
     return RatisPeers.status(division, snapshotTerm, snapshotIndex, lastContact());
   }
 
-  /// Drops entries up to and including `index`, except for the trailing ones, unless the members
-  /// are changing. Completes with the index of the first remaining entry.
-  ///
-  /// @param trailing how many entries to keep
-  /// @param tooLarge drops this entry and earlier ones even if they are among the trailing ones,
-  ///   because they take too much space
-  CompletableFuture<Long> purge(long index, long trailing, long tooLarge) {
+  /// Drops the entries that [LogRetention] does not keep, unless the members are changing.
+  /// Completes with the index of the first remaining entry.
+  CompletableFuture<Long> purge(LogRetention.Compaction compaction) {
     RaftLog log = division.getRaftLog();
-    long last = Math.min(index, Math.max(tooLarge, log.getNextIndex() - 1 - trailing));
+    long last = machine.retention().lastToDrop(compaction, log.getNextIndex() - 1);
     RaftConfiguration members = division.getRaftConf();
     boolean changing = members.getLogEntryIndex() > log.getLastCommittedIndex();
     if (last < log.getStartIndex() || changing) {

@@ -22,6 +22,9 @@ final class RatisSettings {
   /// The log file grows in steps of this size, so that most writes do not change its length.
   static final int PREALLOCATED_BYTES = 4 * MIB;
 
+  /// A snapshot is sent in parts of this size.
+  static final int SNAPSHOT_PART_BYTES = MIB;
+
   private static final TimeDuration NEVER = TimeDuration.valueOf(3650, TimeUnit.DAYS);
 
   private RatisSettings() {}
@@ -123,7 +126,7 @@ final class RatisSettings {
 
   private static void transport(RaftProperties properties) {
     RaftConfigKeys.Rpc.setType(properties, new RaftRpcType());
-    Log.Appender.setSnapshotChunkSizeMax(properties, SizeInBytes.valueOf(MIB));
+    Log.Appender.setSnapshotChunkSizeMax(properties, SizeInBytes.valueOf(SNAPSHOT_PART_BYTES));
   }
 
   /// Limit of messages between servers: an entry is sent in one message.

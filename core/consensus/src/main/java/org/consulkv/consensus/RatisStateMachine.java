@@ -33,6 +33,7 @@ final class RatisStateMachine<R> extends BaseStateMachine {
   private final Replica<R> replica;
   private final SnapshotFiles snapshots;
   private final SnapshotReceiver snapshotReceiver;
+  private final LogRetention retention;
   private final Events events;
   private final InFlightBatches<R> inFlight = new InFlightBatches<>();
   private volatile boolean closed;
@@ -57,6 +58,7 @@ final class RatisStateMachine<R> extends BaseStateMachine {
     this.replica = replica;
     this.snapshots = snapshots;
     this.snapshotReceiver = new SnapshotReceiver(snapshots);
+    this.retention = new LogRetention(replica.bytes());
     this.events = events;
   }
 
@@ -66,6 +68,10 @@ final class RatisStateMachine<R> extends BaseStateMachine {
 
   InFlightBatches<R> inFlight() {
     return inFlight;
+  }
+
+  LogRetention retention() {
+    return retention;
   }
 
   /// Shared by all that save the members while the server runs.

@@ -24,10 +24,6 @@ import org.slf4j.LoggerFactory;
 final class RatisSupervisor<R> {
   private static final Logger LOG = LoggerFactory.getLogger(RatisSupervisor.class);
 
-  /// Limit of the entries that are kept for slow followers, in addition to `raft_trailing_logs`.
-  /// Followers that are further behind get a snapshot.
-  private static final long TRAILING_BYTES = 64L << 20;
-
   private static final long RETRY_SECONDS = 1;
 
   private final RatisLogConfig config;
@@ -179,14 +175,9 @@ final class RatisSupervisor<R> {
     return new LogException(Reason.NO_LEADER, "the log is not started");
   }
 
-  private CompletableFuture<Long> purge(long index) {
+  private CompletableFuture<Long> purge(LogRetention.Compaction compaction) {
     RatisNode<R> current = node;
-    return current == null
-        ? CompletableFuture.completedFuture(0L)
-        : current.purge(
-            index,
-            config.snapshots().get().trailingLogs(),
-            replica.bytes().indexBefore(TRAILING_BYTES));
+    return current == null ? CompletableFuture.completedFuture(0L) : current.purge(compaction);
   }
 
   private Outage outage(RatisNode<R> failed, LogException refusal) {

@@ -28,6 +28,7 @@ final class Replica<R> {
   private final ReentrantLock lock = new ReentrantLock();
   private volatile TermIndex applied = TermIndex.INITIAL_VALUE;
   private volatile long commands;
+  private volatile @Nullable Restored restored;
   private final AppliedBytes bytes = new AppliedBytes();
 
   /// Futures that complete when an entry is applied, by its index.
@@ -44,6 +45,14 @@ final class Replica<R> {
   /// @param commands number of commands applied since this process started
   /// @param bytes total length of these commands
   record Captured(SnapshotImage image, TermIndex at, long commands, long bytes) {}
+
+  /// A snapshot that has replaced the state, with the counts of [Captured] at that time.
+  record Restored(SnapshotFiles.Snapshot snapshot, long commands, long bytes) {}
+
+  /// The snapshot that was restored last; null if there is none.
+  @Nullable Restored restored() {
+    return restored;
+  }
 
   /// The last applied entry.
   TermIndex applied() {
@@ -139,6 +148,7 @@ final class Replica<R> {
     try (var in = snapshot.open()) {
       machine.restore(in);
       applied = snapshot.at();
+      restored = new Restored(snapshot, commands, bytes.total());
     } finally {
       lock.unlock();
     }

@@ -11,12 +11,14 @@ import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto.SnapshotChunkProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.SnapshotRetentionPolicy;
 import org.apache.ratis.statemachine.StateMachineStorage;
+import org.consulkv.base.file.DurableFiles;
 import org.jspecify.annotations.Nullable;
 
 /// Makes snapshots from the leader durable before the log drops the entries that they cover.
@@ -32,6 +34,9 @@ final class SnapshotReceiver implements StateMachineStorage {
   /// The request that this thread is processing. Ratis does not pass it to the state machine, but
   /// calls it on the same thread.
   private static final ScopedValue<Part> PART = ScopedValue.newInstance();
+
+  private static final int PARTS_PER_SYNC =
+      DurableFiles.MAX_UNSYNCED_BYTES / RatisSettings.SNAPSHOT_PART_BYTES;
 
   private final SnapshotFiles snapshots;
   private final RaftMetadataBackup metadata;
@@ -68,12 +73,38 @@ final class SnapshotReceiver implements StateMachineStorage {
   static InstallSnapshotReplyProto install(RaftServer server, InstallSnapshotRequestProto request)
       throws IOException {
     var part = new Part(request);
+    InstallSnapshotReplyProto reply;
     try {
-      return ScopedValue.where(PART, part).call(() -> server.installSnapshot(request));
+      reply = ScopedValue.where(PART, part).call(() -> server.installSnapshot(request));
     } catch (IOException | RuntimeException e) {
       part.failed.accept(e);
       throw e;
     }
+    if (reply.getResult() == InstallSnapshotResult.SUCCESS
+        && !request.getSnapshotChunk().getDone()
+        && server.getDivision(RatisNode.GROUP).getStateMachine().getStateMachineStorage()
+            instanceof SnapshotReceiver receiver) {
+      receiver.written(request.getSnapshotChunk());
+    }
+    return reply;
+  }
+
+  /// Called after each part but the last. Keeps aborted transfers from filling the disk, and the
+  /// final sync short: Ratis holds the lock of its server during that one.
+  private void written(SnapshotChunkProto part) throws IOException {
+    if (part.getRequestIndex() == 0) {
+      deleteAbandoned(folder(part));
+    } else if (part.getRequestIndex() % PARTS_PER_SYNC == 0) {
+      DurableFiles.sync(file(part));
+    }
+  }
+
+  private Path folder(SnapshotChunkProto part) {
+    return incoming.resolve("snapshot-" + part.getRequestId());
+  }
+
+  private Path file(SnapshotChunkProto part) {
+    return folder(part).resolve(SnapshotFiles.name(TermIndex.valueOf(part.getTermIndex())));
   }
 
   /// Stores the snapshot whose last part was just written, if this thread is installing one.
@@ -87,14 +118,13 @@ final class SnapshotReceiver implements StateMachineStorage {
     InstallSnapshotRequestProto request = PART.get().request;
     SnapshotChunkProto part = request.getSnapshotChunk();
     TermIndex at = TermIndex.valueOf(part.getTermIndex());
-    Path folder = incoming.resolve("snapshot-" + part.getRequestId());
     // The configuration first: with the snapshot alone, this server would continue with outdated
     // members, which may elect a second leader.
     if (request.hasLastRaftConfigurationLogEntryProto()) {
       metadata.saveMembers(request.getLastRaftConfigurationLogEntryProto());
     }
-    deleteAbandoned(folder);
-    snapshots.add(folder.resolve(SnapshotFiles.name(at)), at);
+    deleteAbandoned(folder(part));
+    snapshots.add(file(part), at);
     PART.get().failed = failed;
   }
 

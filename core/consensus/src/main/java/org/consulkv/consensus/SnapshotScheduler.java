@@ -9,7 +9,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongFunction;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.consulkv.ports.LogException;
@@ -35,10 +35,11 @@ final class SnapshotScheduler<R> {
   /// Upper bound of the time until a changed interval takes effect.
   private static final long CHECK_INTERVAL_SECONDS = 5;
 
-  /// A snapshot is due after this many bytes were written since the last one, or after half the
-  /// size of the last one if that is more. Snapshots then write at most twice as many bytes as the
-  /// log.
   private static final long MIN_BYTES_BETWEEN_SNAPSHOTS = 64L << 20;
+
+  /// `raft_snapshot_threshold` applies to a snapshot of up to this size, and grows with larger
+  /// ones.
+  private static final long BYTES_PER_THRESHOLD = 16L << 20;
 
   private static final TermIndex NONE = TermIndex.valueOf(0, -1);
 
@@ -47,7 +48,7 @@ final class SnapshotScheduler<R> {
   private final DiskSpaceGuard disk;
   private final RaftObserver observer;
   private final Supplier<RatisLogConfig.Snapshots> config;
-  private final LongFunction<CompletableFuture<Long>> purge;
+  private final Function<LogRetention.Compaction, CompletableFuture<Long>> purge;
   private final ExecutorService writer =
       Executors.newSingleThreadExecutor(
           Thread.ofPlatform().daemon().name("raft-snapshot").factory());
@@ -62,14 +63,13 @@ final class SnapshotScheduler<R> {
   private volatile boolean attempted;
 
   /// @param config current settings, read again for every check
-  /// @param purge drops log entries up to an index; completes with the index of the first remaining
-  ///   entry
+  /// @param purge truncates the log; completes with the index of the first remaining entry
   SnapshotScheduler(
       Replica<R> replica,
       SnapshotFiles files,
       DiskSpaceGuard disk,
       Supplier<RatisLogConfig.Snapshots> config,
-      LongFunction<CompletableFuture<Long>> purge,
+      Function<LogRetention.Compaction, CompletableFuture<Long>> purge,
       RaftObserver observer) {
     this.replica = replica;
     this.files = files;
@@ -77,6 +77,18 @@ final class SnapshotScheduler<R> {
     this.config = config;
     this.purge = purge;
     this.observer = observer;
+  }
+
+  /// The bytes of commands after which a snapshot is due. Snapshots then write at most twice as
+  /// many bytes as the log, and a restart replays at most about half of the state.
+  static long bytesBetweenSnapshots(long snapshotBytes) {
+    return Math.max(MIN_BYTES_BETWEEN_SNAPSHOTS, snapshotBytes / 2);
+  }
+
+  /// The number of commands after which a snapshot is due. The cost of snapshots for each command
+  /// does not grow with the state.
+  static long commandsBetweenSnapshots(long threshold, long snapshotBytes) {
+    return (long) (threshold * Math.max(1, (double) snapshotBytes / BYTES_PER_THRESHOLD));
   }
 
   /// The last entry that the newest snapshot covers; its index is -1 if there is none.
@@ -141,10 +153,10 @@ final class SnapshotScheduler<R> {
 
   /// Takes a snapshot if enough was applied since the last one.
   private void takeIfDue() {
-    if (replica.commands() - commandsInNewest >= config.get().threshold() || isLogLarge()) {
+    if (isDue()) {
       attempted = true;
       var _ =
-          take()
+          onWriter(this::writeIfDue)
               .thenRun(() -> attempted = false)
               .exceptionally(failure -> {
                 LOG.warn("failed to take snapshot; the log keeps growing", failure);
@@ -153,14 +165,22 @@ final class SnapshotScheduler<R> {
     }
   }
 
+  private boolean isDue() {
+    long commands = commandsBetweenSnapshots(config.get().threshold(), newestBytes);
+    return replica.commands() - commandsInNewest >= commands || isLogLarge();
+  }
+
   private boolean isLogLarge() {
-    return replica.bytes().total() - bytesInNewest
-        >= Math.max(MIN_BYTES_BETWEEN_SNAPSHOTS, newestBytes / 2);
+    return replica.bytes().total() - bytesInNewest >= bytesBetweenSnapshots(newestBytes);
   }
 
   CompletableFuture<Void> take() {
+    return onWriter(this::write);
+  }
+
+  private CompletableFuture<Void> onWriter(Runnable task) {
     try {
-      return CompletableFuture.runAsync(this::write, writer);
+      return CompletableFuture.runAsync(task, writer);
     } catch (RejectedExecutionException closed) {
       return CompletableFuture.failedFuture(
           new LogException(Reason.NO_LEADER, "the log is closed", closed));
@@ -169,6 +189,30 @@ final class SnapshotScheduler<R> {
 
   void close() {
     writer.shutdownNow();
+  }
+
+  /// A snapshot that was being written at the time of the check, or one from the leader, may have
+  /// made another one unnecessary.
+  private void writeIfDue() {
+    try {
+      adoptReceived();
+    } catch (IOException e) {
+      throw new java.io.UncheckedIOException(e);
+    }
+    if (isDue()) {
+      write();
+    }
+  }
+
+  /// Counts from a snapshot that the leader sent, as from an own one.
+  private void adoptReceived() throws IOException {
+    Replica.Restored restored = replica.restored();
+    if (restored != null && restored.snapshot().at().getIndex() > newest.getIndex()) {
+      newestBytes = Files.size(restored.snapshot().file());
+      newest = restored.snapshot().at();
+      commandsInNewest = restored.commands();
+      bytesInNewest = restored.bytes();
+    }
   }
 
   private void write() {
@@ -184,13 +228,14 @@ final class SnapshotScheduler<R> {
         observer.snapshotTaken(System.nanoTime() - startNanos);
         LOG.atInfo().addKeyValue("index", state.at().getIndex() + 1).log("snapshot complete up to");
       }
+      var compaction =
+          new LogRetention.Compaction(
+              newest.getIndex(), newestBytes, config.get().trailingLogs(), disk.freeBytes());
       long logStart =
           newest.getIndex() < 0
               ? 0
-              : purge
-                  .apply(newest.getIndex())
-                  .orTimeout(PURGE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                  .join();
+              : purge.apply(compaction).orTimeout(PURGE_TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
+      replica.bytes().truncate(logStart);
       files.retain(KEPT_SNAPSHOTS, logStart);
     } catch (IOException e) {
       throw new java.io.UncheckedIOException(e);

@@ -21,6 +21,18 @@ class AppliedBytesTest {
   }
 
   @Test
+  void reachesBackAsFarAsTheLog() {
+    for (int index = 1; index <= 5_000; index++) {
+      bytes.add(index, MIB);
+    }
+    assertThat(bytes.indexBefore(4_000L * MIB)).isEqualTo(1_000);
+
+    bytes.truncate(2_000);
+    assertThat(bytes.indexBefore(4_000L * MIB)).isEqualTo(-1);
+    assertThat(bytes.indexBefore(3_000L * MIB)).isEqualTo(2_000);
+  }
+
+  @Test
   void isAccurateToAMegabyteForSmallEntries() {
     for (int index = 1; index <= 100_000; index++) {
       bytes.add(index, 100);

@@ -11,6 +11,7 @@ import org.consulkv.ports.Bytes;
 final class ObservedTraffic implements RaftPeerFilter {
   private final AtomicInteger received = new AtomicInteger();
   private final Map<Thread, Runnable> beforeRequest = new ConcurrentHashMap<>();
+  private volatile Runnable beforeReceive = () -> {};
 
   /// Number of Raft requests and confirmations of reads. A stable leader receives only the latter.
   int received() {
@@ -22,6 +23,11 @@ final class ObservedTraffic implements RaftPeerFilter {
     beforeRequest.put(Thread.currentThread(), action);
   }
 
+  /// Runs the action before each request is processed, on the thread that processes it.
+  void beforeReceive(Runnable action) {
+    beforeReceive = action;
+  }
+
   @Override
   public Bytes identity() {
     return Bytes.EMPTY;
@@ -30,6 +36,7 @@ final class ObservedTraffic implements RaftPeerFilter {
   @Override
   public boolean accepts(Bytes other) {
     received.incrementAndGet();
+    beforeReceive.run();
     return true;
   }
 

@@ -109,6 +109,16 @@ class SnapshotSchedulerTest {
   }
 
   @Test
+  void writesAtMostAKilobyteOfSnapshotsForEachCommand() {
+    long threshold = Snapshots.DEFAULT.threshold();
+    assertThat(SnapshotScheduler.commandsBetweenSnapshots(threshold, 1_000)).isEqualTo(threshold);
+    for (long bytes = 1; bytes < 1L << 40; bytes *= 3) {
+      assertThat(bytes / SnapshotScheduler.commandsBetweenSnapshots(threshold, bytes))
+          .isLessThanOrEqualTo(1024);
+    }
+  }
+
+  @Test
   void appliesChangedSettings() throws IOException {
     server.close();
     var settings = new AtomicReference<>(new Snapshots(1_000, NEVER, 1_000));

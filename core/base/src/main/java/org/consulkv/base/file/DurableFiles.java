@@ -3,6 +3,7 @@ package org.consulkv.base.file;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.BufferedOutputStream;
+import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
@@ -27,6 +28,10 @@ import java.util.Set;
 public final class DurableFiles {
   /// Appended to the name of a file while it is written. A crash may leave such a file behind.
   public static final String TEMPORARY_SUFFIX = ".tmp";
+
+  /// A large file is synced after this many bytes each. The sync of another file on the same disk,
+  /// such as the log, may have to wait for all of them.
+  public static final int MAX_UNSYNCED_BYTES = 8 << 20;
 
   private static final int BUFFER_BYTES = 1 << 16;
   private static final Set<OpenOption> NEW_FILE =
@@ -62,7 +67,7 @@ public final class DurableFiles {
 
   /// Creates a new file that only its owner can read and write. [#move] makes it durable.
   public static OutputStream createSecret(Path file) throws IOException {
-    return Channels.newOutputStream(FileChannel.open(file, NEW_FILE, ownerOnly(file)));
+    return new SyncingOutput(FileChannel.open(file, NEW_FILE, ownerOnly(file)));
   }
 
   private static FileAttribute<?>[] ownerOnly(Path file) {
@@ -127,7 +132,7 @@ public final class DurableFiles {
     Files.deleteIfExists(temporary);
     try {
       try (FileChannel channel = FileChannel.open(temporary, NEW_FILE, attributes)) {
-        var out = new BufferedOutputStream(Channels.newOutputStream(channel), BUFFER_BYTES);
+        var out = new BufferedOutputStream(new SyncingOutput(channel), BUFFER_BYTES);
         content.writeTo(out);
         out.flush();
         if (sync) {
@@ -155,5 +160,33 @@ public final class DurableFiles {
   private static Path directory(Path file) {
     Path parent = file.toAbsolutePath().getParent();
     return parent == null ? file : parent;
+  }
+
+  /// Syncs a file after every [#MAX_UNSYNCED_BYTES].
+  ///
+  /// Threading: confined to one thread.
+  private static final class SyncingOutput extends FilterOutputStream {
+    private final FileChannel channel;
+    private long unsyncedBytes;
+
+    SyncingOutput(FileChannel channel) {
+      super(Channels.newOutputStream(channel));
+      this.channel = channel;
+    }
+
+    @Override
+    public void write(int b) throws IOException {
+      write(new byte[] {(byte) b}, 0, 1);
+    }
+
+    @Override
+    public void write(byte[] bytes, int offset, int length) throws IOException {
+      out.write(bytes, offset, length);
+      unsyncedBytes += length;
+      if (unsyncedBytes >= MAX_UNSYNCED_BYTES) {
+        channel.force(false);
+        unsyncedBytes = 0;
+      }
+    }
   }
 }
