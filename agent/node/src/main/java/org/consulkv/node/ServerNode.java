@@ -30,6 +30,7 @@ import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.HeapShare;
 import org.consulkv.ports.SystemHeap;
 import org.consulkv.ports.Timers;
+import org.consulkv.ports.WorkerThreads;
 import org.consulkv.ports.rpc.CallerRole;
 import org.consulkv.ports.rpc.RequestGate;
 import org.consulkv.ports.rpc.RpcClient;
@@ -122,7 +123,7 @@ final class ServerNode implements AutoCloseable {
               data, config.raft().rejoinAgeMax(), dependencies.clock().now());
         });
     ServerPort.requireFree(bind, number);
-    Store store = new Store(HeapShare.CHANGE_LOG.bytes());
+    Store store = new Store(HeapShare.CHANGE_LOG.bytes(), WorkerThreads.of("state-settle", 1));
     RpcMetrics meters = new RpcMetrics(metrics);
     RpcMethods rpcMethods = new RpcMethods(meters);
     if (config.audit().enabled()) {

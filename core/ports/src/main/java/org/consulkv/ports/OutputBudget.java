@@ -4,8 +4,10 @@ import java.time.Duration;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.SequencedMap;
 import java.util.SequencedSet;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// Limits the memory of responses that have not been sent completely.
@@ -118,6 +120,18 @@ public final class OutputBudget {
     while (!streams.isEmpty() && replacedBytes - streams.firstEntry().getValue() > 2 * limitBytes) {
       streams.firstEntry().getKey().close();
     }
+  }
+
+  /// Like [#replaced], for rows whose size is known only later. The returned consumer takes it, and
+  /// counts it for the streams that are open now.
+  public synchronized LongConsumer replacedNow() {
+    List<Charge> open = List.copyOf(streams.keySet());
+    return bytes -> {
+      synchronized (this) {
+        open.forEach(stream -> streams.computeIfPresent(stream, (_, start) -> start - bytes));
+        replaced(0);
+      }
+    };
   }
 
   private void closeStalled() {

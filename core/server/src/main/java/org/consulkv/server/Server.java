@@ -174,6 +174,7 @@ public final class Server implements AutoCloseable {
     var failureTimes = new FailureTimes(clock);
     store.observeRestores(failureTimes::reset);
     var pinnedRows = new PinnedRows(OutputBudget.PROCESS);
+    store.observeTrees(pinnedRows::removed);
     store.observe(change -> {
       pinnedRows.changed(change);
       failureTimes.changed(change);

@@ -3,7 +3,7 @@ package org.consulkv.state;
 import org.consulkv.ports.Bytes;
 import org.jspecify.annotations.Nullable;
 
-/// One row that a command added, changed or removed.
+/// One row that a command added, changed or removed; or the removal of a large [tree][#isTree].
 ///
 /// @param index the index of that command
 /// @param key the row's primary key
@@ -11,6 +11,17 @@ import org.jspecify.annotations.Nullable;
 /// @param after the row after the change; null if it was removed
 public record Change(
     long index, Table<?> table, Bytes key, @Nullable Object before, @Nullable Object after) {
+
+  /// Whether all rows whose primary key starts with [#key] were removed. They are too many to be
+  /// listed, so `before` and `after` are null.
+  public boolean isTree() {
+    return before == null && after == null;
+  }
+
+  /// Whether it may concern a row whose primary key starts with the prefix.
+  public boolean overlaps(Bytes prefix) {
+    return key.startsWith(prefix) || (isTree() && prefix.startsWith(key));
+  }
 
   /// Approximate memory that the change keeps from being freed: the previous row.
   public int retainedBytes() {

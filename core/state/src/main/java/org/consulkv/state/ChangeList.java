@@ -6,39 +6,43 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /// The changes of a transaction, in order. A removed tree is one entry whatever its size: its
 /// changes are created while they are visited.
 ///
 /// Threading: confined to the apply thread.
 final class ChangeList {
-  /// Each is a [Change] or a [Removal].
+  /// Each is a [Change] or a [RemovedTree].
   private final List<Object> entries = new ArrayList<>();
-
-  private record Removal<T>(long index, Table<T> table, Iterable<T> rows) {
-    Iterator<Change> changes() {
-      Iterator<T> remaining = rows.iterator();
-      return new Iterator<>() {
-        @Override
-        public boolean hasNext() {
-          return remaining.hasNext();
-        }
-
-        @Override
-        public Change next() {
-          T row = remaining.next();
-          return new Change(index, table, table.primaryKey(row), row, null);
-        }
-      };
-    }
-  }
 
   void add(Change change) {
     entries.add(change);
   }
 
-  <T> void addRemoval(long index, Table<T> table, Iterable<T> rows) {
-    entries.add(new Removal<>(index, table, rows));
+  void add(RemovedTree<?> tree) {
+    entries.add(tree);
+  }
+
+  /// Replaces removed trees by one change each, so that the others have at most this many rows
+  /// together.
+  ///
+  /// @return the replaced trees
+  List<RemovedTree<?>> takeLargeTrees(int limit) {
+    List<RemovedTree<?>> large = new ArrayList<>();
+    int room = limit;
+    for (int i = 0; i < entries.size(); i++) {
+      if (entries.get(i) instanceof RemovedTree<?> tree) {
+        int rows = tree.count(room);
+        if (rows > room) {
+          large.add(tree);
+          entries.set(i, tree.asOneChange());
+        } else {
+          room -= rows;
+        }
+      }
+    }
+    return large;
   }
 
   /// The number of entries, which is also the position of the next one.
@@ -56,14 +60,14 @@ final class ChangeList {
       if (entry instanceof Change change) {
         consumer.accept(change);
       } else {
-        ((Removal<?>) entry).changes().forEachRemaining(consumer);
+        ((RemovedTree<?>) entry).changes().forEachRemaining(consumer);
       }
     }
   }
 
   /// The changes of a table from a position on. More may be added while they are visited; those are
   /// not included.
-  Iterable<Change> since(int start, Table<?> table) {
+  <T> Iterable<Change> since(int start, Table<T> table, Predicate<Iterable<T>> byRow) {
     int end = entries.size();
     return () ->
         new Iterator<>() {
@@ -73,7 +77,7 @@ final class ChangeList {
           @Override
           public boolean hasNext() {
             while (!current.hasNext() && position < end) {
-              current = changesOf(entries.get(position++), table);
+              current = changesOf(entries.get(position++), table, byRow);
             }
             return current.hasNext();
           }
@@ -88,10 +92,15 @@ final class ChangeList {
         };
   }
 
-  private static Iterator<Change> changesOf(Object entry, Table<?> table) {
+  @SuppressWarnings("unchecked") // a tree has the rows of its table
+  private static <T> Iterator<Change> changesOf(
+      Object entry, Table<T> table, Predicate<Iterable<T>> byRow) {
     return switch (entry) {
       case Change change when change.table() == table -> List.of(change).iterator();
-      case Removal<?> removal when removal.table() == table -> removal.changes();
+      case RemovedTree<?> tree when tree.table() == table ->
+          byRow.test((Iterable<T>) tree.rows())
+              ? tree.changes()
+              : List.of(tree.asOneChange()).iterator();
       default -> Collections.emptyIterator();
     };
   }

@@ -8,7 +8,7 @@ import org.consulkv.state.codec.MessageWriter;
 /// Hashes rows for the checksum of the state, which is based on the sum of all rows' hashes: a
 /// change costs only as much as the rows it touches, and the order of rows does not matter.
 ///
-/// Threading: confined to the apply thread.
+/// Threading: confined to one thread.
 public final class RowHasher {
   private final CRC32C crc = new CRC32C();
 

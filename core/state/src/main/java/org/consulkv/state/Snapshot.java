@@ -10,7 +10,6 @@ public final class Snapshot extends StateView {
   private final int version;
   private final long index;
   private final long restoreIndex;
-  private final long hash;
   private final TableState[] tables;
 
   /// Index of the empty store. Queries report at least 1, so the first change must have a greater
@@ -29,10 +28,8 @@ public final class Snapshot extends StateView {
     }
   }
 
-  /// @param hash the sum of the hashes of all rows and of the last indexes of the tables
-  Snapshot(
-      Schema schema, int version, long index, long restoreIndex, long hash, TableState[] tables) {
-    this(schema, version, index, restoreIndex, hash, tables, RowMeter.NONE);
+  Snapshot(Schema schema, int version, long index, long restoreIndex, TableState[] tables) {
+    this(schema, version, index, restoreIndex, tables, RowMeter.NONE);
   }
 
   private Snapshot(
@@ -40,14 +37,12 @@ public final class Snapshot extends StateView {
       int version,
       long index,
       long restoreIndex,
-      long hash,
       TableState[] tables,
       RowMeter meter) {
     super(schema, meter);
     this.version = version;
     this.index = index;
     this.restoreIndex = restoreIndex;
-    this.hash = hash;
     this.tables = tables;
   }
 
@@ -57,7 +52,7 @@ public final class Snapshot extends StateView {
     for (int t = 0; t < tables.length; t++) {
       tables[t] = new TableState(0, emptyTrees(schema.tables().get(t)));
     }
-    return new Snapshot(schema, StateVersion.FIRST, FIRST_INDEX, FIRST_INDEX, 0, tables);
+    return new Snapshot(schema, StateVersion.FIRST, FIRST_INDEX, FIRST_INDEX, tables);
   }
 
   private static <T> RadixTree<?>[] emptyTrees(Table<T> table) {
@@ -100,16 +95,7 @@ public final class Snapshot extends StateView {
 
   /// The same state, which counts the rows that are read from it.
   public Snapshot metered(RowMeter meter) {
-    return new Snapshot(schema(), version, index, restoreIndex, hash, tables, meter);
-  }
-
-  /// Checksum of everything that queries can return. Equal on all servers at the same index.
-  public long checksum() {
-    return RowHasher.mix(hash, restoreIndex);
-  }
-
-  long hash() {
-    return hash;
+    return new Snapshot(schema(), version, index, restoreIndex, tables, meter);
   }
 
   /// Returns an object that is replaced whenever the table changes. Compare it by identity to find

@@ -2,9 +2,12 @@ package org.consulkv.state;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
 import org.consulkv.ports.Bytes;
 import org.consulkv.state.radix.RadixTree;
 import org.consulkv.state.radix.RadixTxn;
+import org.consulkv.state.radix.TreeScan;
+import org.consulkv.state.radix.WatchSet;
 import org.jspecify.annotations.Nullable;
 
 /// The uncommitted changes of a transaction to one table, in all its indexes.
@@ -51,12 +54,49 @@ final class TableEdit<T> {
 
   Iterable<T> removePrefix(Bytes prefix) {
     Iterable<T> rows = edits.getFirst().removePrefix(prefix);
-    if (edits.size() > 1) {
-      for (T row : rows) {
-        removeFromSecondaryIndexes(table.primaryKey(row), row);
+    if (rows.iterator().hasNext()) {
+      for (int i = 1; i < edits.size(); i++) {
+        removeTree(i, prefix, rows);
       }
     }
     return rows;
+  }
+
+  /// Removes rows from a secondary index, or builds it again if that visits fewer rows.
+  private void removeTree(int position, Bytes prefix, Iterable<T> removed) {
+    Index<T, ?> index = table.indexes().get(position);
+    RadixTxn<T> edit = edits.get(position);
+    Iterable<T> source = rebuildSource(position, removed);
+    if (source != null) {
+      var _ = edit.removePrefix(Bytes.EMPTY);
+    }
+    for (T row : source == null ? removed : source) {
+      Bytes primaryKey = table.primaryKey(row);
+      Bytes treeKey = index.treeKey(row, primaryKey);
+      if (treeKey != null && source == null) {
+        edit.remove(treeKey);
+      } else if (treeKey != null && !primaryKey.startsWith(prefix)) {
+        edit.put(treeKey, row);
+      }
+    }
+  }
+
+  /// The rows of the index or those left in the table, whichever are fewer; null unless they are
+  /// fewer than the removed ones.
+  private @Nullable Iterable<T> rebuildSource(int position, Iterable<T> removed) {
+    RadixTree<T> index = current(position);
+    RadixTree<T> left = current(0);
+    TreeScan<T> inIndex = index.scan(Bytes.EMPTY, WatchSet.NONE);
+    TreeScan<T> inTable = left.scan(Bytes.EMPTY, WatchSet.NONE);
+    for (T _ : removed) {
+      if (inIndex.next() == null) {
+        return () -> index.scan(Bytes.EMPTY, WatchSet.NONE).iterator();
+      }
+      if (inTable.next() == null) {
+        return () -> left.scan(Bytes.EMPTY, WatchSet.NONE).iterator();
+      }
+    }
+    return null;
   }
 
   private void removeFromSecondaryIndexes(Bytes primaryKey, T row) {
@@ -95,9 +135,9 @@ final class TableEdit<T> {
     return new Snapshot.TableState(lastIndex, committed.toArray(new RadixTree<?>[0]));
   }
 
-  void fireWatches() {
+  void fireWatches(Executor forTrees) {
     for (int i = 0; i < edits.size(); i++) {
-      edits.get(i).fireWatches(committed.get(i));
+      edits.get(i).fireWatches(committed.get(i), forTrees);
     }
   }
 }

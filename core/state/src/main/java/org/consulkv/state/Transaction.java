@@ -3,7 +3,9 @@ package org.consulkv.state;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.ObjLongConsumer;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.Invariant;
@@ -34,7 +36,7 @@ public final class Transaction extends StateView {
   private boolean replaced;
   private long loadedBytes;
 
-  /// Like the hash of [Snapshot], without the contribution of `changes` and `tables`.
+  /// The sum of the hashes of the rows that were loaded.
   private long hash;
 
   Transaction(Snapshot base, RowHasher hasher) {
@@ -45,7 +47,6 @@ public final class Transaction extends StateView {
     version = base.version();
     index = base.index();
     restoreIndex = base.restoreIndex();
-    hash = base.hash();
   }
 
   /// A state of the transaction to which [#rollback] can return.
@@ -141,14 +142,17 @@ public final class Transaction extends StateView {
     if (!rows.iterator().hasNext()) {
       return false;
     }
-    changes.addRemoval(index, table, rows);
+    changes.add(new RemovedTree<>(index, table, prefix, rows));
     edit.lastIndex = index;
     return true;
   }
 
   /// The changes that the current command has made to a table so far, in order.
-  public Iterable<Change> changesOfCommand(Table<?> table) {
-    return changes.since(commandStart, table);
+  ///
+  /// @param byRow decides for the rows of each removed tree whether they are listed, or reported as
+  ///   [one change][Change#isTree]
+  public <T> Iterable<Change> changesOfCommand(Table<T> table, Predicate<Iterable<T>> byRow) {
+    return changes.since(commandStart, table, byRow);
   }
 
   /// The number of single changes that are kept until the commit.
@@ -158,7 +162,7 @@ public final class Transaction extends StateView {
 
   @Override
   public Snapshot frozen() {
-    return new Snapshot(schema(), version, index, restoreIndex, 0, tableStates());
+    return new Snapshot(schema(), version, index, restoreIndex, tableStates());
   }
 
   private Snapshot.TableState[] tableStates() {
@@ -235,22 +239,30 @@ public final class Transaction extends StateView {
     return replaced;
   }
 
-  /// Approximate memory of all rows after this transaction.
-  ///
-  /// @param before their memory before it
-  long bytes(long before) {
-    long[] bytes = {replaced ? loadedBytes : before};
+  /// The approximate memory that this transaction adds; that of all rows if it has [#replaced] the
+  /// state.
+  long bytesDifference() {
+    long[] bytes = {loadedBytes};
     changes.forEach(change -> bytes[0] += change.addedBytes());
     return bytes[0];
   }
 
-  /// Passes each change and its [Change#retainedBytes] to the consumer, in order.
-  public void eachChange(ObjLongConsumer<Change> consumer) {
-    changes.forEach(change -> consumer.accept(change, change.retainedBytes()));
+  /// Passes each change to the consumer, in order.
+  public void eachChange(Consumer<Change> consumer) {
+    changes.forEach(consumer);
   }
 
-  /// Returns the state after all commands. The caller publishes it.
-  Snapshot commit() {
+  /// Leaves the rows of large removed trees out of [#eachChange], [#bytesDifference] and
+  /// [#hashDifference]. Call it after the last command.
+  ///
+  /// @param limit the most rows that the remaining trees have together
+  List<RemovedTree<?>> takeLargeTrees(int limit) {
+    return changes.takeLargeTrees(limit);
+  }
+
+  /// The amount that this transaction adds to the sum of the hashes of all rows and of the last
+  /// indexes of the tables; the whole sum if it has [#replaced] the state.
+  long hashDifference() {
     long[] sum = {hash};
     for (int t = 0; t < tables.length; t++) {
       TableEdit<?> edit = tables[t];
@@ -259,7 +271,7 @@ public final class Transaction extends StateView {
       }
     }
     changes.forEach(change -> sum[0] += change.hashDifference(hasher));
-    return new Snapshot(schema(), version, index, restoreIndex, sum[0], tableStates());
+    return sum[0];
   }
 
   private long hash(int table, long lastIndex) {
@@ -268,10 +280,12 @@ public final class Transaction extends StateView {
   }
 
   /// Fires the watches of everything that changed. Call it after the committed state was published.
-  void fireWatches() {
+  ///
+  /// @param forTrees fires the watches in removed trees
+  void fireWatches(Executor forTrees) {
     for (TableEdit<?> edit : tables) {
       if (edit != null) {
-        edit.fireWatches();
+        edit.fireWatches(forTrees);
       }
     }
   }

@@ -120,7 +120,7 @@ class ChecksumTest {
   }
 
   private static long checksum(TestStore driver) {
-    return driver.store.snapshot().checksum();
+    return driver.checksum();
   }
 
   private static void apply(TestStore one, TestStore other, Command... commands) {

@@ -30,7 +30,7 @@ public final class TestStore {
   public static final String ALICE = "00000000-0000-4000-8000-00000000000a";
   public static final String BOB = "00000000-0000-4000-8000-00000000000b";
 
-  public final Store store = new Store();
+  public final Store store;
 
   public TestStore() {
     this(StateVersion.latest());
@@ -38,6 +38,15 @@ public final class TestStore {
 
   /// @param version that the state begins with
   public TestStore(int version) {
+    this(new Store(), version);
+  }
+
+  public TestStore(Store store) {
+    this(store, StateVersion.latest());
+  }
+
+  private TestStore(Store store, int version) {
+    this.store = store;
     apply(new Command.RaiseVersion(version));
   }
 
@@ -122,6 +131,11 @@ public final class TestStore {
 
   public long index() {
     return store.snapshot().index();
+  }
+
+  /// The checksum of the current state.
+  public long checksum() {
+    return store.checksums().at(index()).orElseThrow();
   }
 
   public Optional<KvEntry> entry(String key) {

@@ -18,6 +18,7 @@ import org.consulkv.state.kv.ExtendedKvCommand;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvCommand;
 import org.consulkv.state.kv.KvOutcome;
+import org.consulkv.state.store.Store;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -80,7 +81,13 @@ public final class KvWrites {
   public record Delete(Key key, boolean recurse) implements OfKey<Boolean> {
     @Override
     public CompletableFuture<Boolean> run(Context context) {
-      return done(context, recurse ? new KvCommand.DeleteTree(key) : new KvCommand.Delete(key));
+      if (!recurse) {
+        return done(context, new KvCommand.Delete(key));
+      }
+      // The caller's next write must find the memory free.
+      Store store = context.component(Store.class);
+      return done(context, new KvCommand.DeleteTree(key))
+          .thenCompose(done -> CompletableFuture.supplyAsync(() -> done, store::afterSettling));
     }
   }
 

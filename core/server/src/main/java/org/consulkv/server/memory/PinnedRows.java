@@ -1,7 +1,9 @@
 package org.consulkv.server.memory;
 
+import java.util.function.LongConsumer;
 import org.consulkv.ports.OutputBudget;
 import org.consulkv.state.Change;
+import org.consulkv.state.RemovedTree;
 
 /// Reports replaced rows to the [OutputBudget] if they are older than a response that is being
 /// streamed: its snapshot keeps them in memory, although the state no longer contains them.
@@ -16,6 +18,12 @@ public final class PinnedRows {
 
   public PinnedRows(OutputBudget budget) {
     this.budget = budget;
+  }
+
+  /// Counts all rows of a large tree, whatever their age.
+  public void removed(RemovedTree<?> tree) {
+    LongConsumer replaced = budget.replacedNow();
+    tree.onMeasured(totals -> replaced.accept(totals.bytes()));
   }
 
   public void changed(Change change) {

@@ -9,6 +9,8 @@ import org.consulkv.server.access.Permission;
 import org.consulkv.server.operation.Action;
 import org.consulkv.server.operation.Context;
 import org.consulkv.state.Snapshot;
+import org.consulkv.state.store.Store;
+import org.consulkv.state.txn.KvVerb;
 import org.consulkv.state.txn.TxnCommand;
 import org.consulkv.state.txn.TxnOp;
 import org.consulkv.state.txn.TxnOutcome;
@@ -47,6 +49,13 @@ public final class TxnOperations {
                     : new TxnOutcome.RolledBack(denied));
       } else {
         outcome = transactions.write(rules, transaction, caller::accessor);
+        if (transaction.operations().stream().anyMatch(TxnOperations::deletesTree)) {
+          // The caller's next write must find the memory free.
+          Store store = context.component(Store.class);
+          outcome =
+              outcome.thenCompose(
+                  done -> CompletableFuture.supplyAsync(() -> done, store::afterSettling));
+        }
       }
       return outcome.thenApply(done -> {
         if (done instanceof TxnOutcome.RolledBack(var failures)
@@ -77,6 +86,10 @@ public final class TxnOperations {
           new TxnPermissions(context.caller().authorizer(), state).denied(transaction).isEmpty()
               && ResultSize.mayExceed(limitBytes, state, transaction, requestBytes));
     }
+  }
+
+  private static boolean deletesTree(TxnOp operation) {
+    return operation instanceof TxnOp.KvOp op && op.verb() == KvVerb.DELETE_TREE;
   }
 
   private static String resource(TxnOp operation) {

@@ -2,6 +2,7 @@ package org.consulkv.server.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
 import java.util.List;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.OutputBudget;
@@ -14,11 +15,14 @@ import org.junit.jupiter.api.Test;
 
 class PinnedRowsTest {
   private final OutputBudget budget = new OutputBudget(10_000, new VirtualTime());
-  private final Store store = new Store();
+  private final List<Runnable> background = new ArrayList<>();
+  private final Store store = new Store(10, 1 << 20, background::add);
   private long flags;
 
   PinnedRowsTest() {
-    store.observe(new PinnedRows(budget)::changed);
+    var pinned = new PinnedRows(budget);
+    store.observe(pinned::changed);
+    store.observeTrees(pinned::removed);
   }
 
   private void write(int keys) {
@@ -40,5 +44,18 @@ class PinnedRowsTest {
 
     write(30);
     assertThat(stream.endWait()).isFalse();
+  }
+
+  @Test
+  void closesOnlyTheStreamsThatBeganBeforeALargeTreeWasDeleted() {
+    write(30);
+    OutputBudget.Charge earlier = budget.chargeStream(1, OutputBudget.Shared.NONE);
+    store.apply(List.of(CommandCodec.encode(new KvCommand.DeleteTree(Key.of("k")))));
+    OutputBudget.Charge later = budget.chargeStream(1, OutputBudget.Shared.NONE);
+
+    background.forEach(Runnable::run);
+
+    assertThat(earlier.endWait()).isFalse();
+    assertThat(later.endWait()).isTrue();
   }
 }

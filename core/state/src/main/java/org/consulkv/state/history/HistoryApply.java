@@ -49,7 +49,12 @@ public final class HistoryApply {
     // A transaction may create and delete a key several times. Only its first change counts, and a
     // key that existed neither before nor afterwards was never visible.
     Set<Key> created = new HashSet<>();
-    for (Change change : txn.changesOfCommand(KvTable.TABLE)) {
+    for (Change change :
+        txn.changesOfCommand(KvTable.TABLE, tree -> edit.hasRoomFor(tree, stamp))) {
+      if (change.isTree()) {
+        edit.addUnrecordedTree(new Key(change.key()), stamp);
+        continue;
+      }
       KvEntry before = (KvEntry) change.before();
       if (before != null && before.modifyIndex() == txn.index()) {
         continue;

@@ -70,10 +70,7 @@ final class HistoryEdit {
   /// Records what the current command did to a key. Call it once for each key. A command records no
   /// more than the history can hold, which bounds its memory.
   void add(Key key, @Nullable KvEntry before, boolean deleted, Stamp stamp) {
-    if (stamp.timeMillis() >= startMillis && stamp.timeMillis() < lastMillis - MAX_SKEW_MILLIS) {
-      rewind(stamp.timeMillis());
-    }
-    lastMillis = Math.max(lastMillis, stamp.timeMillis());
+    advanceTime(stamp);
     UndoRecord newest = HistoryQueries.newest(txn, key, before);
     if (addedBytes > retention.maxBytes()) {
       dropChain(newest);
@@ -108,6 +105,41 @@ final class HistoryEdit {
     trim();
   }
 
+  /// Whether the deletions of these entries fit into what the command may still record.
+  boolean hasRoomFor(Iterable<KvEntry> deleted, Stamp stamp) {
+    long needed = addedBytes;
+    for (KvEntry entry : deleted) {
+      needed += UndoRecord.bytes(entry.key(), stamp.author(), entry);
+      if (needed > retention.maxBytes()) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /// Replaces the history of a deleted tree by one gap, without visiting its keys. The command
+  /// records nothing further.
+  void addUnrecordedTree(Key prefix, Stamp stamp) {
+    advanceTime(stamp);
+    addedBytes = Long.MAX_VALUE / 2;
+    List<UndoRecord> below = new ArrayList<>();
+    txn.everything(HistoryTables.LOG, WatchSet.NONE)
+        .forEach(change -> {
+          if (change.key().encoded().startsWith(prefix.encoded())) {
+            below.add(change);
+          }
+        });
+    below.forEach(this::drop);
+    put(new Gap(prefix, true, txn.index(), lastMillis));
+  }
+
+  private void advanceTime(Stamp stamp) {
+    if (stamp.timeMillis() >= startMillis && stamp.timeMillis() < lastMillis - MAX_SKEW_MILLIS) {
+      rewind(stamp.timeMillis());
+    }
+    lastMillis = Math.max(lastMillis, stamp.timeMillis());
+  }
+
   /// Corrects the times that a clock recorded while it was ahead. Otherwise all later changes would
   /// get its time, because times never decrease along the history.
   private void rewind(long nowMillis) {
@@ -139,7 +171,7 @@ final class HistoryEdit {
   private Map<Key, Long> readReplacedTtls() {
     long limit = retention.maxBytes() / UndoRecord.OVERHEAD_BYTES + MAX_RENEWALS;
     Map<Key, Long> ttls = new HashMap<>();
-    for (Change change : txn.changesOfCommand(ExpiryTables.DEADLINES)) {
+    for (Change change : txn.changesOfCommand(ExpiryTables.DEADLINES, _ -> true)) {
       ttls.putIfAbsent(
           new Key(change.key()),
           change.before() instanceof ExpiryTables.Deadline before ? before.ttlNanos() : 0L);

@@ -43,6 +43,10 @@ public record UndoRecord(
   /// The memory that counts against [HistoryRetention#maxBytes]. It decides what is dropped, so
   /// another formula needs a new state version.
   int bytes() {
+    return bytes(key, author, before);
+  }
+
+  static int bytes(Key key, String author, @Nullable KvEntry before) {
     return OVERHEAD_BYTES
         + KEY_COPIES * HistoryTables.escapedLength(key)
         + author.length()

@@ -31,8 +31,16 @@ public record KvChange(
       return Optional.empty();
     }
     return log.since(index)
+        .filter(all -> all.stream().noneMatch(change -> hidesKeys(change, snapshot, prefix)))
         .map(all -> numbered(select(all, snapshot.index(), prefix.encoded(), selected)))
         .or(() -> isUnchanged(index, snapshot, prefix) ? Optional.of(List.of()) : Optional.empty());
+  }
+
+  /// Whether the change stands for deletions below the prefix that are not listed.
+  private static boolean hidesKeys(Change change, Snapshot snapshot, Key prefix) {
+    return change.isTree()
+        && change.index() <= snapshot.index()
+        && change.overlaps(prefix.encoded());
   }
 
   private static List<Change> select(

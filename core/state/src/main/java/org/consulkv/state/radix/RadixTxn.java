@@ -3,6 +3,7 @@ package org.consulkv.state.radix;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.function.ToLongFunction;
 import org.consulkv.ports.Bytes;
 import org.consulkv.state.radix.InnerNode.LeafNode;
@@ -189,12 +190,17 @@ public final class RadixTxn<V> {
   /// Fires the watches of everything that changed. Call it once, after the committed tree is
   /// visible.
   public void fireWatches(RadixTree<V> committed) {
+    fireWatches(committed, Runnable::run);
+  }
+
+  /// @param forTrees fires the watches in removed subtrees, which visits all their nodes
+  public void fireWatches(RadixTree<V> committed, Executor forTrees) {
     missing.publish(committed);
     for (WatchableNode node : replacedNodes) {
       node.close();
     }
     for (WatchableNode node : removedSubtrees) {
-      closeSubtree(node);
+      forTrees.execute(() -> closeSubtree(node));
     }
     if (cleared) {
       missing.fireAll(); // cheaper than a search for each of the new keys

@@ -89,7 +89,8 @@ public final class TreeScan<V> {
     }
   }
 
-  Iterator<V> iterator() {
+  /// The remaining values.
+  public Iterator<V> iterator() {
     return new Iterator<>() {
       private @Nullable V following = TreeScan.this.next();
 

@@ -37,8 +37,8 @@ public final class WatchSet {
 
   /// Runs the action once, as soon as one of the watch points has changed since it was read. If one
   /// already has, the action runs on this thread before the method returns. Otherwise it runs on
-  /// the apply thread, after the change became visible, and must return quickly. The result of the
-  /// query may still be the same.
+  /// the apply thread, or the one that settles a removed tree, after the change became visible, and
+  /// must return quickly. The result of the query may still be the same.
   ///
   /// The caller cancels the returned watch when it stops waiting.
   public Watch onChange(Runnable action) {

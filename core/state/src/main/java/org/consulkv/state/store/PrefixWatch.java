@@ -9,7 +9,7 @@ import org.consulkv.state.radix.WatchSet;
 /// Waits for the first change below a prefix, and knows up to which index there was none. So a
 /// reader of a quiet prefix can continue although other writes have filled the change log.
 ///
-/// Threading: confined to one thread, except that the apply thread runs [#fire].
+/// Threading: confined to one thread, except that any thread may run [#fire].
 public final class PrefixWatch {
   private final Store store;
   private final Runnable action;
@@ -39,7 +39,7 @@ public final class PrefixWatch {
     return store
         .changes()
         .since(snapshot.index())
-        .map(all -> all.stream().anyMatch(change -> change.key().startsWith(prefix.encoded())))
+        .map(all -> all.stream().anyMatch(change -> change.overlaps(prefix.encoded())))
         .orElse(true);
   }
 

@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.StateMachine;
@@ -12,6 +14,7 @@ import org.consulkv.state.ChecksumHistory;
 import org.consulkv.state.Command;
 import org.consulkv.state.Database;
 import org.consulkv.state.Outcome;
+import org.consulkv.state.RemovedTree;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.Stamp;
 import org.consulkv.state.StateImage;
@@ -42,30 +45,36 @@ public final class Store implements StateMachine<Outcome> {
   private static final int MAX_PENDING_CHANGES = 16_384;
 
   private final ChangeLog changes;
-  private final Database database = new Database(Tables.SCHEMA);
+  private final Database database;
   private final HistoryUsage historyUsage = new HistoryUsage();
 
-  private volatile long keys;
-
-  /// The next value of `keys`; confined to the apply thread.
-  private long pendingKeys;
+  /// Replaced by a restore, so that trees from before it are not subtracted.
+  private volatile AtomicLong keys = new AtomicLong();
 
   private volatile Consumer<Change> observer = _ -> {};
+  private volatile Consumer<RemovedTree<?>> treeObserver = _ -> {};
   private volatile Runnable restoreObserver = () -> {};
   private volatile Consumer<ExpiryTables.LoggedClock> clockObserver = _ -> {};
 
   public Store() {
-    this(DEFAULT_CHANGE_LIMIT_BYTES);
+    this(DEFAULT_CHANGE_LIMIT_BYTES, Runnable::run);
   }
 
   /// @param changeLimitBytes maximum memory of the change log, approximately
-  public Store(long changeLimitBytes) {
-    this(DEFAULT_CHANGE_LIMIT, changeLimitBytes);
+  /// @param background visits the rows of large removed trees; runs one task at a time, in order
+  public Store(long changeLimitBytes, Executor background) {
+    this(DEFAULT_CHANGE_LIMIT, changeLimitBytes, background);
   }
 
   /// @param changeLimit maximum number of changes in the change log
   /// @param changeLimitBytes maximum memory of the change log, approximately
   public Store(int changeLimit, long changeLimitBytes) {
+    this(changeLimit, changeLimitBytes, Runnable::run);
+  }
+
+  /// A removed tree counts as large if its rows would not fit into the change log.
+  public Store(int changeLimit, long changeLimitBytes, Executor background) {
+    database = new Database(Tables.SCHEMA, changeLimit, background);
     changes = new ChangeLog(changeLimit, changeLimitBytes);
   }
 
@@ -87,7 +96,13 @@ public final class Store implements StateMachine<Outcome> {
 
   /// The number of entries in the key-value table.
   public long keys() {
-    return keys;
+    return keys.get();
+  }
+
+  /// Runs the action when [#bytes], [#keys] and all watches reflect the commands that have been
+  /// applied.
+  public void afterSettling(Runnable action) {
+    database.afterSettling(action);
   }
 
   /// The most recent changes of keys. For a moment it can contain changes that [#snapshot] does
@@ -105,6 +120,12 @@ public final class Store implements StateMachine<Outcome> {
   /// quickly.
   public void observe(Consumer<Change> changeObserver) {
     observer = changeObserver;
+  }
+
+  /// Sets the observer of large removed trees, whose rows [#observe] does not report. It is called
+  /// on the apply thread, just before the removal becomes visible.
+  public void observeTrees(Consumer<RemovedTree<?>> action) {
+    treeObserver = action;
   }
 
   /// Sets the action that runs on the apply thread when a snapshot replaces the whole state.
@@ -184,10 +205,10 @@ public final class Store implements StateMachine<Outcome> {
   }
 
   private void publish(Transaction txn) {
-    database.publish(txn, next -> notifyObservers(txn, next));
+    database.publish(txn, (next, large) -> notifyObservers(txn, next, large));
   }
 
-  private void notifyObservers(Transaction txn, Snapshot next) {
+  private void notifyObservers(Transaction txn, Snapshot next, List<RemovedTree<?>> large) {
     if (txn.replaced()) {
       changes.restart(next.index());
       restoreObserver.run();
@@ -196,16 +217,23 @@ public final class Store implements StateMachine<Outcome> {
       ExpiryTables.clock(next).ifPresent(clockObserver);
     }
     Consumer<Change> currentObserver = observer;
-    txn.eachChange((change, retainedBytes) -> {
+    txn.eachChange(change -> {
       currentObserver.accept(change);
       if (change.table() == KvTable.TABLE) {
-        changes.append(change, retainedBytes);
-        pendingKeys += (change.after() == null ? 0 : 1) - (change.before() == null ? 0 : 1);
+        changes.append(change, change.retainedBytes());
+        keys.addAndGet((change.after() == null ? 0 : 1) - (change.before() == null ? 0 : 1));
       }
     });
+    large.forEach(treeObserver);
     if (txn.replaced()) {
-      pendingKeys = next.everything(KvTable.ID, WatchSet.NONE).count();
+      keys = new AtomicLong(next.everything(KvTable.ID, WatchSet.NONE).count());
+      return;
     }
-    keys = pendingKeys;
+    for (RemovedTree<?> tree : large) {
+      if (tree.table() == KvTable.TABLE) {
+        AtomicLong count = keys;
+        tree.onMeasured(removed -> count.addAndGet(-removed.rows()));
+      }
+    }
   }
 }

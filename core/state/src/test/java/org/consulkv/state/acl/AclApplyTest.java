@@ -135,7 +135,7 @@ class AclApplyTest {
     Optional<Token> before = token(2);
     TestStore other = new TestStore();
     other.restore(driver.image());
-    assertThat(other.store.snapshot().checksum()).isEqualTo(driver.store.snapshot().checksum());
+    assertThat(other.checksum()).isEqualTo(driver.checksum());
     assertThat(AclQueries.token(other.store.snapshot(), WatchSet.NONE, id(2)).value())
         .isEqualTo(before);
     assertThat(other.apply(new Bootstrap(management(9), reset)))

@@ -85,7 +85,7 @@ class HistoryApplyTest {
       var stamped = new Command.Stamped(command, new Stamp(10 * index, "by" + index, null));
       Outcome outcome = store.apply(stamped);
       twin.apply(stamped);
-      assertThat(view().checksum()).isEqualTo(twin.store.snapshot().checksum());
+      assertThat(store.checksum()).isEqualTo(twin.checksum());
       states.put(index, KvQueries.list(view(), WatchSet.NONE, ALL).value());
       return outcome;
     }
@@ -93,7 +93,7 @@ class HistoryApplyTest {
     void restart() throws IOException {
       var next = new TestStore();
       next.restore(store.image());
-      assertThat(next.store.snapshot().checksum()).isEqualTo(view().checksum());
+      assertThat(next.checksum()).isEqualTo(store.checksum());
       store = next;
     }
 

@@ -78,8 +78,12 @@ class HistoryUsageTest {
       assertThat(valuesAt("app/db/", index)).containsExactly("a", "b");
     }
 
-    assertThat(HistoryQueries.status(view(), WatchSet.NONE).orElseThrow().bytes())
-        .isBetween(MAX_BYTES / 4L, (long) MAX_BYTES);
+    long bytes = HistoryQueries.status(view(), WatchSet.NONE).orElseThrow().bytes();
+    if (kind.equals("a large tree")) {
+      assertThat(bytes).as("one gap for each tree").isBetween(1L, MAX_BYTES / 20L);
+    } else {
+      assertThat(bytes).isBetween(MAX_BYTES / 4L, (long) MAX_BYTES);
+    }
     for (String prefix : prefixes) {
       assertThatThrownBy(() -> valuesAt(prefix, index))
           .isInstanceOf(HistoryUnavailableException.class);

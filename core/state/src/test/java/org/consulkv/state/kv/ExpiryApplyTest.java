@@ -120,8 +120,9 @@ class ExpiryApplyTest {
                   .collect(Collectors.toMap(FenceTable.Fence::key, FenceTable.Fence::index)))
           .isEqualTo(fences);
       if (gen.onceIn(50)) {
+        long checksum = store.checksum();
         store.restore(store.image());
-        assertThat(store.store.snapshot().checksum()).isEqualTo(view.checksum());
+        assertThat(store.checksum()).isEqualTo(checksum);
       }
     }
   }

@@ -86,7 +86,7 @@ public final class KvMemory {
 
   /// Without a change log, which would also refer to former values.
   private static Store newStore() {
-    var store = new Store(0);
+    var store = new Store(0, Runnable::run);
     apply(store, new Command.RaiseVersion(StateVersion.latest()));
     return store;
   }
