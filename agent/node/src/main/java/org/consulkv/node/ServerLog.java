@@ -26,7 +26,6 @@ import org.consulkv.node.cluster.VerifiedServers;
 import org.consulkv.node.lifecycle.AgentDependencies;
 import org.consulkv.node.lifecycle.AgentException;
 import org.consulkv.node.lifecycle.DataDirectory;
-import org.consulkv.ports.LogMembership;
 import org.consulkv.ports.LogStatus;
 import org.consulkv.ports.LogStatus.Peer;
 import org.consulkv.ports.ReplicatedLog;
@@ -44,7 +43,6 @@ import org.consulkv.state.Outcome;
 ///   memory
 record ServerLog(
     ReplicatedLog<Outcome> log,
-    LogMembership membership,
     ClusterStateFile file,
     Optional<BootstrapLog<Outcome>> bootstrap,
     Optional<RecoveryDetector> recovery) {
@@ -72,7 +70,7 @@ record ServerLog(
           new InMemoryLog<>(nodeId, self.address(), store, fatal, logLimits(config.limits()));
       ClusterStateFile file =
           ClusterStateFile.inMemory(dependencies.randomSource().uuid().toString());
-      return new ServerLog(log, log.membership(), file, Optional.empty(), Optional.empty());
+      return new ServerLog(log, file, Optional.empty(), Optional.empty());
     }
     DataDirectory directory = dependencies.identity().directory().orElseThrow();
     directory.protectRaft();
@@ -96,21 +94,17 @@ record ServerLog(
             dependencies.timers(),
             reason -> fatal.accept(new AgentException(reason)));
     ClusterRpc.addIdentityMethod(rpcMethods, file, recovery);
-    BootstrapLog.Opener<Outcome> opener =
-        members -> {
-          RatisLogConfig settings =
-              settings(config, reloadable, nodeId, directory, members, observer);
-          RatisLog<Outcome> log =
-              RatisLog.open(settings, store, fatal, servers, rpcMethods, recovery);
-          return new BootstrapLog.Opened<>(log, log.membership());
-        };
     // A read replica starts as a non-voter, or it would start an election before it is a member.
     List<Peer> replica =
         config.role().readReplica() ? List.of(new Peer(nodeId, self.address(), false)) : List.of();
     boolean first = config.role().canBootstrapAlone() || file.isBootstrapping();
+    List<Peer> members = first ? List.of(self) : replica;
+    RatisLogConfig settings = settings(config, reloadable, nodeId, directory, members, observer);
     try {
       BootstrapLog<Outcome> log =
-          BootstrapLog.open(opener, first ? List.of(self) : replica, file.isBootstrapping());
+          BootstrapLog.of(
+              RatisLog.open(settings, store, fatal, servers, rpcMethods, recovery),
+              file.isBootstrapping());
       log.onLeadership(leads -> {
         if (leads && file.cluster().isEmpty()) { // written by a release without cluster identities
           boolean _ = file.adopt(dependencies.randomSource().uuid().toString());
@@ -118,7 +112,7 @@ record ServerLog(
       });
       recovery.start(() -> otherServers(nodeId, servers.servers(), log.rawStatus()));
       servers.onChange(recovery::compareSoon);
-      return new ServerLog(log, log, file, Optional.of(log), Optional.of(recovery));
+      return new ServerLog(log, file, Optional.of(log), Optional.of(recovery));
     } catch (IOException e) {
       throw new AgentException(
           "Failed to start Consul server: Failed to start Raft: " + e.getMessage(), e);

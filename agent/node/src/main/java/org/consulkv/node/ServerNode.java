@@ -258,7 +258,7 @@ final class ServerNode implements AutoCloseable {
         server,
         new ClusterContext(
             pool,
-            log.membership(),
+            log.log().membership(),
             clusterRpc,
             log.file()::cluster,
             config.raft().autopilot(),

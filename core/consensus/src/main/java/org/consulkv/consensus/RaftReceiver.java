@@ -8,13 +8,16 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.util.ProtoUtils;
 
 /// Passes the requests of other servers to Ratis, and avoids its defects in processing them
 /// (docs/internals/ratis.md).
@@ -81,6 +84,43 @@ final class RaftReceiver {
       throws IOException {
     awaitWrites();
     return server.startLeaderElection(request);
+  }
+
+  /// Writes the first entry of an empty log, with this server as the only member, and starts the
+  /// election. Ratis takes initial members only when it starts, and closing it takes up to a
+  /// second.
+  ///
+  /// @throws IOException if this server has had contact with a leader or a candidate
+  void bootstrap(RaftPeer self) throws IOException {
+    if (server.getDivision(RatisNode.GROUP).getInfo().getCurrentTerm() > 0) {
+      throw new IOException("cannot bootstrap a cluster: the log is in use");
+    }
+    TermIndex first = TermIndex.valueOf(1, 0);
+    var head =
+        RaftRpcRequestProto.newBuilder()
+            .setRequestorId(self.getId().toByteString())
+            .setReplyId(self.getId().toByteString())
+            .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(RatisNode.GROUP));
+    var request =
+        AppendEntriesRequestProto.newBuilder()
+            .setServerRequest(head)
+            .setLeaderTerm(first.getTerm())
+            .setLeaderCommit(RaftLog.INVALID_LOG_INDEX);
+    request
+        .addEntriesBuilder()
+        .setTerm(first.getTerm())
+        .setIndex(first.getIndex())
+        .getConfigurationEntryBuilder()
+        .addPeers(self.getRaftPeerProto());
+    CompletableFuture<AppendEntriesReplyProto> written = write(request.build());
+    awaitWrites();
+    var _ = written.join();
+    var _ =
+        server.startLeaderElection(
+            StartLeaderElectionRequestProto.newBuilder()
+                .setServerRequest(head)
+                .setLeaderLastEntry(first.toProto())
+                .build());
   }
 
   /// Processes a part of a snapshot.

@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
@@ -145,6 +146,16 @@ final class RaftTransport implements RaftServerRpc {
     return wait(
         send(request.getServerRequest(), INSTALL_SNAPSHOT, request, SNAPSHOT_TIMEOUT)
             .thenApply(bytes -> parse(InstallSnapshotReplyProto.parser(), bytes)));
+  }
+
+  /// Runs [RaftReceiver#bootstrap] between the requests of other servers. Blocks.
+  void bootstrap(RaftPeer self) throws IOException {
+    var _ =
+        wait(
+            thread.submit(() -> {
+              receiver.bootstrap(self);
+              return self;
+            }));
   }
 
   @Override
@@ -324,7 +335,7 @@ final class RaftTransport implements RaftServerRpc {
     }
   }
 
-  private static <T> T wait(CompletableFuture<T> answer) throws IOException {
+  private static <T> T wait(Future<T> answer) throws IOException {
     try {
       return answer.get();
     } catch (ExecutionException e) {

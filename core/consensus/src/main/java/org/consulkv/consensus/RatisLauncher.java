@@ -17,7 +17,7 @@ final class RatisLauncher<R> {
   private static final Logger LOG = LoggerFactory.getLogger(RatisLauncher.class);
 
   /// How long to wait until a sole voter has elected itself, before continuing without a leader.
-  private static final long READY_SECONDS = 10;
+  static final long READY_SECONDS = 10;
 
   private final RatisLogConfig config;
   private final Replica<R> replica;

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.consulkv.ports.AddressBook;
 import org.consulkv.ports.Bytes;
@@ -15,6 +16,7 @@ import org.consulkv.ports.LogException;
 import org.consulkv.ports.LogException.Reason;
 import org.consulkv.ports.LogMembership;
 import org.consulkv.ports.LogStatus;
+import org.consulkv.ports.LogStatus.Peer;
 import org.consulkv.ports.ReplicatedLog;
 import org.consulkv.ports.StateMachine;
 import org.consulkv.ports.SystemTimers;
@@ -122,6 +124,21 @@ public final class RatisLog<R> implements ReplicatedLog<R> {
       log.close();
       throw e;
     }
+  }
+
+  /// Starts a cluster on a log that was opened without members, with this server as the only voter.
+  /// Blocks until it leads, or for some seconds.
+  ///
+  /// @throws IOException if the log is in use or cannot be written
+  public void bootstrap(Peer self) throws IOException {
+    RatisNode<R> node = supervisor.node();
+    if (node == null) {
+      throw new IOException("cannot bootstrap a cluster: the log is not writable");
+    }
+    node.bootstrap(self);
+    var leads = new CompletableFuture<Boolean>();
+    leadership.add(leads::complete);
+    leads.completeOnTimeout(false, RatisLauncher.READY_SECONDS, TimeUnit.SECONDS).join();
   }
 
   @Override

@@ -17,8 +17,8 @@ import org.consulkv.rpc.RpcTls;
 /// @param bind address and port to listen on, Consul's `server` port
 /// @param directory of the log and its snapshots; created if missing
 /// @param initialMembers the first configuration of a new log: this server alone to start a
-///   cluster, or empty to wait until a cluster adds this server. Ignored if the directory has a
-///   log.
+///   cluster, or empty to wait until a cluster adds this server or it bootstraps one. Ignored if
+///   the directory has a log.
 /// @param fsync false acknowledges entries before they are on the disk: a crash of the machine then
 ///   loses acknowledged commands
 /// @param raftMultiplier `performance.raft_multiplier`, 1 to 10; scales the election timeout

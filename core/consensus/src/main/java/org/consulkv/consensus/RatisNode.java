@@ -120,6 +120,11 @@ final class RatisNode<R> implements RaftState {
     }
   }
 
+  /// Makes this server the only member of its empty log, and starts the election. Blocks.
+  void bootstrap(Peer self) throws IOException {
+    ((RaftTransport) server.getServerRpc()).bootstrap(RatisPeers.toRatis(self));
+  }
+
   /// Appends a batch, which is completed or failed in any case.
   ///
   /// A leader that is being removed appends nothing more: Ratis closes it while holding a lock and

@@ -2,6 +2,7 @@ package org.consulkv.consensus;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -54,6 +55,33 @@ class RatisMembershipTest {
     servers.stop(first);
     assertThat(servers.leader()).isIn(second, third);
     assertThat(servers.leader().commit("b")).isEqualTo(2);
+  }
+
+  @Test
+  void bootstrapsAClusterOnALogWithoutMembers() throws IOException {
+    servers.stop(first);
+    RestartableLog founder = servers.start("n1", List.of());
+    RestartableLog other = servers.start("n2", List.of());
+
+    founder.log().bootstrap(new Peer("n1", "", true));
+    TestServers.eventually(() -> founder.log().membership().put(new Peer("n2", "", true)));
+    founder.commit("b");
+    servers.stop(founder);
+    servers.restart(founder);
+    servers.leader().commit("c");
+
+    Await.until(() -> other.stateMachine().commands().equals(List.of("b", "c")));
+    assertThat(founder.log().status().peers()).extracting(Peer::id).containsOnly("n1", "n2");
+  }
+
+  @Test
+  void refusesToBootstrapAMemberOfACluster() throws IOException {
+    RestartableLog second = join("n1");
+
+    assertThatThrownBy(() -> second.log().bootstrap(new Peer("n1", "", true)))
+        .hasMessageContaining("the log is in use");
+
+    assertThat(second.log().status().peers()).hasSize(2);
   }
 
   @Test

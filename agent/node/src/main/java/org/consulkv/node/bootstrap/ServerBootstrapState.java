@@ -48,13 +48,13 @@ public final class ServerBootstrapState implements BootstrapState {
     try {
       log.startCluster(self);
     } catch (IOException e) {
-      throw new UncheckedIOException("opening the log of the new cluster", e);
+      throw new UncheckedIOException("starting the log of the new cluster", e);
     }
   }
 
   @Override
   public CompletableFuture<Void> put(Peer peer) {
-    return log.put(peer);
+    return log.membership().put(peer);
   }
 
   @Override
