@@ -22,6 +22,7 @@ import org.consulkv.node.lifecycle.AgentIdentity;
 import org.consulkv.node.lifecycle.PidFile;
 import org.consulkv.node.lifecycle.SystemdNotifier;
 import org.consulkv.node.log.AgentLog;
+import org.consulkv.node.metrics.PauseMonitor;
 import org.consulkv.node.secure.SecureMode;
 import org.consulkv.ports.SystemClock;
 import org.consulkv.ports.SystemHeap;
@@ -98,13 +99,16 @@ final class AgentProgram {
       try (pid;
           RunningAgent agent = start(loaded, secure, dependencies);
           HttpServer http = serveHttp(agent);
-          DnsServer dns = serveDns(agent, dependencies)) {
+          DnsServer dns = serveDns(agent, dependencies);
+          SystemTimers pauseTimers = new SystemTimers()) {
         announceDns(dns);
         config.addresses().http().forEach(address -> announce(address, "HTTP"));
         config.addresses().https().forEach(address -> announce(address, "HTTPS"));
         agent.onReload(http::prepare);
+        var heap = new SystemHeap();
+        PauseMonitor.start(dependencies.clock(), pauseTimers, heap, agent.metrics());
         HeapTrimmer.start(
-            new SystemHeap(),
+            heap,
             () -> agent.server().map(server -> server.capacity().used()).orElse(0L),
             dependencies.timers());
         int status = watch(agent, shutdown);

@@ -23,10 +23,13 @@ import org.consulkv.cli.json.JsonObject;
 import org.consulkv.cli.json.JsonReader;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.machine.FreePort;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Unpacks the archive that the build has made, and uses it as a new user would.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -97,6 +100,66 @@ class DistributionSmokeIT {
           run(consul(), "kv", "delete", "greeting");
           assertThat(run(consul(), "kv", "get", "-recurse")).isEmpty();
         });
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          agent -server                       |                          | G1     | true
+          agent -config-dir servers           |                          | G1     | true
+          agent -config-file=servers/a.json   |                          | G1     | true
+          agent -hcl server=true              |                          | G1     | true
+          agent -config-file=/dev/stdin       |                          | G1     | true
+          agent -server=false                 |                          | Serial | true
+          agent -config-dir=clients           |                          | Serial | true
+          agent -dev                          |                          | Serial | true
+          kv get                              |                          | Serial | true
+          agent -server                       | -XX:+UseSerialGC         | Serial | true
+          agent -config-dir=clients           | -XX:+UseG1GC             | G1     | true
+          agent -config-dir=clients           | -Xmx48m                  | Serial | true
+          agent -server                       | -XX:+UseZGC              | Z      | false
+          kv get                              | -Xms512m -XX:+UseG1GC    | G1     | true
+          """)
+  void theCollectorFollowsTheRoleUnlessTheUserChoosesOne(
+      String arguments, @Nullable String options, String collector, boolean cached)
+      throws Exception {
+    Files.writeString(
+        Files.createDirectories(directory.resolve("servers")).resolve("a.json"),
+        "{\"Server\" :\n true}");
+    Files.writeString(
+        Files.createDirectories(directory.resolve("clients")).resolve("a.hcl"),
+        "server = false\nports { server = 8300 }\nverify_server_hostname = true");
+    // With AOTMode=on, Java fails if it cannot use the cache.
+    boolean trained = cached && Files.exists(directory.resolve("consul-kv/aot/trained"));
+    String check = trained ? "-XX:AOTMode=on " : "";
+
+    assertThat(javaFlags(check + (options == null ? "" : options), arguments))
+        .contains("-XX:+Use" + collector + "GC")
+        .doesNotContain("warning");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "agent -server, 2g, 1024",
+    "agent, 2g, 512",
+    "kv, 2g, 256",
+    "agent -server, 256g, 30720"
+  })
+  void theHeapFollowsTheRoleAndTheMachine(String arguments, String memory, long heapMib)
+      throws Exception {
+    // In a file, the launcher does not see the option that stands for the machine.
+    Files.writeString(directory.resolve("machine"), "-XX:MaxRAM=" + memory);
+
+    assertThat(javaFlags("@machine", arguments)).contains("-XX:MaxHeapSize=" + (heapMib << 20));
+  }
+
+  private String javaFlags(String options, String arguments) throws Exception {
+    String variable = "CONSUL_JAVA_OPTS=" + options + " -XX:+PrintCommandLineFlags -version";
+    return run(
+        Stream.concat(Stream.of("env", variable, consul()), Stream.of(arguments.split(" ")))
+            .toArray(String[]::new));
   }
 
   /// All jars except the program itself, which is the subject of the bill of materials.

@@ -1,5 +1,7 @@
 package org.consulkv.ports;
 
+import java.time.Duration;
+
 /// The Java heap. Tests provide their own.
 ///
 /// Threading: thread-safe.
@@ -10,9 +12,17 @@ public interface Heap {
   /// Size of all objects, including garbage.
   long usedBytes();
 
-  /// Size of all objects that survived the last garbage collection of the old generation; 0 before
-  /// the first.
+  /// Size of all objects that survived the last full collection; 0 before the first. Concurrent
+  /// collections do not count, because they leave an unknown amount of garbage.
   long liveBytes();
+
+  /// Whether old objects are collected while the program runs. Such a collector resorts to a full
+  /// collection only if the heap is nearly full.
+  boolean isConcurrent();
+
+  /// Returns how long garbage collections stopped all threads during the last `period`. Only the
+  /// latest collection of each kind is known.
+  Duration pausedDuring(Duration period);
 
   /// Runs a full garbage collection, which stops all threads.
   void collect();

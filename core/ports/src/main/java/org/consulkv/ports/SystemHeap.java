@@ -1,21 +1,40 @@
 package org.consulkv.ports;
 
+import com.sun.management.GarbageCollectorMXBean;
+import com.sun.management.GcInfo;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryType;
-import java.util.Comparator;
-import java.util.Optional;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /// The heap of this process.
 public final class SystemHeap implements Heap {
   /// Loaded on first use, because the management beans would delay every start.
-  private static final class OldGeneration {
-    /// The old generation is the pool with the greatest maximum size.
-    private static final Optional<MemoryPoolMXBean> POOL =
+  private static final class Beans {
+    private static final Set<String> SERIAL_AND_PARALLEL_FULL =
+        Set.of("MarkSweepCompact", "PS MarkSweep");
+    private static final String G1_FULL = "G1 Old Generation";
+
+    /// ZGC and Shenandoah report their concurrent work as "… Cycles".
+    private static final List<GarbageCollectorMXBean> PAUSING =
+        ManagementFactory.getPlatformMXBeans(GarbageCollectorMXBean.class).stream()
+            .filter(collector -> !collector.getName().endsWith(" Cycles"))
+            .toList();
+
+    private static final List<String> POOLS =
         ManagementFactory.getMemoryPoolMXBeans().stream()
             .filter(pool -> pool.getType() == MemoryType.HEAP)
-            .filter(pool -> pool.getCollectionUsage() != null)
-            .max(Comparator.comparingLong(pool -> pool.getUsage().getMax()));
+            .map(MemoryPoolMXBean::getName)
+            .toList();
+
+    private static boolean isFull(GarbageCollectorMXBean collector) {
+      return SERIAL_AND_PARALLEL_FULL.contains(collector.getName())
+          || collector.getName().equals(G1_FULL);
+    }
   }
 
   @Override
@@ -30,11 +49,46 @@ public final class SystemHeap implements Heap {
 
   @Override
   public long liveBytes() {
-    return OldGeneration.POOL.map(pool -> pool.getCollectionUsage().getUsed()).orElse(0L);
+    return latest(Beans.PAUSING.stream().filter(Beans::isFull))
+        .flatMap(collection -> collection.getMemoryUsageAfterGc().entrySet().stream())
+        .filter(pool -> Beans.POOLS.contains(pool.getKey()))
+        .mapToLong(pool -> pool.getValue().getUsed())
+        .sum();
+  }
+
+  @Override
+  public boolean isConcurrent() {
+    return Beans.PAUSING.stream()
+        .noneMatch(collector -> Beans.SERIAL_AND_PARALLEL_FULL.contains(collector.getName()));
+  }
+
+  @Override
+  public Duration pausedDuring(Duration period) {
+    long sinceMillis = ManagementFactory.getRuntimeMXBean().getUptime() - period.toMillis();
+    return Duration.ofMillis(
+        latest(Beans.PAUSING.stream())
+            .filter(collection -> collection.getEndTime() >= sinceMillis)
+            .mapToLong(GcInfo::getDuration)
+            .sum());
+  }
+
+  /// Returns how long garbage collections have stopped all threads since the start.
+  public Duration totalPauses() {
+    return Duration.ofMillis(
+        Beans.PAUSING.stream().mapToLong(GarbageCollectorMXBean::getCollectionTime).sum());
+  }
+
+  /// Returns how often garbage collections have stopped all threads since the start.
+  public long pauseCount() {
+    return Beans.PAUSING.stream().mapToLong(GarbageCollectorMXBean::getCollectionCount).sum();
   }
 
   @Override
   public void collect() {
     System.gc();
+  }
+
+  private static Stream<GcInfo> latest(Stream<GarbageCollectorMXBean> collectors) {
+    return collectors.map(GarbageCollectorMXBean::getLastGcInfo).filter(Objects::nonNull);
   }
 }

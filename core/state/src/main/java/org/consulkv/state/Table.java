@@ -16,6 +16,10 @@ public final class Table<T> {
   private static final int ROW_BYTES = 128;
 
   private final int number;
+
+  /// The collector of servers gives whole regions of this size to an array above half of it.
+  private static final long REGION_BYTES = 4 << 20;
+
   private final String name;
   private final MessageCodec<T> codec;
   private final ToLongFunction<T> indexOf;
@@ -114,7 +118,10 @@ public final class Table<T> {
   }
 
   int rowBytes(T row) {
-    return rowBytes.applyAsInt(row);
+    int bytes = rowBytes.applyAsInt(row);
+    return bytes <= REGION_BYTES / 2
+        ? bytes
+        : (int) Math.min(Math.ceilDiv(bytes, REGION_BYTES) * REGION_BYTES, Integer.MAX_VALUE);
   }
 
   /// The row's key in the primary index.

@@ -93,7 +93,7 @@ public enum GaugeMetric implements Metric {
   RUNTIME_TOTAL_GC_PAUSE_NS(
       "runtime.total_gc_pause_ns",
       "ns",
-      "Time of all garbage collections since the start, as the JVM reports it."),
+      "Time for which garbage collections have stopped the process since its start."),
   RUNTIME_TOTAL_GC_RUNS(
       "runtime.total_gc_runs", "collections", "Garbage collections since the start."),
   SERVER_IS_LEADER("server.isLeader", "0 or 1", "1 if this server is the leader."),

@@ -146,6 +146,10 @@ public enum SampleMetric implements Metric {
       "rpc.consistentRead",
       "ms",
       "Time that a read waited for other servers to confirm that it sees the latest data."),
+  RUNTIME_PAUSE(
+      "runtime.pause",
+      "ms",
+      "Pauses of the process of 20 ms or more, whatever their cause. Not in embedded agents."),
   SERF_COORDINATE_ADJUSTMENT_MS(
       "serf.coordinate.adjustment-ms",
       "ms",

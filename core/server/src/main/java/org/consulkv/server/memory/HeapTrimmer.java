@@ -6,7 +6,8 @@ import org.consulkv.ports.Heap;
 import org.consulkv.ports.Timers;
 
 /// Keeps the resident memory of an agent in proportion to its live data. The serial collector lets
-/// the old generation grow to the maximum of the heap before it collects it (ADR 0074).
+/// the old generation grow to the maximum of the heap before it collects it (ADR 0074). Concurrent
+/// collectors return memory by themselves, and are left alone.
 ///
 /// Threading: confined to the timer thread.
 public final class HeapTrimmer {
@@ -40,7 +41,7 @@ public final class HeapTrimmer {
 
   private void check() {
     long used = heap.usedBytes();
-    if (used > MIN_GARBAGE_BYTES && rowBytes.getAsLong() <= MAX_ROW_BYTES) {
+    if (used > MIN_GARBAGE_BYTES && rowBytes.getAsLong() <= MAX_ROW_BYTES && !heap.isConcurrent()) {
       long live = heap.liveBytes();
       if (live <= MAX_LIVE_BYTES && used - live > Math.max(MIN_GARBAGE_BYTES, live)) {
         heap.collect();

@@ -10,8 +10,9 @@ import org.slf4j.LoggerFactory;
 
 /// Estimates how many bytes of rows this server can store.
 ///
-/// The size of the rows is always known. The rest of the heap is estimated after each garbage
-/// collection: the live heap at that time, minus the rows.
+/// Rows may take 60 % of the heap. The capacity is smaller if a full garbage collection has shown
+/// that other objects need more than their share. Only then does this class start full collections,
+/// to see when they are gone: a healthy server is never paused.
 ///
 /// Threading: guarded by its own lock.
 public final class StoreCapacity {
@@ -21,12 +22,8 @@ public final class StoreCapacity {
   /// the garbage collector.
   private static final int USABLE = 80;
 
-  /// Assumed percentage of the heap for everything but rows, until it has been measured.
-  private static final int ASSUMED_OTHER = 25;
-
-  /// The least memory that everything but rows needs. It can seem to be less while rows share their
-  /// parts, but they do not after a restart.
-  private static final long MIN_OTHER_BYTES = 24L << 20;
+  /// The least percentage of the heap that is left to everything but rows.
+  private static final int OTHER = 20;
 
   /// The heap is not inspected while the rows use less than this fraction of it.
   private static final int SMALL = 8;
@@ -36,7 +33,7 @@ public final class StoreCapacity {
 
   private static final int WARNING_OVER = 70;
 
-  /// From this percentage of the capacity on, the estimate is confirmed by a garbage collection.
+  /// From this percentage of a reduced capacity on, it is confirmed by a garbage collection.
   private static final int DOUBTFUL = 90;
 
   /// Minimum interval between these collections. It is doubled each time a collection changes
@@ -51,6 +48,7 @@ public final class StoreCapacity {
   private final Heap heap;
   private final LongSupplier rowBytes;
   private final Clock clock;
+  private final long leastOther;
   private long rowsBefore;
   private long liveBefore;
   private boolean observed;
@@ -66,16 +64,17 @@ public final class StoreCapacity {
     this.heap = heap;
     this.rowBytes = rowBytes;
     this.clock = clock;
-    this.other = heap.maxBytes() / 100 * ASSUMED_OTHER;
+    this.leastOther = heap.maxBytes() / 100 * OTHER;
+    this.other = leastOther;
   }
 
   /// Returns the capacity in bytes, measured again if the state is large. Runs a garbage collection
-  /// if the state seems full and this was not confirmed recently.
+  /// if other objects seem to leave no room and this was not confirmed recently.
   public synchronized long measure() {
     long rows = rowBytes.getAsLong();
     if (rows >= heap.maxBytes() / SMALL) {
       observe(rows);
-      if (rows >= known() / 100 * DOUBTFUL) {
+      if (other > leastOther && rows >= known() / 100 * DOUBTFUL) {
         collectIfDue(rows);
       } else {
         collectionInterval = COLLECTION_INTERVAL;
@@ -102,8 +101,7 @@ public final class StoreCapacity {
   private void observe(long rows) {
     long live = heap.liveBytes();
     if (observed && live != liveBefore) {
-      long least = Math.min(MIN_OTHER_BYTES, heap.maxBytes() / 100 * ASSUMED_OTHER);
-      other = Math.max(least, live - Math.min(rows, rowsBefore));
+      other = Math.max(leastOther, live - Math.min(rows, rowsBefore));
     }
     observed = true;
     liveBefore = live;

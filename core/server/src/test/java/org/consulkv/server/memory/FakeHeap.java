@@ -1,5 +1,6 @@
 package org.consulkv.server.memory;
 
+import java.time.Duration;
 import java.util.function.LongSupplier;
 import org.consulkv.ports.Heap;
 
@@ -9,6 +10,7 @@ final class FakeHeap implements Heap {
   long otherBytes;
   long garbageBytes;
   int collections;
+  boolean concurrent;
   LongSupplier rowBytes = () -> 0;
   private long liveBytes;
 
@@ -30,6 +32,16 @@ final class FakeHeap implements Heap {
   @Override
   public long liveBytes() {
     return liveBytes;
+  }
+
+  @Override
+  public boolean isConcurrent() {
+    return concurrent;
+  }
+
+  @Override
+  public Duration pausedDuring(Duration period) {
+    return Duration.ZERO;
   }
 
   @Override

@@ -39,6 +39,15 @@ class HeapTrimmerTest {
   }
 
   @Test
+  void leavesAConcurrentCollectorAlone() {
+    heap.concurrent = true;
+    heap.garbageBytes = 3000 * MIB;
+    time.advance(Duration.ofHours(1));
+
+    assertThat(heap.collections).isZero();
+  }
+
+  @Test
   void doesNotPauseAServerWithALargeState() {
     heap.rowBytes = () -> 1000 * MIB;
     heap.garbageBytes = 3000 * MIB;

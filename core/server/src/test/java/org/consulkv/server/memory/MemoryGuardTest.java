@@ -35,10 +35,10 @@ class MemoryGuardTest {
 
   @Test
   void refusesDataThatDoesNotFit() {
-    rows = 640L * MIB;
+    rows = 550L * MIB;
     admit(set(), MIB);
 
-    rows = 660L * MIB;
+    rows = 570L * MIB;
 
     refuses(() -> admit(set(), MIB), "node1");
   }
@@ -63,7 +63,7 @@ class MemoryGuardTest {
 
   @Test
   void admitsDataAgainOnceRowsAreDeleted() {
-    rows = 690L * MIB;
+    rows = 590L * MIB;
     refuses(() -> admit(set(), MIB), "node1");
 
     rows = 500L * MIB;
@@ -73,12 +73,12 @@ class MemoryGuardTest {
 
   @Test
   void keepsAReserveForRegistrationsAndUnlocking() {
-    rows = 670L * MIB;
+    rows = 580L * MIB;
 
     refuses(() -> admit(set(), MIB), "node1");
     admit(new KvCommand.Unlock(KEY, Bytes.EMPTY, 0, "s"), 100);
 
-    rows = 701L * MIB;
+    rows = 601L * MIB;
 
     refuses(() -> admit(new KvCommand.Unlock(KEY, Bytes.EMPTY, 0, "s"), 100), "node1");
   }
@@ -99,7 +99,7 @@ class MemoryGuardTest {
 
   @Test
   void countsCommandsThatAreNotAppliedYet() {
-    rows = 600L * MIB;
+    rows = 500L * MIB;
     var outcome = new CompletableFuture<Void>();
     guard.reserve(100L * MIB, outcome);
     assertThatThrownBy(() -> admit(set(), MIB)).hasMessageContaining("nearly full");

@@ -21,73 +21,85 @@ class StoreCapacityTest {
   }
 
   @Test
-  void assumesThatAQuarterOfTheHeapIsForOtherThings() {
-    assertThat(capacity.measure() / MIB).isEqualTo(800 - 250);
+  void leavesAFifthOfTheHeapToOtherThings() {
+    rows = 300 * MIB;
+    capacity.measure();
+    heap.collect();
+
+    assertThat(capacity.measure() / MIB).isEqualTo(600);
+  }
+
+  @Test
+  void neverPausesAServerThatIsMerelyFull() {
+    rows = 599 * MIB;
+    measureForAnHour();
+
     assertThat(heap.collections).isZero();
   }
 
   @Test
   void learnsFromACollectionWhatElseIsInMemory() {
-    rows = 300 * MIB;
-    capacity.measure();
-    heap.collect();
+    crowd(300, 300);
 
-    assertThat(capacity.measure() / MIB).isEqualTo(800 - 50);
-  }
-
-  @Test
-  void collectsTheHeapBeforeItCallsTheStoreFull() {
-    rows = 560 * MIB;
-
-    assertThat(capacity.measure() / MIB).isEqualTo(800 - 50);
+    assertThat(capacity.measure() / MIB).isEqualTo(800 - 300);
     assertThat(heap.collections).isEqualTo(1);
   }
 
   @Test
   void seesSoonWhatDeletionsFreed() {
-    rows = 790 * MIB;
+    crowd(490, 310);
     capacity.measure();
-    heap.otherBytes = 55 * MIB;
+    heap.otherBytes = 315 * MIB;
     heap.collect(); // by the JVM, before the deletions
-    rows = 700 * MIB;
-    assertThat(capacity.measure() / MIB).as("before the next collection").isLessThan(700);
+    rows = 400 * MIB;
+    assertThat(capacity.measure() / MIB).as("before the next collection").isLessThan(400);
 
     time.advance(Duration.ofSeconds(2));
 
-    assertThat(capacity.measure() / MIB).isEqualTo(800 - 55);
+    assertThat(capacity.measure() / MIB).isEqualTo(800 - 315);
   }
 
   @Test
   void collectsTheHeapEverMoreRarelyWhileTheStoreStaysFull() {
-    rows = 790 * MIB;
-    for (int second = 0; second < 3600; second++) {
-      capacity.measure();
-      time.advance(Duration.ofSeconds(1));
-    }
+    crowd(490, 310);
+    measureForAnHour();
 
-    assertThat(heap.collections).isBetween(2, 8);
+    assertThat(heap.collections).isBetween(3, 9);
   }
 
   @Test
   void learnsNothingFromACollectionOfUnknownAge() {
+    heap.otherBytes = 400 * MIB;
     heap.collect();
     rows = 300 * MIB;
 
-    assertThat(capacity.measure() / MIB).isEqualTo(800 - 250);
+    assertThat(capacity.measure() / MIB).isEqualTo(600);
   }
 
   @Test
   void recoversWhenWhatElseWasInMemoryIsGone() {
-    rows = 390 * MIB;
-    capacity.measure();
-    heap.otherBytes = 400 * MIB;
-    heap.collect();
+    crowd(390, 400);
 
     assertThat(capacity.measure() / MIB).isLessThan(rows / MIB + 20);
 
     heap.otherBytes = 50 * MIB;
     time.advance(Duration.ofMinutes(1));
 
-    assertThat(capacity.measure() / MIB).isEqualTo(800 - 50);
+    assertThat(capacity.measure() / MIB).isEqualTo(600);
+  }
+
+  /// Other objects fill the heap, so that the JVM collects it.
+  private void crowd(long rowMib, long otherMib) {
+    rows = rowMib * MIB;
+    capacity.measure();
+    heap.otherBytes = otherMib * MIB;
+    heap.collect();
+  }
+
+  private void measureForAnHour() {
+    for (int second = 0; second < 3600; second++) {
+      capacity.measure();
+      time.advance(Duration.ofSeconds(1));
+    }
   }
 }
