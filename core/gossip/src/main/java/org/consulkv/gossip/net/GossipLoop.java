@@ -59,14 +59,15 @@ final class GossipLoop {
   private final @Nullable SnapshotFile snapshot;
   private final Map<Long, QueryListener> queries = new HashMap<>();
   private final CompletableFuture<Boolean> left = new CompletableFuture<>();
+  private final PublishedMembers members = new PublishedMembers();
+  private final RecentAnswer recentAnswer = new RecentAnswer();
   private @Nullable UdpPackets packets;
   private @Nullable StreamExchanges exchanges;
   private @Nullable ScheduledFuture<?> wake;
   private long wakeAtNanos = Long.MAX_VALUE;
   private long lastHandle;
   private boolean loggedConflict;
-  private long publishedChanges = -1;
-  private volatile List<Member> members = List.of();
+  private boolean loggedFull;
   private volatile Coordinate coordinate = Coordinate.ORIGIN;
   private volatile SerfStats stats = SerfStats.NONE;
 
@@ -81,7 +82,7 @@ final class GossipLoop {
     this.loop = loop;
     this.serf = serf;
     name = config.name();
-    joinCheck = new JoinCheck(config.admission(), this::answers);
+    joinCheck = new JoinCheck(serf, config.admission(), this::answers);
     pingTimeout = Durations.multiply(config.serf().swim().probeTimeout(), 2);
     this.clock = clock;
     this.codec = codec;
@@ -100,7 +101,7 @@ final class GossipLoop {
     return serf;
   }
 
-  List<Member> members() {
+  PublishedMembers members() {
     return members;
   }
 
@@ -121,7 +122,8 @@ final class GossipLoop {
     try {
       long startNanos = clock.nanos();
       List<SerfEffect> effects = serf.on(input, startNanos);
-      publish();
+      publish(effects);
+      recentAnswer.expire(startNanos);
       effects.forEach(this::perform);
       if (effects.stream().anyMatch(SerfEffect.GossipRound.class::isInstance)) {
         metrics.duration(SwimMetrics.TimerName.GOSSIP, clock.nanos() - startNanos);
@@ -138,12 +140,15 @@ final class GossipLoop {
   }
 
   /// Publishes the new state before listeners are called, because they may read it.
-  private void publish() {
+  private void publish(List<SerfEffect> effects) {
     coordinate = serf.coordinates().own();
     stats = serf.stats();
-    if (serf.changes() != publishedChanges) {
-      publishedChanges = serf.changes();
-      members = serf.members();
+    members.update(effects);
+    if (!loggedFull && serf.isFull()) {
+      loggedFull = true;
+      LOG.atError()
+          .addKeyValue("members", members.size())
+          .log("memberlist: too many members, ignoring further ones; increase the heap (-Xmx)");
     }
   }
 
@@ -181,6 +186,7 @@ final class GossipLoop {
         }
       }
       case SerfEffect.GossipRound _ -> {} // Measured in `step`.
+      case SerfEffect.MemberChanged _ -> {} // Applied in `publish`.
       case SerfEffect.StreamPing(var to, var ping, var limit) -> {
         if (exchanges != null) {
           exchanges
@@ -205,6 +211,7 @@ final class GossipLoop {
           Optional.ofNullable(queries.remove(handle)).ifPresent(QueryListener::ended);
       case SerfEffect.KeysChanged(var keyring) -> {
         codec.setKeyring(keyring);
+        recentAnswer.clear();
         listener.keysChanged(keyring);
       }
       case SerfEffect.AppendToSnapshot(var line) -> {
@@ -293,7 +300,7 @@ final class GossipLoop {
   /// Merges the state of another member. The future fails with the reason if it is refused.
   private CompletableFuture<Void> merge(State other, boolean join, boolean ignoreOld) {
     return joinCheck
-        .refusalReason(serf.state(), other.nodes(), join)
+        .refusalReason(other.nodes(), join)
         .thenAccept(refusal -> {
           if (refusal.isPresent()) {
             throw new IllegalStateException(refusal.get());
@@ -312,12 +319,24 @@ final class GossipLoop {
     return new State(join, serf.state(), serf.delegateState());
   }
 
-  /// Handles a message that arrived over TCP, and returns the answer.
-  Optional<StreamMessage> answer(Address from, StreamMessage message) {
+  private Bytes encodedState() {
+    Optional<Bytes> recent = recentAnswer.get(clock.nanos());
+    if (recent.isPresent()) {
+      metrics.count(SwimMetrics.CounterName.TCP_SENT, recent.get().length());
+      return recent.get();
+    }
+    State state = state(false);
+    Bytes encoded = codec.encodeStream(state);
+    recentAnswer.remember(encoded, state.nodes().size(), clock.nanos());
+    return encoded;
+  }
+
+  /// Handles a message that arrived over TCP, and returns the encoded answer.
+  Optional<Bytes> answer(Address from, StreamMessage message) {
     metrics.count(SwimMetrics.CounterName.TCP_ACCEPT, 1);
     return switch (message) {
       case State other -> {
-        State own = state(false);
+        Bytes own = encodedState();
         // The other member rejects this one's state for the same reason, and reports it to its
         // operator.
         merge(other, other.join(), false)
@@ -332,7 +351,7 @@ final class GossipLoop {
       }
       case Probe(var ping) ->
           ping.node().isEmpty() || ping.node().equals(name)
-              ? Optional.of(new ProbeAnswer(new SwimMessage.Ack(ping.sequence(), Bytes.EMPTY)))
+              ? Optional.of(codec.encodeStream(new ProbeAnswer(new SwimMessage.Ack(ping.sequence(), Bytes.EMPTY))))
               : Optional.empty();
       case UserMessage(var payload) -> {
         step(new SerfInput.StreamReceived(from, payload));

@@ -118,7 +118,7 @@ public final class GossipPool implements AutoCloseable {
       GossipLoop loop = new GossipLoop(eventLoop, serf, config, clock, codec, listener, snapshot);
       loop.connect(sockets.packets(), sockets.exchanges());
       GossipPool pool = new GossipPool(config, group, sockets, loop, address, snapshot);
-      pool.onLoop(() -> pool.begin(receiver)).join();
+      pool.onLoop(() -> pool.begin(receiver, randomSource)).join();
       return pool;
     } catch (IOException | RuntimeException e) {
       group.shutdownGracefully(0, 0, TimeUnit.SECONDS);
@@ -141,7 +141,7 @@ public final class GossipPool implements AutoCloseable {
     return configured.port() == 0 ? new Address(configured.ip(), port) : configured;
   }
 
-  private boolean begin(GossipSockets.Receiver receiver) {
+  private boolean begin(GossipSockets.Receiver receiver, RandomSource randomSource) {
     SnapshotRecord previous = snapshot == null ? SnapshotRecord.EMPTY : snapshot.previous();
     loop.step(new SerfInput.Restored(previous.time(), previous.eventTime(), previous.queryTime()));
     loop.step(new SerfInput.Started());
@@ -152,7 +152,7 @@ public final class GossipPool implements AutoCloseable {
       known.remove(config.name());
       known.values().remove(address);
     }
-    PoolJoin.rejoin(loop, known).thenAccept(rejoined::complete);
+    PoolJoin.rejoin(loop, known, randomSource).thenAccept(rejoined::complete);
     return true;
   }
 
@@ -169,7 +169,17 @@ public final class GossipPool implements AutoCloseable {
 
   /// All known members, including this one.
   public List<Member> members() {
-    return loop.members();
+    return loop.members().all();
+  }
+
+  /// The member with this name; takes constant time.
+  public Optional<Member> member(String name) {
+    return loop.members().find(name);
+  }
+
+  /// The number of [#members]; takes constant time.
+  public int memberCount() {
+    return loop.members().size();
   }
 
   /// Joins a pool: exchanges state with each of the addresses.

@@ -9,6 +9,7 @@ import org.consulkv.gossip.serf.SerfInput;
 import org.consulkv.gossip.swim.Address;
 import org.consulkv.gossip.swim.SwimMessage;
 import org.consulkv.gossip.wire.StreamMessage;
+import org.consulkv.ports.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /// The sockets of a member: UDP and TCP on the same port.
@@ -53,7 +54,7 @@ record GossipSockets(UdpPackets packets, StreamExchanges exchanges) {
       }
     }
 
-    private Optional<StreamMessage> answer(Address from, StreamMessage message) {
+    private Optional<Bytes> answer(Address from, StreamMessage message) {
       return loop == null ? Optional.empty() : loop.answer(from, message);
     }
   }

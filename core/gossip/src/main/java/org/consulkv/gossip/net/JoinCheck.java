@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.consulkv.gossip.net.PoolConfig.MemberAdmission;
+import org.consulkv.gossip.serf.Serf;
 import org.consulkv.gossip.swim.Node;
 import org.consulkv.gossip.swim.NodeRecord;
 import org.consulkv.gossip.swim.NodeState;
@@ -23,13 +24,15 @@ final class JoinCheck {
   /// Each waiting check holds the state of another member in memory.
   private static final int MAX_WAITING = 4;
 
+  private final Serf serf;
   private final MemberAdmission admission;
   private final Function<Node, CompletableFuture<Boolean>> answers;
 
   private int waiting;
 
   /// @param answers pings a member; never fails
-  JoinCheck(MemberAdmission admission, Function<Node, CompletableFuture<Boolean>> answers) {
+  JoinCheck(Serf serf, MemberAdmission admission, Function<Node, CompletableFuture<Boolean>> answers) {
+    this.serf = serf;
     this.admission = admission;
     this.answers = answers;
   }
@@ -37,25 +40,27 @@ final class JoinCheck {
   /// Returns why the other member's state must not be merged. A join is also refused if two members
   /// that answer have the same id. If one does not answer, it is the other's former name.
   CompletableFuture<Optional<String>> refusalReason(
-      List<NodeRecord> own, List<NodeRecord> other, boolean join) {
+      List<NodeRecord> other, boolean join) {
     Optional<String> refused =
-        alive(other).stream().flatMap(node -> admission.refusalReason(node).stream()).findFirst();
+        alive(other).stream().filter(node -> !isKnown(node)).flatMap(node -> admission.refusalReason(node).stream()).findFirst();
     CompletableFuture<Optional<String>> reason = CompletableFuture.completedFuture(refused);
     if (refused.isPresent() || !join || waiting >= MAX_WAITING) {
       return reason;
     }
-    Map<String, Node> byId = new HashMap<>();
-    alive(own).forEach(node -> byId.put(admission.id(node), node));
-    byId.remove("");
     int pairs = 0;
     for (Node node : alive(other)) {
-      Node known = byId.get(admission.id(node));
-      if (known != null && !known.name().equals(node.name()) && pairs++ < MAX_PAIRS) {
-        reason = reason.thenCombine(conflict(node, known), (first, next) -> first.or(() -> next));
+      NodeRecord known = serf.findOtherWithId(node).orElse(null);
+      if (known != null && known.state() == NodeState.ALIVE && pairs++ < MAX_PAIRS) {
+        reason = reason.thenCombine(conflict(node, known.node()), (first, next) -> first.or(() -> next));
       }
     }
     waiting++;
     return reason.whenComplete((_, _) -> waiting--);
+  }
+
+  /// Whether a member with the same description was admitted before.
+  private boolean isKnown(Node node) {
+    return serf.findRecord(node.name()).filter(known -> known.node().equals(node)).isPresent();
   }
 
   private CompletableFuture<Optional<String>> conflict(Node node, Node known) {

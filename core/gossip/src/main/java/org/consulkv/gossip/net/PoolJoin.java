@@ -3,12 +3,14 @@ package org.consulkv.gossip.net;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.gossip.serf.SerfInput;
 import org.consulkv.gossip.swim.Address;
+import org.consulkv.ports.RandomSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,10 +58,10 @@ final class PoolJoin {
   ///
   /// @param alive the addresses of these members by name
   /// @return whether a member answered
-  static CompletableFuture<Boolean> rejoin(GossipLoop loop, Map<String, Address> alive) {
+  static CompletableFuture<Boolean> rejoin(GossipLoop loop, Map<String, Address> alive, RandomSource randomSource) {
     Map<Address, String> names = new HashMap<>();
     alive.forEach((name, address) -> names.put(address, name));
-    PoolJoin join = new PoolJoin(loop, names.keySet(), true, names);
+    PoolJoin join = new PoolJoin(loop, shuffled(names.keySet(), randomSource), true, names);
     join.next();
     return join.result.handle((_, failure) -> {
       if (failure != null && !alive.isEmpty()) {
@@ -67,6 +69,15 @@ final class PoolJoin {
       }
       return failure == null;
     });
+  }
+
+  /// Members that restart together know the same others, and must not all turn to the same one.
+  static List<Address> shuffled(Collection<Address> addresses, RandomSource randomSource) {
+    List<Address> order = new ArrayList<>(addresses);
+    for (int i = order.size() - 1; i > 0; i--) {
+      Collections.swap(order, i, (int) randomSource.below(i + 1L));
+    }
+    return order;
   }
 
   private void next() {

@@ -75,13 +75,13 @@ final class StreamExchanges {
 
   /// Binds the address. Blocks briefly, so it must not be called on the event loop.
   ///
-  /// @param handler returns the answer to a message, if there is one
+  /// @param handler returns the encoded answer to a message, if there is one
   static StreamExchanges listen(
       EventLoop eventLoop,
       InetSocketAddress address,
       MessageCodec codec,
       Duration timeout,
-      BiFunction<Address, StreamMessage, Optional<StreamMessage>> handler)
+      BiFunction<Address, StreamMessage, Optional<Bytes>> handler)
       throws IOException {
     ChannelFuture binding =
         new ServerBootstrap()
@@ -266,14 +266,14 @@ final class StreamExchanges {
   private static final class Acceptor extends ChannelInitializer<Channel> {
     private final MessageCodec codec;
     private final Duration timeout;
-    private final BiFunction<Address, StreamMessage, Optional<StreamMessage>> handler;
+    private final BiFunction<Address, StreamMessage, Optional<Bytes>> handler;
     private int openConnections;
     private boolean loggedRecently;
 
     Acceptor(
         MessageCodec codec,
         Duration timeout,
-        BiFunction<Address, StreamMessage, Optional<StreamMessage>> handler) {
+        BiFunction<Address, StreamMessage, Optional<Bytes>> handler) {
       this.codec = codec;
       this.timeout = timeout;
       this.handler = handler;
@@ -308,7 +308,7 @@ final class StreamExchanges {
             .ifPresentOrElse(
                 reply ->
                     context
-                        .writeAndFlush(buffer(codec.encodeStream(reply)))
+                        .writeAndFlush(buffer(reply))
                         .addListener(ChannelFutureListener.CLOSE),
                 context::close);
       }

@@ -9,6 +9,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.LinkedHashSet;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.consulkv.gossip.serf.SerfMessage.JoinIntent;
@@ -34,7 +36,12 @@ final class Members {
   private final Consumer<String> onReaped;
   private final Map<String, Entry> byName = new LinkedHashMap<>();
   private final Map<String, EarlyIntent> earlyIntents = new HashMap<>();
-  private long changes;
+
+  /// The members that failed or left, in the order in which they did.
+  private final SequencedSet<Entry> gone = new LinkedHashSet<>();
+
+  /// The names and values of this member's own tags. Others have mostly the same, and share them.
+  private final Map<String, String> sharedStrings = new HashMap<>();
 
   /// @param maxMembers beyond this number, the member that has been gone longest is removed
   /// @param onReaped called with the name of each member that is removed
@@ -61,12 +68,17 @@ final class Members {
     private Entry(Member member, long statusTime) {
       this.member = member;
       this.statusTime = statusTime;
-      changes++;
+      context.emit(new SerfEffect.MemberChanged(member));
     }
 
     private void set(Member newMember) {
       member = newMember;
-      changes++;
+      if (isGone(this)) {
+        gone.add(this);
+      } else {
+        gone.remove(this);
+      }
+      context.emit(new SerfEffect.MemberChanged(member));
     }
   }
 
@@ -98,11 +110,8 @@ final class Members {
   }
 
   private void makeRoom() {
-    if (byName.size() > maxMembers) {
-      byName.values().stream()
-          .filter(Members::isGone)
-          .min(Comparator.comparingLong(entry -> entry.goneNanos))
-          .ifPresent(this::reap);
+    if (byName.size() > maxMembers && !gone.isEmpty()) {
+      reap(gone.getFirst());
     }
   }
 
@@ -237,13 +246,13 @@ final class Members {
     long now = context.nowNanos();
     long intentNanos = context.config.intentTimeout().toNanos();
     earlyIntents.values().removeIf(intent -> now - intent.receivedNanos() > intentNanos);
-    for (Entry entry : new ArrayList<>(byName.values())) {
+    for (Entry entry : new ArrayList<>(gone)) {
       long timeoutNanos =
           (entry.member.status() == MemberStatus.LEFT
                   ? context.config.tombstoneTimeout()
                   : context.config.reconnectTimeout(entry.member))
               .toNanos();
-      if (isGone(entry) && now - entry.goneNanos > timeoutNanos) {
+      if (now - entry.goneNanos > timeoutNanos) {
         reap(entry);
       }
     }
@@ -251,7 +260,7 @@ final class Members {
 
   private void reap(Entry entry) {
     byName.remove(entry.member.name());
-    changes++;
+    gone.remove(entry);
     onReaped.accept(entry.member.name());
     context.publish(new PoolEvent.Reaped(entry.member));
   }
@@ -260,23 +269,16 @@ final class Members {
   /// failed members, so that the whole pool tries each failed member about once per interval.
   Optional<Member> chooseReconnect() {
     List<Member> failed = new ArrayList<>();
-    int alive = 0;
-    for (Entry entry : byName.values()) {
+    int alive = byName.size() - gone.size();
+    for (Entry entry : gone) {
       if (entry.member.status() == MemberStatus.FAILED) {
         failed.add(entry.member);
-      } else if (entry.member.status() == MemberStatus.ALIVE) {
-        alive++;
       }
     }
     if (failed.isEmpty() || context.randomSource.below(Math.max(1, alive)) >= failed.size()) {
       return Optional.empty();
     }
     return Optional.of(failed.get((int) context.randomSource.below(failed.size())));
-  }
-
-  /// Counts the changes of [#all].
-  long changes() {
-    return changes;
   }
 
   Optional<Member> find(String name) {
@@ -302,11 +304,11 @@ final class Members {
 
   Set<String> left() {
     Set<String> left = new HashSet<>();
-    byName.forEach((name, entry) -> {
+    for (Entry entry : gone) {
       if (entry.member.status() == MemberStatus.LEFT && !entry.rejoining) {
-        left.add(name);
+        left.add(entry.member.name());
       }
-    });
+    }
     return left;
   }
 
@@ -319,8 +321,21 @@ final class Members {
         || entry.member.status() == MemberStatus.FAILED;
   }
 
-  private static Member member(Node node, MemberStatus status) {
-    return new Member(
-        node.name(), node.address(), TagCodec.decode(node.meta()), status, node.versions());
+  private Member member(Node node, MemberStatus status) {
+    Map<String, String> decoded = TagCodec.decode(node.meta());
+    if (node.name().equals(context.self)) {
+      sharedStrings.clear();
+      decoded.forEach((name, value) -> {
+        sharedStrings.put(name, name);
+        sharedStrings.put(value, value);
+      });
+    }
+    Map<String, String> tags = new HashMap<>();
+    decoded.forEach((name, value) -> tags.put(shared(name), shared(value)));
+    return new Member(node.name(), node.address(), tags, status, node.versions());
+  }
+
+  private String shared(String text) {
+    return sharedStrings.getOrDefault(text, text);
   }
 }

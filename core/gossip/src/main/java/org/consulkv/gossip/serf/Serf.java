@@ -130,13 +130,24 @@ public final class Serf {
     return Math.min(swim.wakeAtNanos(), context.timers.nextNanos());
   }
 
+  /// A copy of the list. [SerfEffect.MemberChanged] and [PoolEvent.Reaped] report its changes.
   public List<Member> members() {
     return members.all();
   }
 
-  /// Counts the changes of [#members].
-  public long changes() {
-    return members.changes();
+  /// Whether the limit of members is reached.
+  public boolean isFull() {
+    return swim.isFull();
+  }
+
+  /// The state of one member in the membership protocol.
+  public Optional<NodeRecord> findRecord(String name) {
+    return swim.find(name);
+  }
+
+  /// The member that has this node's id and another name, unless it is gone.
+  public Optional<NodeRecord> findOtherWithId(Node node) {
+    return swim.findOtherWithId(node);
   }
 
   public Optional<Member> find(String name) {
@@ -204,11 +215,17 @@ public final class Serf {
     every(QUEUE_METRICS_INTERVAL.toNanos(), this::measureQueues);
   }
 
+  /// The first run is at a random time within the interval, so that members that start together do
+  /// not act together.
   private void every(long intervalNanos, Runnable action) {
+    repeat(1 + context.randomSource.below(intervalNanos), intervalNanos, action);
+  }
+
+  private void repeat(long delayNanos, long intervalNanos, Runnable action) {
     context.timers.schedule(
-        context.nowNanos() + intervalNanos,
+        context.nowNanos() + delayNanos,
         () -> {
-          every(intervalNanos, action);
+          repeat(intervalNanos, intervalNanos, action);
           action.run();
         });
   }

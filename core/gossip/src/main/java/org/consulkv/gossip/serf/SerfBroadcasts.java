@@ -7,16 +7,19 @@ import org.consulkv.gossip.swim.Delegate;
 import org.consulkv.gossip.swim.SwimMetrics;
 import org.consulkv.ports.Bytes;
 
-/// Adds Serf's messages to packets: intents first, then queries, then events.
+/// Adds Serf's messages to packets: intents, queries and events. They take turns to come first, so
+/// that a backlog of one kind does not hold up the others.
 ///
 /// Threading: confined to the gossip loop.
 final class SerfBroadcasts implements Delegate {
   private final SerfContext context;
   private final CoordinateStore coordinates;
+  private final List<BroadcastQueue<Bytes>> queues;
 
   SerfBroadcasts(SerfContext context, CoordinateStore coordinates) {
     this.context = context;
     this.coordinates = coordinates;
+    queues = new ArrayList<>(List.of(context.intents, context.queries, context.events));
   }
 
   @Override
@@ -34,13 +37,14 @@ final class SerfBroadcasts implements Delegate {
     int limit = context.config.swim().transmitLimit(members);
     List<Bytes> all = new ArrayList<>();
     int left = room;
-    for (BroadcastQueue<Bytes> queue : List.of(context.intents, context.queries, context.events)) {
+    for (BroadcastQueue<Bytes> queue : queues) {
       for (Bytes message : queue.take(overhead, left, limit)) {
         all.add(message);
         context.metrics.size(SwimMetrics.GaugeName.SENT, message.length());
         left -= message.length() + overhead;
       }
     }
+    queues.add(queues.removeFirst());
     return all;
   }
 }

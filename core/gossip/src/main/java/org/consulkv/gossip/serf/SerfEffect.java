@@ -22,6 +22,9 @@ public sealed interface SerfEffect {
   /// Exchange the full state with a member, and report its state as [SerfInput.StateReceived].
   record ExchangeState(Address with) implements SerfEffect {}
 
+  /// The list of members has a new or changed entry.
+  record MemberChanged(Member member) implements SerfEffect {}
+
   record EventOccurred(PoolEvent event) implements SerfEffect {}
 
   /// A member received the query with this handle.

@@ -75,15 +75,9 @@ final class FailureDetector {
 
   /// Probes the next member.
   void probeNext() {
-    long gossipToDeadNanos = context.config.gossipToTheDead().toNanos();
     context
         .memberList
-        .nextToProbe(
-            entry -> !context.isSelf(entry) && !entry.isGone(),
-            entry ->
-                entry.isGone()
-                    && !context.isSelf(entry)
-                    && entry.isInStateFor(gossipToDeadNanos, context.nowNanos()))
+        .nextToProbe(entry -> !context.isSelf(entry) && !entry.isGone(), context::isExpired)
         .ifPresent(this::probe);
   }
 

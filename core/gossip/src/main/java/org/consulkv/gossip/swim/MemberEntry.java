@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 /// Threading: confined to the gossip loop.
 final class MemberEntry {
   private Node node;
+  private String id = "";
   private long incarnation;
   private NodeState state;
   private long stateSinceNanos;
@@ -26,6 +27,15 @@ final class MemberEntry {
 
   Node node() {
     return node;
+  }
+
+  /// The id in the node's description; empty if it has none.
+  String id() {
+    return id;
+  }
+
+  void setId(String newId) {
+    id = newId;
   }
 
   long incarnation() {

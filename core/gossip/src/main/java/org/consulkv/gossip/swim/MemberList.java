@@ -41,15 +41,17 @@ final class MemberList {
 
   /// Replaces the description of a member.
   void update(MemberEntry entry, Node node, long incarnation) {
-    byId.remove(ids.apply(entry.node()), entry);
+    byId.remove(entry.id(), entry);
+    if (!node.equals(entry.node())) {
+      entry.setId(ids.apply(node));
+    }
     entry.update(node, incarnation);
     index(entry);
   }
 
   private void index(MemberEntry entry) {
-    String id = ids.apply(entry.node());
-    if (!id.isEmpty()) {
-      byId.put(id, entry);
+    if (!entry.id().isEmpty()) {
+      byId.put(entry.id(), entry);
     }
   }
 
@@ -57,6 +59,7 @@ final class MemberList {
   /// times.
   void add(MemberEntry entry) {
     byName.put(entry.name(), entry);
+    entry.setId(ids.apply(entry.node()));
     index(entry);
     order.add(entry);
     int last = order.size() - 1;
@@ -85,13 +88,14 @@ final class MemberList {
     return Optional.empty();
   }
 
-  private void startRound(Predicate<MemberEntry> expired) {
+  /// Removes the expired members, and probes the others in a new order.
+  void startRound(Predicate<MemberEntry> expired) {
     next = 0;
     order.removeIf(entry -> {
       boolean remove = expired.test(entry);
       if (remove) {
         byName.remove(entry.name());
-        byId.remove(ids.apply(entry.node()), entry);
+        byId.remove(entry.id(), entry);
       }
       return remove;
     });

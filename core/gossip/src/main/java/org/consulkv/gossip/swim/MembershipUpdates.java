@@ -22,10 +22,20 @@ final class MembershipUpdates {
   /// How often a suspect is pinged directly before it is declared dead.
   private static final int FINAL_PINGS = 10;
 
+  /// How many updates from one state exchange are broadcast. Gossip carries about 100 new members
+  /// per second, so a member that passed on all of a large pool would be busy for many minutes.
+  private static final int MAX_BROADCASTS_PER_MERGE = 64;
+
   private final SwimContext context;
   private Consumer<MemberEntry> suspectPinger = _ -> {};
   private long incarnation;
   private boolean leaving;
+  private boolean merging;
+
+  /// How many records of the state that is being merged were new.
+  private int mergedNews;
+
+  private long nextCleanupNanos = Long.MIN_VALUE;
 
   MembershipUpdates(SwimContext context) {
     this.context = context;
@@ -66,20 +76,22 @@ final class MembershipUpdates {
   /// Applies an update, or passes it to `conflicts` if another member has its name or its id.
   void receive(Alive update, ConflictChecks conflicts) {
     Node node = update.node();
-    if (!isAcceptable(node) || (leaving && node.name().equals(context.self))) {
-      return;
-    }
     MemberEntry entry = context.memberList.find(node.name());
     boolean moved = entry != null && !entry.node().address().equals(node.address());
-    if (entry != null && context.isSelf(entry)) {
+    boolean aboutSelf = node.name().equals(context.self);
+    // Most updates are known already, so this comes before anything that decodes the tags.
+    if (entry != null && !aboutSelf && !moved && update.incarnation() <= entry.incarnation()) {
+      return;
+    }
+    if (!isAcceptable(node) || (leaving && aboutSelf)) {
+      return;
+    }
+    if (entry != null && aboutSelf) {
       if (moved) {
         conflicts.check(update, entry, _ -> {}, this::receiveAboutSelf);
       } else {
         receiveAboutSelf(update);
       }
-      return;
-    }
-    if (entry != null && !moved && update.incarnation() <= entry.incarnation()) {
       return;
     }
     MemberEntry sameId = context.memberList.findOtherWithId(node);
@@ -89,10 +101,31 @@ final class MembershipUpdates {
       conflicts.check(update, entry, claim -> accept(claim, entry), _ -> {});
     } else if (entry != null) {
       accept(update, entry);
-    } else if (context.memberList.size() < context.dependencies.maxMembers()) {
+    } else if (makeRoom()) {
       MemberEntry added = new MemberEntry(node, 0, NodeState.DEAD, context.nowNanos());
       context.memberList.add(added);
       accept(update, added);
+    }
+  }
+
+  /// Returns whether another member can be added. Members that are gone are normally removed after
+  /// a round of probes, which takes hours in a large pool.
+  private boolean makeRoom() {
+    if (isFull() && context.nowNanos() >= nextCleanupNanos) {
+      nextCleanupNanos = context.nowNanos() + context.config.gossipToTheDead().toNanos();
+      context.memberList.startRound(context::isExpired);
+    }
+    return !isFull();
+  }
+
+  boolean isFull() {
+    return context.memberList.size() >= context.dependencies.maxMembers();
+  }
+
+  /// Broadcasts an update about another member that was new to this one.
+  private void passOn(SwimMessage.Update update) {
+    if (!merging || ++mergedNews <= MAX_BROADCASTS_PER_MERGE) {
+      context.broadcast(update);
     }
   }
 
@@ -134,7 +167,7 @@ final class MembershipUpdates {
     context.count(SwimMetrics.CounterName.ALIVE);
     context.memberList.update(entry, update.node(), update.incarnation());
     entry.setState(NodeState.ALIVE, update.incarnation(), context.nowNanos());
-    context.broadcast(update);
+    passOn(update);
     if (wasGone || !before.address().equals(update.node().address())) {
       context.emit(new Joined(update.node()));
     } else if (!before.equals(update.node())) {
@@ -151,7 +184,7 @@ final class MembershipUpdates {
     if (suspicion != null) {
       if (suspicion.confirm(update.from())) {
         scheduleDead(entry, suspicion.endNanos());
-        context.broadcast(update);
+        passOn(update);
       }
     } else if (entry.state() == NodeState.ALIVE) {
       if (context.isSelf(entry)) {
@@ -164,7 +197,7 @@ final class MembershipUpdates {
 
   private void suspect(Suspect update, MemberEntry entry) {
     context.count(SwimMetrics.CounterName.SUSPECT);
-    context.broadcast(update);
+    passOn(update);
     entry.setState(NodeState.SUSPECT, update.incarnation(), context.nowNanos());
     int members = context.memberList.size();
     int expected = context.config.suspicionMult() - 2;
@@ -227,8 +260,11 @@ final class MembershipUpdates {
     }
     context.count(SwimMetrics.CounterName.DEAD);
     boolean left = update.from().equals(update.about());
-    context.broadcast(
-        update, context.isSelf(entry) ? () -> context.emit(new SwimEffect.LeaveBroadcast()) : null);
+    if (context.isSelf(entry)) {
+      context.broadcast(update, () -> context.emit(new SwimEffect.LeaveBroadcast()));
+    } else {
+      passOn(update);
+    }
     entry.setState(
         left ? NodeState.LEFT : NodeState.DEAD, update.incarnation(), context.nowNanos());
     context.emit(new MemberGone(entry.node(), left));
@@ -236,7 +272,20 @@ final class MembershipUpdates {
 
   /// Applies the member list of another member. A member that is dead there becomes only suspect
   /// here, so that it can refute that.
-  void merge(List<NodeRecord> nodes, ConflictChecks conflicts) {
+  ///
+  /// @return whether there was more news than is broadcast; further exchanges must spread the rest
+  boolean merge(List<NodeRecord> nodes, ConflictChecks conflicts) {
+    mergedNews = 0;
+    merging = true;
+    try {
+      receive(nodes, conflicts);
+    } finally {
+      merging = false;
+    }
+    return mergedNews > MAX_BROADCASTS_PER_MERGE;
+  }
+
+  private void receive(List<NodeRecord> nodes, ConflictChecks conflicts) {
     for (NodeRecord record : nodes) {
       String name = record.node().name();
       switch (record.state()) {

@@ -57,6 +57,7 @@ public final class Swim {
   }
 
   private final SwimContext context;
+  private final ExchangeSchedule exchanges;
   private final MembershipUpdates updates;
   private final FailureDetector prober;
   private final ConflictChecks conflicts;
@@ -69,6 +70,7 @@ public final class Swim {
     updates = new MembershipUpdates(context);
     prober = new FailureDetector(context, updates);
     conflicts = new ConflictChecks(context, prober);
+    exchanges = new ExchangeSchedule(context, this::exchangeState);
   }
 
   /// Executes one step.
@@ -81,7 +83,11 @@ public final class Swim {
       case TimePassed _ -> context.timers.runDue(nowNanos);
       case Received(var from, var messages) -> receive(from, messages);
       case StreamAcked(var sequence) -> prober.receiveStreamAck(sequence);
-      case StateReceived(var nodes) -> updates.merge(nodes, conflicts);
+      case StateReceived(var nodes) -> {
+        if (updates.merge(nodes, conflicts)) {
+          exchanges.catchUp();
+        }
+      }
       case MetaChanged(var meta) -> {
         self = self.withMeta(meta);
         updates.updateSelf(self);
@@ -104,6 +110,16 @@ public final class Swim {
   /// The state of one member.
   public Optional<NodeRecord> find(String name) {
     return Optional.ofNullable(context.memberList.find(name)).map(MemberEntry::record);
+  }
+
+  /// The member that has this node's id and another name, unless it is gone.
+  public Optional<NodeRecord> findOtherWithId(Node node) {
+    return Optional.ofNullable(context.memberList.findOtherWithId(node)).map(MemberEntry::record);
+  }
+
+  /// Whether the limit of members is reached.
+  public boolean isFull() {
+    return updates.isFull();
   }
 
   /// Whether any other member is alive.
@@ -172,7 +188,7 @@ public final class Swim {
     SwimConfig config = context.config;
     scheduleAtRandom(config.probeInterval(), this::probe);
     scheduleAtRandom(config.gossipInterval(), this::gossip);
-    scheduleAtRandom(config.pushPullInterval(context.memberList.size()), this::exchangeState);
+    exchanges.start();
   }
 
   private void probe() {
@@ -185,20 +201,17 @@ public final class Swim {
   private void gossip() {
     schedule(context.config.gossipInterval(), this::gossip);
     context.emit(new SwimEffect.GossipRound());
-    long gossipToDeadNanos = context.config.gossipToTheDead().toNanos();
-    context
-        .memberList
-        .random(
-            context.config.gossipNodes(),
-            entry ->
-                !context.isSelf(entry)
-                    && (!entry.isGone()
-                        || !entry.isInStateFor(gossipToDeadNanos, context.nowNanos())))
-        .forEach(context::gossipTo);
+    if (context.hasBroadcasts()) {
+      context
+          .memberList
+          .random(
+              context.config.gossipNodes(),
+              entry -> !context.isSelf(entry) && !context.isExpired(entry))
+          .forEach(context::gossipTo);
+    }
   }
 
   private void exchangeState() {
-    schedule(context.config.pushPullInterval(context.memberList.size()), this::exchangeState);
     if (!updates.isLeaving()) {
       context
           .memberList

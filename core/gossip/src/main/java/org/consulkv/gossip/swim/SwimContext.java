@@ -1,5 +1,6 @@
 package org.consulkv.gossip.swim;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,6 +24,10 @@ final class SwimContext {
   /// Bytes that a message of the layer above needs for its type.
   private static final int USER_OVERHEAD = 1;
 
+  /// In one of so many packets the messages of the layer above come first, so that a backlog of
+  /// membership updates does not hold up events and queries.
+  private static final int USER_TURN = 4;
+
   final SwimConfig config;
   final String self;
   final ProtocolVersions versions;
@@ -34,6 +39,7 @@ final class SwimContext {
   final BroadcastQueue<SwimMessage> updates = new BroadcastQueue<>();
   private List<SwimEffect> effects = new ArrayList<>();
   private long nowNanos;
+  private long filledPackets;
 
   SwimContext(
       SwimConfig config, Node self, Swim.Dependencies dependencies, RandomSource randomSource) {
@@ -77,6 +83,17 @@ final class SwimContext {
     return entry.state() == NodeState.ALIVE && !isSelf(entry);
   }
 
+  /// Whether the member has been gone for so long that it can no longer refute that.
+  boolean isExpired(MemberEntry entry) {
+    return entry.isGone()
+        && !isSelf(entry)
+        && entry.isInStateFor(config.gossipToTheDead().toNanos(), nowNanos);
+  }
+
+  boolean hasBroadcasts() {
+    return updates.size() > 0 || dependencies.delegate().hasBroadcasts();
+  }
+
   void broadcast(SwimMessage.Update update) {
     broadcast(update, null);
   }
@@ -88,7 +105,7 @@ final class SwimContext {
 
   /// Sends the message, and as many queued broadcasts as fit into the packet.
   void send(Address to, boolean checksum, SwimMessage message) {
-    if (updates.size() == 0 && !dependencies.delegate().hasBroadcasts()) {
+    if (!hasBroadcasts()) {
       emit(new SendPacket(to, checksum, List.of(message)));
       return;
     }
@@ -110,20 +127,32 @@ final class SwimContext {
   }
 
   private List<SwimMessage> takeBroadcasts(int room) {
-    int members = memberList.size();
-    List<SwimMessage> messages =
-        updates.take(MESSAGE_OVERHEAD, room, config.transmitLimit(members));
-    int left = room - updates.takenBytes();
-    List<Bytes> userMessages =
-        dependencies.delegate().broadcasts(MESSAGE_OVERHEAD + USER_OVERHEAD, left, members);
-    if (userMessages.isEmpty()) {
-      return messages;
+    List<SwimMessage> messages = new ArrayList<>();
+    if (++filledPackets % USER_TURN == 0) {
+      takeUpdates(takeUserMessages(room, messages), messages);
+    } else {
+      takeUserMessages(takeUpdates(room, messages), messages);
     }
-    List<SwimMessage> all = new ArrayList<>(messages);
-    for (Bytes payload : userMessages) {
-      all.add(new SwimMessage.User(payload));
+    return messages;
+  }
+
+  /// @return the room that is left
+  @CanIgnoreReturnValue
+  private int takeUpdates(int room, List<SwimMessage> into) {
+    into.addAll(updates.take(MESSAGE_OVERHEAD, room, config.transmitLimit(memberList.size())));
+    return room - updates.takenBytes();
+  }
+
+  /// @return the room that is left
+  @CanIgnoreReturnValue
+  private int takeUserMessages(int room, List<SwimMessage> into) {
+    int overhead = MESSAGE_OVERHEAD + USER_OVERHEAD;
+    int left = room;
+    for (Bytes payload : dependencies.delegate().broadcasts(overhead, room, memberList.size())) {
+      into.add(new SwimMessage.User(payload));
+      left -= overhead + payload.length();
     }
-    return all;
+    return left;
   }
 
   /// How slow this member probably is itself. A member that misses acks, or is suspected by others,

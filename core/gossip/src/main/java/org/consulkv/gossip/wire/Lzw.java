@@ -1,6 +1,7 @@
 package org.consulkv.gossip.wire;
 
 import java.io.ByteArrayOutputStream;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import org.consulkv.ports.Bytes;
@@ -20,7 +21,7 @@ final class Lzw {
   private Lzw() {}
 
   static Bytes compress(Bytes plain) {
-    return new Encoder().encode(plain);
+    return new Encoder(plain.length()).encode(plain);
   }
 
   /// @param limit maximum length of the result, because a few bytes can expand to gigabytes
@@ -31,11 +32,28 @@ final class Lzw {
 
   private static final class Encoder {
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
-    private final Map<Integer, Integer> codes = new HashMap<>();
+
+    /// A hash table with linear probing, at most half full. A slot has a sequence (the code of its
+    /// prefix and its last byte) above the code for it, or 0.
+    private final int[] slots;
+
     private int bits;
     private int bitCount;
     private int width = FIRST_WIDTH;
     private int last = END;
+
+    Encoder(int plainBytes) {
+      slots = new int[4 * Integer.highestOneBit(Math.clamp(plainBytes, 1, LAST_CODE))];
+    }
+
+    /// The slot that has the sequence, or the free one where it belongs.
+    private int slotOf(int sequence) {
+      int at = (sequence * 0x9e3779b1 >>> 16) & (slots.length - 1);
+      while (slots[at] != 0 && slots[at] >>> WIDEST != sequence) {
+        at = (at + 1) & (slots.length - 1);
+      }
+      return at;
+    }
 
     Bytes encode(Bytes plain) {
       emit(CLEAR);
@@ -43,8 +61,8 @@ final class Lzw {
         int prefix = plain.at(0);
         for (int i = 1; i < plain.length(); i++) {
           int value = plain.at(i);
-          Integer longer = codes.get((prefix << 8) | value);
-          if (longer != null) {
+          int longer = slots[slotOf((prefix << 8) | value)] & LAST_CODE;
+          if (longer != 0) {
             prefix = longer;
           } else {
             emit(prefix);
@@ -73,9 +91,9 @@ final class Lzw {
         emit(CLEAR);
         width = FIRST_WIDTH;
         last = END;
-        codes.clear();
+        Arrays.fill(slots, 0);
       } else if (sequence >= 0) {
-        codes.put(sequence, last);
+        slots[slotOf(sequence)] = sequence << WIDEST | last;
       }
     }
 

@@ -265,6 +265,27 @@ final class PoolSimulation {
         change.apply(lan.tombstoneTimeout()));
   }
 
+  /// For tests that need one broadcast to reach all members. With the default of four transmissions
+  /// in a pool of up to nine, some broadcasts miss a member.
+  static SerfConfig withReliableBroadcasts() {
+    SwimConfig lan = SwimConfig.LAN;
+    return SerfConfig.of(
+        new SwimConfig(
+            lan.probeInterval(),
+            lan.probeTimeout(),
+            lan.indirectChecks(),
+            lan.suspicionMult(),
+            lan.suspicionMaxMult(),
+            lan.gossipInterval(),
+            lan.gossipNodes(),
+            lan.gossipToTheDead(),
+            3 * lan.retransmitMult(),
+            lan.pushPullInterval(),
+            lan.deadNameReclaim(),
+            lan.packetLimitBytes(),
+            lan.awarenessMax()));
+  }
+
   /// Members have their own reconnect timeouts.
   static SerfConfig withOwnReconnectTimeouts(Function<Member, Optional<Duration>> own) {
     SerfConfig lan = SerfConfig.LAN;

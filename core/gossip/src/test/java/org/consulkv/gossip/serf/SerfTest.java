@@ -44,7 +44,7 @@ class SerfTest {
 
   @SeededTest(runs = 10)
   void collectsTheAnswersOfTheMembersThatAQuerySelects(Gen gen) {
-    var pool = settled(gen, 3 + gen.size() / 10);
+    var pool = settled(gen, 3 + gen.size() / 10, PoolSimulation.withReliableBroadcasts());
     Host asker = gen.oneOf(pool.hosts);
     QueryFilter some = new QueryFilter.Tagged("name", "^n[12]$");
 
@@ -86,7 +86,7 @@ class SerfTest {
 
   @SeededTest(runs = 10)
   void marksAFailedMemberAsLeftAfterForceLeave(Gen gen) {
-    var pool = settled(gen, 4 + gen.size() / 10);
+    var pool = settled(gen, 4 + gen.size() / 10, PoolSimulation.withReliableBroadcasts());
     Host victim = pool.hosts.getFirst();
     victim.running = false;
     pool.runUntil(() -> pool.allSee(victim, MemberStatus.FAILED), ofSeconds(90));
@@ -255,7 +255,11 @@ class SerfTest {
   }
 
   private static PoolSimulation settled(Gen gen, int members) {
-    var pool = new PoolSimulation(gen, SerfConfig.LAN).members(members);
+    return settled(gen, members, SerfConfig.LAN);
+  }
+
+  private static PoolSimulation settled(Gen gen, int members, SerfConfig config) {
+    var pool = new PoolSimulation(gen, config).members(members);
     pool.runUntil(pool::allSeeAllAlive, ofSeconds(60));
     pool.run(ofSeconds(10));
     return pool;
