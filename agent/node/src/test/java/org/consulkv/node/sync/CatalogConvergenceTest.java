@@ -125,7 +125,7 @@ class CatalogConvergenceTest {
     }
     SimulatedProcess before = gen.oneOf(ended);
     boolean sameData = !gen.onceIn(3);
-    String name = sameData && gen.onceIn(3) ? "app-" + processCount : before.name;
+    String name = sameData && gen.onceIn(3) ? "app-" + processCount++ : before.name;
     String id = sameData ? before.id : newId();
     String ip = gen.onceIn(3) ? newIp() : before.ip;
     boolean taken =

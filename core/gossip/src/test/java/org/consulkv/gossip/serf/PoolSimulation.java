@@ -18,6 +18,7 @@ import org.consulkv.gossip.swim.Delegate;
 import org.consulkv.gossip.swim.Node;
 import org.consulkv.gossip.swim.ProtocolVersions;
 import org.consulkv.gossip.swim.Swim;
+import org.consulkv.gossip.swim.SwimConfig;
 import org.consulkv.gossip.swim.SwimMessage;
 import org.consulkv.gossip.swim.TimerQueue;
 import org.consulkv.gossip.wire.PacketCodec;
