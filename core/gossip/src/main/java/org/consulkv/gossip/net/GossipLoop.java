@@ -11,7 +11,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.consulkv.base.time.Durations;
 import org.consulkv.gossip.coordinate.Coordinate;
-import org.consulkv.gossip.serf.Member;
 import org.consulkv.gossip.serf.PoolEvent;
 import org.consulkv.gossip.serf.QueryListener;
 import org.consulkv.gossip.serf.QueryOptions;
@@ -351,7 +350,9 @@ final class GossipLoop {
       }
       case Probe(var ping) ->
           ping.node().isEmpty() || ping.node().equals(name)
-              ? Optional.of(codec.encodeStream(new ProbeAnswer(new SwimMessage.Ack(ping.sequence(), Bytes.EMPTY))))
+              ? Optional.of(
+                  codec.encodeStream(
+                      new ProbeAnswer(new SwimMessage.Ack(ping.sequence(), Bytes.EMPTY))))
               : Optional.empty();
       case UserMessage(var payload) -> {
         step(new SerfInput.StreamReceived(from, payload));

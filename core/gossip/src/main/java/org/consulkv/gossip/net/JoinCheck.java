@@ -1,8 +1,6 @@
 package org.consulkv.gossip.net;
 
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -31,7 +29,8 @@ final class JoinCheck {
   private int waiting;
 
   /// @param answers pings a member; never fails
-  JoinCheck(Serf serf, MemberAdmission admission, Function<Node, CompletableFuture<Boolean>> answers) {
+  JoinCheck(
+      Serf serf, MemberAdmission admission, Function<Node, CompletableFuture<Boolean>> answers) {
     this.serf = serf;
     this.admission = admission;
     this.answers = answers;
@@ -39,10 +38,12 @@ final class JoinCheck {
 
   /// Returns why the other member's state must not be merged. A join is also refused if two members
   /// that answer have the same id. If one does not answer, it is the other's former name.
-  CompletableFuture<Optional<String>> refusalReason(
-      List<NodeRecord> other, boolean join) {
+  CompletableFuture<Optional<String>> refusalReason(List<NodeRecord> other, boolean join) {
     Optional<String> refused =
-        alive(other).stream().filter(node -> !isKnown(node)).flatMap(node -> admission.refusalReason(node).stream()).findFirst();
+        alive(other).stream()
+            .filter(node -> !isKnown(node))
+            .flatMap(node -> admission.refusalReason(node).stream())
+            .findFirst();
     CompletableFuture<Optional<String>> reason = CompletableFuture.completedFuture(refused);
     if (refused.isPresent() || !join || waiting >= MAX_WAITING) {
       return reason;
@@ -51,7 +52,8 @@ final class JoinCheck {
     for (Node node : alive(other)) {
       NodeRecord known = serf.findOtherWithId(node).orElse(null);
       if (known != null && known.state() == NodeState.ALIVE && pairs++ < MAX_PAIRS) {
-        reason = reason.thenCombine(conflict(node, known.node()), (first, next) -> first.or(() -> next));
+        reason =
+            reason.thenCombine(conflict(node, known.node()), (first, next) -> first.or(() -> next));
       }
     }
     waiting++;

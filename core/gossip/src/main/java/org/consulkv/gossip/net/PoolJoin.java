@@ -58,7 +58,8 @@ final class PoolJoin {
   ///
   /// @param alive the addresses of these members by name
   /// @return whether a member answered
-  static CompletableFuture<Boolean> rejoin(GossipLoop loop, Map<String, Address> alive, RandomSource randomSource) {
+  static CompletableFuture<Boolean> rejoin(
+      GossipLoop loop, Map<String, Address> alive, RandomSource randomSource) {
     Map<Address, String> names = new HashMap<>();
     alive.forEach((name, address) -> names.put(address, name));
     PoolJoin join = new PoolJoin(loop, shuffled(names.keySet(), randomSource), true, names);

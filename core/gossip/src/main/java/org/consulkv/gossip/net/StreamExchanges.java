@@ -307,9 +307,7 @@ final class StreamExchanges {
             .apply(from, message)
             .ifPresentOrElse(
                 reply ->
-                    context
-                        .writeAndFlush(buffer(reply))
-                        .addListener(ChannelFutureListener.CLOSE),
+                    context.writeAndFlush(buffer(reply)).addListener(ChannelFutureListener.CLOSE),
                 context::close);
       }
 

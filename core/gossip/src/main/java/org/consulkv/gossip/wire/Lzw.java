@@ -2,8 +2,6 @@ package org.consulkv.gossip.wire;
 
 import java.io.ByteArrayOutputStream;
 import java.util.Arrays;
-import java.util.HashMap;
-import java.util.Map;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.msgpack.MalformedException;
 
@@ -48,8 +46,8 @@ final class Lzw {
 
     /// The slot that has the sequence, or the free one where it belongs.
     private int slotOf(int sequence) {
-      int at = (sequence * 0x9e3779b1 >>> 16) & (slots.length - 1);
-      while (slots[at] != 0 && slots[at] >>> WIDEST != sequence) {
+      int at = ((sequence * 0x9e3779b1) >>> 16) & (slots.length - 1);
+      while (slots[at] != 0 && (slots[at] >>> WIDEST) != sequence) {
         at = (at + 1) & (slots.length - 1);
       }
       return at;
@@ -93,7 +91,7 @@ final class Lzw {
         last = END;
         Arrays.fill(slots, 0);
       } else if (sequence >= 0) {
-        slots[slotOf(sequence)] = sequence << WIDEST | last;
+        slots[slotOf(sequence)] = (sequence << WIDEST) | last;
       }
     }
 
