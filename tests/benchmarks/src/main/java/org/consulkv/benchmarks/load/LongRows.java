@@ -12,6 +12,7 @@ final class LongRows {
     var rows = new LinkedHashMap<String, Workload>();
     rows.put("million-keys", new MillionKeys(keys, 9_600, duration(Duration.ofMinutes(10))));
     rows.put("million-keys-2000", new MillionKeys(keys, 2_000, duration(Duration.ofMinutes(10))));
+    rows.put("million-keys-snapshots", new LargeSnapshots(keys, 9_600));
     return rows;
   }
 
