@@ -2,11 +2,13 @@ package org.consulkv.app;
 
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import org.consulkv.base.release.Release;
 import org.consulkv.cli.Cli;
 import org.consulkv.cli.command.ProgramVersion;
+import org.consulkv.cli.command.Terminal;
 import org.consulkv.node.lifecycle.Signals;
 import org.consulkv.node.lifecycle.Version;
 
@@ -33,13 +35,16 @@ public final class Main {
   ///
   /// @return the exit status
   static int run(List<String> args) {
-    return new Cli(VERSION, new AgentCommands())
-        .run(
-            args,
+    // Only the launcher can tell: Java's console is about standard input and output.
+    boolean showsProgress = Boolean.getBoolean("consul.terminal");
+    var terminal =
+        new Terminal(
             System.getenv(),
             System.in,
             new FileOutputStream(FileDescriptor.out),
-            new FileOutputStream(FileDescriptor.err));
+            new FileOutputStream(FileDescriptor.err),
+            showsProgress ? Duration.ofSeconds(1) : null);
+    return new Cli(VERSION, new AgentCommands()).run(args, terminal);
   }
 
   private Main() {}

@@ -33,15 +33,19 @@ public final class Cli {
       InputStream in,
       OutputStream out,
       OutputStream err) {
-    Terminal terminal = new Terminal(environment, in, out, err);
+    return run(args, new Terminal(environment, in, out, err));
+  }
+
+  /// Runs one command line, and returns its exit status.
+  public int run(List<String> args, Terminal terminal) {
     try {
-      return run(args, terminal);
+      return dispatch(args, terminal);
     } catch (OutputClosed e) {
       return ExitCode.FAILED;
     }
   }
 
-  private int run(List<String> args, Terminal terminal) {
+  private int dispatch(List<String> args, Terminal terminal) {
     int length = CommandTable.nameLength(args);
     if (length == 0) {
       return runWithoutCommand(args, terminal);

@@ -7,6 +7,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -21,6 +22,7 @@ import org.consulkv.cli.json.JsonObject;
 import org.consulkv.cli.operator.StoppedServer;
 import org.consulkv.cli.snapshot.ImportReport;
 import org.consulkv.cli.snapshot.StateReader;
+import org.jspecify.annotations.Nullable;
 
 /// Runs commands within the test and captures their output.
 ///
@@ -32,6 +34,7 @@ public final class CliRunner {
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
   private final ByteArrayOutputStream err = new ByteArrayOutputStream();
   private final FakeNode node = new FakeNode();
+  private @Nullable Duration progressDelay;
   private byte[] in = {};
 
   /// An agent whose commands return at once, with the prepared problem and warnings.
@@ -122,6 +125,12 @@ public final class CliRunner {
     return this;
   }
 
+  /// Makes standard error a terminal that shows progress after this time.
+  public CliRunner showingProgressAfter(Duration delay) {
+    progressDelay = delay;
+    return this;
+  }
+
   public FakeNode node() {
     return node;
   }
@@ -131,7 +140,9 @@ public final class CliRunner {
     out.reset();
     err.reset();
     return new Cli(VERSION, node)
-        .run(List.of(args), environment, new ByteArrayInputStream(in), out, err);
+        .run(
+            List.of(args),
+            new Terminal(environment, new ByteArrayInputStream(in), out, err, progressDelay));
   }
 
   public String out() {

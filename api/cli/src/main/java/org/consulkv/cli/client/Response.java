@@ -3,10 +3,12 @@ package org.consulkv.cli.client;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.consulkv.cli.json.JsonError;
 import org.consulkv.cli.json.JsonReader;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +23,7 @@ public final class Response implements AutoCloseable {
   private final int status;
   private final List<String> headers;
   private final InputStream body;
+  private JsonReader.@Nullable Elements elements;
 
   private Response(Connection connection, int status, List<String> headers, InputStream body) {
     this.connection = connection;
@@ -127,11 +130,36 @@ public final class Response implements AutoCloseable {
   public byte[] bytes() {
     try (this) {
       return body.readAllBytes();
-    } catch (EOFException e) {
-      throw new ClientError("unexpected EOF");
     } catch (IOException e) {
-      throw new ClientError(String.valueOf(e.getMessage()));
+      throw readError(e);
     }
+  }
+
+  private static ClientError readError(IOException e) {
+    return new ClientError(
+        e instanceof EOFException ? "unexpected EOF" : String.valueOf(e.getMessage()));
+  }
+
+  /// Reads the next element of the JSON array in the body, which may be larger than the memory.
+  /// Returns null after the last one, and then closes the connection.
+  public @Nullable Object nextElement() {
+    try {
+      if (elements == null) {
+        elements = JsonReader.elements(body);
+      }
+      while (elements.hasNext()) {
+        Object element = elements.next();
+        if (element != null) {
+          return element;
+        }
+      }
+    } catch (JsonError e) {
+      throw new ClientError(e.text());
+    } catch (UncheckedIOException e) {
+      throw readError(Objects.requireNonNull(e.getCause()));
+    }
+    close();
+    return null;
   }
 
   /// Reads the rest of the body as text and closes the connection.

@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// Environment variables, standard input and the two outputs of a command. Commands use it instead
 /// of `System`, so that tests can replace all of them.
@@ -16,9 +18,24 @@ public final class Terminal {
   private final InputStream in;
   private final OutputStream out;
   private final OutputStream err;
+  private final @Nullable Duration progressDelay;
+  private @Nullable Progress progress;
 
+  /// Creates a terminal that shows no progress.
   public Terminal(
       Map<String, String> environment, InputStream in, OutputStream out, OutputStream err) {
+    this(environment, in, out, err, null);
+  }
+
+  /// @param progressDelay how long work takes before its progress is shown; null if `err` is not a
+  ///   terminal
+  public Terminal(
+      Map<String, String> environment,
+      InputStream in,
+      OutputStream out,
+      OutputStream err,
+      @Nullable Duration progressDelay) {
+    this.progressDelay = progressDelay;
     this.environment = environment;
     this.in = in;
     this.out = out;
@@ -48,6 +65,13 @@ public final class Terminal {
     return err;
   }
 
+  /// Starts to report the progress of work that may take long, until the result is closed. Only one
+  /// may be open at a time. Lines that are printed meanwhile appear above it.
+  public Progress progress() {
+    progress = Progress.start(err, progressDelay);
+    return progress;
+  }
+
   /// Prints a line on standard output.
   public void print(String line) {
     write(out, line.getBytes(StandardCharsets.UTF_8));
@@ -69,13 +93,17 @@ public final class Terminal {
     return ExitCode.FAILED;
   }
 
-  private static void write(OutputStream stream, byte[] line) {
+  private void write(OutputStream stream, byte[] line) {
     byte[] bytes = new byte[line.length + 1];
     System.arraycopy(line, 0, bytes, 0, line.length);
     bytes[line.length] = '\n';
     try {
-      stream.write(bytes);
-      stream.flush();
+      if (progress == null) {
+        stream.write(bytes);
+        stream.flush();
+      } else {
+        progress.writeAbove(stream, bytes);
+      }
     } catch (IOException e) {
       throw new OutputClosed();
     }

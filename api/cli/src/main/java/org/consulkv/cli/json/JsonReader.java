@@ -1,8 +1,14 @@
 package org.consulkv.cli.json;
 
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Iterator;
 import java.util.List;
+import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
 /// Parses JSON (RFC 8259) to String, [JsonNumber], Boolean, [JsonObject], list or null.
@@ -11,22 +17,96 @@ import org.jspecify.annotations.Nullable;
 public final class JsonReader {
   private static final int DEEPEST = 1000;
 
-  private final byte[] text;
+  private static final int BUFFER_BYTES = 1 << 16;
+
+  /// The rest of the text; null if all of it is in `text`.
+  private @Nullable InputStream rest;
+
+  private byte[] text;
+  private int limit;
   private int next;
   private int depth;
 
-  private JsonReader(byte[] text) {
+  private JsonReader(byte[] text, int limit, @Nullable InputStream rest) {
     this.text = text;
+    this.limit = limit;
+    this.rest = rest;
   }
 
   /// @throws JsonError if the text is not exactly one JSON value
   public static @Nullable Object read(byte[] text) {
-    JsonReader reader = new JsonReader(text);
+    JsonReader reader = new JsonReader(text, text.length, null);
     Object value = reader.value();
-    if (reader.skipSpace() >= 0) {
-      throw reader.unexpected("after top-level value");
-    }
+    reader.requireEnd();
     return value;
+  }
+
+  /// Reads the elements of an array one by one, so that it may be larger than the memory. This and
+  /// the methods of the result throw [JsonError] and [UncheckedIOException].
+  public static Elements elements(InputStream text) {
+    return new JsonReader(new byte[BUFFER_BYTES], 0, text).new Elements();
+  }
+
+  /// The elements of an array. Any other value has none.
+  public final class Elements implements Iterator<@Nullable Object> {
+    private final boolean array = skipSpace() == '[';
+    private boolean ended;
+
+    private Elements() {
+      if (array) {
+        enter();
+        endIfClosed();
+      } else {
+        var _ = value();
+        ended = true;
+        requireEnd();
+      }
+    }
+
+    public boolean isArray() {
+      return array;
+    }
+
+    @Override
+    public boolean hasNext() {
+      return !ended;
+    }
+
+    @Override
+    public @Nullable Object next() {
+      if (ended) {
+        throw new NoSuchElementException();
+      }
+      if (next > text.length / 2) {
+        limit -= next;
+        System.arraycopy(text, next, text, 0, limit);
+        next = 0;
+      }
+      Object element = value();
+      if (skipSpace() == ',') {
+        next++;
+      } else {
+        endIfClosed();
+        if (!ended) {
+          throw unexpected("after array element");
+        }
+      }
+      return element;
+    }
+
+    private void endIfClosed() {
+      if (skipSpace() == ']') {
+        leave();
+        ended = true;
+        requireEnd();
+      }
+    }
+  }
+
+  private void requireEnd() {
+    if (skipSpace() >= 0) {
+      throw unexpected("after top-level value");
+    }
   }
 
   private @Nullable Object value() {
@@ -223,18 +303,38 @@ public final class JsonReader {
 
   /// Returns the next byte, or -1 at the end.
   private int peek() {
-    return next < text.length ? text[next] & 0xff : -1;
+    return next < limit || fill() ? text[next] & 0xff : -1;
+  }
+
+  /// Appends to the text; returns false at its end.
+  private boolean fill() {
+    if (rest == null) {
+      return false;
+    }
+    if (limit == text.length) {
+      text = Arrays.copyOf(text, 2 * limit);
+    }
+    int count;
+    try {
+      count = rest.read(text, limit, text.length - limit);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    if (count < 0) {
+      rest = null;
+      return false;
+    }
+    limit += count;
+    return true;
   }
 
   private int skipSpace() {
-    while (next < text.length) {
-      int c = text[next];
-      if (c != ' ' && c != '\n' && c != '\r' && c != '\t') {
-        return c & 0xff;
-      }
+    int c = peek();
+    while (c == ' ' || c == '\n' || c == '\r' || c == '\t') {
       next++;
+      c = peek();
     }
-    return -1;
+    return c;
   }
 
   private JsonError unexpected(String where) {

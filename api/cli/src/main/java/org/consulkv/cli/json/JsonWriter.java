@@ -1,16 +1,21 @@
 package org.consulkv.cli.json;
 
+import java.util.Iterator;
 import java.util.List;
+import java.util.function.Consumer;
 import org.consulkv.base.text.Quoting;
 import org.jspecify.annotations.Nullable;
 
 /// Writes the values that [JsonReader] returns, with the formatting and escapes of Go's
 /// `encoding/json`.
 public final class JsonWriter {
+  private static final int PIECE_CHARS = 1 << 16;
+
   private final StringBuilder text = new StringBuilder();
   private final String indent;
   private final boolean compact;
   private int depth;
+  private @Nullable Consumer<String> printer;
 
   private JsonWriter(String indent, boolean compact) {
     this.indent = indent;
@@ -29,11 +34,23 @@ public final class JsonWriter {
     return new JsonWriter(indent, false).value(value).toString();
   }
 
+  /// Like [#indented], for a value that may be larger than the memory: an [Iterator] in it stands
+  /// for an array.
+  ///
+  /// @param printer receives some lines at a time, without the last line break
+  public static void print(Object value, String indent, Consumer<String> printer) {
+    var writer = new JsonWriter(indent, false);
+    writer.printer = printer;
+    printer.accept(writer.value(value).toString());
+  }
+
   private StringBuilder value(@Nullable Object value) {
     if (value instanceof JsonObject object) {
       object(object);
     } else if (value instanceof List<?> list) {
-      array(list);
+      array(list.iterator());
+    } else if (value instanceof Iterator<?> elements) {
+      array(elements);
     } else if (value instanceof JsonNumber number) {
       text.append(number.text());
     } else if (value instanceof String string) {
@@ -63,20 +80,29 @@ public final class JsonWriter {
     text.append('}');
   }
 
-  private void array(List<?> list) {
-    if (list.isEmpty()) {
+  private void array(Iterator<?> elements) {
+    if (!elements.hasNext()) {
       text.append("[]");
       return;
     }
     text.append('[');
     depth++;
-    for (int i = 0; i < list.size(); i++) {
+    for (int i = 0; elements.hasNext(); i++) {
       separate(i);
-      value(list.get(i));
+      value(elements.next());
     }
     depth--;
     line();
     text.append(']');
+  }
+
+  private StringBuilder lineBreak() {
+    if (printer == null || text.length() < PIECE_CHARS) {
+      return text.append('\n');
+    }
+    printer.accept(text.toString());
+    text.setLength(0);
+    return text;
   }
 
   private void separate(int position) {
@@ -88,7 +114,7 @@ public final class JsonWriter {
 
   private void line() {
     if (!compact) {
-      text.append('\n').repeat(indent, depth);
+      lineBreak().repeat(indent, depth);
     }
   }
 }

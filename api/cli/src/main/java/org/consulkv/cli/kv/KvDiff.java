@@ -3,10 +3,7 @@ package org.consulkv.cli.kv;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeSet;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.PercentEncoding;
 import org.consulkv.cli.client.Request;
@@ -57,29 +54,40 @@ public final class KvDiff extends ClientCommand {
     if (!from.isSet()) {
       return terminal.fail("Error! Missing -from");
     }
-    Map<String, KvPair> before = read(client, key, from.text());
-    Map<String, KvPair> after = read(client, key, to.text());
-    var names = new TreeSet<>(before.keySet());
-    names.addAll(after.keySet());
-    for (String name : names) {
-      compare(name, before.get(name), after.get(name), terminal);
+    try (Response earlier = read(client, key, from.text());
+        Response later = read(client, key, to.text())) {
+      compareAll(earlier, later, terminal);
     }
     return ExitCode.OK;
   }
 
-  private Map<String, KvPair> read(Client client, String key, String point) {
+  /// Both lists are in the order of the keys' bytes.
+  private static void compareAll(Response earlier, Response later, Terminal terminal) {
+    KvPair after = KvPair.next(later);
+    for (KvPair before = KvPair.next(earlier); before != null; before = KvPair.next(earlier)) {
+      byte[] key = before.key().getBytes(UTF_8);
+      while (after != null && Arrays.compareUnsigned(after.key().getBytes(UTF_8), key) < 0) {
+        compare(after.key(), null, after, terminal);
+        after = KvPair.next(later);
+      }
+      if (after != null && after.key().equals(before.key())) {
+        compare(before.key(), before, after, terminal);
+        after = KvPair.next(later);
+      } else {
+        compare(before.key(), before, null, terminal);
+      }
+    }
+    for (; after != null; after = KvPair.next(later)) {
+      compare(after.key(), null, after, terminal);
+    }
+  }
+
+  private Response read(Client client, String key, String point) {
     Request request = client.get("/v1/kv/" + PercentEncoding.key(key)).param("at", point);
     if (recurse.isOn()) {
       request.param("recurse", "");
     }
-    Response response = KvPair.orExplained(request.send());
-    Map<String, KvPair> pairs = new HashMap<>();
-    if (response.status() != KvPair.NOT_FOUND) {
-      for (KvPair pair : KvPair.read(response)) {
-        pairs.put(pair.key(), pair);
-      }
-    }
-    return pairs;
+    return KvPair.orExplained(request.send());
   }
 
   private static void compare(

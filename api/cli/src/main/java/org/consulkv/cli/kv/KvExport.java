@@ -1,13 +1,17 @@
 package org.consulkv.cli.kv;
 
-import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.PercentEncoding;
+import org.consulkv.cli.client.Request;
 import org.consulkv.cli.client.Response;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
+import org.consulkv.cli.command.Progress;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.json.JsonObject;
@@ -39,25 +43,33 @@ public final class KvExport extends ClientCommand {
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
     String prefix = KeyArgument.of(arguments);
-    Response response =
-        KvPair.orNotFound(
-            client
-                .get("/v1/kv/" + PercentEncoding.key(prefix))
-                .param("recurse", "")
-                .param("details", "")
-                .send());
-    List<JsonObject> entries = new ArrayList<>();
-    if (response.status() != KvPair.NOT_FOUND) {
-      for (KvPair pair : KvPair.read(response)) {
-        JsonObject entry =
-            new JsonObject()
-                .put("key", pair.key())
-                .put("flags", pair.flags())
-                .put("value", pair.base64());
-        entries.add(pair.ttl().isEmpty() ? entry : entry.put("ttl", pair.ttl()));
+    Request request =
+        client
+            .get("/v1/kv/" + PercentEncoding.key(prefix))
+            .param("recurse", "")
+            .param("details", "");
+    try (Progress progress = terminal.progress()) {
+      progress.step("Exporting", Progress.Unit.KEYS, Progress.UNKNOWN);
+      try (Response response = KvPair.orNotFound(request.send())) {
+        Iterator<JsonObject> entries =
+            Stream.iterate(KvPair.next(response), Objects::nonNull, _ -> KvPair.next(response))
+                .map(pair -> {
+                  progress.add(1);
+                  return entry(Objects.requireNonNull(pair));
+                })
+                .iterator();
+        JsonWriter.print(entries, "\t", terminal::print);
       }
     }
-    terminal.print(JsonWriter.indented(entries, "\t"));
     return ExitCode.OK;
+  }
+
+  private static JsonObject entry(KvPair pair) {
+    JsonObject entry =
+        new JsonObject()
+            .put("key", pair.key())
+            .put("flags", pair.flags())
+            .put("value", pair.base64());
+    return pair.ttl().isEmpty() ? entry : entry.put("ttl", pair.ttl());
   }
 }

@@ -152,46 +152,41 @@ public final class KvGet extends ClientCommand {
   }
 
   private int printKeys(Request request, Terminal terminal) {
-    request.param("keys", "");
-    Response response = send(request, terminal);
-    if (response.status() == KvPair.NOT_FOUND) {
-      return ExitCode.OK;
-    }
-    for (String key : KvPair.keys(response)) {
-      terminal.print(key);
+    try (Response response = send(request.param("keys", ""), terminal)) {
+      if (response.status() != KvPair.NOT_FOUND) {
+        for (Object key = response.nextElement(); key != null; key = response.nextElement()) {
+          terminal.print(JsonObject.textOf(key));
+        }
+      }
     }
     return ExitCode.OK;
   }
 
   private int printTree(Request request, Terminal terminal) {
-    Response response = send(request.param("recurse", ""), terminal);
-    if (response.status() == KvPair.NOT_FOUND) {
-      return ExitCode.OK;
-    }
-    boolean first = true;
-    for (KvPair pair : KvPair.read(response)) {
-      if (!first && detailed.isOn()) {
-        terminal.print("");
+    try (Response response = send(request.param("recurse", ""), terminal)) {
+      boolean first = true;
+      for (KvPair pair = KvPair.next(response); pair != null; pair = KvPair.next(response)) {
+        if (!first && detailed.isOn()) {
+          terminal.print("");
+        }
+        first = false;
+        terminal.print(
+            detailed.isOn()
+                ? KvText.detailed(pair, base64.isOn())
+                : KvText.line(pair, base64.isOn()));
       }
-      first = false;
-      terminal.print(
-          detailed.isOn()
-              ? KvText.detailed(pair, base64.isOn())
-              : KvText.line(pair, base64.isOn()));
     }
     return ExitCode.OK;
   }
 
   private int printOne(Request request, String key, Terminal terminal) {
-    Response response = send(request, terminal);
-    if (response.status() == KvPair.NOT_FOUND) {
+    KvPair pair;
+    try (Response response = send(request, terminal)) {
+      pair = KvPair.next(response);
+    }
+    if (pair == null) {
       return terminal.fail("Error! No key exists at: " + key);
     }
-    List<KvPair> pairs = KvPair.read(response);
-    if (pairs.isEmpty()) {
-      return terminal.fail("Error! No key exists at: " + key);
-    }
-    KvPair pair = pairs.get(0);
     terminal.print(
         detailed.isOn() ? KvText.detailed(pair, base64.isOn()) : KvText.value(pair, base64.isOn()));
     return ExitCode.OK;

@@ -1,14 +1,14 @@
 package org.consulkv.cli.kv;
 
-import java.nio.charset.StandardCharsets;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.util.List;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.client.ClientError;
-import org.consulkv.cli.client.Request;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
-import org.consulkv.cli.command.InputFiles;
+import org.consulkv.cli.command.Progress;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
@@ -16,7 +16,6 @@ import org.consulkv.cli.json.JsonError;
 import org.consulkv.cli.json.JsonNumber;
 import org.consulkv.cli.json.JsonObject;
 import org.consulkv.cli.json.JsonReader;
-import org.jspecify.annotations.Nullable;
 
 /// `consul kv import`.
 public final class KvImport extends ClientCommand {
@@ -37,8 +36,8 @@ public final class KvImport extends ClientCommand {
         "Writes the keys of an export",
         """
         DATA is the output of "consul kv export": the JSON itself, @FILE, or - for
-        standard input. Keys are written one at a time, so after an error the earlier
-        ones remain. TTLs start again.
+        standard input. Keys are written in order, so after an error the earlier ones
+        remain. More than 1000 keys are written in transactions. TTLs start again.
         """,
         "consul kv import @app.json",
         "consul kv export app/ | consul kv import -prefix=copy -");
@@ -57,32 +56,41 @@ public final class KvImport extends ClientCommand {
     if (arguments.size() > 1) {
       return terminal.fail("Too many arguments (expected 1, got " + arguments.size() + ")");
     }
-    byte[] data = InputFiles.dataOf(arguments.get(0), terminal);
-    if (data.length == 0) {
-      return terminal.fail("Error! Missing DATA argument");
-    }
-    List<JsonObject> entries;
-    try {
-      entries = entries(JsonReader.read(data));
+    try (Progress progress = terminal.progress();
+        ImportData data = ImportData.of(arguments.get(0), terminal, progress)) {
+      if (data.size() == 0) {
+        return terminal.fail("Error! Missing DATA argument");
+      }
+      long keys = check(progress.reading("Checking", data.rewind(), data.size()));
+      progress.step("Importing", Progress.Unit.KEYS, keys);
+      var writer = new ImportWriter(client, terminal, progress, prefix.text(), keys);
+      for (var entries = JsonReader.elements(data.rewind()); entries.hasNext(); ) {
+        if (!(entries.next() instanceof JsonObject entry && isEntry(entry))) {
+          throw new JsonError(EXPECTED); // the file was changed meanwhile
+        }
+        writer.write(entry);
+      }
+      writer.flush();
+      return ExitCode.OK;
     } catch (JsonError e) {
       return terminal.fail("Cannot unmarshal data: " + e.text());
+    } catch (IOException | UncheckedIOException e) {
+      return terminal.fail("Error! Failed to read file: " + e.getMessage());
     }
-    for (JsonObject entry : entries) {
-      if (!write(entry, client, terminal)) {
-        return ExitCode.FAILED;
-      }
-    }
-    return ExitCode.OK;
   }
 
-  /// Accepts only the format of `consul kv export`.
-  private static List<JsonObject> entries(@Nullable Object data) {
-    List<JsonObject> entries = JsonObject.objectsOf(data);
-    boolean onlyObjects = data instanceof List<?> list && list.size() == entries.size();
-    if (!onlyObjects || !entries.stream().allMatch(KvImport::isEntry)) {
+  /// Accepts only the format of `consul kv export`, and returns the number of keys.
+  private static long check(InputStream data) {
+    JsonReader.Elements entries = JsonReader.elements(data);
+    boolean valid = entries.isArray();
+    long keys = 0;
+    for (; entries.hasNext(); keys++) {
+      valid &= entries.next() instanceof JsonObject entry && isEntry(entry);
+    }
+    if (!valid) {
       throw new JsonError(EXPECTED);
     }
-    return entries;
+    return keys;
   }
 
   private static boolean isEntry(JsonObject entry) {
@@ -102,37 +110,5 @@ public final class KvImport extends ClientCommand {
     } catch (NumberFormatException e) {
       return false;
     }
-  }
-
-  private boolean write(JsonObject entry, Client client, Terminal terminal) {
-    String name = JsonObject.textOf(entry.find("key"));
-    GoBase64 value =
-        GoBase64.decode(JsonObject.textOf(entry.find("value")).getBytes(StandardCharsets.UTF_8));
-    if (!value.error().isEmpty()) {
-      terminal.error("Error base 64 decoding value for key " + name + ": " + value.error());
-      return false;
-    }
-    long keyFlags = entry.find("flags") instanceof JsonNumber number ? number.toLong() : 0;
-    String key = underPrefix(name);
-    String ttl = JsonObject.textOf(entry.find("ttl"));
-    try {
-      // An export may contain keys such as "/a", which only transactions can create.
-      if (KvWrite.fitsInPath(prefix.text()) && !KvWrite.fitsInPath(name)) {
-        KvWrite.transaction(client, key, value.bytes(), keyFlags, ttl).sendOk().close();
-      } else {
-        Request request = KvWrite.put(client, key, value.bytes(), keyFlags);
-        (ttl.isEmpty() ? request : request.param("ttl", ttl)).sendOk().close();
-      }
-    } catch (ClientError e) {
-      terminal.error("Error! Failed writing data for key " + key + ": " + e.text());
-      return false;
-    }
-    terminal.print("Imported: " + key);
-    return true;
-  }
-
-  private String underPrefix(String key) {
-    String start = prefix.text();
-    return start.isEmpty() || start.endsWith("/") ? start + key : start + "/" + key;
   }
 }

@@ -1,11 +1,10 @@
 package org.consulkv.cli.kv;
 
-import java.util.ArrayList;
 import java.util.Base64;
-import java.util.List;
 import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.Response;
 import org.consulkv.cli.json.JsonObject;
+import org.jspecify.annotations.Nullable;
 
 /// An entry of the key-value store, as returned by the HTTP API.
 ///
@@ -31,31 +30,20 @@ record KvPair(
     return Base64.getDecoder().decode(base64);
   }
 
-  /// Returns the entries in a response, and closes it.
-  static List<KvPair> read(Response response) {
-    List<KvPair> pairs = new ArrayList<>();
-    for (JsonObject entry : JsonObject.objectsOf(response.json())) {
-      pairs.add(
-          new KvPair(
-              entry.text("Key"),
-              entry.text("Value"),
-              entry.number("Flags"),
-              entry.number("LockIndex"),
-              entry.text("Session"),
-              entry.number("CreateIndex"),
-              entry.number("ModifyIndex"),
-              entry.text("TTL")));
+  /// Reads the next entry of a response with the status 200 or 404; null after the last one.
+  static @Nullable KvPair next(Response response) {
+    if (response.status() == NOT_FOUND || !(response.nextElement() instanceof JsonObject entry)) {
+      return null;
     }
-    return pairs;
-  }
-
-  /// Returns the keys in a response to `?keys`, and closes it.
-  static List<String> keys(Response response) {
-    List<String> keys = new ArrayList<>();
-    for (Object key : JsonObject.listOf(response.json())) {
-      keys.add(JsonObject.textOf(key));
-    }
-    return keys;
+    return new KvPair(
+        entry.text("Key"),
+        entry.text("Value"),
+        entry.number("Flags"),
+        entry.number("LockIndex"),
+        entry.text("Session"),
+        entry.number("CreateIndex"),
+        entry.number("ModifyIndex"),
+        entry.text("TTL"));
   }
 
   /// Accepts the statuses 200 and 404. As in Consul, the error for any other status does not

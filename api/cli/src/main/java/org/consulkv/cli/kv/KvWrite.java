@@ -10,7 +10,7 @@ import org.consulkv.cli.client.Request;
 import org.consulkv.cli.json.JsonObject;
 import org.consulkv.cli.json.JsonWriter;
 
-/// Requests that write one key.
+/// Requests that write keys.
 final class KvWrite {
   private KvWrite() {}
 
@@ -31,10 +31,10 @@ final class KvWrite {
         && !segments.contains("/../");
   }
 
-  /// Writes a key with a transaction, which accepts keys that do not fit in a path.
+  /// An operation of a transaction that writes a key. It accepts keys that do not fit in a path.
   ///
   /// @param ttl empty for none
-  static Request transaction(Client client, String key, byte[] value, long flags, String ttl) {
+  static JsonObject operation(String key, byte[] value, long flags, String ttl) {
     JsonObject set =
         new JsonObject()
             .put("Verb", "set")
@@ -44,7 +44,11 @@ final class KvWrite {
     if (!ttl.isEmpty()) {
       set.put("TTL", ttl);
     }
-    String body = JsonWriter.compact(List.of(new JsonObject().put("KV", set)));
+    return new JsonObject().put("KV", set);
+  }
+
+  static Request transaction(Client client, List<JsonObject> operations) {
+    String body = JsonWriter.compact(operations);
     return client.put("/v1/txn").body(body.getBytes(StandardCharsets.UTF_8));
   }
 

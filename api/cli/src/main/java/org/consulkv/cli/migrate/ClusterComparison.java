@@ -2,7 +2,6 @@ package org.consulkv.cli.migrate;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.io.InputStream;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +17,7 @@ import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.PercentEncoding;
 import org.consulkv.cli.client.Response;
+import org.consulkv.cli.command.Progress;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.json.JsonObject;
 import org.jspecify.annotations.Nullable;
@@ -93,18 +93,21 @@ final class ClusterComparison {
   private final Client source;
   private final Client target;
   private final Terminal terminal;
+  private final Progress progress;
   private final Set<String> members = new TreeSet<>(FoldedName.ORDER);
   private long compared;
   private long differences;
 
-  ClusterComparison(Client source, Client target, Terminal terminal) {
+  ClusterComparison(Client source, Client target, Terminal terminal, Progress progress) {
     this.source = source;
     this.target = target;
     this.terminal = terminal;
+    this.progress = progress;
   }
 
   /// Prints the differences, and returns whether there are none.
   boolean run() {
+    progress.step("Comparing");
     for (JsonObject member :
         JsonObject.objectsOf(target.get("/v1/agent/members").sendOk().json())) {
       if (member.number("Status") == 1) {
@@ -164,8 +167,7 @@ final class ClusterComparison {
       // Before Consul 1.9, intentions can spell the same destination in different cases.
       Map<String, JsonObject> entries =
           kind.name().equals("intention") ? new TreeMap<>(FoldedName.ORDER) : new TreeMap<>();
-      var elements = new JsonElements(response.body());
-      for (JsonObject entry = elements.next(); entry != null; entry = elements.next()) {
+      for (JsonObject entry = next(response); entry != null; entry = next(response)) {
         if (!isSkipped(entry)) {
           var relevant = new JsonObject();
           for (String field : kind.fields()) {
@@ -187,6 +189,7 @@ final class ClusterComparison {
 
   /// Both clusters list keys in the order of their bytes.
   private void compareKeys() {
+    progress.step("Comparing", Progress.Unit.KEYS, Progress.UNKNOWN);
     Set<String> deleting =
         JsonObject.objectsOf(source.get("/v1/session/list").sendOk().json()).stream()
             .filter(session -> session.text("Behavior").equals("delete"))
@@ -194,33 +197,32 @@ final class ClusterComparison {
             .collect(Collectors.toSet());
     try (Response oldKeys = source.get("/v1/kv/").param("recurse", "").send();
         Response newKeys = target.get("/v1/kv/").param("recurse", "").send()) {
-      JsonElements originals = elements(oldKeys);
-      JsonElements copies = elements(newKeys);
-      JsonObject copy = copies.next();
-      for (JsonObject old = originals.next(); old != null; old = originals.next()) {
+      JsonObject copy = next(newKeys);
+      for (JsonObject old = next(oldKeys); old != null; old = next(oldKeys)) {
+        progress.add(1);
         String key = old.text("Key");
         for (;
             copy != null
                 && Arrays.compareUnsigned(copy.text("Key").getBytes(UTF_8), key.getBytes(UTF_8))
                     < 0;
-            copy = copies.next()) {
+            copy = next(newKeys)) {
           compare(KEY, copy.text("Key"), null, copy);
         }
         if (copy != null && copy.text("Key").equals(key)) {
           compare(KEY, key, old, copy);
-          copy = copies.next();
+          copy = next(newKeys);
         } else if (!deleting.contains(old.text("Session"))) {
           compare(KEY, key, old, null);
         }
       }
-      for (; copy != null; copy = copies.next()) {
+      for (; copy != null; copy = next(newKeys)) {
         compare(KEY, copy.text("Key"), null, copy);
       }
     }
   }
 
-  private static JsonElements elements(Response response) {
-    return new JsonElements(hasContent(response) ? response.body() : InputStream.nullInputStream());
+  private static @Nullable JsonObject next(Response list) {
+    return hasContent(list) && list.nextElement() instanceof JsonObject entry ? entry : null;
   }
 
   private void compare(Kind kind, String id, @Nullable JsonObject old, @Nullable JsonObject copy) {

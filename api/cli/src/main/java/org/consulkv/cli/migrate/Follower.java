@@ -18,6 +18,7 @@ import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.Response;
 import org.consulkv.cli.command.CommandError;
+import org.consulkv.cli.command.Progress;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.json.JsonObject;
 import org.consulkv.cli.snapshot.ImportReport;
@@ -130,15 +131,22 @@ final class Follower {
     long startNanos = System.nanoTime();
     List<String> indexes = sourceIndexes();
     // The file has the secrets of all tokens. Where the system allows it, it is unlinked at once.
-    try (FileChannel file =
+    try (Progress progress = terminal.progress();
+        FileChannel file =
             FileChannel.open(
                 Files.createTempFile("consul-migrate", ".snap"),
                 StandardOpenOption.READ,
                 StandardOpenOption.WRITE,
                 StandardOpenOption.DELETE_ON_CLOSE);
-        Response snapshot = source.get("/v1/snapshot").param("format", "consul").sendOk()) {
-      long bytes = snapshot.body().transferTo(Channels.newOutputStream(file));
-      upload(Channels.newInputStream(file.position(0)), bytes);
+        Response snapshot = requestSnapshot(progress)) {
+      long bytes =
+          progress
+              .reading("Downloading", snapshot.body(), Progress.UNKNOWN)
+              .transferTo(Channels.newOutputStream(file));
+      InputStream copy =
+          progress.reading("Uploading", Channels.newInputStream(file.position(0)), bytes);
+      progress.then("Restoring");
+      upload(copy, bytes);
       snapshotIndex = snapshot.header("X-Consul-Index");
       String omitted = snapshot.header("X-Consul-Snapshot-Omitted");
       if (!omitted.isEmpty() && reported.add(omitted.replaceAll("\\d", ""))) {
@@ -151,6 +159,11 @@ final class Follower {
     terminal.print("Copied: index=" + snapshotIndex + " lag=" + lag());
     copiedIndexes = indexes;
     currentAsOfNanos = startNanos;
+  }
+
+  private Response requestSnapshot(Progress progress) {
+    progress.step("Waiting for the snapshot");
+    return source.get("/v1/snapshot").param("format", "consul").sendOk();
   }
 
   private void upload(InputStream snapshot, long bytes) {
@@ -206,7 +219,9 @@ final class Follower {
 
   /// Compares both clusters, prints the result, and returns whether they are equal.
   boolean verify() {
-    return new ClusterComparison(source, target, terminal).run();
+    try (Progress progress = terminal.progress()) {
+      return new ClusterComparison(source, target, terminal, progress).run();
+    }
   }
 
   /// Whether keys of the old cluster changed since the last copy started.

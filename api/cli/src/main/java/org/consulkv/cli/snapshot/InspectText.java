@@ -1,7 +1,8 @@
 package org.consulkv.cli.snapshot;
 
-import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
+import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.json.JsonObject;
 import org.consulkv.cli.json.JsonWriter;
 
@@ -15,44 +16,39 @@ final class InspectText {
 
   private InspectText() {}
 
-  static String pretty(JsonObject meta, SnapshotContents contents) {
-    StringBuilder text = new StringBuilder();
+  static void printPretty(JsonObject meta, SnapshotContents contents, Terminal terminal) {
     for (String name : META) {
-      text.append(' ');
-      column(text, name, META_COLUMN).append(meta.text(name)).append('\n');
+      terminal.print(" " + column(name, META_COLUMN) + meta.text(name));
     }
-    table(text, "Type", contents.kinds());
-    if (!contents.prefixes().isEmpty()) {
-      table(text, "Key Name", contents.prefixes());
+    table(terminal, "Type", contents.kinds());
+    List<SnapshotContents.Total> prefixes = contents.prefixes();
+    if (!prefixes.isEmpty()) {
+      table(terminal, "Key Name", prefixes);
     }
-    text.setLength(text.length() - 1);
-    return text.toString();
   }
 
   private static void table(
-      StringBuilder text, String heading, List<SnapshotContents.Total> totals) {
+      Terminal terminal, String heading, List<SnapshotContents.Total> totals) {
     int width = NAME_COLUMN;
     for (SnapshotContents.Total total : totals) {
       width = Math.max(width, total.name().length() + 2);
     }
-    text.append('\n');
-    row(text, width, heading, "Count", "Size");
-    row(text, width, RULE, RULE, RULE);
+    terminal.print("");
+    terminal.print(row(width, heading, "Count", "Size"));
+    terminal.print(row(width, RULE, RULE, RULE));
     for (SnapshotContents.Total total : totals) {
-      row(text, width, total.name(), Long.toString(total.count()), size(total.bytes()));
+      terminal.print(row(width, total.name(), Long.toString(total.count()), size(total.bytes())));
     }
-    row(text, width, RULE, RULE, RULE);
-    row(text, width, "Total", "", size(SnapshotContents.bytes(totals)));
+    terminal.print(row(width, RULE, RULE, RULE));
+    terminal.print(row(width, "Total", "", size(SnapshotContents.bytes(totals))));
   }
 
-  private static void row(StringBuilder text, int width, String name, String count, String size) {
-    text.append(' ');
-    column(text, name, width);
-    column(text, count, COUNT_COLUMN).append(size).append('\n');
+  private static String row(int width, String name, String count, String size) {
+    return " " + column(name, width) + column(count, COUNT_COLUMN) + size;
   }
 
-  private static StringBuilder column(StringBuilder text, String cell, int width) {
-    return text.append(cell).repeat(' ', Math.max(1, width - cell.length()));
+  private static String column(String cell, int width) {
+    return cell + " ".repeat(Math.max(1, width - cell.length()));
   }
 
   /// Formats a size in the largest unit that results in 1 or more, with up to one decimal.
@@ -68,30 +64,30 @@ final class InspectText {
     return tenths / 10 + (tenths % 10 == 0 ? "" : "." + tenths % 10) + units[unit];
   }
 
-  static String json(JsonObject meta, SnapshotContents contents) {
+  static void printJson(JsonObject meta, SnapshotContents contents, Terminal terminal) {
     JsonObject shown = new JsonObject();
     for (String name : META) {
       shown.put(name, meta.get(name));
     }
-    return JsonWriter.indented(
+    List<SnapshotContents.Total> prefixes = contents.prefixes();
+    JsonWriter.print(
         new JsonObject()
             .put("Meta", shown)
             .put("Stats", list(contents.kinds()))
-            .put("StatsKV", list(contents.prefixes()))
+            .put("StatsKV", list(prefixes))
             .put("TotalSize", SnapshotContents.bytes(contents.kinds()))
-            .put("TotalSizeKV", SnapshotContents.bytes(contents.prefixes())),
-        "   ");
+            .put("TotalSizeKV", SnapshotContents.bytes(prefixes)),
+        "   ",
+        terminal::print);
   }
 
-  private static List<JsonObject> list(List<SnapshotContents.Total> totals) {
-    List<JsonObject> list = new ArrayList<>();
-    for (SnapshotContents.Total total : totals) {
-      list.add(
-          new JsonObject()
-              .put("Name", total.name())
-              .put("Sum", total.bytes())
-              .put("Count", total.count()));
-    }
-    return list;
+  private static Iterator<JsonObject> list(List<SnapshotContents.Total> totals) {
+    return totals.stream()
+        .map(total ->
+            new JsonObject()
+                .put("Name", total.name())
+                .put("Sum", total.bytes())
+                .put("Count", total.count()))
+        .iterator();
   }
 }

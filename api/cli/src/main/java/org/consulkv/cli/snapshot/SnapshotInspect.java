@@ -1,12 +1,15 @@
 package org.consulkv.cli.snapshot;
 
+import java.io.File;
 import java.io.FileInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.util.List;
 import org.consulkv.cli.command.Command;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.InputFiles;
+import org.consulkv.cli.command.Progress;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagKind;
@@ -56,17 +59,20 @@ public final class SnapshotInspect extends Command {
     SnapshotContents contents =
         new SnapshotContents(kvDetails.isOn(), (int) kvDepth.number(), kvFilter.text());
     JsonObject meta;
-    try (FileInputStream in = open(file)) {
-      meta = SnapshotFile.read(in, state -> reader.read(state, contents));
+    try (Progress progress = terminal.progress();
+        FileInputStream in = open(file)) {
+      InputStream archive = progress.reading("Reading", in, new File(file).length());
+      meta = SnapshotFile.read(archive, state -> reader.read(state, contents));
     } catch (OpenFailed e) {
       return terminal.fail("Error opening snapshot file: " + e.getMessage());
     } catch (IOException e) {
       return terminal.fail("Error reading snapshot: " + e.getMessage());
     }
-    terminal.print(
-        format.text().equals("json")
-            ? InspectText.json(meta, contents)
-            : InspectText.pretty(meta, contents));
+    if (format.text().equals("json")) {
+      InspectText.printJson(meta, contents, terminal);
+    } else {
+      InspectText.printPretty(meta, contents, terminal);
+    }
     return ExitCode.OK;
   }
 

@@ -2,6 +2,7 @@ package org.consulkv.cli.snapshot;
 
 import java.io.FileInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 import org.consulkv.cli.client.Client;
@@ -11,6 +12,7 @@ import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.InputFiles;
+import org.consulkv.cli.command.Progress;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
@@ -58,10 +60,11 @@ public final class SnapshotRestore extends ClientCommand {
       return terminal.fail("Too many arguments (expected 1, got " + arguments.size() + ")");
     }
     String file = arguments.get(0);
-    try (FileInputStream in = new FileInputStream(file)) {
+    try (Progress progress = terminal.progress();
+        FileInputStream in = new FileInputStream(file)) {
       boolean ofConsul = SnapshotFile.hasConsulFormat(file);
       if (ofConsul || dryRun.isOn()) {
-        verify(file, ofConsul, terminal);
+        verify(file, ofConsul, terminal, progress);
       }
       if (dryRun.isOn()) {
         terminal.print("Dry run: the snapshot is valid, nothing was changed");
@@ -71,7 +74,10 @@ public final class SnapshotRestore extends ClientCommand {
       if (force.isOn()) {
         request = request.param("force", "true");
       }
-      request.body(in, in.getChannel().size()).sendOk().close();
+      long bytes = in.getChannel().size();
+      InputStream upload = progress.reading("Uploading", in, bytes);
+      progress.then("Restoring");
+      request.body(upload, bytes).sendOk().close();
     } catch (IOException e) {
       return terminal.fail("Error opening snapshot file: " + InputFiles.openError(file, e));
     }
@@ -79,12 +85,12 @@ public final class SnapshotRestore extends ClientCommand {
     return ExitCode.OK;
   }
 
-  private void verify(String file, boolean ofConsul, Terminal terminal) {
+  private void verify(String file, boolean ofConsul, Terminal terminal, Progress progress) {
     List<ImportReport> reports = new ArrayList<>();
     try (FileInputStream in = new FileInputStream(file)) {
       var _ =
           SnapshotFile.read(
-              in,
+              progress.reading("Verifying", in, in.getChannel().size()),
               state -> {
                 if (ofConsul) {
                   reports.add(reader.preview(state));

@@ -16,6 +16,7 @@ import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
+import org.consulkv.cli.command.Progress;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
@@ -67,9 +68,11 @@ public final class SnapshotSave extends ClientCommand {
     Path file = Path.of(arguments.get(0));
     Path unverified =
         Path.of(arguments.get(0) + ".unverified." + Long.toHexString(System.nanoTime()));
-    try (Response response = (forConsul ? request.param("format", "consul") : request).sendOk()) {
-      write(response.body(), unverified);
-      String index = verify(unverified);
+    try (Progress progress = terminal.progress();
+        Response response =
+            send(forConsul ? request.param("format", "consul") : request, progress)) {
+      write(progress.reading("Downloading", response.body(), Progress.UNKNOWN), unverified);
+      String index = verify(unverified, progress);
       if (forConsul && !SnapshotFile.hasConsulFormat(unverified.toString())) {
         return terminal.fail(
             failure() + ": the server does not support -format=consul; upgrade it");
@@ -86,6 +89,11 @@ public final class SnapshotSave extends ClientCommand {
     }
   }
 
+  private static Response send(Request request, Progress progress) {
+    progress.step("Waiting for the snapshot");
+    return request.sendOk();
+  }
+
   /// A snapshot contains the secrets of all tokens.
   private static void write(InputStream body, Path file) {
     try (OutputStream out = DurableFiles.createSecret(file)) {
@@ -95,9 +103,10 @@ public final class SnapshotSave extends ClientCommand {
     }
   }
 
-  private static String verify(Path file) {
+  private static String verify(Path file, Progress progress) {
     try (InputStream in = new FileInputStream(file.toFile())) {
-      JsonObject meta = SnapshotFile.read(in, state -> {});
+      JsonObject meta =
+          SnapshotFile.read(progress.reading("Verifying", in, Files.size(file)), state -> {});
       return meta.text("Index");
     } catch (IOException e) {
       throw new CommandError("Error verifying snapshot file: " + e.getMessage());

@@ -2,9 +2,13 @@ package org.consulkv.cli.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.consulkv.cli.CliRunner;
 import org.consulkv.cli.FakeAgent;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -42,5 +46,62 @@ class KvImportTest {
     assertThat(shell.err())
         .startsWith("Cannot unmarshal data: expected a list as \"consul kv export\" prints it");
     assertThat(agent.requests()).isEmpty();
+  }
+
+  @Test
+  void writesNothingIfTheEndOfALongPipeIsMissing() {
+    String data = export(3_000, "eHh4".repeat(200));
+
+    assertThat(shell.input(data.substring(0, data.length() - 1)).run("kv", "import", "-"))
+        .isEqualTo(1);
+    assertThat(shell.err()).isEqualTo("Cannot unmarshal data: unexpected end of JSON input\n");
+    assertThat(agent.requests()).isEmpty();
+  }
+
+  @Test
+  void writesManyKeysInTransactions() {
+    agent.on("PUT /v1/txn", 200, "{}");
+
+    assertThat(shell.input(export(1_280, "eHh4".repeat(300))).run("kv", "import", "-")).isZero();
+    assertThat(agent.requests()).hasSize(20);
+    assertThat(shell.out().lines())
+        .containsExactlyElementsOf(
+            IntStream.range(0, 1_280).mapToObj(i -> "Imported: k" + i).toList());
+  }
+
+  @Test
+  void stopsAtTheKeyForWhichATransactionIsRefused() {
+    agent.on("PUT /v1/txn", 200, "{}").on("PUT /v1/txn", 409, "{}");
+    agent.on("PUT /v1/kv/k64", 200, "true").on("PUT /v1/kv/k65", 403, "Permission denied");
+
+    assertThat(shell.run("kv", "import", export(1_280, "eA=="))).isEqualTo(1);
+    assertThat(shell.out()).endsWith("Imported: k63\nImported: k64\n");
+    assertThat(shell.err()).startsWith("Error! Failed writing data for key k65: ");
+  }
+
+  @Test
+  void showsProgressOnATerminal() {
+    agent.on("PUT /v1/kv/k0", 200, "true");
+
+    shell.showingProgressAfter(Duration.ZERO).run("kv", "import", export(1, "eA=="));
+    assertThat(shell.err()).contains("\rChecking: ", "\rImporting: 1 of 1 keys (100 %)");
+    assertThat(shell.out()).isEqualTo("Imported: k0\n");
+  }
+
+  @Test
+  void anExportPrintsKeysBeforeAllHaveArrived() {
+    String entries =
+        export(1_000, "eHh4".repeat(100)).replace("key", "Key").replace("value", "Value");
+    agent.on("GET /v1/kv/?details=&recurse=", 200, entries.replace("]", ",{"));
+
+    assertThat(shell.showingProgressAfter(Duration.ZERO).run("kv", "export")).isEqualTo(1);
+    assertThat(shell.out()).startsWith("[\n\t{\n\t\t\"key\": \"k0\",").doesNotContain("]");
+    assertThat(shell.err()).contains("\rExporting: ", "unexpected end of JSON input");
+  }
+
+  private static String export(int keys, String base64) {
+    return IntStream.range(0, keys)
+        .mapToObj(i -> "{\"key\":\"k" + i + "\",\"value\":\"" + base64 + "\"}")
+        .collect(Collectors.joining(",", "[", "]"));
   }
 }
