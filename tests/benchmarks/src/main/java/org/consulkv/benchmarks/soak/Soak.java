@@ -1,0 +1,160 @@
+package org.consulkv.benchmarks.soak;
+
+import java.io.IOException;
+import java.net.http.HttpClient;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Runs [MixedLoad] and [Disruptions] in rounds, prints a [Sample] of each agent after each round,
+/// and ends with status 1 unless every [Resource] is flat.
+///
+/// Arguments: the executable, the number of rounds, and the seconds per round.
+///
+/// Threading: confined to the main thread.
+public final class Soak {
+  private static final Duration START_TIMEOUT = Duration.ofMinutes(5);
+  private static final int GROWN_CLASSES = 20;
+
+  private final Cluster cluster;
+  private final Map<Agent, List<Sample>> samples = new LinkedHashMap<>();
+
+  private Soak(Cluster cluster) {
+    this.cluster = cluster;
+  }
+
+  public static void main(String[] args)
+      throws IOException, GeneralSecurityException, InterruptedException {
+    int rounds = Integer.parseInt(args[1]);
+    if (rounds < 5 || rounds > 63) {
+      // Five rounds have every fault. The authority refuses to trust more than 64 roots.
+      System.err.println("The number of rounds must be between 5 and 63.");
+      System.exit(2);
+    }
+    Path folder = Files.createTempDirectory("consul-soak");
+    System.out.println("Logs, data and histograms are in " + folder + "\n");
+    Cluster cluster = Cluster.create(Path.of(args[0]).toAbsolutePath(), folder);
+    Runtime.getRuntime().addShutdownHook(new Thread(() -> cluster.agents().forEach(Agent::kill)));
+    boolean passed = new Soak(cluster).run(rounds, Duration.ofSeconds(Long.parseLong(args[2])));
+    System.exit(passed ? 0 : 1);
+  }
+
+  private boolean run(int rounds, Duration length)
+      throws IOException, GeneralSecurityException, InterruptedException {
+    HttpClient http = Api.newClient(cluster.caFile());
+    for (Agent agent : cluster.agents()) {
+      agent.start();
+    }
+    for (Agent agent : cluster.agents()) {
+      awaitWritable(Api.plain(http, agent), agent);
+    }
+    var load = new MixedLoad(cluster, http);
+    load.prepare();
+    try (var activities = new Activities()) {
+      load.start(activities);
+      var disruptions = new Disruptions(cluster, http, activities);
+      String titles =
+          Stream.of(Resource.values()).map(Resource::title).collect(Collectors.joining(" | "));
+      System.out.println("| second | agent | " + titles + " | code, MiB | CPU, s |");
+      System.out.println("| --- ".repeat(Resource.values().length + 4) + "|");
+      long startNanos = System.nanoTime();
+      for (int round = 1; round <= rounds; round++) {
+        disruptions.run(round, length);
+        Thread.sleep(length.multipliedBy(round).minusNanos(System.nanoTime() - startNanos));
+        for (Agent agent : cluster.agents()) {
+          Duration elapsed = Duration.ofNanos(System.nanoTime() - startNanos);
+          activities.run("samples", round, number -> sample(agent, number, elapsed));
+          long _ = agent.pid(); // a crash ends the run
+        }
+        Files.writeString(cluster.folder().resolve("activities.md"), activities.table());
+      }
+      System.out.println("\n" + activities.table());
+      return judge(activities.mostlyFailed());
+    }
+  }
+
+  private static void awaitWritable(Api api, Agent agent) throws IOException, InterruptedException {
+    long startNanos = System.nanoTime();
+    while (true) {
+      long _ = agent.pid();
+      try {
+        api.put("kv/started", "");
+        return;
+      } catch (IOException e) {
+        if (System.nanoTime() - startNanos > START_TIMEOUT.toNanos()) {
+          throw new IOException("timed out waiting for a write through " + agent.name(), e);
+        }
+        Thread.sleep(Duration.ofMillis(500));
+      }
+    }
+  }
+
+  private void sample(Agent agent, long round, Duration elapsed) throws IOException {
+    Sample sample = Sample.of(agent);
+    samples.computeIfAbsent(agent, _ -> new ArrayList<>()).add(sample);
+    Files.writeString(agent.folder().resolve("memory-" + round + ".txt"), sample.report());
+    System.out.printf(
+        Locale.ROOT,
+        "| %d | %s | %s | %.1f | %d |%n",
+        elapsed.toSeconds(),
+        agent.name(),
+        cells(Stream.of(Resource.values()).map(sample::value)),
+        sample.codeMib(),
+        sample.cpu().toSeconds());
+  }
+
+  private static String cells(Stream<Double> values) {
+    return values
+        .map(value -> String.format(Locale.ROOT, "%.1f", value))
+        .collect(Collectors.joining(" | "));
+  }
+
+  /// Prints the levels and the verdict.
+  private boolean judge(List<String> failedActivities) {
+    List<String> problems = new ArrayList<>();
+    failedActivities.forEach(name -> problems.add("half or more of the " + name + " failed or were skipped"));
+    System.out.println("| agent | resource | quarter 1 | 2 | 3 | 4 | second half |");
+    System.out.println("| --- ".repeat(7) + "|");
+    for (Agent agent : cluster.agents()) {
+      List<Sample> all = samples.getOrDefault(agent, List.of());
+      if (all.size() < 4) {
+        problems.add(agent.name() + " has too few samples");
+        continue;
+      }
+      // Only the disk outlasts a process.
+      for (Resource resource :
+          agent.equals(cluster.victim()) ? List.of(Resource.DISK) : List.of(Resource.values())) {
+        List<Double> values = all.stream().map(sample -> sample.value(resource)).toList();
+        System.out.printf(
+            Locale.ROOT,
+            "| %s | %s | %s | %s |%n",
+            agent.name(),
+            resource.title(),
+            cells(Stream.of(1, 2, 3, 4).map(quarter -> resource.level(values, quarter))),
+            resource.isFlat(values) ? "flat" : "grows");
+        if (!resource.isFlat(values)) {
+          problems.add(describeGrowth(agent, resource, all));
+        }
+      }
+    }
+    System.out.println(problems.isEmpty() ? "\nThe second half is flat." : "\nThe run failed:");
+    problems.forEach(problem -> System.out.println("- " + problem));
+    return problems.isEmpty();
+  }
+
+  private static String describeGrowth(Agent agent, Resource resource, List<Sample> all) {
+    String growth = agent.name() + " grows: " + resource.title();
+    return resource == Resource.HEAP
+        ? all.getLast().classesGrownSince(all.get(all.size() / 2), GROWN_CLASSES).stream()
+            .collect(Collectors.joining("\n    ", growth + "\n    ", ""))
+        : growth;
+  }
+}
