@@ -1,5 +1,6 @@
 package org.consulkv.server.acl;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -51,6 +52,10 @@ public final class AclResolver {
 
   private static final int MAX_POLICY_CHARS = 8 << 20;
 
+  /// Compiled rules of this age are dropped when a token changes. Otherwise those of deleted and
+  /// expired tokens would stay until their memory is full.
+  private static final Duration KEPT_RULES_AGE = Duration.ofMinutes(1);
+
   private static final ResolvedToken UNRESTRICTED =
       new ResolvedToken(Optional.empty(), Authorizer.UNRESTRICTED, WatchSet.NONE);
 
@@ -60,7 +65,7 @@ public final class AclResolver {
   private final ServerObserver observer;
   private final AclSettings settings;
   private volatile @Nullable PrimaryTokenCache primary;
-  private volatile Results results = new Results(0, "", "", "", new Compiled());
+  private volatile Results results = Results.none();
 
   public AclResolver(Clock clock, AclSettings settings) {
     this(clock, settings, ServerObserver.NONE);
@@ -77,6 +82,11 @@ public final class AclResolver {
     private final Map<AclId, List<Rule>> policies = new ConcurrentHashMap<>();
     private final Map<Set<Rule>, Authorizer> authorizers = new ConcurrentHashMap<>();
     private final AtomicLong bytes = new AtomicLong();
+    private final long createdNanos;
+
+    Compiled(long createdNanos) {
+      this.createdNanos = createdNanos;
+    }
   }
 
   /// The results for one version of the tables: at most one for each token that exists.
@@ -96,6 +106,11 @@ public final class AclResolver {
       this.compiled = compiled;
     }
 
+    /// Results that belong to no state.
+    static Results none() {
+      return new Results(0, "", "", "", new Compiled(0));
+    }
+
     @SuppressWarnings("ReferenceEquality") // a version is an object that is replaced by changes
     boolean isOf(Snapshot snapshot) {
       return tokens == snapshot.version(AclTables.TOKENS)
@@ -104,14 +119,15 @@ public final class AclResolver {
     }
 
     @SuppressWarnings("ReferenceEquality") // as above
-    Results next(Snapshot snapshot) {
+    Results next(Snapshot snapshot, long nowNanos) {
+      boolean recent = nowNanos - compiled.createdNanos < KEPT_RULES_AGE.toNanos();
       Object newPolicies = snapshot.version(AclTables.POLICIES);
       return new Results(
           snapshot.index(),
           snapshot.version(AclTables.TOKENS),
           newPolicies,
           snapshot.version(AclTables.ROLES),
-          newPolicies == policies ? compiled : new Compiled());
+          newPolicies == policies && recent ? compiled : new Compiled(nowNanos));
     }
   }
 
@@ -138,7 +154,7 @@ public final class AclResolver {
       // Not for unknown secrets, with which anybody could cause rules to be compiled again.
       if (kept.compiled.bytes.get() > KEPT_RULES_BYTES
           && AclQueries.tokenBySecret(snapshot, WatchSet.NONE, asked).value().isPresent()) {
-        results = new Results(0, "", "", "", new Compiled());
+        results = Results.none();
         kept = resultsOf(snapshot);
       }
       Runnable ended = observer.started(Operation.RESOLVE_TOKEN);
@@ -205,7 +221,7 @@ public final class AclResolver {
     if (kept.isOf(snapshot)) {
       return kept;
     }
-    Results next = kept.next(snapshot);
+    Results next = kept.next(snapshot, clock.nanos());
     if (snapshot.index() >= kept.index) {
       results = next;
     }

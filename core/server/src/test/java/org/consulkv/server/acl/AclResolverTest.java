@@ -176,6 +176,21 @@ class AclResolverTest {
   }
 
   @Test
+  void keepsCompiledRulesForAMinuteWhileTokensChange() {
+    Token token = server.token("p", READ);
+    Authorizer first = authorizerAfterAnotherTokenWasCreated(token);
+    server.node.time.advance(Duration.ofSeconds(59));
+    assertThat(authorizerAfterAnotherTokenWasCreated(token)).isSameAs(first);
+    server.node.time.advance(Duration.ofSeconds(1));
+    assertThat(authorizerAfterAnotherTokenWasCreated(token)).isNotSameAs(first);
+  }
+
+  private Authorizer authorizerAfterAnotherTokenWasCreated(Token token) {
+    server.writes.createToken(AclServer.newToken("", NewGrants.NONE)).join();
+    return server.resolver.resolve(server.state(), token.secret()).authorizer();
+  }
+
+  @Test
   void appliesPoliciesAndIdentitiesOnlyInTheirDatacenters() {
     Token token = server.token("p", "");
     server.writes.createPolicy("far", "", READ, List.of("dc2")).join();
