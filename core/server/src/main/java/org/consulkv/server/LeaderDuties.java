@@ -6,7 +6,6 @@ import org.consulkv.server.acl.AclReplicator;
 import org.consulkv.server.autopilot.Autopilot;
 import org.consulkv.server.autopilot.AutopilotConfigStore;
 import org.consulkv.server.kv.KvMaintenance;
-import org.consulkv.server.kv.TombstoneReaper;
 import org.consulkv.server.log.StateUpgrade;
 import org.consulkv.server.membership.Reconciler;
 import org.consulkv.server.session.Sessions;
@@ -23,7 +22,6 @@ final class LeaderDuties implements LeadershipListener {
   private final AclMaintenance acl;
   private final AclReplicator replicator;
   private final Sessions sessions;
-  private final TombstoneReaper reaper;
   private final KvMaintenance kv;
   private final Reconciler reconciler;
   private final AutopilotConfigStore autopilotConfig;
@@ -34,7 +32,6 @@ final class LeaderDuties implements LeadershipListener {
       AclMaintenance acl,
       AclReplicator replicator,
       Sessions sessions,
-      TombstoneReaper reaper,
       KvMaintenance kv,
       Reconciler reconciler,
       AutopilotConfigStore autopilotConfig,
@@ -43,7 +40,6 @@ final class LeaderDuties implements LeadershipListener {
     this.acl = acl;
     this.replicator = replicator;
     this.sessions = sessions;
-    this.reaper = reaper;
     this.kv = kv;
     this.reconciler = reconciler;
     this.autopilotConfig = autopilotConfig;
@@ -58,7 +54,6 @@ final class LeaderDuties implements LeadershipListener {
       acl.start();
       replicator.start();
       sessions.start();
-      reaper.start();
       kv.start();
       reconciler.start();
       autopilotConfig.start();
@@ -74,7 +69,6 @@ final class LeaderDuties implements LeadershipListener {
     autopilotConfig.stop();
     reconciler.stop();
     kv.stop();
-    reaper.stop();
     sessions.stop();
     replicator.stop();
     acl.stop();

@@ -94,6 +94,7 @@ public final class Server implements AutoCloseable {
   private final Autopilot autopilot;
   private final RaftOperations raft;
   private final LeaderDuties duties;
+  private final TombstoneReaper reaper;
   private final Supplier<String> cluster;
   private final AbsentMembers members;
 
@@ -151,7 +152,7 @@ public final class Server implements AutoCloseable {
     snapshots =
         new SnapshotOperations(
             log, store, writes, clock, randomSource, context.observer(), context.pool());
-    var reaper =
+    reaper =
         new TombstoneReaper(
             clock,
             timers,
@@ -216,7 +217,6 @@ public final class Server implements AutoCloseable {
             aclMaintenance,
             aclReplicator,
             sessions,
-            reaper,
             new KvMaintenance(writes, store::snapshot, clock, timers, config.limits().history()),
             reconciler,
             autopilotConfig,
@@ -267,6 +267,7 @@ public final class Server implements AutoCloseable {
             new SystemHeap(),
             config,
             ClusterContext.none(config));
+    server.reaper.start();
     log.onLeadership(server.duties);
     return server;
   }
@@ -283,6 +284,7 @@ public final class Server implements AutoCloseable {
       ClusterContext context) {
     Server server = new Server(log, store, clock, timers, randomSource, heap, config, context);
     server.members.start();
+    server.reaper.start();
     log.onLeadership(server.duties);
     return server;
   }
@@ -430,12 +432,13 @@ public final class Server implements AutoCloseable {
     coordinates.close();
     aclResolver.disconnect();
     duties.stop();
+    reaper.stop();
     members.close();
   }
 
   private void reap(long upToIndex) {
     OptionalLong oldest = KvQueries.oldestTombstone(store.snapshot());
-    if (oldest.isEmpty() || oldest.getAsLong() > upToIndex) {
+    if (!leads() || oldest.isEmpty() || oldest.getAsLong() > upToIndex) {
       return;
     }
     var _ =

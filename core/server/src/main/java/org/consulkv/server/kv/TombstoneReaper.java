@@ -13,9 +13,10 @@ import org.jspecify.annotations.Nullable;
 /// Decides when tombstones are removed. A tombstone keeps the index of a prefix from decreasing
 /// after keys were deleted; it is needed as long as a client may still wait with the old index.
 ///
-/// The leader records the state's index at regular intervals. When a recorded index is older than
-/// the TTL, all tombstones up to it are removed together. A new leader starts without records, so a
-/// tombstone can live longer than its TTL but never shorter.
+/// The state's index is recorded at regular intervals. When a recorded index is older than the TTL,
+/// the leader removes all tombstones up to it together. Followers keep records too, because
+/// otherwise no tombstone would be removed while the leader changes more often than the TTL. A
+/// server starts without records, so a tombstone can live longer than its TTL but never shorter.
 ///
 /// Threading: guarded by its own lock.
 public final class TombstoneReaper {
@@ -33,7 +34,7 @@ public final class TombstoneReaper {
   /// @param ttl minimum time for which a tombstone is kept
   /// @param step interval at which the index is recorded
   /// @param index returns the state's current index
-  /// @param reap removes the tombstones up to an index, through the log
+  /// @param reap removes the tombstones up to an index through the log, if this server leads
   public TombstoneReaper(
       Clock clock,
       Timers timers,
@@ -49,14 +50,14 @@ public final class TombstoneReaper {
     this.reap = reap;
   }
 
-  /// Starts when this server becomes the leader.
+  /// Starts without records, on leaders and followers.
   public synchronized void start() {
     stop();
     mark();
     next = timers.after(step, this::tick);
   }
 
-  /// Stops when another server leads.
+  /// Stops when the server stops.
   public synchronized void stop() {
     marks.clear();
     if (next != null) {

@@ -21,6 +21,20 @@ class KvDeletionTest {
   }
 
   @Test
+  void removesTombstonesAlthoughNoLeaderLastsForTheirTtl() {
+    node.put("a", "1");
+    node.delete("a");
+    for (int term = 0; term < 8; term++) {
+      node.log.lead(false);
+      node.time.advance(Duration.ofMinutes(1));
+      assertThat(KvQueries.oldestTombstone(node.store.snapshot())).isPresent();
+      node.log.lead(true);
+      node.time.advance(Duration.ofMinutes(1));
+    }
+    assertThat(KvQueries.oldestTombstone(node.store.snapshot())).isEmpty();
+  }
+
+  @Test
   void writesNothingToTheLogWithoutTombstones() {
     node.put("a", "1");
     long index = node.store.snapshot().index();

@@ -30,7 +30,7 @@ class TombstoneReaperTest {
   }
 
   @Test
-  void keepsTombstonesForTheirWholeTtlAfterAChangeOfLeader() {
+  void keepsTombstonesForTheirWholeTtlAfterARestart() {
     reaper.start();
     time.advance(TTL.minusSeconds(10));
     reaper.stop();
@@ -41,7 +41,7 @@ class TombstoneReaperTest {
   }
 
   @Test
-  void stopsWhenAnotherServerLeads() {
+  void doesNothingAfterItWasStopped() {
     reaper.start();
     reaper.stop();
     time.advance(Duration.ofDays(1));
