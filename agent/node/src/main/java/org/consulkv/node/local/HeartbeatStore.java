@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.checks.CheckStatus;
 import org.consulkv.node.local.SavedJson.Heartbeat;
@@ -23,14 +24,17 @@ final class HeartbeatStore {
   private static final Duration PAUSE = Duration.ofMillis(250);
 
   private final RegistrationFiles files;
+  private final Predicate<String> isRegistered;
   private final Clock clock;
   private final Timers timers;
   private final Executor blockingExecutor;
   private final Map<String, Heartbeat> unsaved = new TreeMap<>(FoldedName.ORDER);
   private boolean saving;
 
-  HeartbeatStore(RegistrationFiles files, Clock clock, Timers timers, Executor blockingExecutor) {
+  /// @param isRegistered tests the id of a check; false from before its files are removed
+  HeartbeatStore(RegistrationFiles files, Predicate<String> isRegistered, Clock clock, Timers timers, Executor blockingExecutor) {
     this.files = files;
+    this.isRegistered = isRegistered;
     this.clock = clock;
     this.timers = timers;
     this.blockingExecutor = blockingExecutor;
@@ -68,7 +72,13 @@ final class HeartbeatStore {
       }
     }
     try {
-      batch.forEach(files::save);
+      for (Heartbeat heartbeat : batch) {
+        files.save(heartbeat);
+        // A deregistration since the batch was taken may have found no file to remove.
+        if (!isRegistered.test(heartbeat.checkId())) {
+          files.removeHeartbeat(heartbeat.checkId());
+        }
+      }
     } catch (UncheckedIOException e) {
       LOG.atWarn().addKeyValue("error", e.getMessage()).log("failed to save check state");
     }

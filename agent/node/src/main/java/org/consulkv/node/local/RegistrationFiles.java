@@ -62,7 +62,11 @@ final class RegistrationFiles {
   /// Deletes the files of a check and its heartbeat.
   void removeCheck(String id) {
     remove(checks, id);
-    remove(heartbeats, id);
+    removeHeartbeat(id);
+  }
+
+  void removeHeartbeat(String checkId) {
+    remove(heartbeats, checkId);
   }
 
   /// Not synced, because it only keeps a check from flapping after an ordinary restart.

@@ -1,0 +1,28 @@
+package org.consulkv.node.local;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import org.consulkv.checks.CheckStatus;
+import org.consulkv.testkit.time.VirtualTime;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class HeartbeatStoreTest {
+  private final VirtualTime time = new VirtualTime();
+
+  @Test
+  void leavesNoFileOfACheckThatWasDeregisteredBeforeItsHeartbeatWasWritten(@TempDir Path directory) {
+    var files = new RegistrationFiles(directory, "node1");
+    var store = new HeartbeatStore(files, "registered"::equals, time, time, Runnable::run);
+
+    store.save("registered", CheckStatus.PASSING, "", Duration.ofMinutes(1));
+    store.save("deregistered", CheckStatus.PASSING, "", Duration.ofMinutes(1));
+    time.advance(Duration.ofSeconds(1));
+
+    assertThat(files.heartbeats())
+        .extracting(SavedJson.Heartbeat::checkId)
+        .containsExactly("registered");
+  }
+}
