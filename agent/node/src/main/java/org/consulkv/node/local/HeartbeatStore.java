@@ -32,7 +32,12 @@ final class HeartbeatStore {
   private boolean saving;
 
   /// @param isRegistered tests the id of a check; false from before its files are removed
-  HeartbeatStore(RegistrationFiles files, Predicate<String> isRegistered, Clock clock, Timers timers, Executor blockingExecutor) {
+  HeartbeatStore(
+      RegistrationFiles files,
+      Predicate<String> isRegistered,
+      Clock clock,
+      Timers timers,
+      Executor blockingExecutor) {
     this.files = files;
     this.isRegistered = isRegistered;
     this.clock = clock;

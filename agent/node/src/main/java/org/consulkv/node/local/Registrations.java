@@ -74,7 +74,11 @@ public final class Registrations {
         new RegistrationBudget(
             state, Runtime.getRuntime().maxMemory() / 8, settings.outputMaxSize());
     files = directory.map(path -> new RegistrationFiles(path, state.node().name())).orElse(null);
-    heartbeats = files == null ? null : new HeartbeatStore(files, id -> state.check(id).isPresent(), clock, timers, blockingExecutor);
+    heartbeats =
+        files == null
+            ? null
+            : new HeartbeatStore(
+                files, id -> state.check(id).isPresent(), clock, timers, blockingExecutor);
   }
 
   /// Registers a valid service and the sidecar that it defines. A sidecar that it no longer defines

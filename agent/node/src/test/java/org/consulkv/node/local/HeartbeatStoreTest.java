@@ -13,7 +13,8 @@ class HeartbeatStoreTest {
   private final VirtualTime time = new VirtualTime();
 
   @Test
-  void leavesNoFileOfACheckThatWasDeregisteredBeforeItsHeartbeatWasWritten(@TempDir Path directory) {
+  void leavesNoFileOfACheckThatWasDeregisteredBeforeItsHeartbeatWasWritten(
+      @TempDir Path directory) {
     var files = new RegistrationFiles(directory, "node1");
     var store = new HeartbeatStore(files, "registered"::equals, time, time, Runnable::run);
 

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threading: thread-safe.
 final class Activities implements AutoCloseable {
-  /// Runs are skipped while those of so many seconds are unfinished, so that a slow machine recovers.
+  /// Runs are skipped while those of so many seconds are unfinished, so that a slow machine
+  /// recovers.
   private static final int MAX_BACKLOG_SECONDS = 5;
 
   private final ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor();
@@ -56,7 +57,8 @@ final class Activities implements AutoCloseable {
     }
 
     synchronized String row(String name) {
-      return String.format(Locale.ROOT, "| %s | %d | %d | %d | %s |\n", name, succeeded, failed, skipped, lastError);
+      return String.format(
+          Locale.ROOT, "| %s | %d | %d | %d | %s |\n", name, succeeded, failed, skipped, lastError);
     }
   }
 
@@ -76,10 +78,7 @@ final class Activities implements AutoCloseable {
         };
     var _ =
         clock.scheduleAtFixedRate(
-            start,
-            0,
-            Duration.ofSeconds(1).toNanos() / perSecond,
-            TimeUnit.NANOSECONDS);
+            start, 0, Duration.ofSeconds(1).toNanos() / perSecond, TimeUnit.NANOSECONDS);
   }
 
   /// Runs an activity once, on the caller's thread.
@@ -110,7 +109,11 @@ final class Activities implements AutoCloseable {
   /// The counts as a Markdown table.
   String table() {
     var table =
-        new StringBuilder("| activity | succeeded | failed | skipped | last error |\n| --- | --- | --- | --- | --- |\n");
+        new StringBuilder(
+            """
+            | activity | succeeded | failed | skipped | last error |
+            | --- | --- | --- | --- | --- |
+            """);
     tallies.forEach((name, tally) -> table.append(tally.row(name)));
     return table.toString();
   }

@@ -57,7 +57,7 @@ final class Agent {
       cert_file = "../dc1-server-consul-0.pem"
       key_file = "../dc1-server-consul-0-key.pem"
       verify_incoming_rpc = true
-      auto_encrypt { allow_tls = true ca_generation = %d }
+      auto_encrypt { allow_tls = true ca_generation = GENERATION }
       autopilot { cleanup_dead_servers = false }
       raft_snapshot_threshold = 1024
       raft_trailing_logs = 256
@@ -117,7 +117,7 @@ final class Agent {
                 ports.dns(),
                 ports.server(),
                 ports.gossip())
-            + (server ? String.format(Locale.ROOT, SERVER, generation) : CLIENT));
+            + (server ? SERVER.replace("GENERATION", Integer.toString(generation)) : CLIENT));
   }
 
   synchronized void start() throws IOException {

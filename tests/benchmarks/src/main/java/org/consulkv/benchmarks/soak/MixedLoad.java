@@ -61,7 +61,9 @@ final class MixedLoad {
         'ClaimMappings':{'sub':'name'}}}
         """
             .formatted(Base64.getEncoder().encodeToString(loginKeys.getPublic().getEncoded())));
-    api.put("acl/binding-rule", "{'AuthMethod':'soak','BindType':'service','BindName':'${value.name}'}");
+    api.put(
+        "acl/binding-rule",
+        "{'AuthMethod':'soak','BindType':'service','BindName':'${value.name}'}");
   }
 
   void start(Activities activities) {
@@ -139,7 +141,11 @@ final class MixedLoad {
     Api root = through(cluster.any(number / 2));
     String token =
         root.as("")
-            .send("POST", "acl/login", "{'AuthMethod':'soak','BearerToken':'" + jwt(name) + "'}", 200);
+            .send(
+                "POST",
+                "acl/login",
+                "{'AuthMethod':'soak','BearerToken':'" + jwt(name) + "'}",
+                200);
     Api api = root.as(Api.field(token, "SecretID"));
     api.get("agent/connect/ca/leaf/" + name);
     api.get("health/service/" + name + "?cached");

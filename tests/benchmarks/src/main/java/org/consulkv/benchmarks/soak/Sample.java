@@ -51,7 +51,13 @@ record Sample(Map<Resource, Double> values, double codeMib, Duration cpu, String
     String report =
         Programs.run(
             agent.folder(),
-            List.of(jcmd, "-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC", "" + pid, "-f", "jcmd.txt"));
+            List.of(
+                jcmd,
+                "-J-XX:TieredStopAtLevel=1",
+                "-J-XX:+UseSerialGC",
+                "" + pid,
+                "-f",
+                "jcmd.txt"));
     String status = Files.readString(process.resolve("status"), UTF_8);
     long code = number(report, "Code \\(reserved=\\d+, committed=(\\d+)");
     long resident = number(status, "RssAnon:\\s+(\\d+)") * 1024;

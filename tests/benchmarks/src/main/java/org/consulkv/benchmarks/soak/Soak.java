@@ -120,7 +120,8 @@ public final class Soak {
   /// Prints the levels and the verdict.
   private boolean judge(List<String> failedActivities) {
     List<String> problems = new ArrayList<>();
-    failedActivities.forEach(name -> problems.add("half or more of the " + name + " failed or were skipped"));
+    failedActivities.forEach(
+        name -> problems.add("half or more of the " + name + " failed or were skipped"));
     System.out.println("| agent | resource | quarter 1 | 2 | 3 | 4 | second half |");
     System.out.println("| --- ".repeat(7) + "|");
     for (Agent agent : cluster.agents()) {
