@@ -71,7 +71,8 @@ final class SnapshotFiles {
       var checksum = new CRC32C();
       try (var raw = new BufferedInputStream(Files.newInputStream(file), BUFFER_BYTES);
           var in = new DataInputStream(raw)) {
-        new CheckedInputStream(raw, checksum).skipNBytes(stateBytes);
+        new CheckedInputStream(new BoundedInputStream(raw, stateBytes), checksum)
+            .transferTo(OutputStream.nullOutputStream());
         boolean intact =
             in.readLong() == stateBytes
                 && in.readInt() == (int) checksum.getValue()

@@ -41,6 +41,7 @@ public final class HeapSize {
       case null -> 0;
       case String text -> text.isEmpty() ? 0 : 2L * OBJECT_BYTES + bytesOf(text);
       case Bytes bytes -> 2L * OBJECT_BYTES + bytes.length();
+      case byte[] array -> (long) OBJECT_BYTES + array.length;
       case Collection<?> items -> ofAll(items, REFERENCE_BYTES);
       case Map<?, ?> map -> ofAll(map.keySet(), MAP_ENTRY_BYTES) + ofAll(map.values(), 0);
       case Optional<?> optional -> of(optional.orElse(null));

@@ -9,10 +9,14 @@ import org.consulkv.state.codec.BlockInput;
 import org.consulkv.state.codec.BlockOutput;
 import org.consulkv.state.codec.MessageReader;
 import org.consulkv.state.codec.MessageWriter;
+import org.consulkv.state.codec.TextPool;
 import org.consulkv.state.radix.TreeScan;
 import org.jspecify.annotations.Nullable;
 
 /// The whole state in a snapshot file, whose format `snapshot.proto` describes.
+///
+/// Reading builds the trees in place, and computes the hash and the memory of each row while it is
+/// in the processor's cache. So replacing a state by the image takes constant time.
 ///
 /// Threading: confined to the thread that reads it.
 public final class StateImage {
@@ -39,36 +43,30 @@ public final class StateImage {
   private int version;
   private long index;
   private long restoreIndex;
-  private final List<Rows<?>> tables = new ArrayList<>();
+  private final List<TableEdit<?>> tables = new ArrayList<>();
+  private final RowHasher hasher = new RowHasher();
+  private long hash;
+  private long bytes;
 
   private StateImage() {}
 
-  private static final class Rows<T> {
-    private final Table<T> table;
-    private final long lastIndex;
-    private final List<T> rows = new ArrayList<>();
-
-    private Rows(Table<T> table, long lastIndex) {
-      this.table = table;
-      this.lastIndex = lastIndex;
-    }
-
-    private void add(byte[] encoded, long newest) throws IOException {
-      try {
-        T row = table.codec().decode(encoded);
-        long changed = table.indexOf().applyAsLong(row);
-        if (changed < 0 || changed > newest) {
-          throw new IOException("its index " + changed + " is greater than that of the snapshot");
-        }
-        rows.add(row);
-      } catch (IOException e) {
-        throw new IOException("cannot read a row of table " + table + ": " + e.getMessage(), e);
+  private <T> void add(Table<T> table, MessageReader encoded) throws IOException {
+    T row;
+    try {
+      row = table.codec().read(encoded);
+      long changed = table.indexOf().applyAsLong(row);
+      if (changed < 0 || changed > index) {
+        throw new IOException("its index " + changed + " is greater than that of the snapshot");
       }
+    } catch (IOException e) {
+      throw new IOException("cannot read a row of table " + table + ": " + e.getMessage(), e);
     }
-
-    private void load(Transaction txn) {
-      rows.forEach(row -> txn.load(table, row));
-      txn.setLastIndex(table, lastIndex);
+    hash += hasher.hash(table, row);
+    bytes += table.rowBytes(row);
+    T repeated = rows(table).put(table.primaryKey(row), row);
+    if (repeated != null) {
+      hash -= hasher.hash(table, repeated);
+      bytes -= table.rowBytes(repeated);
     }
   }
 
@@ -84,8 +82,19 @@ public final class StateImage {
     return restoreIndex;
   }
 
-  void load(Transaction txn) {
-    tables.forEach(rows -> rows.load(txn));
+  /// The sum of the hashes of all rows.
+  long hash() {
+    return hash;
+  }
+
+  /// Approximate memory of all rows.
+  long bytes() {
+    return bytes;
+  }
+
+  @SuppressWarnings("unchecked") // an edit has the row type of its table
+  <T> TableEdit<T> rows(Table<T> table) {
+    return (TableEdit<T>) tables.get(table.number());
   }
 
   public static void write(Snapshot snapshot, OutputStream target) throws IOException {
@@ -159,16 +168,20 @@ public final class StateImage {
   ///   know
   public static StateImage read(Schema schema, InputStream source) throws IOException {
     StateImage image = new StateImage();
+    Snapshot empty = Snapshot.empty(schema);
+    schema.tables().forEach(each -> image.tables.add(new TableEdit<>(each, empty)));
+    image.tables.forEach(TableEdit::clear); // then they do not list their changes
     BlockInput blocks = new BlockInput(source);
-    Rows<?> rows = null;
+    var texts = new TextPool();
+    Table<?> table = null;
     boolean first = true;
     while (blocks.next()) {
       switch (blocks.number()) {
         case HEADER -> image.readHeader(blocks.field());
-        case TABLE -> rows = image.readTable(schema, blocks.field());
+        case TABLE -> table = image.readTable(schema, blocks.field());
         case ROW -> {
-          if (rows != null) {
-            rows.add(blocks.field(), image.index);
+          if (table != null) {
+            image.add(table, blocks.message().sharing(texts));
           }
         }
         default -> {}
@@ -202,15 +215,13 @@ public final class StateImage {
     }
   }
 
-  private @Nullable Rows<?> readTable(Schema schema, byte[] encoded) throws IOException {
+  private @Nullable Table<?> readTable(Schema schema, byte[] encoded) throws IOException {
     TableHeader header = SnapshotCodec.readTableHeader(new MessageReader(encoded));
     Table<?> table = schema.named(header.name());
-    if (table == null) {
-      return null;
+    if (table != null) {
+      rows(table).lastIndex = header.lastIndex();
     }
-    Rows<?> rows = new Rows<>(table, header.lastIndex());
-    tables.add(rows);
-    return rows;
+    return table;
   }
 
   /// Receives each row of a file.
@@ -255,13 +266,12 @@ public final class StateImage {
       if (blocks.number() == TABLE) {
         name = SnapshotCodec.readTableHeader(new MessageReader(blocks.field())).name();
       } else if (blocks.number() == ROW) {
-        byte[] encoded = blocks.field();
         Table<?> table = schema.named(name);
-        if (encoded.length > maxStructuredBytes && table != null && !table.holdsValues()) {
+        if (blocks.length() > maxStructuredBytes && table != null && !table.holdsValues()) {
           throw new IOException("a row of table " + name + " is too large for this server's heap");
         }
-        Object row = table == null ? null : table.codec().decode(encoded);
-        visitor.row(name, row, encoded.length);
+        Object row = table == null ? null : table.codec().read(blocks.message());
+        visitor.row(name, row, blocks.length());
       }
     }
   }

@@ -113,6 +113,14 @@ final class TableEdit<T> {
     lastIndex = 0;
   }
 
+  /// Replaces all rows by those of an edit of another state, without visiting them.
+  void replaceBy(TableEdit<T> other) {
+    for (int i = 0; i < edits.size(); i++) {
+      edits.get(i).replaceBy(other.edits.get(i).commit());
+    }
+    lastIndex = other.lastIndex;
+  }
+
   /// Marks the present state of the table; running the result returns to it.
   Runnable savepoint() {
     long index = lastIndex;

@@ -212,26 +212,17 @@ public final class Transaction extends StateView {
 
   private void replaceBy(StateImage image) {
     for (Table<?> table : schema().tables()) {
-      editOf(table).clear();
+      replaceBy(image, table);
     }
-
-    hash = 0;
-    loadedBytes = 0;
-    image.load(this);
+    hash = image.hash();
+    loadedBytes = image.bytes();
     changes.truncate(0);
     commandStart = 0;
     replaced = true;
   }
 
-  /// Adds a row of an image with the index that it has there.
-  <T> void load(Table<T> table, T row) {
-    loadedBytes += table.rowBytes(row);
-    editOf(table).put(table.primaryKey(row), row);
-    hash += hasher.hash(table, row);
-  }
-
-  void setLastIndex(Table<?> table, long lastIndex) {
-    editOf(table).lastIndex = lastIndex;
+  private <T> void replaceBy(StateImage image, Table<T> table) {
+    editOf(table).replaceBy(image.rows(table));
   }
 
   /// Whether the whole state was replaced, so that the list of changes is not complete.

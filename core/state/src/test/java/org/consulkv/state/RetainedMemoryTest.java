@@ -2,12 +2,16 @@ package org.consulkv.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.lang.ref.WeakReference;
+import java.util.List;
 import java.util.Optional;
 import org.consulkv.ports.Bytes;
 import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.CatalogTables;
+import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Node;
+import org.consulkv.state.catalog.Service;
 import org.consulkv.state.radix.RadixTree;
 import org.consulkv.state.radix.RadixTxn;
 import org.consulkv.state.radix.WatchSet;
@@ -50,6 +54,29 @@ class RetainedMemoryTest {
 
     assertThat(removed.refersTo(null)).as("the node was collected").isTrue();
     assertThat(driver.store.snapshot().version(CatalogTables.NODES)).isNotSameAs(version);
+  }
+
+  @Test
+  void rowsShareRepeatedPartsAlsoAfterARestore() throws IOException {
+    TestStore driver = new TestStore();
+    for (String node : List.of("a", "b")) {
+      driver.register(node, Service.of(node, "web", "web", 80));
+      driver.register(node, TestStore.check(node, "alive", "web", "passing"));
+    }
+    assertShared(driver);
+
+    driver.restore(driver.image());
+
+    assertShared(driver);
+  }
+
+  private static void assertShared(TestStore driver) {
+    List<Service> services = driver.store.snapshot().rows(CatalogTables.SERVICES).toList();
+    List<Check> checks = driver.store.snapshot().rows(CatalogTables.CHECKS).toList();
+    assertThat(services.get(0).name()).isSameAs(services.get(1).name());
+    assertThat(services.get(0).weights()).isSameAs(services.get(1).weights());
+    assertThat(checks.get(0).status()).isSameAs(checks.get(1).status());
+    assertThat(checks.get(0).definition()).isSameAs(checks.get(1).definition());
   }
 
   private static Optional<Node> node(TestStore driver) {

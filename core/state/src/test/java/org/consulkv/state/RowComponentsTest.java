@@ -21,6 +21,7 @@ import org.consulkv.state.catalog.Service;
 import org.consulkv.state.codec.MessageReader;
 import org.consulkv.state.configentry.ConfigEntryCodec;
 import org.consulkv.state.configentry.ConfigValue;
+import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.radix.WatchSet;
 import org.consulkv.testkit.records.RecordVariants;
 import org.junit.jupiter.api.Test;
@@ -37,6 +38,15 @@ class RowComponentsTest {
         .filteredOn(variant -> variant.getValue().hash().equals(hash))
         .map(variant -> variant.getKey())
         .isSubsetOf("secret", "createIndex", "modifyIndex");
+  }
+
+  @Test
+  void keysAreComparedByEveryComponent() {
+    KvEntry sample = RecordVariants.sample(KvEntry.class);
+    KvEntry equal = RecordVariants.sample(KvEntry.class);
+
+    assertThat(sample).isEqualTo(equal).hasSameHashCodeAs(equal);
+    assertThat(RecordVariants.variants(KvEntry.class).values()).doesNotContain(sample);
   }
 
   @Test

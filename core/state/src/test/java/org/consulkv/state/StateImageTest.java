@@ -4,12 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.consulkv.state.TestStore.ALICE;
 
+import com.sun.management.ThreadMXBean;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.util.Arrays;
 import org.consulkv.state.catalog.Service;
 import org.consulkv.state.codec.BlockOutput;
 import org.consulkv.state.kv.KvCommand;
+import org.consulkv.state.kv.KvEntry;
+import org.consulkv.state.kv.KvTable;
 import org.consulkv.state.session.Session.Behavior;
 import org.consulkv.testkit.seed.Gen;
 import org.consulkv.testkit.seed.SeededTest;
@@ -54,6 +58,42 @@ class StateImageTest {
     driver.restore(image);
     assertThat(driver.value("key")).contains("value");
     assertThat(driver.index()).isEqualTo(9);
+  }
+
+  @Test
+  void mayHaveRowsInAnyOrderAndCountsARepeatedOneOnce() throws IOException {
+    driver.restore(
+        image(blocks -> {
+          blocks.field(1, header(1, 9));
+          blocks.field(2, text("kvs"));
+          blocks.field(3, entry("b", 5));
+          blocks.field(3, entry("a", 6));
+          blocks.field(2, text("kvs"));
+          blocks.field(3, entry("b", 7));
+        }));
+    TestStore copy = new TestStore();
+    copy.restore(driver.image());
+
+    assertThat(driver.store.snapshot().rows(KvTable.TABLE).toList())
+        .map(KvEntry::modifyIndex)
+        .containsExactly(6L, 7L);
+    assertThat(driver.store.bytes()).isEqualTo(copy.store.bytes());
+    assertThat(driver.store.checksums().sample()).isEqualTo(copy.store.checksums().sample());
+  }
+
+  @Test
+  void isLoadedWithOneCopyOfEachValue() throws IOException {
+    for (int i = 0; i < 1000; i++) {
+      driver.put("key/" + i, "v".repeat(5000));
+    }
+    byte[] image = driver.image();
+    driver.restore(image); // loads the classes
+    var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    long before = threads.getCurrentThreadAllocatedBytes();
+
+    driver.restore(image);
+
+    assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(image.length * 3L / 2);
   }
 
   @Test

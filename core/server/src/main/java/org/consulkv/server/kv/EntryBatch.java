@@ -1,6 +1,7 @@
 package org.consulkv.server.kv;
 
 import static org.consulkv.server.json.FieldOption.OMIT_EMPTY;
+import static org.consulkv.server.json.JsonTypes.BASE64;
 import static org.consulkv.server.json.JsonTypes.FLAG;
 import static org.consulkv.server.json.JsonTypes.TEXT;
 
@@ -34,8 +35,8 @@ public record EntryBatch(Key prefix, Key after) implements Read<List<EntryBatch.
     /// The flags are a string, because the numbers of JavaScript have only 53 bits.
     public static final JsonMapping<Row> JSON =
         JsonMapping.of(Row.class)
-            .field("Key", "entry.key", TEXT.from(Key::text))
-            .field("Value", "entry.value")
+            .computed("Key", TEXT, row -> row.entry.key().text())
+            .computed("Value", BASE64, row -> row.entry.value())
             .computed("Flags", TEXT, row -> Long.toUnsignedString(row.entry.flags()))
             .field("ModifyIndex", "entry.modifyIndex")
             .computed("Locked", FLAG, row -> row.entry.session().isPresent())

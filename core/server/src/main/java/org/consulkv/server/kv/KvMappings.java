@@ -4,6 +4,7 @@ import static org.consulkv.server.json.FieldOption.EMPTY_AS_NULL;
 import static org.consulkv.server.json.FieldOption.NULLABLE;
 import static org.consulkv.server.json.FieldOption.OMIT_EMPTY;
 import static org.consulkv.server.json.FieldOption.OMIT_NULL;
+import static org.consulkv.server.json.JsonTypes.BASE64;
 import static org.consulkv.server.json.JsonTypes.DURATION;
 import static org.consulkv.server.json.JsonTypes.FLAG;
 import static org.consulkv.server.json.JsonTypes.TEXT;
@@ -12,11 +13,11 @@ import static org.consulkv.server.json.JsonTypes.UNSIGNED;
 
 import java.time.Duration;
 import java.time.Instant;
+import org.consulkv.ports.Bytes;
 import org.consulkv.server.json.Json;
 import org.consulkv.server.json.JsonMapping;
 import org.consulkv.server.json.JsonType;
 import org.consulkv.state.history.HistoryQueries.Version;
-import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvDetails;
 import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.session.SessionId;
@@ -26,11 +27,8 @@ import org.jspecify.annotations.Nullable;
 /// a test compares the two.
 public final class KvMappings {
   /// Each byte of a key that is not valid UTF-8 is replaced.
-  private static final JsonType<Key> KEY =
-      new JsonType.Custom<>(
-          TEXT,
-          (json, key) -> Json.text(json, key.encoded().shared()),
-          (in, name) -> Key.of(in.text(name)));
+  private static final JsonType<byte[]> KEY =
+      new JsonType.Custom<>(TEXT, Json::text, (in, name) -> Bytes.utf8(in.text(name)).shared());
 
   /// An entry with the details that a caller asked for.
   public record Detailed(KvEntry entry, KvDetails details) {}
@@ -38,9 +36,9 @@ public final class KvMappings {
   private static final JsonMapping<KvEntry> ENTRY =
       JsonMapping.of(KvEntry.class)
           .field("LockIndex")
-          .field("Key", KEY)
+          .field("Key", "keyBytes", KEY)
           .field("Flags", UNSIGNED)
-          .field("Value", EMPTY_AS_NULL)
+          .field("Value", "valueBytes", BASE64.as(Bytes::owning, Bytes::shared), EMPTY_AS_NULL)
           .field("Session", "holder", TEXT.from(SessionId::text), OMIT_NULL)
           .indexes();
 

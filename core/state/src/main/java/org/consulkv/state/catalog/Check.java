@@ -2,6 +2,7 @@ package org.consulkv.state.catalog;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.consulkv.state.ImmutableCopies;
 import org.jspecify.annotations.Nullable;
 
@@ -91,6 +92,8 @@ public record Check(
 
   public Check {
     serviceTags = ImmutableCopies.copy(serviceTags);
+    // Most checks share this instance.
+    definition = Objects.equals(definition, Definition.NONE) ? Definition.NONE : definition;
   }
 
   /// A check of a node with only a name and a status.

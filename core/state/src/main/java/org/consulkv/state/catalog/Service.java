@@ -54,7 +54,8 @@ public record Service(
     tags = ImmutableCopies.copy(tags);
     taggedAddresses = ImmutableCopies.ordered(taggedAddresses);
     meta = ImmutableCopies.ordered(meta);
-    // Most services share this instance.
+    // Most services share these instances.
+    weights = Objects.equals(weights, Weights.EQUAL) ? Weights.EQUAL : weights;
     mesh = Objects.equals(mesh, MeshSettings.NONE) ? MeshSettings.NONE : mesh;
   }
 

@@ -20,7 +20,12 @@ public final class BlockInput {
   private final long limitBytes;
   private CodedInputStream fields = CodedInputStream.newInstance(new byte[0]);
   private int number;
-  private byte[] field = {};
+
+  /// Starts with the current block. It is used again for each block that fits.
+  private byte[] buffer = {};
+
+  private int fieldStart;
+  private int fieldLength;
 
   public BlockInput(InputStream source) throws IOException {
     this(source, MAX_BLOCK_BYTES);
@@ -43,14 +48,16 @@ public final class BlockInput {
     while (true) {
       int tag = fields.readTag();
       if (tag == 0) {
-        byte[] content = readBlock();
-        if (content.length == 0) {
+        int length = readBlock();
+        if (length == 0) {
           return false;
         }
-        fields = CodedInputStream.newInstance(content);
+        fields = CodedInputStream.newInstance(buffer, 0, length);
       } else if (WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_LENGTH_DELIMITED) {
         number = WireFormat.getTagFieldNumber(tag);
-        field = fields.readByteArray();
+        fieldLength = fields.readRawVarint32();
+        fieldStart = fields.getTotalBytesRead();
+        fields.skipRawBytes(fieldLength);
         return true;
       } else {
         fields.skipField(tag);
@@ -63,12 +70,23 @@ public final class BlockInput {
     return number;
   }
 
-  /// The message in the current field.
-  public byte[] field() {
-    return field;
+  /// The length of the current field's message in bytes.
+  public int length() {
+    return fieldLength;
   }
 
-  private byte[] readBlock() throws IOException {
+  /// A copy of the message in the current field.
+  public byte[] field() {
+    return Arrays.copyOfRange(buffer, fieldStart, fieldStart + fieldLength);
+  }
+
+  /// Reads the message in the current field without a copy. Valid until [#next] is called.
+  public MessageReader message() {
+    return new MessageReader(CodedInputStream.newInstance(buffer, fieldStart, fieldLength));
+  }
+
+  /// Reads the next block into the buffer, and returns its length.
+  private int readBlock() throws IOException {
     ByteBuffer head = ByteBuffer.wrap(read(8));
     int length = head.getInt();
     int expected = head.getInt();
@@ -78,20 +96,28 @@ public final class BlockInput {
     if (length > limitBytes) {
       throw new IOException("a block of " + length + " bytes is too large for this server's heap");
     }
-    byte[] content = read(length);
+    if (length > buffer.length) {
+      buffer = read(length); // grows as the bytes arrive, because the length may be wrong
+    } else {
+      requireComplete(source.readNBytes(buffer, 0, length), length);
+    }
     CRC32C checksum = new CRC32C();
-    checksum.update(content);
+    checksum.update(buffer, 0, length);
     if ((int) checksum.getValue() != expected) {
       throw new IOException("the snapshot is damaged: checksum mismatch");
     }
-    return content;
+    return length;
   }
 
   private byte[] read(int length) throws IOException {
     byte[] read = source.readNBytes(length);
-    if (read.length < length) {
+    requireComplete(read.length, length);
+    return read;
+  }
+
+  private static void requireComplete(int read, int expected) throws EOFException {
+    if (read < expected) {
       throw new EOFException("the snapshot is incomplete: unexpected end of file");
     }
-    return read;
   }
 }

@@ -3,6 +3,7 @@ package org.consulkv.state.codec;
 import com.google.protobuf.CodedInputStream;
 import java.io.IOException;
 import org.consulkv.ports.Bytes;
+import org.jspecify.annotations.Nullable;
 
 /// Reads a protobuf message and those within it from an array, and limits their nesting.
 ///
@@ -11,6 +12,7 @@ public final class MessageReader {
 
   private final CodedInputStream in;
   private int depth;
+  private @Nullable TextPool texts;
 
   public MessageReader(byte[] encoded) {
     this(CodedInputStream.newInstance(encoded));
@@ -18,6 +20,14 @@ public final class MessageReader {
 
   public MessageReader(CodedInputStream in) {
     this.in = in;
+  }
+
+  /// Takes repeated texts from the pool, and returns this reader.
+  ///
+  /// @param pool null for none
+  public MessageReader sharing(@Nullable TextPool pool) {
+    texts = pool;
+    return this;
   }
 
   /// Returns the number and wire type of the next field, or 0 at the end of the current message.
@@ -42,7 +52,8 @@ public final class MessageReader {
   }
 
   public String text() throws IOException {
-    return in.readString();
+    String text = in.readString();
+    return texts == null ? text : texts.share(text);
   }
 
   public Bytes bytes() throws IOException {

@@ -1,6 +1,7 @@
 package org.consulkv.state.kv;
 
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.Invariant;
@@ -122,20 +123,25 @@ public final class KvApply {
       txn.put(KvTable.TABLE, new KvEntry(key, value, flags, lockIndex, holder, index, index));
       return KvOutcome.DONE;
     }
-    Invariant.check(
-        old.modifyIndex() <= index,
-        "the ModifyIndex of key %s is %d, greater than the current index %d",
-        key,
-        old.modifyIndex(),
-        index);
+    if (old.modifyIndex() > index) {
+      throw new Invariant.Broken(
+          "the ModifyIndex of key "
+              + key
+              + " is "
+              + old.modifyIndex()
+              + ", greater than the current index "
+              + index);
+    }
     if (holder == null) {
       removeFence(txn, old);
     }
-    Key kept = old.key();
-    long created = old.createIndex();
-    if (!new KvEntry(kept, value, flags, lockIndex, holder, created, old.modifyIndex())
-        .equals(old)) {
-      txn.put(KvTable.TABLE, new KvEntry(kept, value, flags, lockIndex, holder, created, index));
+    if (!old.hasContent(value, flags)
+        || lockIndex != old.lockIndex()
+        || !Objects.equals(holder, old.holder())) {
+      // The old key's array is kept, because it has already survived garbage collections.
+      txn.put(
+          KvTable.TABLE,
+          new KvEntry(old.key(), value, flags, lockIndex, holder, old.createIndex(), index));
     }
     return KvOutcome.DONE;
   }

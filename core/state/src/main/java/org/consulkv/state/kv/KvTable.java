@@ -40,7 +40,7 @@ public final class KvTable {
 
   public static final Table<Tombstone> TOMBSTONES =
       Table.of(1, KvCodec.TOMBSTONE, Tombstone::index, TOMBSTONE_ID, TOMBSTONE_INDEX)
-          .withRowBytes(tombstone -> tombstoneBytes(tombstone.start()));
+          .withRowBytes(tombstone -> tombstoneBytes(tombstone.start().encoded().length()));
 
   static final Index<Reaped, Bytes> SINGLETON =
       Index.unique("only", reaped -> Bytes.EMPTY, bytes -> bytes);
@@ -50,13 +50,13 @@ public final class KvTable {
 
   /// An entry counts at least as much as its tombstone, because its deletion cannot be refused.
   private static int bytes(KvEntry entry) {
-    return Math.max(
-        entry.key().encoded().length() + entry.value().length(), tombstoneBytes(entry.key()));
+    int keyLength = entry.keyBytes().length;
+    return Math.max(keyLength + entry.valueBytes().length, tombstoneBytes(keyLength));
   }
 
   /// Both indexes contain the key.
-  private static int tombstoneBytes(Key start) {
-    return 2 * start.encoded().length();
+  private static int tombstoneBytes(int keyLength) {
+    return 2 * keyLength;
   }
 
   static long reapedUpTo(Optional<Reaped> reaped) {

@@ -166,6 +166,13 @@ public final class RadixTxn<V> {
     root = InnerNode.empty(EMPTY, 0, token, 0);
   }
 
+  /// Replaces all keys by those of an unrelated tree, without visiting them. That tree must not be
+  /// published itself.
+  public void replaceBy(RadixTree<V> other) {
+    clear();
+    root = other.root;
+  }
+
   public Savepoint<V> savepoint() {
     token = new Object(); // protects the nodes that were created until now
     return new Savepoint<>(this);
@@ -227,7 +234,9 @@ public final class RadixTxn<V> {
 
   /// Returns null: a created key has no previous value.
   private @Nullable V recordCreated(byte[] key) {
-    created.add(key);
+    if (!cleared) {
+      created.add(key);
+    }
     return null;
   }
 

@@ -5,6 +5,6 @@ public interface WatchPoint {
 
   /// Adds a watch.
   ///
-  /// @return false if this part has already changed; then the watch was not added
+  /// @return false if this part has already changed; then the caller must fire the watch
   boolean register(Watch watch);
 }

@@ -7,10 +7,11 @@ import org.jspecify.annotations.Nullable;
 /// A node of a tree with a linked list of watches. The list is created with the first watch and
 /// closed permanently when the node is replaced.
 ///
-/// Threading: thread-safe without locks; closed by the writer after the change became visible.
+/// Threading: thread-safe without locks; closed by the writer after the change became visible. No
+/// watch is missed, because a reader adds its watch first and then reads the flag, while the writer
+/// sets the flag first and then reads the list.
 abstract class WatchableNode implements WatchPoint {
   private static final VarHandle HEAD;
-  private static final Entry CLOSED = new Entry(null, null, 0, 0);
 
   static {
     try {
@@ -22,17 +23,21 @@ abstract class WatchableNode implements WatchPoint {
 
   private volatile @Nullable Entry head;
 
+  /// A flag instead of a special list: most replaced nodes are in the old generation, where each
+  /// write of a reference makes the garbage collector scan the surrounding memory.
+  private volatile boolean closed;
+
   /// An element of the list of watches.
   ///
   /// @param length number of elements from this one on
   /// @param sweepAt the length at which watches that have ended are removed
-  private record Entry(@Nullable Watch watch, @Nullable Entry next, int length, int sweepAt) {
+  private record Entry(Watch watch, @Nullable Entry next, int length, int sweepAt) {
 
     private static final int MIN_SWEEP_LENGTH = 16;
 
     static Entry push(@Nullable Entry list, Watch watch) {
       Entry rest = list;
-      while (rest != null && (rest.watch == null || rest.watch.isDone())) {
+      while (rest != null && rest.watch.isDone()) {
         rest = rest.next; // recent watches often end first
       }
       if (rest == null) {
@@ -44,7 +49,7 @@ abstract class WatchableNode implements WatchPoint {
       Entry kept = null;
       int length = 1;
       for (Entry e = rest; e != null; e = e.next) {
-        if (e.watch != null && !e.watch.isDone()) {
+        if (!e.watch.isDone()) {
           kept = new Entry(e.watch, kept, length++, 0);
         }
       }
@@ -53,24 +58,21 @@ abstract class WatchableNode implements WatchPoint {
   }
 
   @Override
-  @SuppressWarnings("ReferenceEquality") // there is one CLOSED
   public boolean register(Watch watch) {
-    while (true) {
+    while (!closed) {
       Entry seen = head;
-      if (seen == CLOSED) {
-        return false;
-      }
       if (HEAD.compareAndSet(this, seen, Entry.push(seen, watch))) {
-        return true;
+        return !closed;
       }
     }
+    return false;
   }
 
   /// Fires all watches and rejects new ones.
   void close() {
-    Entry last = (Entry) HEAD.getAndSet(this, CLOSED);
-    for (Entry e = last; e != null; e = e.next()) {
-      if (e.watch() != null) {
+    closed = true;
+    if (head != null) {
+      for (Entry e = (Entry) HEAD.getAndSet(this, null); e != null; e = e.next()) {
         e.watch().fire();
       }
     }

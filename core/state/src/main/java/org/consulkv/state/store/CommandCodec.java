@@ -23,6 +23,7 @@ import org.consulkv.state.catalog.Ownership;
 import org.consulkv.state.codec.MessageCodec;
 import org.consulkv.state.codec.MessageReader;
 import org.consulkv.state.codec.MessageWriter;
+import org.consulkv.state.codec.TextPool;
 import org.consulkv.state.configentry.ConfigEntryCodec;
 import org.consulkv.state.connect.ServiceCaCodec;
 import org.consulkv.state.coordinate.CoordinateCodec;
@@ -151,8 +152,13 @@ public final class CommandCodec {
   ///
   /// @throws Invariant.Broken if that fails: a server must not skip a command that others apply
   public static Command decode(Bytes encoded) {
+    return decode(encoded, null);
+  }
+
+  /// @param texts supplies repeated texts; null for none
+  static Command decode(Bytes encoded, @Nullable TextPool texts) {
     try {
-      return read(encoded);
+      return read(encoded, texts);
     } catch (IOException e) {
       throw new Invariant.Broken("cannot decode a command in the log: " + e.getMessage());
     }
@@ -181,6 +187,10 @@ public final class CommandCodec {
   ///
   /// @throws IOException if it is malformed, or of an unknown kind that must not be skipped
   public static Command read(Bytes encoded) throws IOException {
+    return read(encoded, null);
+  }
+
+  private static Command read(Bytes encoded, @Nullable TextPool texts) throws IOException {
     byte[] array = encoded.shared();
     CodedInputStream in = CodedInputStream.newInstance(array);
     int number = 0;
@@ -206,7 +216,8 @@ public final class CommandCodec {
     MessageCodec<? extends Command> kind = BY_NUMBER.get(number);
     if (kind != null) {
       Command content =
-          kind.read(new MessageReader(CodedInputStream.newInstance(array, start, length)));
+          kind.read(
+              new MessageReader(CodedInputStream.newInstance(array, start, length)).sharing(texts));
       Command command = owners.isEmpty() ? content : new AuthorizedCommand(content, owners);
       return stamp == null ? command : new Command.Stamped(command, stamp);
     }

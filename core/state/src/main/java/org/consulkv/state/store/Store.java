@@ -19,6 +19,7 @@ import org.consulkv.state.Snapshot;
 import org.consulkv.state.Stamp;
 import org.consulkv.state.StateImage;
 import org.consulkv.state.Transaction;
+import org.consulkv.state.codec.TextPool;
 import org.consulkv.state.history.HistoryApply;
 import org.consulkv.state.history.HistoryOutcome;
 import org.consulkv.state.history.HistoryUsage;
@@ -47,6 +48,7 @@ public final class Store implements StateMachine<Outcome> {
   private final ChangeLog changes;
   private final Database database;
   private final HistoryUsage historyUsage = new HistoryUsage();
+  private final TextPool texts = new TextPool();
 
   /// Replaced by a restore, so that trees from before it are not subtracted.
   private volatile AtomicLong keys = new AtomicLong();
@@ -149,7 +151,7 @@ public final class Store implements StateMachine<Outcome> {
         txn = database.begin();
       }
       long before = txn.index();
-      Outcome outcome = apply(txn, CommandCodec.decode(encoded));
+      Outcome outcome = apply(txn, CommandCodec.decode(encoded, texts));
       if (txn.index() > before
           && txn.index() != txn.restoreIndex()
           && CopyGuard.hasCopy(txn)

@@ -13,6 +13,7 @@ final class LongRows {
     rows.put("million-keys", new MillionKeys(keys, 9_600, duration(Duration.ofMinutes(10))));
     rows.put("million-keys-2000", new MillionKeys(keys, 2_000, duration(Duration.ofMinutes(10))));
     rows.put("million-keys-snapshots", new LargeSnapshots(keys, 9_600));
+    rows.put("restart-1000000", new StartTimes.Restart(keys));
     return rows;
   }
 

@@ -97,6 +97,11 @@ public final class RecordExtremes {
           .flatMap(kind -> under(":" + kind.getSimpleName(), variants(kind)))
           .toList();
     }
+    if (type == byte[].class) {
+      return variants(Bytes.class).stream()
+          .map(each -> new Variant(each.path(), ((Bytes) requireNonNull(each.value())).shared()))
+          .toList();
+    }
     List<?> values = type.isEnum() ? List.of(type.getEnumConstants()) : VALUES.get(type);
     if (values == null) {
       throw new IllegalArgumentException("add values of " + type + " to RecordExtremes");

@@ -99,6 +99,7 @@ public final class RecordVariants {
     switch (value) {
       case null -> {}
       case Optional<?> optional -> collect(optional.orElse(null), path, values);
+      case byte[] array -> collect(Bytes.owning(array), path, values);
       case Collection<?> all -> {
         for (Object each : all) {
           collect(each, path, values);
@@ -166,6 +167,9 @@ public final class RecordVariants {
     String format = TEXT_FORMATS.get(path.substring(path.lastIndexOf('.') + 1));
     if (type == String.class && format != null) {
       return format.replace("#", String.valueOf(number));
+    }
+    if (type == byte[].class) {
+      return ((Bytes) value(path, Bytes.class, number)).shared();
     }
     if (type.isEnum()) {
       return type.getEnumConstants()[number - 1];
