@@ -48,7 +48,9 @@ class MemoryGuardTest {
     rows = 400L * MIB;
     admit(set(), MIB);
 
-    refuses(() -> admit(new RestoreCommand.Commit(1, 800), 10), "node1");
+    refuses(
+        () -> admit(new RestoreCommand.Commit(1, 400 * MIB / RestoreCommand.CHUNK_BYTES), 10),
+        "node1");
   }
 
   @Test
