@@ -74,6 +74,7 @@ import org.consulkv.ports.SystemRandomSource;
 import org.consulkv.server.Server;
 import org.consulkv.server.access.TokenSource;
 import org.consulkv.server.acl.TokenReads.AgentPolicy;
+import org.consulkv.server.blocking.QueryEvaluator;
 import org.consulkv.server.log.ReadBarrier;
 import org.consulkv.server.operation.OperationExecutor;
 import org.slf4j.Logger;
@@ -276,7 +277,7 @@ public final class HttpServer implements AutoCloseable {
     new OperatorRoutes(reading).addTo(routes);
     new KeyringRoutes(agent.keyrings()).addTo(routes);
     new SnapshotRoutes(reading, spool(agent)).addTo(routes);
-    var filters = new LocalFilters(mayBlock);
+    var filters = new LocalFilters(QueryEvaluator.newWorkers());
     new AgentRoutes(agent, filters, mayBlock).addTo(routes);
     addLocal(agent, config, filters, mayBlock, routes);
     new OpenApiRoute(mayBlock).addTo(routes);

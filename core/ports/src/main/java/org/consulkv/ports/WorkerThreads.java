@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 /// Threads for long computations. Virtual threads are not preempted, so a few such computations on
 /// them would stall all others.
 public final class WorkerThreads {
-  private static final long IDLE_SECONDS = 5;
+  private static final long IDLE_SECONDS = 1;
 
   private WorkerThreads() {}
 

@@ -21,6 +21,7 @@ import org.consulkv.server.autopilot.Autopilot;
 import org.consulkv.server.autopilot.AutopilotConfigStore;
 import org.consulkv.server.autopilot.ReplicaComparison;
 import org.consulkv.server.blocking.BlockingQueries;
+import org.consulkv.server.blocking.QueryEvaluator;
 import org.consulkv.server.ca.CertificateAuthority;
 import org.consulkv.server.call.CallExecutor;
 import org.consulkv.server.call.ServerTokens;
@@ -122,7 +123,7 @@ public final class Server implements AutoCloseable {
     store.observeClock(stamper::observe);
     writes = new CommandProposer(log, store::snapshot, memory, upgrade, stamper, leaderWait);
     blockingQueries =
-        new BlockingQueries(store::snapshot, Thread::startVirtualThread, config.limits().parked());
+        new BlockingQueries(store::snapshot, QueryEvaluator.newWorkers(), config.limits().parked());
     operations = new OperationExecutor(reads, blockingQueries, components);
     coordinates = new CoordinateBatcher(writes.automatic(), timers);
     transactions =

@@ -114,7 +114,7 @@ class BoundedApplyTest {
   @Test
   void reapsManyTombstonesInSeveralCommands() {
     driver.apply(
-        IntStream.range(0, 20_000)
+        IntStream.range(0, 2_000)
             .mapToObj(i -> Key.of("k" + i))
             .flatMap(
                 key -> Stream.of(new KvCommand.Set(key, Bytes.EMPTY, 0), new KvCommand.Delete(key)))

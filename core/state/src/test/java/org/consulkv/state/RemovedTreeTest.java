@@ -173,4 +173,5 @@ class RemovedTreeTest {
 
     assertThat(allocated).isLessThan(80_000);
   }
+
 }

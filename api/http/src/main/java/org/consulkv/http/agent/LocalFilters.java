@@ -15,9 +15,9 @@ import org.consulkv.server.filter.Filter;
 public final class LocalFilters {
   private final QueryEvaluator evaluator;
 
-  /// @param mayBlock runs each task on a thread of its own
-  public LocalFilters(Executor mayBlock) {
-    evaluator = new QueryEvaluator(mayBlock, HeapShare.BLOCKING_QUERIES.bytes());
+  /// @param workers as from [QueryEvaluator#newWorkers]
+  public LocalFilters(Executor workers) {
+    evaluator = new QueryEvaluator(workers, HeapShare.BLOCKING_QUERIES.bytes());
   }
 
   /// Returns the values that match the filter; at once if its text is empty.

@@ -305,7 +305,7 @@ public final class Response {
     if (longBody == null) {
       out.write(takeBody());
     } else {
-      longBody.writeTo(out);
+      longBody.writeTo(new YieldingOutput(out));
     }
   }
 

@@ -28,7 +28,6 @@ final class LongRead<T> implements PendingResponse {
     Runnable delivery;
     try {
       Indexed<ReadResult<T>> result = evaluation.get();
-      var _ = result.value().expectedBytes(); // visits all elements, and is remembered
       delivery = () -> deliver(result);
     } catch (RuntimeException failure) {
       delivery = () -> fail.accept(failure);

@@ -74,6 +74,11 @@ public final class ReadResult<T> implements QueryEvaluator.Measured {
     valueBytes = bytes;
   }
 
+  @Override
+  public void prepare() {
+    var _ = expectedBytes();
+  }
+
   private OutputBudget.Shared source() {
     return new OutputBudget.Shared(this, valueBytes);
   }

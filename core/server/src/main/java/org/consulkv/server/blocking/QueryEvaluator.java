@@ -6,6 +6,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.consulkv.ports.HeapShare;
 import org.consulkv.ports.OutputBudget;
+import org.consulkv.ports.WorkerThreads;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
 import org.consulkv.state.Indexed;
@@ -32,13 +33,10 @@ public final class QueryEvaluator {
 
   private static final ScopedValue<RowMeter> ON_EVENT_LOOP = ScopedValue.newInstance();
 
-  private final Executor mayBlock;
+  private final Executor workers;
   private final long limitBytes;
   private final AtomicLong waitingBytes = new AtomicLong();
 
-  /// Leaves most processors to short requests.
-  private final Semaphore running =
-      new Semaphore(Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 4), true);
 
   /// Where a query is evaluated, which decides how many rows it may visit.
   public enum Place {
@@ -52,13 +50,21 @@ public final class QueryEvaluator {
   public interface Measured {
     /// Receives the estimated memory, without that of the rows, before the result is shared.
     void measured(long bytes);
+
+    /// Does whatever would have to visit the whole result on an event loop later.
+    default void prepare() {}
   }
 
-  /// @param mayBlock runs each task on a thread of its own
+  /// @param workers as from [#newWorkers]
   /// @param limitBytes maximum memory of the requests that wait for their first evaluation
-  public QueryEvaluator(Executor mayBlock, long limitBytes) {
-    this.mayBlock = mayBlock;
+  public QueryEvaluator(Executor workers, long limitBytes) {
+    this.workers = workers;
     this.limitBytes = limitBytes;
+  }
+
+  /// Returns threads for long queries, which leave most processors to short requests.
+  public static Executor newWorkers() {
+    return WorkerThreads.of("query", Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 4));
   }
 
   public static <R> Indexed<R> evaluate(
@@ -73,6 +79,9 @@ public final class QueryEvaluator {
       long rows = meter.stop();
       if (result.value() instanceof Measured value) {
         value.measured(rows * ROW_BYTES);
+        if (place == Place.OWN_THREAD) {
+          value.prepare();
+        }
       }
       return result;
     } catch (RowMeter.Exceeded e) {
@@ -128,14 +137,9 @@ public final class QueryEvaluator {
 
   /// Runs an evaluation for waiters that were admitted already.
   void execute(Runnable evaluation) {
-    mayBlock.execute(() -> {
-      running.acquireUninterruptibly();
-      try {
-        OutputBudget.PROCESS.awaitRoom();
-        evaluation.run();
-      } finally {
-        running.release();
-      }
+    workers.execute(() -> {
+      OutputBudget.PROCESS.awaitRoom();
+      evaluation.run();
     });
   }
 }

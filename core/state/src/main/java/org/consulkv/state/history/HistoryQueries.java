@@ -154,12 +154,12 @@ public final class HistoryQueries {
     if (Gap.hidesKeys(view, prefix, index)) {
       throw new HistoryUnavailableException(Reason.NOT_RETAINED);
     }
-    view.prefix(KvTable.ID, prefix.encoded(), WatchSet.NONE)
-        .forEach(entry -> {
-          if (entry.modifyIndex() > index && newest(view, entry.key(), entry) == null) {
-            throw new HistoryUnavailableException(Reason.NOT_RETAINED);
-          }
-        });
+    TreeScan<KvEntry> scan = view.prefix(KvTable.ID, prefix.encoded(), WatchSet.NONE);
+    for (KvEntry entry = scan.nextChangedAfter(index); entry != null; entry = scan.nextChangedAfter(index)) {
+      if (entry.modifyIndex() > index && newest(view, entry.key(), entry) == null) {
+        throw new HistoryUnavailableException(Reason.NOT_RETAINED);
+      }
+    }
   }
 
   /// Requires that the history had started at the index, and was not pruned beyond it.

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /// Applies key-value commands: the only code that changes the key-value tables.
 public final class KvApply {
   /// The most tombstones that one command removes. The leader repeats it for the rest.
-  private static final int MAX_REAPED = 16_384;
+  private static final int MAX_REAPED = 1024;
 
   private KvApply() {}
 

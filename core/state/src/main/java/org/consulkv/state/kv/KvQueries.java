@@ -39,13 +39,29 @@ public final class KvQueries {
 
   /// `GET /v1/kv/:prefix?keys`, in order. With a separator, each key is cut after the first
   /// separator that follows the prefix, and equal results are returned once. Reports the same index
-  /// as [#list].
+  /// as [#list]. Visits only the first key of each folder.
   public static Indexed<List<Key>> keys(
       StateView view, WatchSet watches, Key prefix, Optional<Bytes> separator) {
-    return keys(view, watches, prefix, separator, _ -> true);
+    List<Key> keys = new ArrayList<>();
+    Bytes cutAfter = separator.orElse(Bytes.EMPTY);
+    TreeScan<KvEntry> scan = view.prefix(KvTable.ID, prefix.encoded(), watches);
+    for (KvEntry entry = scan.next(); entry != null; entry = scan.next()) {
+      Key key = entry.key();
+      int end = cutAfter.isEmpty() ? -1 : endOfSeparator(cutAfter, key.encoded(), prefix.encoded().length());
+      keys.add(end < 0 ? key : new Key(key.encoded().slice(0, end)));
+      if (end >= 0) {
+        Optional<Key> afterFolder = keys.getLast().endOfPrefix();
+        if (afterFolder.isEmpty()) {
+          break;
+        }
+        scan.skipTo(afterFolder.get().encoded());
+      }
+    }
+    long greatest = view.lastIndexUnder(KvTable.ID, prefix.encoded());
+    return view.indexed(listIndex(view, watches, prefix, greatest), keys);
   }
 
-  /// The same for the visible keys. A folder is listed if it contains one.
+  /// The same for the visible keys; tests every key. A folder is listed if it contains one.
   public static Indexed<List<Key>> keys(
       StateView view,
       WatchSet watches,

@@ -49,6 +49,22 @@ public final class TreeScan<V> {
     return null;
   }
 
+  /// Like [#next], but skips the subtrees in which no value has a greater index than this one. It
+  /// may still return older values.
+  public @Nullable V nextChangedAfter(long index) {
+    while (size > 0 && stack[size - 1] instanceof InnerNode<?> inner) {
+      if (inner.lastIndex <= index) {
+        size--;
+      } else if (inner.leaf == null) {
+        size--;
+        push(cast(inner));
+      } else {
+        break;
+      }
+    }
+    return next();
+  }
+
   /// Skips all keys that are less than the given one, without visiting them.
   public void skipTo(Bytes key) {
     byte[] target = key.shared();
