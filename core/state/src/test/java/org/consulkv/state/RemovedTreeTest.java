@@ -173,5 +173,4 @@ class RemovedTreeTest {
 
     assertThat(allocated).isLessThan(80_000);
   }
-
 }

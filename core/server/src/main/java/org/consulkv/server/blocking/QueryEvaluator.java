@@ -1,7 +1,6 @@
 package org.consulkv.server.blocking;
 
 import java.util.concurrent.Executor;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.consulkv.ports.HeapShare;
@@ -37,7 +36,6 @@ public final class QueryEvaluator {
   private final long limitBytes;
   private final AtomicLong waitingBytes = new AtomicLong();
 
-
   /// Where a query is evaluated, which decides how many rows it may visit.
   public enum Place {
     /// Longer queries throw [RowMeter.Exceeded], and must be repeated through [#execute].
@@ -64,7 +62,8 @@ public final class QueryEvaluator {
 
   /// Returns threads for long queries, which leave most processors to short requests.
   public static Executor newWorkers() {
-    return WorkerThreads.of("query", Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 4));
+    return WorkerThreads.of(
+        "query", Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 4));
   }
 
   public static <R> Indexed<R> evaluate(

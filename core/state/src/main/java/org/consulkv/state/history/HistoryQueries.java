@@ -155,7 +155,9 @@ public final class HistoryQueries {
       throw new HistoryUnavailableException(Reason.NOT_RETAINED);
     }
     TreeScan<KvEntry> scan = view.prefix(KvTable.ID, prefix.encoded(), WatchSet.NONE);
-    for (KvEntry entry = scan.nextChangedAfter(index); entry != null; entry = scan.nextChangedAfter(index)) {
+    for (KvEntry entry = scan.nextChangedAfter(index);
+        entry != null;
+        entry = scan.nextChangedAfter(index)) {
       if (entry.modifyIndex() > index && newest(view, entry.key(), entry) == null) {
         throw new HistoryUnavailableException(Reason.NOT_RETAINED);
       }

@@ -47,7 +47,10 @@ public final class KvQueries {
     TreeScan<KvEntry> scan = view.prefix(KvTable.ID, prefix.encoded(), watches);
     for (KvEntry entry = scan.next(); entry != null; entry = scan.next()) {
       Key key = entry.key();
-      int end = cutAfter.isEmpty() ? -1 : endOfSeparator(cutAfter, key.encoded(), prefix.encoded().length());
+      int end =
+          cutAfter.isEmpty()
+              ? -1
+              : endOfSeparator(cutAfter, key.encoded(), prefix.encoded().length());
       keys.add(end < 0 ? key : new Key(key.encoded().slice(0, end)));
       if (end >= 0) {
         Optional<Key> afterFolder = keys.getLast().endOfPrefix();

@@ -40,12 +40,14 @@ class LargeFolderTest {
 
   @Test
   void checksARollbackWithoutVisitingUnchangedSubtrees() {
-    driver.apply(new HistoryCommand.Configure(new HistoryRetention(Duration.ofDays(1), 9, 1 << 20), 1));
+    driver.apply(
+        new HistoryCommand.Configure(new HistoryRetention(Duration.ofDays(1), 9, 1 << 20), 1));
     long index = driver.index();
     driver.put("app/1/1000", "new");
     var rows = new RowMeter(Long.MAX_VALUE);
 
-    HistoryQueries.requireAllChangedKeys(driver.store.snapshot().metered(rows), Key.of("app/"), index);
+    HistoryQueries.requireAllChangedKeys(
+        driver.store.snapshot().metered(rows), Key.of("app/"), index);
 
     assertThat(rows.stop()).isLessThan(50);
   }

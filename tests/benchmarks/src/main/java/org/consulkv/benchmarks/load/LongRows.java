@@ -14,6 +14,9 @@ final class LongRows {
     rows.put("million-keys-2000", new MillionKeys(keys, 2_000, duration(Duration.ofMinutes(10))));
     rows.put("million-keys-snapshots", new LargeSnapshots(keys, 9_600));
     rows.put("restart-1000000", new StartTimes.Restart(keys));
+    rows.put("large-operations", LargeOperations.withoutHistory(keys));
+    rows.put("large-operations-history", LargeOperations.withHistory(keys));
+    rows.put("large-rollback", LargeOperations.rollback(keys));
     return rows;
   }
 

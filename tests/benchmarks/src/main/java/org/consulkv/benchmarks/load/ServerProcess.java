@@ -40,6 +40,7 @@ final class ServerProcess implements AutoCloseable {
   private final int httpsPort;
   private final InetSocketAddress dns;
   private final int serverPort;
+  private final int lanPort;
   private Process process;
 
   private ServerProcess(
@@ -49,9 +50,11 @@ final class ServerProcess implements AutoCloseable {
       int port,
       int httpsPort,
       int dnsPort,
-      int serverPort)
+      int serverPort,
+      int lanPort)
       throws IOException {
     this.serverPort = serverPort;
+    this.lanPort = lanPort;
     this.httpsPort = httpsPort;
     this.consul = consul;
     this.arguments = arguments;
@@ -88,7 +91,8 @@ final class ServerProcess implements AutoCloseable {
   /// A server of a cluster on the loopback address.
   ///
   /// @param lanPorts gossip ports of all servers, its own first
-  static ServerProcess member(Path consul, List<Integer> lanPorts) throws IOException {
+  static ServerProcess member(Path consul, List<Integer> lanPorts, String settings)
+      throws IOException {
     String join =
         lanPorts.stream()
             .map(port -> "\"127.0.0.1:" + port + "\"")
@@ -96,6 +100,7 @@ final class ServerProcess implements AutoCloseable {
     return of(
         consul,
         DURABLE
+            + settings
             + String.format(
                 Locale.ROOT,
                 "\"node_name\": \"n%d\", \"bootstrap_expect\": %d, \"retry_join\": [%s],"
@@ -104,6 +109,12 @@ final class ServerProcess implements AutoCloseable {
                 lanPorts.size(),
                 join),
         lanPorts.getFirst());
+  }
+
+  /// A client agent that joins a server.
+  static ServerProcess client(Path consul, ServerProcess server) throws IOException {
+    String join = "\"retry_join\": [\"127.0.0.1:" + server.lanPort() + "\"], ";
+    return of(consul, "\"node_name\": \"client\", \"data_dir\": \"DATA\", " + join, freePort());
   }
 
   /// A server of etcd from the `PATH`, which syncs writes like [#durable].
@@ -126,7 +137,7 @@ final class ServerProcess implements AutoCloseable {
                 .map(peer -> peer + "=http://127.0.0.1:" + peer)
                 .collect(Collectors.joining(",", "--initial-cluster=", "")));
     Path folder = Files.createTempDirectory("consul-benchmark");
-    return new ServerProcess(Path.of("etcd"), arguments, folder, port, -1, 0, peerPort);
+    return new ServerProcess(Path.of("etcd"), arguments, folder, port, -1, 0, peerPort, 0);
   }
 
   static ServerProcess dev(Path consul) throws IOException {
@@ -153,7 +164,7 @@ final class ServerProcess implements AutoCloseable {
             "{%s\"bind_addr\": \"127.0.0.1\", \"disable_update_check\": true, \"log_level\":"
                 + " \"warn\", \"ports\": {\"http\": %d, \"https\": %d, \"dns\": %d, \"grpc\": -1,"
                 + " \"server\": %d, \"serf_lan\": %d, \"serf_wan\": %d}, \"limits\":"
-                + " {\"http_max_conns_per_client\": 15000}}",
+                + " {\"http_max_conns_per_client\": 15000, \"rpc_max_conns_per_client\": 15000}}",
             server.replace("DATA", folder.resolve("data").toString())
                 + (https ? createCertificate(consul, folder) : ""),
             port,
@@ -167,7 +178,8 @@ final class ServerProcess implements AutoCloseable {
     if (server.isEmpty()) {
       arguments.add(1, "-dev");
     }
-    return new ServerProcess(consul, arguments, folder, port, httpsPort, dnsPort, serverPort);
+    return new ServerProcess(
+        consul, arguments, folder, port, httpsPort, dnsPort, serverPort, lanPort);
   }
 
   /// Returns the settings that name the new files.
@@ -210,6 +222,11 @@ final class ServerProcess implements AutoCloseable {
   /// Address of the server as in `/v1/status/leader`.
   String serverAddress() {
     return "127.0.0.1:" + serverPort;
+  }
+
+  /// The port for gossip.
+  int lanPort() {
+    return lanPort;
   }
 
   /// Address of the DNS server.

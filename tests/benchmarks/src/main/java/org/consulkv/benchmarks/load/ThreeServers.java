@@ -27,7 +27,13 @@ record ThreeServers(List<ServerProcess> all) implements AutoCloseable {
 
   /// Starts the servers and waits until writes succeed through each of them.
   static ThreeServers start(Path consul) throws IOException {
-    return start(ports -> ServerProcess.member(consul, ports), Requests.put("bench/first"));
+    return start(consul, "");
+  }
+
+  /// @param settings further fields of the configuration in JSON, each followed by a comma
+  static ThreeServers start(Path consul, String settings) throws IOException {
+    return start(
+        ports -> ServerProcess.member(consul, ports, settings), Requests.put("bench/first"));
   }
 
   private static ThreeServers start(Launcher launcher, Requests.Numbered write) throws IOException {
