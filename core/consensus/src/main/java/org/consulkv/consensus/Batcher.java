@@ -29,6 +29,7 @@ final class Batcher<R> {
   private final ArrayDeque<Batch.Proposal<R>> queue = new ArrayDeque<>();
   private final Set<Batch<R>> inFlight = new HashSet<>();
   private long queuedBytes;
+  private int lastCompletedSize;
   private boolean appending;
   private int pauses;
   private CompletableFuture<Void> idle = CompletableFuture.completedFuture(null);
@@ -89,6 +90,7 @@ final class Batcher<R> {
     lock.lock();
     try {
       inFlight.remove(batch);
+      lastCompletedSize = batch.size();
       if (pauses > 0 && inFlight.isEmpty()) {
         nowIdle = idle;
       }
@@ -213,11 +215,13 @@ final class Batcher<R> {
     return batch;
   }
 
-  /// An entry costs much more than a command. So a few commands wait for the end of a larger entry,
-  /// and share the next one with those that arrive meanwhile.
+  /// An entry costs much more than a command. So a few commands wait for the end of the entry in
+  /// flight, and share the next one with those that arrive meanwhile. They are few if that entry has
+  /// more, or the last completed one, whose proposers tend to return one after the other.
   private boolean isWorthAnEntry() {
     for (Batch<R> batch : inFlight) {
-      if (queue.size() < batch.size() && queuedBytes < limits.entryBytes()) {
+      if (queue.size() < Math.max(batch.size(), lastCompletedSize)
+          && queuedBytes < limits.entryBytes()) {
         return false;
       }
     }

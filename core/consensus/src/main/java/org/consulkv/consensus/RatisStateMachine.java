@@ -37,6 +37,9 @@ final class RatisStateMachine<R> extends BaseStateMachine {
   private final Events events;
   private final InFlightBatches<R> inFlight = new InFlightBatches<>();
   private volatile boolean closed;
+  private volatile @Nullable Described described;
+
+  private record Described(SnapshotFiles.Snapshot snapshot, SnapshotInfo info) {}
 
   /// Lifecycle events of a Ratis server.
   interface Events {
@@ -131,7 +134,7 @@ final class RatisStateMachine<R> extends BaseStateMachine {
   @Override
   public @Nullable SnapshotInfo getLatestSnapshot() {
     try {
-      return snapshots.newest().map(RatisStateMachine::info).orElse(null);
+      return snapshots.newest().map(this::info).orElse(null);
     } catch (IOException e) {
       throw new UncheckedIOException("cannot list the snapshots", e);
     }
@@ -189,7 +192,15 @@ final class RatisStateMachine<R> extends BaseStateMachine {
     events.closed();
   }
 
-  private static SnapshotInfo info(SnapshotFiles.Snapshot snapshot) {
-    return new SingleFileSnapshotInfo(new FileInfo(snapshot.file(), null), snapshot.at());
+  /// Ratis asks several times for each entry, and a new [FileInfo] reads the length of the file.
+  @SuppressWarnings("ReferenceEquality") // a replaced file is a new object
+  private SnapshotInfo info(SnapshotFiles.Snapshot snapshot) {
+    Described known = described;
+    if (known == null || known.snapshot() != snapshot) {
+      var file = new FileInfo(snapshot.file(), null);
+      known = new Described(snapshot, new SingleFileSnapshotInfo(file, snapshot.at()));
+      described = known;
+    }
+    return known.info();
   }
 }

@@ -37,6 +37,16 @@ class BatcherTest {
   }
 
   @Test
+  void theProposersOfALargeEntryShareAnEntryAgainWhileASmallOneIsInFlight() {
+    propose(1, 1);
+    complete(2);
+
+    propose(5, 1);
+
+    assertThat(entries).map(Batch::size).containsExactly(1, 1, 5, 1, 5);
+  }
+
+  @Test
   void aFullEntryDoesNotWait() {
     propose(1, LogLimits.DEFAULT.entryBytes());
     assertThat(entries).map(Batch::size).containsExactly(1, 1, 5, 1);
