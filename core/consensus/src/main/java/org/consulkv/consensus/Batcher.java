@@ -216,8 +216,8 @@ final class Batcher<R> {
   }
 
   /// An entry costs much more than a command. So a few commands wait for the end of the entry in
-  /// flight, and share the next one with those that arrive meanwhile. They are few if that entry has
-  /// more, or the last completed one, whose proposers tend to return one after the other.
+  /// flight, and share the next one with those that arrive meanwhile. They are few if that entry
+  /// has more, or the last completed one, whose proposers tend to return one after the other.
   private boolean isWorthAnEntry() {
     for (Batch<R> batch : inFlight) {
       if (queue.size() < Math.max(batch.size(), lastCompletedSize)

@@ -5,6 +5,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
@@ -31,6 +32,8 @@ import org.slf4j.LoggerFactory;
 public final class RpcServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RpcServer.class);
   private static final int BACKLOG = 1024;
+
+  static final ScopedValue<Optional<EventLoop>> LOOP_OF_CALLING_SERVER = ScopedValue.newInstance();
 
   /// Sent to every connection when the server stops.
   record StopEvent() {}
@@ -113,6 +116,12 @@ public final class RpcServer implements AutoCloseable {
     }
     channel.closeFuture().addListener(_ -> callers.leave(address));
     return true;
+  }
+
+  /// The event loop of the connection, while a handler is called for another server. Empty for
+  /// client agents, whose calls have to take turns.
+  public static Optional<EventLoop> loopOfCallingServer() {
+    return LOOP_OF_CALLING_SERVER.orElse(Optional.empty());
   }
 
   /// The address that it listens on, with the actual port if it was started with port 0.

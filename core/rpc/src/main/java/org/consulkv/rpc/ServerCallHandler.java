@@ -4,11 +4,13 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
+import io.netty.channel.EventLoop;
 import io.netty.channel.SimpleChannelInboundHandler;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -289,7 +291,13 @@ final class ServerCallHandler extends SimpleChannelInboundHandler<ByteBuf> {
           methods
               .handler(method)
               .orElseThrow(() -> new RpcException(Reason.UNREACHABLE, "unknown method " + method));
-      answer = peer.calls(() -> handler.answer(request.content()));
+      Optional<EventLoop> loop =
+          caller == CallerRole.SERVER
+              ? Optional.of(context.channel().eventLoop())
+              : Optional.empty();
+      answer =
+          ScopedValue.where(RpcServer.LOOP_OF_CALLING_SERVER, loop)
+              .call(() -> peer.calls(() -> handler.answer(request.content())));
     } catch (RuntimeException e) {
       release(request);
       fail(context, call, toRpcException(method, e));

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
+import io.netty.channel.EventLoop;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,8 +14,12 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import org.consulkv.ports.Bytes;
+import org.consulkv.ports.rpc.CallerRole;
 import org.consulkv.ports.rpc.RpcMethods;
+import org.consulkv.ports.rpc.RpcPeer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ServerCallHandlerTest {
   private final List<String> executed = new ArrayList<>();
@@ -61,6 +66,31 @@ class ServerCallHandlerTest {
     ByteBuf answer = connection.readOutbound();
     assertThat(answer.toString(UTF_8)).contains("internal error").doesNotContain("Exception");
     answer.release();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"SERVER, true", "AGENT, false"})
+  void offersItsEventLoopOnlyToTheCallsOfServers(CallerRole caller, boolean offered) {
+    List<Optional<EventLoop>> loops = new ArrayList<>();
+    var methods = new RpcMethods();
+    methods
+        .openTo(CallerRole.AGENT)
+        .on(
+            "write",
+            _ -> {
+              loops.add(RpcServer.loopOfCallingServer());
+              return CompletableFuture.completedFuture(Bytes.EMPTY);
+            });
+    var connection =
+        new EmbeddedChannel(
+            new ServerCallHandler(
+                methods, RpcLimits.DEFAULT, caller, RpcPeer.SELF, new CallMemory(1 << 20)));
+
+    connection.writeInbound(call(1, "").skipBytes(Integer.BYTES));
+
+    assertThat(loops).containsExactly(Optional.of(connection.eventLoop()).filter(_ -> offered));
+    assertThat(RpcServer.loopOfCallingServer()).isEmpty();
+    connection.finishAndReleaseAll();
   }
 
   private static ByteBuf call(long number, String request) {

@@ -19,6 +19,7 @@ import org.consulkv.ports.MemoryBudget;
 import org.consulkv.ports.rpc.RequestGate;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcMethods;
+import org.consulkv.rpc.RpcServer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,7 +44,7 @@ public final class ForwardedRequestHandler {
         String method, String target, HttpHeaders headers, RequestOrigin origin);
   }
 
-  /// @param loops supplies the event loop of each request
+  /// @param loops supplies the event loop of each request that is not from a follower
   public ForwardedRequestHandler(
       Dispatcher api,
       int maxHeaderBytes,
@@ -71,9 +72,19 @@ public final class ForwardedRequestHandler {
           REFUSED, "the request's head is longer than this server's http_config.max_header_bytes");
     }
     RequestHandler call = open(request);
-    ForwardedExchange exchange = new ForwardedExchange(request, loops.get(), readYourWrites, gate);
+    ForwardedExchange exchange =
+        new ForwardedExchange(request, loop(request), readYourWrites, gate);
     exchange.loop().execute(() -> handle(call, exchange));
     return exchange.answer();
+  }
+
+  /// Requests of a follower to its leader stay on the event loop of their connection. That saves
+  /// two changes of thread, and those that arrive together share a log entry and a write to the
+  /// socket.
+  private EventLoop loop(ForwardedRequest request) {
+    return request.origin().onlyLeader()
+        ? RpcServer.loopOfCallingServer().orElseGet(loops)
+        : loops.get();
   }
 
   private void answer(InputStream from, OutputStream to) throws IOException {

@@ -16,6 +16,9 @@ public final class ReadYourWrites {
   private static final Duration TIMEOUT = Duration.ofMillis(500);
 
   private final Optional<Server> server;
+  private volatile Wait latest = new Wait(0, CompletableFuture.completedFuture(null));
+
+  private record Wait(long index, CompletableFuture<Void> reached) {}
 
   /// @param server empty on a client agent
   public ReadYourWrites(Optional<Server> server) {
@@ -27,8 +30,18 @@ public final class ReadYourWrites {
     return server.map(Server::appliedIndex).orElse(0L);
   }
 
-  /// Completes when the entry was applied, or after the timeout.
+  /// Completes when the entry was applied, or after the timeout. The writes of one entry share the
+  /// future and its timer.
   CompletableFuture<Void> reached(long index) {
+    Wait known = latest;
+    if (known.index() != index) {
+      known = new Wait(index, startWaiting(index));
+      latest = known;
+    }
+    return known.reached();
+  }
+
+  private CompletableFuture<Void> startWaiting(long index) {
     CompletableFuture<Void> applied =
         server
             .map(it -> it.reached(index))

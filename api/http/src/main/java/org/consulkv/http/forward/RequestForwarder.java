@@ -196,35 +196,36 @@ public final class RequestForwarder implements Forwarder {
 
   /// Relays the response to a write once this server has applied it.
   private void relayWhenApplied(ApiCall call, Destination leader, Bytes answer) {
-    Relay<Bytes> relay = relayFrom(leader);
-    if (call.methodName().equals("GET")) {
-      relay(call, answer, relay);
-      return;
-    }
-    long applied;
+    ForwardedResponse response;
     try {
-      applied = ForwardedResponse.decode(answer).applied();
+      response = ForwardedResponse.decode(answer);
     } catch (RuntimeException e) {
       call.sendError(e);
       return;
     }
-    var _ = readYourWrites.reached(applied).thenRun(() -> relay(call, answer, relay));
+    Runnable relay = () -> relay(call, response, (_, _) -> relayFrom(leader, call, response));
+    if (call.methodName().equals("GET")) {
+      relay.run();
+    } else {
+      var _ = readYourWrites.reached(response.applied()).thenRun(relay);
+    }
+  }
+
+  private Relay<Bytes> relayFrom(Destination destination) {
+    return (call, answer) -> relayFrom(destination, call, ForwardedResponse.decode(answer));
   }
 
   /// Relays the response. If it is too long for a message, the request is repeated as a stream,
   /// without blocking: the blocking query has already ended.
-  private Relay<Bytes> relayFrom(Destination destination) {
-    return (call, answer) -> {
-      ForwardedResponse decoded = ForwardedResponse.decode(answer);
-      if (!decoded.isLong()) {
-        call.send(decoded.reply());
-      } else if (!call.exchange().returnForStreaming()) {
-        streams.send(
-            call,
-            destination,
-            request(call, destination instanceof Destination.Leader).withoutWaiting());
-      }
-    };
+  private void relayFrom(Destination destination, ApiCall call, ForwardedResponse response) {
+    if (!response.isLong()) {
+      call.send(response.reply());
+    } else if (!call.exchange().returnForStreaming()) {
+      streams.send(
+          call,
+          destination,
+          request(call, destination instanceof Destination.Leader).withoutWaiting());
+    }
   }
 
   private static <T> void relay(ApiCall call, T answer, Relay<T> relay) {
