@@ -11,6 +11,7 @@ import org.consulkv.node.acl.AgentTokens;
 import org.consulkv.node.acl.RemoteTokens;
 import org.consulkv.node.acl.ReplicationRpc;
 import org.consulkv.node.cache.CacheCounters;
+import org.consulkv.node.cluster.AgentNetwork;
 import org.consulkv.node.cluster.ClusterMembership;
 import org.consulkv.node.cluster.ServerDirectory;
 import org.consulkv.node.cluster.VerifiedServers;
@@ -71,6 +72,7 @@ record ClusterNode(
   static ClusterNode start(
       AgentConfig config,
       AgentDependencies dependencies,
+      AgentNetwork network,
       Metrics metrics,
       ClusterMembership cluster,
       Consumer<? super Throwable> fatal) {
@@ -85,7 +87,7 @@ record ClusterNode(
             ServerNode.start(config, reloadable, dependencies, metrics, cluster, fatal),
             reloadable,
             tokens)
-        : client(config, dependencies, metrics, cluster, reloadable, tokens);
+        : client(config, dependencies, network, metrics, cluster, reloadable, tokens);
   }
 
   private static ClusterNode server(
@@ -135,11 +137,12 @@ record ClusterNode(
   private static ClusterNode client(
       AgentConfig config,
       AgentDependencies dependencies,
+      AgentNetwork network,
       Metrics metrics,
       ClusterMembership cluster,
       ReloadableConfig reloadable,
       AgentTokens tokens) {
-    RpcClient rpc = RpcConnections.start("rpc-client", reloadable::tls, RpcLimits.DEFAULT);
+    RpcClient rpc = network.client(reloadable::tls);
     if (config.rpcTls().autoEncrypt().tls()) {
       rpc =
           new AutoEncryptClient(

@@ -113,7 +113,7 @@ final class LocalServices implements AutoCloseable {
             dependencies.timers(),
             dependencies.randomSource(),
             afterTokensExist(dependencies, virtual),
-            () -> cluster.members(false).size(),
+            cluster::size,
             SyncIntervals.DEFAULT);
     cluster.onServer(antiEntropy::serverDiscovered);
     node.tokens().onChange(antiEntropy::syncAll);
@@ -164,7 +164,7 @@ final class LocalServices implements AutoCloseable {
         new CoordinateReporter(
             dependencies.timers(),
             dependencies.randomSource(),
-            () -> cluster.members(false).size(),
+            cluster::size,
             () -> node.catalog().updateCoordinate(current.get(), node.tokens().agent())));
   }
 

@@ -12,6 +12,7 @@ import javax.net.ssl.KeyManager;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.config.ConfigLoader.LoadedConfig;
 import org.consulkv.node.acl.AgentTokens;
+import org.consulkv.node.cluster.AgentNetwork;
 import org.consulkv.node.cluster.ClusterMembership;
 import org.consulkv.node.cluster.KeyringOperations;
 import org.consulkv.node.cluster.Member;
@@ -108,24 +109,29 @@ public final class RunningAgent implements Agent {
     CompletableFuture<Integer> ended = new CompletableFuture<>();
     // An error on any thread, such as a broken invariant, stops the agent.
     Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> failed(thread, failure, ended));
-    return assemble(loaded, dependencies, ended);
+    return assemble(loaded, dependencies, AgentNetwork.DEDICATED, ended);
   }
 
   /// Like [#start], in the process of another application: changes no global state.
   public static RunningAgent startEmbedded(LoadedConfig loaded, AgentDependencies dependencies) {
-    return assemble(loaded, dependencies, new CompletableFuture<>());
+    return startEmbedded(loaded, dependencies, AgentNetwork.DEDICATED);
+  }
+
+  /// Starts one of many agents in a process.
+  public static RunningAgent startEmbedded(LoadedConfig loaded, AgentDependencies dependencies, AgentNetwork network) {
+    return assemble(loaded, dependencies, network, new CompletableFuture<>());
   }
 
   private static RunningAgent assemble(
-      LoadedConfig loaded, AgentDependencies dependencies, CompletableFuture<Integer> ended) {
+      LoadedConfig loaded, AgentDependencies dependencies, AgentNetwork network, CompletableFuture<Integer> ended) {
     AgentConfig config = loaded.config();
     FileDescriptorLimit.requireEnoughFor(config.limits().httpMaxConnsPerClient());
     AgentMetrics metrics =
         new AgentMetrics(
             config.telemetry(), config.node().name(), dependencies.clock(), dependencies.timers());
-    ClusterMembership cluster = startCluster(config, dependencies, metrics);
+    ClusterMembership cluster = startCluster(config, dependencies, network, metrics);
     cluster.joinConfigured(config, dependencies.timers(), () -> ended.complete(1));
-    ClusterNode node = startNode(config, dependencies, metrics, cluster, ended);
+    ClusterNode node = startNode(config, dependencies, network, metrics, cluster, ended);
     LocalServices local = startLocal(config, dependencies, metrics, cluster, node);
     RunningAgent agent =
         new RunningAgent(loaded, dependencies, metrics, cluster, node, local, ended);
@@ -148,9 +154,9 @@ public final class RunningAgent implements Agent {
   }
 
   private static ClusterMembership startCluster(
-      AgentConfig config, AgentDependencies dependencies, AgentMetrics metrics) {
+      AgentConfig config, AgentDependencies dependencies, AgentNetwork network, AgentMetrics metrics) {
     try {
-      return ClusterMembership.start(config, dependencies, metrics);
+      return ClusterMembership.start(config, dependencies, network, metrics);
     } catch (AgentException e) {
       metrics.close();
       throw e;
@@ -160,6 +166,7 @@ public final class RunningAgent implements Agent {
   private static ClusterNode startNode(
       AgentConfig config,
       AgentDependencies dependencies,
+      AgentNetwork network,
       AgentMetrics metrics,
       ClusterMembership cluster,
       CompletableFuture<Integer> ended) {
@@ -168,6 +175,7 @@ public final class RunningAgent implements Agent {
           ClusterNode.start(
               config,
               dependencies,
+              network,
               metrics,
               cluster,
               failure -> {

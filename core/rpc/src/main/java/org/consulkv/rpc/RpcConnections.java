@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// Threading: thread-safe. Responses complete on the event loop of the connection.
 public final class RpcConnections implements RpcClient {
   private final EventLoopGroup loops;
+  private final boolean ownsLoops;
   private final Supplier<Optional<RpcTls>> tls;
   private final RpcLimits limits;
   private final Predicate<InetSocketAddress> reachable;
@@ -36,10 +37,12 @@ public final class RpcConnections implements RpcClient {
 
   private RpcConnections(
       EventLoopGroup loops,
+      boolean ownsLoops,
       Supplier<Optional<RpcTls>> tls,
       RpcLimits limits,
       Predicate<InetSocketAddress> reachable) {
     this.loops = loops;
+    this.ownsLoops = ownsLoops;
     this.reachable = reachable;
     this.tls = tls;
     this.limits = limits;
@@ -61,9 +64,16 @@ public final class RpcConnections implements RpcClient {
     return new RpcConnections(
         SocketTransport.best()
             .loops(name, Math.clamp(Runtime.getRuntime().availableProcessors(), 1, 4)),
+        true,
         tls,
         limits,
         reachable);
+  }
+
+  /// Uses event loops of [SocketTransport#best] that others may share, and does not stop them.
+  public static RpcConnections on(
+      EventLoopGroup loops, Supplier<Optional<RpcTls>> tls, RpcLimits limits) {
+    return new RpcConnections(loops, false, tls, limits, _ -> true);
   }
 
   @Override
@@ -176,7 +186,9 @@ public final class RpcConnections implements RpcClient {
       open.next().close();
       open.remove();
     }
+    if (ownsLoops) {
     var _ =
         loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(2, TimeUnit.SECONDS);
+    }
   }
 }

@@ -92,6 +92,7 @@ class ArchitectureTest {
         "org.consulkv.http..",
         "org.consulkv.checks..",
         "org.consulkv.benchmarks.load..",
+        "org.consulkv.benchmarks.fleet..",
         "org.consulkv.rpc..",
         "org.consulkv.dns..",
         "org.consulkv.gossip.net..");
@@ -100,7 +101,7 @@ class ArchitectureTest {
   /// Only one package of the agent uses gossip; the others see members and servers.
   @Test
   void onlyTheClusterPackageOfTheAgentUsesGossip() {
-    onlyIn("org.consulkv.gossip..", "org.consulkv.gossip..", "org.consulkv.node.cluster..");
+    onlyIn("org.consulkv.gossip..", "org.consulkv.gossip..", "org.consulkv.node.cluster..", "org.consulkv.benchmarks..");
   }
 
   @Test

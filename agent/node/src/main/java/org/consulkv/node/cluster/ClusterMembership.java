@@ -40,18 +40,18 @@ public final class ClusterMembership implements AutoCloseable {
   private final Optional<WanAutoJoin> wanAutoJoin;
   private final String name;
 
-  private ClusterMembership(AgentConfig config, AgentDependencies parts, Metrics metrics) {
+  private ClusterMembership(AgentConfig config, AgentDependencies parts, AgentNetwork network, Metrics metrics) {
     datacenter = config.node().datacenter();
     name = config.node().name();
 
     servers = new GossipServerDirectory(datacenter);
     events = new MemberEventPublisher(new MemberEventLog(config.role().server()));
-    lan = Pool.start(config, parts, metrics, this::onPoolEvent, false);
+    lan = Pool.start(config, parts, network, metrics, this::onPoolEvent, false);
     boolean inWan = config.role().server() && config.ports().serfWan() > 0;
     try {
       wan =
           inWan
-              ? Optional.of(Pool.start(config, parts, metrics, this::onPoolEvent, true))
+              ? Optional.of(Pool.start(config, parts, network, metrics, this::onPoolEvent, true))
               : Optional.empty();
     } catch (AgentException e) {
       lan.close();
@@ -64,8 +64,8 @@ public final class ClusterMembership implements AutoCloseable {
   ///
   /// @throws AgentException if the stored gossip keys cannot be read
   public static ClusterMembership start(
-      AgentConfig config, AgentDependencies parts, Metrics metrics) {
-    return new ClusterMembership(config, parts, metrics);
+      AgentConfig config, AgentDependencies parts, AgentNetwork network, Metrics metrics) {
+    return new ClusterMembership(config, parts, network, metrics);
   }
 
   /// Whether gossip will be encrypted, with the configured key or stored keys.
@@ -113,10 +113,12 @@ public final class ClusterMembership implements AutoCloseable {
 
   /// The number of client agents in the LAN pool that are alive.
   public long clients() {
-    return lan.members().stream()
-        .filter(member -> member.status() == MemberStatus.ALIVE.number())
-        .filter(member -> !MemberTags.isServer(member.tags()))
-        .count();
+    return lan.clients();
+  }
+
+  /// The number of members of the LAN pool, in any status.
+  public int size() {
+    return lan.size();
   }
 
   /// This agent as a member of the LAN pool.
@@ -191,7 +193,7 @@ public final class ClusterMembership implements AutoCloseable {
   }
 
   private static boolean forceLeave(Pool pool, String name, boolean prune) {
-    boolean known = pool.members().stream().anyMatch(member -> member.name().equals(name));
+    boolean known = pool.find(name).isPresent();
     if (known) {
       pool.running().ifPresent(running -> running.forceLeave(name, prune));
     }

@@ -64,6 +64,7 @@ final class Pool implements AutoCloseable {
   static Pool start(
       AgentConfig config,
       AgentDependencies parts,
+      AgentNetwork sockets,
       Metrics metrics,
       BiConsumer<PoolEvent, Boolean> onEvent,
       boolean inWan) {
@@ -74,6 +75,7 @@ final class Pool implements AutoCloseable {
     Pool pool =
         start(
             Ascii.upper(network),
+            sockets,
             PoolSettings.of(
                 config,
                 parts.identity().nodeId(),
@@ -106,6 +108,7 @@ final class Pool implements AutoCloseable {
   /// @param label `LAN` or `WAN`, for errors
   private static Pool start(
       String label,
+      AgentNetwork sockets,
       PoolConfig config,
       Keyring keyring,
       Clock clock,
@@ -122,7 +125,7 @@ final class Pool implements AutoCloseable {
     CompletableFuture<GossipPool> started = new CompletableFuture<>();
     Thread.startVirtualThread(() -> {
       try {
-        started.complete(GossipPool.start(config, keyring, clock, randomSource, listener));
+        started.complete(sockets.pool(config, keyring, clock, randomSource, listener));
       } catch (IOException | RuntimeException e) {
         started.completeExceptionally(e);
       }
@@ -158,16 +161,33 @@ final class Pool implements AutoCloseable {
 
   /// All members; only this agent before the pool has started.
   List<Member> members() {
-    List<Member> all =
-        running().stream().flatMap(pool -> pool.members().stream()).map(Pool::toMember).toList();
+    List<Member> all = unconverted().stream().map(Pool::toMember).toList();
     return all.isEmpty() ? List.of(self) : all;
   }
 
   Member self() {
-    return members().stream()
-        .filter(member -> member.name().equals(self.name()))
-        .findFirst()
-        .orElse(self);
+    return find(self.name()).orElse(self);
+  }
+
+  Optional<Member> find(String name) {
+    return unconverted().stream().filter(member -> member.name().equals(name)).findFirst().map(Pool::toMember);
+  }
+
+  /// The number of members in any status.
+  int size() {
+    return Math.max(1, unconverted().size());
+  }
+
+  /// The number of client agents that are alive.
+  long clients() {
+    return unconverted().stream()
+        .filter(member -> member.status() == MemberStatus.ALIVE && !MemberTags.isServer(member.tags()))
+        .count();
+  }
+
+  /// Converting a member copies its tags, which is too slow for a search in thousands.
+  private List<org.consulkv.gossip.serf.Member> unconverted() {
+    return running().map(GossipPool::members).orElse(List.of());
   }
 
   /// The names of the members that are alive.

@@ -61,6 +61,7 @@ final class TestClusterMember implements AutoCloseable {
                 new SystemClock(),
                 timers,
                 randomSource),
+            AgentNetwork.DEDICATED,
             metrics);
     cluster.await();
   }

@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
 /// This agent's membership in a pool of agents that use Serf's protocol. This is the entry point of
 /// the module.
 ///
-/// Threading: thread-safe. All work is done on one event loop that belongs to the pool.
+/// Threading: thread-safe. All work is done on one event loop.
 @SuppressWarnings("FutureReturnValueIgnored") // Failed steps are logged by the loop.
 public final class GossipPool implements AutoCloseable {
   /// One member for 16 kB of heap; 8,192 for 128 MB.
@@ -51,7 +51,7 @@ public final class GossipPool implements AutoCloseable {
       Math.clamp(Runtime.getRuntime().maxMemory() >> 14, Swim.Dependencies.MIN_MEMBERS, 65_536);
 
   private final PoolConfig config;
-  private final EventLoopGroup group;
+  private final Runnable releaseLoop;
   private final EventLoop eventLoop;
   private final GossipSockets sockets;
   private final GossipLoop loop;
@@ -62,14 +62,15 @@ public final class GossipPool implements AutoCloseable {
 
   private GossipPool(
       PoolConfig config,
-      EventLoopGroup group,
+      EventLoop eventLoop,
+      Runnable releaseLoop,
       GossipSockets sockets,
       GossipLoop loop,
       Address address,
       @Nullable SnapshotFile snapshot) {
     this.config = config;
-    this.group = group;
-    eventLoop = group.next();
+    this.eventLoop = eventLoop;
+    this.releaseLoop = releaseLoop;
     this.sockets = sockets;
     this.loop = loop;
     this.address = address;
@@ -90,14 +91,35 @@ public final class GossipPool implements AutoCloseable {
       RandomSource randomSource,
       PoolListener listener)
       throws IOException {
-    SwimMetrics metrics = listener.metrics();
-    @Nullable SnapshotFile snapshot =
-        config.snapshot() == null ? null : SnapshotFile.open(config.snapshot());
     EventLoopGroup group =
         new MultiThreadIoEventLoopGroup(
             1, new DefaultThreadFactory("gossip", true), NioIoHandler.newFactory());
+    Runnable stop =
+        () -> group.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(2, TimeUnit.SECONDS);
     try {
-      EventLoop eventLoop = group.next();
+      return start(config, keyring, clock, randomSource, listener, group.next(), stop);
+    } catch (IOException | RuntimeException e) {
+      group.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+      throw e;
+    }
+  }
+
+  /// Starts on an event loop of the NIO transport that other pools may share.
+  ///
+  /// @param releaseLoop runs when the pool has been closed
+  public static GossipPool start(
+      PoolConfig config,
+      Keyring keyring,
+      Clock clock,
+      RandomSource randomSource,
+      PoolListener listener,
+      EventLoop eventLoop,
+      Runnable releaseLoop)
+      throws IOException {
+    SwimMetrics metrics = listener.metrics();
+    @Nullable SnapshotFile snapshot =
+        config.snapshot() == null ? null : SnapshotFile.open(config.snapshot());
+    try {
       MessageCodec codec =
           new MessageCodec(keyring, config.encryption(), config.compress(), metrics);
       var receiver = new GossipSockets.Receiver();
@@ -117,11 +139,10 @@ public final class GossipPool implements AutoCloseable {
       Serf serf = new Serf(config.serf(), self, keyring, dependencies, randomSource);
       GossipLoop loop = new GossipLoop(eventLoop, serf, config, clock, codec, listener, snapshot);
       loop.connect(sockets.packets(), sockets.exchanges());
-      GossipPool pool = new GossipPool(config, group, sockets, loop, address, snapshot);
+      GossipPool pool = new GossipPool(config, eventLoop, releaseLoop, sockets, loop, address, snapshot);
       pool.onLoop(() -> pool.begin(receiver, randomSource)).join();
       return pool;
     } catch (IOException | RuntimeException e) {
-      group.shutdownGracefully(0, 0, TimeUnit.SECONDS);
       if (snapshot != null) {
         snapshot.close();
       }
@@ -294,7 +315,7 @@ public final class GossipPool implements AutoCloseable {
             })
         .exceptionally(_ -> false)
         .join();
-    group.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(2, TimeUnit.SECONDS);
+    releaseLoop.run();
     if (snapshot != null) {
       snapshot.close();
     }

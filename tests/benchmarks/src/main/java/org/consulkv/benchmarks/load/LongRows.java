@@ -5,7 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /// The rows that take minutes, and therefore run only when they are named. System properties make
-/// them smaller for a trial: `keys`, and `seconds` for the rows that have a fixed duration.
+/// them smaller for a trial: `keys`, `agents`, and `seconds` for the rows that have a fixed duration.
 final class LongRows {
   static Map<String, Workload> all() {
     int keys = Integer.getInteger("keys", 1_000_000);
@@ -17,6 +17,7 @@ final class LongRows {
     rows.put("large-operations", LargeOperations.withoutHistory(keys));
     rows.put("large-operations-history", LargeOperations.withHistory(keys));
     rows.put("large-rollback", LargeOperations.rollback(keys));
+    rows.put("fleet", FleetEvents.of(Integer.getInteger("agents", 1_000)));
     return rows;
   }
 

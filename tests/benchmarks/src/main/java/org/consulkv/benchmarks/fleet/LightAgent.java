@@ -1,0 +1,138 @@
+package org.consulkv.benchmarks.fleet;
+
+import org.consulkv.config.ConfigLoader.LoadedConfig;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.LongAdder;
+import org.consulkv.checks.CheckStatus;
+import org.consulkv.config.ConfigInput;
+import org.consulkv.config.ConfigLoader;
+import org.consulkv.config.LogLevel;
+import org.consulkv.dns.forward.RemoteServers;
+import org.consulkv.node.RunningAgent;
+import org.consulkv.node.lifecycle.AgentDependencies;
+import org.consulkv.node.lifecycle.AgentIdentity;
+import org.consulkv.node.log.LogControl;
+import org.consulkv.node.log.LogStream;
+import org.consulkv.ports.Bytes;
+import org.consulkv.ports.RandomSource;
+import org.consulkv.ports.SystemClock;
+import org.consulkv.ports.SystemRandomSource;
+import org.consulkv.ports.Timers;
+import org.jspecify.annotations.Nullable;
+
+/// A client agent without files, and the applications on its machine: two instances of the service
+/// `web` with TTL checks, a blocking query on a key, and a DNS question about `web` every ten
+/// seconds. A load balancer also has a blocking query on the health of `web`.
+///
+/// Threading: thread-safe.
+final class LightAgent implements AutoCloseable {
+  private static final Duration INTERVAL = Duration.ofSeconds(10);
+
+  /// For the SRV records of `web.service.consul`.
+  private static final byte[] QUESTION =
+      "\0\1\1\0\0\1\0\0\0\0\0\0\3web\7service\6consul\0\0\41\0\1".getBytes(ISO_8859_1);
+
+  private static final String SERVICE =
+      """
+
+      services { name = "web" id = "web-%d" port = %d check { ttl = "10m" status = "passing" } }
+      """;
+
+  private final String settings;
+  private final Timers timers;
+  private final LongAdder failures;
+  private final RunningAgent agent;
+  private final RemoteServers dns;
+  private final Watch key;
+  private final @Nullable Watch instances;
+  private volatile int port = Fleet.FIRST_PORT;
+  private volatile boolean closed;
+
+  /// @param settings the configuration without services, in HCL
+  /// @param failures counts the requests of applications that fail
+  LightAgent(String settings, boolean loadBalancer, SharedNetwork network, Timers timers, LongAdder failures) {
+    this.settings = settings;
+    this.timers = timers;
+    this.failures = failures;
+    RandomSource random = new SystemRandomSource();
+    var identity = new AgentIdentity(random.uuid().toString(), Optional.empty());
+    var dependencies =
+        new AgentDependencies(identity, new NoLog(), this::load, new SystemClock(), timers, random);
+    agent = RunningAgent.startEmbedded(load(), dependencies, network);
+    dns = new RemoteServers(agent.router(), agent::config, agent.tokens()::dns);
+    key = new Watch(agent, "/v1/kv/" + Fleet.KEY, timers, failures);
+    instances = loadBalancer ? new Watch(agent, Fleet.INSTANCES, timers, failures) : null;
+    timers.after(Duration.ofNanos(random.below(INTERVAL.toNanos())), this::tick);
+  }
+
+  private LoadedConfig load() {
+    String all =
+        settings + String.format(Locale.ROOT, SERVICE, 1, port) + String.format(Locale.ROOT, SERVICE, 2, port);
+    return ConfigLoader.load(new ConfigInput(false, List.of(), Optional.empty(), List.of(all), List.of()));
+  }
+
+  private void tick() {
+    if (closed) {
+      return;
+    }
+    agent.registrations().heartbeat("service:web-1", CheckStatus.PASSING, "");
+    agent.registrations().heartbeat("service:web-2", CheckStatus.PASSING, "");
+    CompletableFuture<Bytes> answer =
+        dns.ask(Optional.empty(), QUESTION.clone(), false, InetAddress.getLoopbackAddress());
+    var _ =
+        answer.whenComplete((_, failure) -> {
+          if (failure != null && !closed) {
+            failures.increment();
+          }
+        });
+    timers.after(INTERVAL, this::tick);
+  }
+
+  String name() {
+    return agent.config().node().name();
+  }
+
+  /// Moves both instances to another port, by reloading the configuration.
+  void deploy(int newPort) {
+    port = newPort;
+    agent.reload();
+  }
+
+  boolean hasSeenKey(long index) {
+    return key.index() >= index;
+  }
+
+  /// True for an agent that does not watch them.
+  boolean hasSeenInstances(long index) {
+    return instances == null || instances.index() >= index;
+  }
+
+  /// Stops without leaving.
+  @Override
+  public void close() {
+    closed = true;
+    key.stop();
+    if (instances != null) {
+      instances.stop();
+    }
+    agent.close();
+  }
+
+  /// The log belongs to the JVM.
+  private static final class NoLog implements LogControl {
+    @Override
+    public void setLevel(LogLevel newLevel) {}
+
+    @Override
+    public LogStream.Subscription subscribe(LogLevel level, boolean json, LogStream.Sink sink) {
+      return () -> {};
+    }
+  }
+}
