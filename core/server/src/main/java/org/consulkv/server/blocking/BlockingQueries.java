@@ -1,5 +1,6 @@
 package org.consulkv.server.blocking;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -8,6 +9,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.consulkv.ports.HeapShare;
+import org.consulkv.ports.Timers;
+import org.consulkv.server.blocking.QueryEvaluator.Evaluation;
 import org.consulkv.server.blocking.QueryEvaluator.Place;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
@@ -23,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 /// costs one evaluation per group and one task per executor, regardless of the number of waiters. A
 /// waiter is an object in a list and needs no thread.
 ///
+/// A query that visits many rows pauses after each answer. The changes and the waiters that arrive
+/// meanwhile share the next evaluation, so its cost per second does not grow with either (ADR 0476).
+///
 /// Threading: thread-safe. The apply thread only starts a task; queries are evaluated on the
 /// executor of one of the waiters, or by the [QueryEvaluator] if they are long.
 public final class BlockingQueries {
@@ -32,6 +38,15 @@ public final class BlockingQueries {
   /// The memory of a watch on one part of the state.
   private static final int WATCH_BYTES = 48;
 
+  /// Queries that visit fewer rows never pause.
+  private static final long LARGE_ROWS = 1024;
+
+  /// About ten times as long as it takes to evaluate and encode a row.
+  private static final long PAUSE_NANOS_PER_ROW = 20_000;
+
+  private static final long MAX_PAUSE_NANOS = 1_000_000_000;
+
+  private final Timers timers;
   private final QueryEvaluator evaluator;
   private final Supplier<Snapshot> snapshots;
   private final Executor fallback;
@@ -46,12 +61,13 @@ public final class BlockingQueries {
   /// @param fallback evaluates long queries, and those of groups whose own executors have been shut
   ///   down
   /// @param limit maximum number of waiters
-  public BlockingQueries(Supplier<Snapshot> snapshots, Executor fallback, int limit) {
-    this(snapshots, fallback, limit, HeapShare.BLOCKING_QUERIES.bytes());
+  public BlockingQueries(Supplier<Snapshot> snapshots, Timers timers, Executor fallback, int limit) {
+    this(snapshots, timers, fallback, limit, HeapShare.BLOCKING_QUERIES.bytes());
   }
 
   /// @param limitBytes maximum total size of long queries
-  BlockingQueries(Supplier<Snapshot> snapshots, Executor fallback, int limit, long limitBytes) {
+  BlockingQueries(Supplier<Snapshot> snapshots, Timers timers, Executor fallback, int limit, long limitBytes) {
+    this.timers = timers;
     this.limitBytes = limitBytes;
     this.snapshots = snapshots;
     this.fallback = fallback;
@@ -69,7 +85,8 @@ public final class BlockingQueries {
   }
 
   /// Delivers the result on this thread if it is newer than what the client has seen ([#passes]),
-  /// otherwise as soon as it is. A long query is always answered later.
+  /// otherwise as soon as it is. A long query is always answered later, and a large one that
+  /// has just been answered after its pause.
   ///
   /// @param bytes memory of the query
   /// @param askedIndex the index that the client has seen
@@ -134,8 +151,12 @@ public final class BlockingQueries {
       BlockingQuery<R> query, long bytes, long askedIndex, Waiter<R> waiter, Place place) {
     var watches = new WatchSet();
     Snapshot snapshot = snapshots.get();
-    Indexed<R> result = QueryEvaluator.evaluate(query, snapshot, watches, place);
+    Evaluation<R> evaluation = QueryEvaluator.measure(query, snapshot, watches, place);
+    Indexed<R> result = evaluation.result();
     if (passes(result.index(), snapshot.restoreIndex(), askedIndex)) {
+      if (isLarge(evaluation) && bytes <= SHORT_BYTES) {
+        new QueryGroup<>(this, query, 0, snapshot.restoreIndex()).openPaused(evaluation);
+      }
       waiter.answer(indexedFor(askedIndex, result));
       return ParkedQuery.ANSWERED;
     }
@@ -148,12 +169,22 @@ public final class BlockingQueries {
       queryBytes.addAndGet(-group.takeQueryBytes());
       throw refused;
     }
-    if (!group.open(watches, result.index())) {
+    if (!group.open(watches, evaluation)) {
       group.leave(member);
       ended(1);
       return null;
     }
     return member;
+  }
+
+  static boolean isLarge(Evaluation<?> evaluation) {
+    return evaluation.rows() >= LARGE_ROWS;
+  }
+
+  /// Runs a task after the pause that follows the evaluation of a large query.
+  void afterPause(Evaluation<?> evaluation, Runnable task) {
+    long nanos = Math.min(evaluation.rows() * PAUSE_NANOS_PER_ROW, MAX_PAUSE_NANOS);
+    timers.after(Duration.ofNanos(nanos), task);
   }
 
   /// Ends all waits, as if their time was up: the waiters receive the current result.
@@ -166,7 +197,7 @@ public final class BlockingQueries {
     return parked.get();
   }
 
-  /// Number of different queries that have waiters.
+  /// Number of different queries that have waiters, or pause.
   public int groups() {
     return groups.size();
   }

@@ -66,7 +66,15 @@ public final class QueryEvaluator {
         "query", Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 4));
   }
 
+  /// A result, and the number of rows that were visited for it.
+  record Evaluation<R>(Indexed<R> result, long rows) {}
+
   public static <R> Indexed<R> evaluate(
+      BlockingQuery<R> query, Snapshot snapshot, WatchSet watches, Place place) {
+    return measure(query, snapshot, watches, place).result();
+  }
+
+  static <R> Evaluation<R> measure(
       BlockingQuery<R> query, Snapshot snapshot, WatchSet watches, Place place) {
     var meter = new RowMeter(place == Place.EVENT_LOOP ? SHORT_ROWS : MAX_ROWS);
     try {
@@ -82,7 +90,7 @@ public final class QueryEvaluator {
           value.prepare();
         }
       }
-      return result;
+      return new Evaluation<>(result, rows);
     } catch (RowMeter.Exceeded e) {
       throw place == Place.EVENT_LOOP ? e : tooLarge(e);
     }

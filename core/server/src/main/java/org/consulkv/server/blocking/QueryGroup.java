@@ -1,5 +1,7 @@
 package org.consulkv.server.blocking;
 
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.consulkv.server.blocking.QueryEvaluator.Evaluation;
 import java.lang.ref.SoftReference;
 import java.util.concurrent.Executor;
 import org.consulkv.server.blocking.QueryEvaluator.Place;
@@ -12,9 +14,9 @@ import org.jspecify.annotations.Nullable;
 
 /// All waiters with equal queries: they share one evaluation and one registration of watches.
 ///
-/// The group is either armed or being evaluated. While it is armed, no waiter's index is below that
+/// The group is armed, being evaluated, or pausing after the answer to a large query. While it is armed, no waiter's index is below that
 /// of the last evaluation, and nothing that this evaluation read has changed since, unless a
-/// refresh has already been scheduled. While it is not armed, an evaluation is in progress that
+/// refresh has already been scheduled. While it is not armed, an evaluation is in progress or due that
 /// will consider every waiter. A change after an evaluation fires the watches from that evaluation,
 /// or is detected when they are armed, so no waiter misses it.
 ///
@@ -35,7 +37,13 @@ final class QueryGroup<R> {
   private long restoreIndex;
   private boolean armed;
   private boolean closed;
-  private long armedIndex;
+  private boolean paused;
+  private boolean large;
+  private long evaluatedIndex;
+
+  /// Set from when a refresh is scheduled until the group is armed again, so that there is one.
+  private final AtomicBoolean refreshIsDue = new AtomicBoolean(true);
+
   private @Nullable Watch registration;
 
   /// The result for waits that ended without a change. No budget counts its memory, so the garbage
@@ -73,7 +81,10 @@ final class QueryGroup<R> {
     if (closed) {
       return Joined.CLOSED;
     }
-    if (armed && BlockingQueries.passes(armedIndex, restoreIndex, member.askedIndex)) {
+    boolean passes =
+        (armed || paused) && BlockingQueries.passes(evaluatedIndex, restoreIndex, member.askedIndex);
+    // A refresh does not answer a waiter whose greater index is from before a restore.
+    if (passes && (!large || member.askedIndex > evaluatedIndex)) {
       return Joined.PASSED;
     }
     engine.admit();
@@ -83,6 +94,10 @@ final class QueryGroup<R> {
     greatestAskedIndex =
         size == 1 ? member.askedIndex : Math.max(greatestAskedIndex, member.askedIndex);
     runner = executor;
+    if (passes && armed) {
+      armed = false;
+      changed();
+    }
     return Joined.PARKED;
   }
 
@@ -90,12 +105,35 @@ final class QueryGroup<R> {
   /// under the lock, so that no waiter can join whose index that evaluation has already passed.
   ///
   /// @return false if there is already another group for the query
-  synchronized boolean open(WatchSet watches, long index) {
+  synchronized boolean open(WatchSet watches, Evaluation<R> evaluation) {
     if (!engine.opened(this)) {
       return false;
     }
-    arm(watches, index);
+    arm(watches, evaluation);
     return true;
+  }
+
+  /// Registers the group without waiters, unless there is another one, and starts its pause.
+  synchronized void openPaused(Evaluation<R> evaluation) {
+    if (engine.opened(this)) {
+      pause(evaluation);
+    }
+  }
+
+  private void pause(Evaluation<R> evaluation) {
+    paused = true;
+    large = true;
+    evaluatedIndex = evaluation.result().index();
+    engine.afterPause(evaluation, this::resume);
+  }
+
+  private void resume() {
+    synchronized (this) {
+      if (size == 0 && !closed) {
+        close();
+      }
+    }
+    scheduleRefresh();
   }
 
   /// Removes a waiter whose wait has ended. The last one closes the group.
@@ -113,7 +151,7 @@ final class QueryGroup<R> {
 
   /// Waits for changes to what an evaluation read. If something has changed already, a refresh has
   /// been scheduled when this returns. Closes the group if all waiters have left meanwhile.
-  private void arm(WatchSet watches, long index) {
+  private void arm(WatchSet watches, Evaluation<R> evaluation) {
     if (closed) {
       return;
     }
@@ -122,7 +160,9 @@ final class QueryGroup<R> {
       return;
     }
     armed = true;
-    armedIndex = index;
+    large = BlockingQueries.isLarge(evaluation);
+    evaluatedIndex = evaluation.result().index();
+    refreshIsDue.set(false);
     Watch watching = watches.onChange(this::changed);
     if (!watching.isDone()) {
       registration = watching;
@@ -150,6 +190,12 @@ final class QueryGroup<R> {
 
   /// Called on the apply thread after something that the last evaluation read was replaced.
   private void changed() {
+    if (!refreshIsDue.getAndSet(true)) {
+      scheduleRefresh();
+    }
+  }
+
+  private void scheduleRefresh() {
     Executor executor = runner;
     if (executor != null) {
       engine.run(executor, () -> refresh(Place.EVENT_LOOP));
@@ -161,9 +207,9 @@ final class QueryGroup<R> {
   private void refresh(Place place) {
     var watches = new WatchSet();
     Snapshot snapshot = engine.snapshot();
-    Indexed<R> result;
+    Evaluation<R> evaluation;
     try {
-      result = QueryEvaluator.evaluate(query, snapshot, watches, place);
+      evaluation = QueryEvaluator.measure(query, snapshot, watches, place);
     } catch (RowMeter.Exceeded isLong) {
       engine.evaluator().execute(this::refreshLong);
       return;
@@ -171,10 +217,15 @@ final class QueryGroup<R> {
       fail(failure);
       return;
     }
+    Indexed<R> result = evaluation.result();
     WaiterList<R> passed;
     synchronized (this) { // otherwise a waiter that joins in between would be missed
       passed = takePassed(result.index(), snapshot.restoreIndex());
-      arm(watches, result.index());
+      if (passed != null && BlockingQueries.isLarge(evaluation)) {
+        pause(evaluation);
+      } else {
+        arm(watches, evaluation);
+      }
     }
     for (WaiterList<R> chain = passed; chain != null; chain = chain.next) {
       ResultDelivery.of(engine, chain, result).start();
@@ -194,7 +245,8 @@ final class QueryGroup<R> {
   /// because their indexes then refer to the previous state.
   private @Nullable WaiterList<R> takePassed(long index, long newRestoreIndex) {
     armed = false;
-    registration = null;
+    paused = false;
+    cancelWatches();
     shared = null;
     boolean all = index > greatestAskedIndex || newRestoreIndex > restoreIndex;
     restoreIndex = newRestoreIndex;
@@ -269,11 +321,15 @@ final class QueryGroup<R> {
     closed = true;
     shared = null;
     runner = null;
+    cancelWatches();
+    engine.closed(this);
+  }
+
+  private void cancelWatches() {
     if (registration != null) {
       registration.cancel();
       registration = null;
     }
-    engine.closed(this);
   }
 
   @SuppressWarnings("ReferenceEquality") // compares event loops

@@ -18,6 +18,7 @@ import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.kv.KvQueries;
 import org.consulkv.state.radix.WatchSet;
+import org.consulkv.testkit.time.VirtualTime;
 import org.junit.jupiter.api.Test;
 
 /// How a blocking read uses access control: its question has the authorizer as a component.
@@ -44,7 +45,7 @@ class SharedQuestionsTest {
   void evaluatesOnceForAllTokensWithEqualRights() {
     server.node.put("app/a", "1");
     server.node.put("secret", "1");
-    BlockingQueries blocking = new BlockingQueries(server::state, Runnable::run, 100);
+    BlockingQueries blocking = new BlockingQueries(server::state, new VirtualTime(), Runnable::run, 100);
     for (int i = 0; i < 10; i++) {
       Token token = server.token("p" + i, "key_prefix \"app/\" { policy = \"read\" }");
       Authorizer authorizer = server.resolver.resolve(server.state(), token.secret()).authorizer();

@@ -22,6 +22,7 @@ import org.consulkv.state.Snapshot;
 import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.radix.WatchSet;
 import org.consulkv.state.restore.RestoreCommand;
+import org.consulkv.testkit.time.VirtualTime;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -197,7 +198,7 @@ class BlockingQueriesTest {
   @Test
   void refusesTooManyWaiters() {
     node.put("a", "1");
-    var few = new BlockingQueries(node.store::snapshot, Runnable::run, 2);
+    var few = new BlockingQueries(node.store::snapshot, new VirtualTime(), Runnable::run, 2);
     few.ask(Get.of("a"), 1000, asker);
     few.ask(Get.of("b"), 1000, asker);
     assertThatThrownBy(() -> few.ask(Get.of("a"), 1000, asker)).isInstanceOf(ApiException.class);
@@ -209,7 +210,7 @@ class BlockingQueriesTest {
   @Test
   void refusesTooMuchMemoryForLongQueries() {
     node.put("a", "1");
-    var few = new BlockingQueries(node.store::snapshot, Runnable::run, 100, 100_000);
+    var few = new BlockingQueries(node.store::snapshot, new VirtualTime(), Runnable::run, 100, 100_000);
     ParkedQuery first = few.ask(Get.of("a"), 60_000, 1000, asker);
     assertThatThrownBy(() -> few.ask(Get.of("b"), 60_000, 1000, asker))
         .isInstanceOf(ApiException.class);
@@ -298,7 +299,7 @@ class BlockingQueriesTest {
   @Test
   void answersTheOthersWhenTheEventLoopOfOneWaiterHasEnded() {
     node.put("a", "1");
-    var own = new BlockingQueries(node.store::snapshot, Runnable::run, 10);
+    var own = new BlockingQueries(node.store::snapshot, new VirtualTime(), Runnable::run, 10);
     var orphan =
         new RecordingWaiter<Optional<KvEntry>>(_ -> {
           throw new RejectedExecutionException();
@@ -332,7 +333,7 @@ class BlockingQueriesTest {
 
   @Test
   void releasesTheMemoryOfALongQueryThatWasRefused() {
-    var few = new BlockingQueries(node.store::snapshot, Runnable::run, 1, 100_000);
+    var few = new BlockingQueries(node.store::snapshot, new VirtualTime(), Runnable::run, 1, 100_000);
     ParkedQuery first = few.ask(Get.of("a"), 1000, asker);
     assertThatThrownBy(() -> few.ask(Get.of("b"), 60_000, 1000, asker))
         .isInstanceOf(ApiException.class);
@@ -345,7 +346,7 @@ class BlockingQueriesTest {
 
   @Test
   void countsTheWatchesOfAQueryAsItsMemory() {
-    var few = new BlockingQueries(node.store::snapshot, Runnable::run, 10, 20_000);
+    var few = new BlockingQueries(node.store::snapshot, new VirtualTime(), Runnable::run, 10, 20_000);
     BlockingQuery<Optional<KvEntry>> many =
         (snapshot, watches) -> {
           for (int i = 0; i < 1000; i++) {

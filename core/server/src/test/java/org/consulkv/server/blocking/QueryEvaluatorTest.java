@@ -16,13 +16,14 @@ import org.consulkv.state.radix.RowMeter;
 import org.consulkv.state.radix.WatchSet;
 import org.consulkv.state.store.CommandCodec;
 import org.consulkv.state.store.Store;
+import org.consulkv.testkit.time.VirtualTime;
 import org.junit.jupiter.api.Test;
 
 class QueryEvaluatorTest {
   private final Store store = new Store();
   private final ManualEventLoop loop = new ManualEventLoop();
   private final ManualEventLoop otherThread = new ManualEventLoop();
-  private final BlockingQueries queries = new BlockingQueries(store::snapshot, otherThread, 100);
+  private final BlockingQueries queries = new BlockingQueries(store::snapshot, new VirtualTime(), otherThread, 100);
   private final RecordingWaiter<Long> waiter = new RecordingWaiter<>(loop);
 
   /// Visits so many rows, and returns the index of the state.
@@ -161,7 +162,7 @@ class QueryEvaluatorTest {
 
   @Test
   void failsALongQueryThatExpiresWhileTooManyOthersWait() {
-    var few = new BlockingQueries(store::snapshot, otherThread, 100, 1);
+    var few = new BlockingQueries(store::snapshot, new VirtualTime(), otherThread, 100, 1);
     ParkedQuery parked = few.ask(new Visiting(100_000), 1, waiter);
     otherThread.run();
     few.evaluator().execute(0, () -> {});
