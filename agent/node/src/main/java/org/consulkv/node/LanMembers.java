@@ -1,5 +1,6 @@
 package org.consulkv.node;
 
+import java.util.function.Predicate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -142,9 +143,18 @@ final class LanMembers implements ClusterMembers {
         member.reconnectTimeout());
   }
 
-  /// The listener runs once for a burst of changes, and not on the gossip loop.
   @Override
   public void onChange(Runnable listener) {
+    onChange(_ -> true, listener);
+  }
+
+  @Override
+  public void onServerChange(Runnable listener) {
+    onChange(member -> MemberTags.isServer(member.tags()), listener);
+  }
+
+  /// The listener runs once for a burst of changes, and not on the gossip loop.
+  private void onChange(Predicate<Member> relevant, Runnable listener) {
     AtomicBoolean due = new AtomicBoolean();
     Runnable soon =
         () -> {
@@ -157,7 +167,11 @@ final class LanMembers implements ClusterMembers {
                 });
           }
         };
-    cluster.onMember(_ -> soon.run());
+    cluster.onMember(event -> {
+      if (relevant.test(event.member())) {
+        soon.run();
+      }
+    });
     servers.onChange(soon);
   }
 

@@ -96,7 +96,7 @@ public final class Autopilot {
     this.storeCapacities = storeCapacities;
     this.clock = clock;
     this.timers = timers;
-    pool.onChange(this::collectReports);
+    pool.onServerChange(this::collectReports);
   }
 
   /// Starts when this server becomes the leader.

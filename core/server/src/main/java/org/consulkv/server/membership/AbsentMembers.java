@@ -158,6 +158,12 @@ public final class AbsentMembers implements ClusterMembers, AutoCloseable {
     listeners.add(listener);
   }
 
+  @Override
+  public void onServerChange(Runnable listener) {
+    pool.onServerChange(listener);
+    listeners.add(listener);
+  }
+
   private static Set<String> keys(List<ClusterMember> members) {
     return members.stream()
         .map(member -> FoldedName.fold(member.name()))

@@ -6,11 +6,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.consulkv.base.text.FoldedName;
+import org.consulkv.base.time.Durations;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.Timers.Scheduled;
 import org.consulkv.server.error.LogErrors;
 import org.consulkv.server.log.CommandProposer;
+import org.consulkv.server.peer.ClusterMember;
 import org.consulkv.server.settings.ServerObserver;
 import org.consulkv.server.settings.ServerObserver.Operation;
 import org.consulkv.state.Change;
@@ -25,7 +27,8 @@ import org.slf4j.LoggerFactory;
 
 /// Reconciles the catalog with the pool while this server is the leader: after each change of the
 /// pool or of a node's entry, and at regular intervals. There is one round at a time; changes
-/// during a round are handled by the next one. [MembershipPolicy] decides what to change.
+/// during a round are handled by the next one. A round visits all members, so a pause in proportion
+/// to their number follows it. [MembershipPolicy] decides what to change.
 ///
 /// Threading: guarded by its own lock, which is not held while commands are applied.
 public final class Reconciler {
@@ -41,6 +44,9 @@ public final class Reconciler {
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
   private static final int BATCH = 64;
 
+  /// For each full batch of members: about twenty times as long as it takes to compare them.
+  private static final Duration PAUSE_PER_BATCH = Duration.ofMillis(16);
+
   private final AbsentMembers pool;
   private final CommandProposer writes;
   private final ServerObserver observer;
@@ -53,6 +59,7 @@ public final class Reconciler {
   private boolean running;
   private boolean again;
   private long term;
+  private Duration pause = Duration.ZERO;
   private Runnable roundEnded = () -> {};
   private @Nullable Scheduled next;
 
@@ -134,7 +141,9 @@ public final class Reconciler {
       startedIn = term;
       roundEnded = observer.started(Operation.RECONCILE);
       pool.update();
-      changes = policy.changes(snapshots.get(), pool.members(), clock.nanos());
+      List<ClusterMember> members = pool.members();
+      pause = Durations.multiply(PAUSE_PER_BATCH, members.size() / BATCH);
+      changes = policy.changes(snapshots.get(), members, clock.nanos());
     }
     write(changes, 0, false, startedIn);
   }
@@ -209,6 +218,19 @@ public final class Reconciler {
         return;
       }
       roundEnded.run();
+      if (pause.isPositive()) {
+        timers.after(pause, () -> pauseEnded(failed, startedIn));
+        return;
+      }
+    }
+    pauseEnded(failed, startedIn);
+  }
+
+  private void pauseEnded(boolean failed, long startedIn) {
+    synchronized (this) {
+      if (startedIn != term) {
+        return;
+      }
       running = false;
       if (!again) {
         if (next != null) {

@@ -14,6 +14,11 @@ public interface ClusterMembers {
   /// Registers a listener that is called after changes. It must not block.
   void onChange(Runnable listener);
 
+  /// Like [#onChange], but need not report changes of client agents, of which there are thousands.
+  default void onServerChange(Runnable listener) {
+    onChange(listener);
+  }
+
   /// Registers a listener for the names of members that left and that this agent does not know. It
   /// must not block.
   default void onUnknownLeft(Consumer<String> listener) {}

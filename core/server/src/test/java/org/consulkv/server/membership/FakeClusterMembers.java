@@ -1,5 +1,7 @@
 package org.consulkv.server.membership;
 
+import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -16,11 +18,17 @@ import org.consulkv.server.peer.ClusterMembers;
 public final class FakeClusterMembers implements ClusterMembers {
   private final Map<String, ClusterMember> members = new LinkedHashMap<>();
   private final List<Runnable> listeners = new ArrayList<>();
+  private final List<Runnable> serverListeners = new ArrayList<>();
+
+  /// The number of members in all lists that were returned.
+  long listed;
+
   Duration reconnectTimeout = Duration.ofDays(3);
   Consumer<String> unknownLeft = _ -> {};
 
   @Override
   public List<ClusterMember> members() {
+    listed += members.size();
     return List.copyOf(members.values());
   }
 
@@ -39,10 +47,14 @@ public final class FakeClusterMembers implements ClusterMembers {
     listeners.add(listener);
   }
 
+  @Override
+  public void onServerChange(Runnable listener) {
+    serverListeners.add(listener);
+  }
+
   /// Puts a member in, or in the place of the one with its name.
   public void put(ClusterMember member) {
-    members.put(member.name(), member);
-    changed();
+    changed(members.put(member.name(), member), member);
   }
 
   public void is(String name, Status status) {
@@ -54,11 +66,13 @@ public final class FakeClusterMembers implements ClusterMembers {
 
   /// The pool knows nothing of it any more.
   public void forget(String name) {
-    members.remove(name);
-    changed();
+    changed(members.remove(name), null);
   }
 
-  private void changed() {
+  private void changed(@Nullable ClusterMember before, @Nullable ClusterMember after) {
+    if (Stream.of(before, after).anyMatch(member -> member != null && member.server().isPresent())) {
+      serverListeners.forEach(Runnable::run);
+    }
     listeners.forEach(Runnable::run);
   }
 

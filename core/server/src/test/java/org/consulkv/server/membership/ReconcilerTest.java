@@ -1,5 +1,6 @@
 package org.consulkv.server.membership;
 
+import java.util.UUID;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -36,6 +37,19 @@ class ReconcilerTest {
     pool.put(FakeClusterMembers.client("web1", ID, "10.0.0.7"));
     assertThat(node("web1").address()).isEqualTo("10.0.0.7");
     assertThat(health("web1")).isEqualTo("passing");
+  }
+
+  @Test
+  void visitsEachMemberAFewTimesWhileHundredsJoin() {
+    int count = 600;
+    for (int i = 0; i < count; i++) {
+      pool.put(FakeClusterMembers.client("web" + i, new UUID(1, i).toString(), "10.0.0.7"));
+      leader.time.advance(Duration.ofMillis(1));
+    }
+    leader.time.advance(Duration.ofMillis(200));
+
+    assertThat(health("web" + (count - 1))).isEqualTo("passing");
+    assertThat(pool.listed).isLessThan(30L * count);
   }
 
   @Test
