@@ -33,7 +33,7 @@ public enum HeapShare {
   /// Responses of servers that a client agent caches.
   AGENT_CACHE(32, 64L << 20),
 
-  /// Responses of servers to DNS queries that a client agent caches.
+  /// Responses to forwarded DNS queries, which a client agent or a server caches.
   DNS_AGENT_CACHE(32, 64L << 20),
 
   /// Encoded DNS responses of all event loops.

@@ -10,6 +10,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.consulkv.dns.forward.DnsCalls.DnsMessage;
 import org.consulkv.dns.forward.DnsCalls.ServiceWatch;
 import org.consulkv.dns.forward.DnsCalls.WatchedAnswer;
@@ -18,6 +19,7 @@ import org.consulkv.dns.lookup.QueryExecutor;
 import org.consulkv.dns.lookup.Question;
 import org.consulkv.dns.lookup.Zone;
 import org.consulkv.dns.message.DnsQuery;
+import org.consulkv.dns.message.DnsResponse;
 import org.consulkv.dns.message.ResponseBuilder;
 import org.consulkv.node.router.CallWorkers;
 import org.consulkv.node.router.RpcErrors;
@@ -29,6 +31,7 @@ import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.server.Server;
 import org.consulkv.server.access.Caller;
 import org.consulkv.server.catalog.CatalogLookup;
+import org.consulkv.server.operation.OperationExecutor;
 import org.consulkv.state.Indexed;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.Record;
@@ -49,6 +52,7 @@ public final class ForwardedQuestionHandler {
   private final BiFunction<String, String, QueryExecutor> queries;
   private final LongSupplier serial;
   private final RemoteServers servers;
+  private final ServiceResponses responses = new ServiceResponses();
 
   /// @param queries returns the executor of prepared queries for the agent with the given name, and
   ///   the secret of its token
@@ -146,15 +150,25 @@ public final class ForwardedQuestionHandler {
   private Bytes answer(
       Lookup lookup, Question question, DnsQuery query, Record record, ForwardedQuestion asked) {
     boolean recursion = !asked.config().recursors().isEmpty();
+    Caller caller = caller(asked);
+    OperationExecutor operations = server.operations();
+    Supplier<Optional<DnsResponse>> response =
+        () ->
+            operations
+                .read(caller, lookup.of(question))
+                .value()
+                .map(answer -> new ResponseBuilder(asked.config(), recursion).answer(query, record, answer));
     Bytes message =
-        server
-            .operations()
-            .read(caller(asked), lookup.of(question))
-            .value()
-            .map(answer ->
-                new ResponseBuilder(asked.config(), recursion).answer(query, record, answer))
-            .map(response -> response.written(asked.message(), ThreadLocalRandom.current()))
-            .orElse(Bytes.EMPTY);
+        lookup.isAboutService(question)
+            ? responses.answer(
+                asked,
+                caller,
+                operations.read(caller, new CatalogLookup.LastChange()),
+                () -> response.get().orElseThrow())
+            : response
+                .get()
+                .map(built -> built.written(asked.message(), ThreadLocalRandom.current()))
+                .orElse(Bytes.EMPTY);
     return DnsCalls.ASK.encodeResponse(new DnsMessage(message));
   }
 
