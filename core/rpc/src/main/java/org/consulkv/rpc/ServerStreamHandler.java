@@ -95,7 +95,7 @@ final class ServerStreamHandler extends SimpleChannelInboundHandler<ByteBuf> {
         throw ServerCallHandler.refusal(caller, method);
       }
       if (!admitted) {
-        throw new RpcException(Reason.REFUSED, "too many streams are open");
+        throw new RpcException(Reason.UNREACHABLE, "too many streams are open");
       }
       RpcStreamHandler handler =
           methods.stream(method)

@@ -151,6 +151,32 @@ class StreamCallTest {
             RpcException.class, e -> assertThat(e.reason()).isEqualTo(Reason.UNREACHABLE));
   }
 
+  /// Hundreds of agents fetch a long response at the same time after it has changed.
+  @Test
+  void letsTheCallerRetryIfTooManyStreamsAreOpen() throws IOException {
+    RpcLimits usual = RpcLimits.DEFAULT;
+    var noStreams =
+        new RpcLimits(
+            usual.messageBytes(),
+            usual.callsPerConnection(),
+            usual.connections(),
+            usual.connectionsPerAddress(),
+            usual.handshakeTimeout(),
+            0,
+            usual.connectTimeout(),
+            usual.heartbeatInterval(),
+            usual.stallTimeout(),
+            usual.idleTimeout());
+    var bind = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+    try (RpcServer full = RpcServer.start(bind, new RpcMethods(), Optional::empty, noStreams);
+        RpcConnections client = RpcConnections.start("late", Optional::empty, usual)) {
+      assertThatThrownBy(() -> client.exchange(full.address(), "echo", InputStream.nullInputStream()))
+          .isInstanceOfSatisfying(
+              RpcException.class, e -> assertThat(e.reason()).isEqualTo(Reason.UNREACHABLE))
+          .hasMessageContaining("too many streams");
+    }
+  }
+
   @Test
   void timesOutIfTheServerReadsNothing() throws IOException {
     RpcLimits usual = RpcLimits.DEFAULT;
