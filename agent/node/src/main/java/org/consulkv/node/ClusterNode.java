@@ -104,6 +104,7 @@ record ClusterNode(
         router(
             config,
             dependencies,
+            cluster,
             node.servers(),
             node.rpc(),
             leadership,
@@ -129,7 +130,7 @@ record ClusterNode(
         router,
         limiter,
         catalog,
-        CatalogCheckSource.of(server, dependencies.timers()),
+        CatalogCheckSource.of(server, dependencies.timers(), dependencies.randomSource()),
         reloadable,
         tokens);
   }
@@ -153,7 +154,7 @@ record ClusterNode(
     RpcRateLimiter rateLimiter =
         RpcRateLimiter.of(reloadable::limits, dependencies.clock(), metrics);
     Router router =
-        router(config, dependencies, servers, rpc, Leadership.NONE, rateLimiter, metrics);
+        router(config, dependencies, cluster, servers, rpc, Leadership.NONE, rateLimiter, metrics);
     return new ClusterNode(
         null,
         rpc,
@@ -162,7 +163,7 @@ record ClusterNode(
         router,
         new RequestLimiter(() -> RequestLimitConfig.DEFAULT, dependencies.clock(), metrics),
         new RemoteCatalogClient(router, tokens::agent),
-        new RemoteCheckSource(router, dependencies.timers()),
+        new RemoteCheckSource(router, dependencies.timers(), dependencies.randomSource()),
         reloadable,
         tokens);
   }
@@ -170,6 +171,7 @@ record ClusterNode(
   private static Router router(
       AgentConfig config,
       AgentDependencies dependencies,
+      ClusterMembership cluster,
       ServerDirectory servers,
       RpcClient rpc,
       Leadership leadership,
@@ -179,7 +181,7 @@ record ClusterNode(
         rpc,
         servers,
         leadership,
-        RouterConfig.of(config.node().datacenter(), config.raft().rpcHoldTimeout()),
+        RouterConfig.of(config.node().datacenter(), config.raft().rpcHoldTimeout(), cluster::size),
         dependencies.clock(),
         dependencies.timers(),
         dependencies.randomSource(),

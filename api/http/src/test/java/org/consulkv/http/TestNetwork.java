@@ -62,7 +62,7 @@ final class TestNetwork implements ServerDirectory, RpcClient {
         this,
         this,
         leadership,
-        RouterConfig.of(datacenter, Duration.ofSeconds(7)),
+        RouterConfig.of(datacenter, Duration.ofSeconds(7), () -> 1),
         new SystemClock(),
         timers,
         new SystemRandomSource(),

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.consulkv.base.time.Durations;
 import org.consulkv.node.cache.CacheEntry.DeferredActions;
 import org.consulkv.node.cache.CacheEntry.Waiter;
 import org.consulkv.node.cache.CachedResponse.Freshness;
@@ -257,8 +258,7 @@ public final class AgentCache<A> implements AutoCloseable {
   }
 
   private Duration pause(int failures) {
-    long pause = FIRST_PAUSE.toNanos() << Math.min(failures, DOUBLINGS);
-    return Duration.ofNanos(pause / 2 + randomSource.below(pause));
+    return randomSource.around(Durations.multiply(FIRST_PAUSE, 1L << Math.min(failures, DOUBLINGS)));
   }
 
   /// Removes answers that have not been read for a long time.

@@ -21,6 +21,7 @@ import org.consulkv.node.lifecycle.AgentDependencies;
 import org.consulkv.node.lifecycle.AgentException;
 import org.consulkv.node.metrics.Metrics;
 import org.consulkv.ports.Bytes;
+import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
@@ -39,10 +40,12 @@ public final class ClusterMembership implements AutoCloseable {
   private final List<RetryJoin> retryJoins = new CopyOnWriteArrayList<>();
   private final Optional<WanAutoJoin> wanAutoJoin;
   private final String name;
+  private final RandomSource randomSource;
 
   private ClusterMembership(AgentConfig config, AgentDependencies parts, AgentNetwork network, Metrics metrics) {
     datacenter = config.node().datacenter();
     name = config.node().name();
+    randomSource = parts.randomSource();
 
     servers = new GossipServerDirectory(datacenter);
     events = new MemberEventPublisher(new MemberEventLog(config.role().server()));
@@ -292,6 +295,7 @@ public final class ClusterMembership implements AutoCloseable {
             retry,
             address -> JoinAttempt.join(pool.await(), List.of(address)),
             timers,
+            randomSource,
             Thread::startVirtualThread,
             onGiveUp);
     retryJoins.add(one);

@@ -9,6 +9,7 @@ import org.consulkv.base.text.GoDuration;
 import org.consulkv.base.time.Durations;
 import org.consulkv.config.JoinConfig;
 import org.consulkv.node.lifecycle.AgentException;
+import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.Timers.Scheduled;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +20,8 @@ import org.slf4j.LoggerFactory;
 /// still retries those that could not be reached: otherwise, servers that start together could form
 /// two separate pools.
 ///
-/// The attempts are one interval apart. Within the first interval there are additional early
+/// The attempts are one interval apart on average: each pause is a random 50 to 150 % of its mean.
+/// Within the first interval there are additional early
 /// attempts, the first after 125 ms and the others with growing pauses, so that agents that start
 /// together join quickly. Early attempts do not count for the limit of attempts.
 ///
@@ -35,6 +37,7 @@ final class RetryJoin implements AutoCloseable {
   private final JoinConfig.Retry config;
   private final Attempt attempt;
   private final Timers timers;
+  private final RandomSource randomSource;
   private final Executor blockingExecutor;
   private final Runnable onGiveUp;
   private List<String> missing;
@@ -65,12 +68,14 @@ final class RetryJoin implements AutoCloseable {
       JoinConfig.Retry config,
       Attempt attempt,
       Timers timers,
+      RandomSource randomSource,
       Executor blockingExecutor,
       Runnable onGiveUp) {
     this.label = label;
     this.config = config;
     this.attempt = attempt;
     this.timers = timers;
+    this.randomSource = randomSource;
     this.blockingExecutor = blockingExecutor;
     this.onGiveUp = onGiveUp;
     missing = config.addresses();
@@ -139,7 +144,7 @@ final class RetryJoin implements AutoCloseable {
           .log("Join cluster failed, will retry");
     }
     if (!missing.isEmpty()) {
-      next = timers.after(delay, () -> blockingExecutor.execute(this::run));
+      next = timers.after(randomSource.around(delay), () -> blockingExecutor.execute(this::run));
     }
   }
 

@@ -19,6 +19,7 @@ import org.consulkv.base.text.AddressFormat;
 import org.consulkv.node.lifecycle.AgentDependencies;
 import org.consulkv.ports.AddressBook;
 import org.consulkv.ports.Clock;
+import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.Timers.Scheduled;
 import org.consulkv.ports.rpc.CallerRole;
@@ -62,6 +63,7 @@ public final class VerifiedServers implements ServerDirectory, AddressBook, Auto
   private final Predicate<InetSocketAddress> reachable;
   private final Clock clock;
   private final Timers timers;
+  private final RandomSource randomSource;
   private final Map<String, Entry> entries = new HashMap<>();
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
   private final AtomicBoolean refreshIsDue = new AtomicBoolean();
@@ -96,13 +98,15 @@ public final class VerifiedServers implements ServerDirectory, AddressBook, Auto
       Function<InetSocketAddress, CompletableFuture<ServerInfo>> describe,
       Predicate<InetSocketAddress> reachable,
       Clock clock,
-      Timers timers) {
+      Timers timers,
+      RandomSource randomSource) {
     this.self = self;
     this.gossip = gossip;
     this.describe = describe;
     this.reachable = reachable;
     this.clock = clock;
     this.timers = timers;
+    this.randomSource = randomSource;
     gossip.onChange(this::refreshSoon);
     refreshSoon();
   }
@@ -131,7 +135,8 @@ public final class VerifiedServers implements ServerDirectory, AddressBook, Auto
         address -> ServerDescriptions.request(rpc, address),
         parts.reachable(),
         parts.clock(),
-        parts.timers());
+        parts.timers(),
+        parts.randomSource());
   }
 
   /// The pool's entry for this agent is trusted, because no other member can change it.
@@ -314,7 +319,9 @@ public final class VerifiedServers implements ServerDirectory, AddressBook, Auto
             (clock.nanos() - entry.claimedNanos) / 8,
             (self.server() ? MIN_PAUSE : MIN_CLIENT_PAUSE).toNanos(),
             MAX_PAUSE.toNanos());
-    entry.retry = closed ? null : timers.after(Duration.ofNanos(pauseNanos), () -> check(entry));
+    Duration mean = Duration.ofNanos(pauseNanos);
+    Duration pause = self.server() ? mean : randomSource.around(mean);
+    entry.retry = closed ? null : timers.after(pause, () -> check(entry));
   }
 
   /// @param server null to remove it

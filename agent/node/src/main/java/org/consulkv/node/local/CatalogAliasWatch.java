@@ -10,6 +10,7 @@ import java.util.function.LongFunction;
 import org.consulkv.checks.AliasSource;
 import org.consulkv.checks.AliasSource.Aliased;
 import org.consulkv.ports.AsyncErrors;
+import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.server.access.PermissionDeniedException;
@@ -24,13 +25,14 @@ import org.slf4j.LoggerFactory;
 public final class CatalogAliasWatch<T> implements AliasSource.AliasWatch {
   private static final Logger LOG = LoggerFactory.getLogger("agent");
 
-  /// Pause after a failed query, and after one that the token did not permit.
+  /// The mean pause after a failed query, and after one that the token did not permit.
   static final Duration RETRY_PAUSE = Duration.ofSeconds(5);
 
   private final LongFunction<CompletableFuture<T>> query;
   private final Function<T, Indexed<Optional<List<Aliased>>>> decode;
   private final String node;
   private final Timers timers;
+  private final RandomSource randomSource;
   private final Consumer<Optional<List<Aliased>>> changed;
   private @Nullable CompletableFuture<T> pending;
   private boolean closed;
@@ -40,11 +42,13 @@ public final class CatalogAliasWatch<T> implements AliasSource.AliasWatch {
       Function<T, Indexed<Optional<List<Aliased>>>> decode,
       String node,
       Timers timers,
+      RandomSource randomSource,
       Consumer<Optional<List<Aliased>>> changed) {
     this.query = query;
     this.decode = decode;
     this.node = node;
     this.timers = timers;
+    this.randomSource = randomSource;
     this.changed = changed;
   }
 
@@ -54,8 +58,9 @@ public final class CatalogAliasWatch<T> implements AliasSource.AliasWatch {
       Function<T, Indexed<Optional<List<Aliased>>>> decode,
       String node,
       Timers timers,
+      RandomSource randomSource,
       Consumer<Optional<List<Aliased>>> changed) {
-    var watch = new CatalogAliasWatch<>(query, decode, node, timers, changed);
+    var watch = new CatalogAliasWatch<>(query, decode, node, timers, randomSource, changed);
     watch.query(0);
     return watch;
   }
@@ -102,7 +107,7 @@ public final class CatalogAliasWatch<T> implements AliasSource.AliasWatch {
           .log("failed to read the checks of an alias check's target, will retry");
     }
     changed.accept(Optional.empty());
-    timers.after(RETRY_PAUSE, () -> Thread.startVirtualThread(() -> query(0)));
+    timers.after(randomSource.around(RETRY_PAUSE), () -> Thread.startVirtualThread(() -> query(0)));
   }
 
   @Override

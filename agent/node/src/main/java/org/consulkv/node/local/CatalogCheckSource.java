@@ -11,6 +11,7 @@ import org.consulkv.checks.AliasSource.AliasWatch;
 import org.consulkv.checks.AliasSource.Aliased;
 import org.consulkv.checks.CheckStatus;
 import org.consulkv.checks.Probe;
+import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
 import org.consulkv.server.Server;
 import org.consulkv.server.catalog.AliasTarget;
@@ -32,7 +33,7 @@ public interface CatalogCheckSource {
       Probe.Alias target, Supplier<String> token, Consumer<Optional<List<Aliased>>> changed);
 
   /// Reads the catalog of this server.
-  static CatalogCheckSource of(Server server, Timers timers) {
+  static CatalogCheckSource of(Server server, Timers timers, RandomSource randomSource) {
     Executor watchers = Thread::startVirtualThread;
     return (target, token, changed) -> {
       var read = new AliasTarget(target.node(), target.serviceId());
@@ -41,6 +42,7 @@ public interface CatalogCheckSource {
           found -> found.map(checks -> checks.map(CatalogCheckSource::aliased)),
           target.node(),
           timers,
+          randomSource,
           changed);
     };
   }

@@ -1,5 +1,6 @@
 package org.consulkv.node.router;
 
+import java.util.function.IntSupplier;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
@@ -225,8 +226,8 @@ public final class Router implements AutoCloseable {
     return LeaderRetryPause.of(waiting.get());
   }
 
-  /// The pause of an agent that waits for a server. It grows with each attempt, because thousands
-  /// of agents may be waiting.
+  /// The pause of an agent that waits for a server. It grows with each attempt and with the
+  /// cluster, because thousands of agents may be waiting.
   Duration backoff(int attempts) {
     return config.pause(attempts);
   }
@@ -239,8 +240,7 @@ public final class Router implements AutoCloseable {
     if (leftNanos <= 0) {
       return false;
     }
-    long pause = mean.toNanos();
-    long delay = Math.min(leftNanos, pause / 2 + randomSource.below(pause));
+    long delay = Math.min(leftNanos, randomSource.around(mean).toNanos());
     timers.after(Duration.ofNanos(delay), step);
     return true;
   }
@@ -304,18 +304,24 @@ public final class Router implements AutoCloseable {
   ///   half of it is added
   /// @param maxWaiting the maximum number of waiting requests for this datacenter, and again for
   ///   all others; further ones fail at once
+  /// @param agents the number of agents in this datacenter
   public record RouterConfig(
-      String datacenter, Duration holdTimeout, Duration shuffleInterval, int maxWaiting) {
+      String datacenter, Duration holdTimeout, Duration shuffleInterval, int maxWaiting, IntSupplier agents) {
     private static final Duration FIRST_PAUSE = Duration.ofMillis(20);
     private static final int DOUBLINGS = 4;
+    private static final int AGENTS_PER_FACTOR = 500;
 
-    public static RouterConfig of(String datacenter, Duration holdTimeout) {
-      return new RouterConfig(datacenter, holdTimeout, Duration.ofMinutes(2), 8192);
+    /// Leaves room for several attempts within the default `rpc_hold_timeout`.
+    private static final int MAX_FACTOR = 8;
+
+    public static RouterConfig of(String datacenter, Duration holdTimeout, IntSupplier agents) {
+      return new RouterConfig(datacenter, holdTimeout, Duration.ofMinutes(2), 8192, agents);
     }
 
     /// The approximate pause after this number of attempts.
     Duration pause(int tries) {
-      return Durations.multiply(FIRST_PAUSE, 1L << Math.min(tries, DOUBLINGS));
+      long factor = Math.clamp(agents.getAsInt() / AGENTS_PER_FACTOR, 1, MAX_FACTOR);
+      return Durations.multiply(FIRST_PAUSE, factor << Math.min(tries, DOUBLINGS));
     }
   }
 }

@@ -90,7 +90,7 @@ public final class AntiEntropy implements AutoCloseable {
   /// Retries soon if the last round failed, because a server was discovered.
   public synchronized void serverDiscovered() {
     if (!closed && schedule.awaitsRetry()) {
-      schedule(intervals.untilServerSync(randomSource));
+      schedule(intervals.untilServerSync(clusterSize.getAsInt(), randomSource));
     }
   }
 
@@ -172,7 +172,7 @@ public final class AntiEntropy implements AutoCloseable {
       if (failure != null) {
         Throwable cause = AsyncErrors.cause(failure);
         LOG.atError().addKeyValue("error", cause.getMessage()).log("failed to sync remote state");
-        schedule(intervals.untilRetry(isLeaderless(cause), randomSource));
+        schedule(intervals.untilRetry(isLeaderless(cause), clusterSize.getAsInt(), randomSource));
       }
       nextFull.ifPresent(this::schedule);
       next = schedule.roundEnded(failure == null);

@@ -15,11 +15,12 @@ import org.consulkv.node.router.Router;
 import org.consulkv.node.sync.CatalogCalls.AliasedChecks;
 import org.consulkv.node.sync.CatalogCalls.NodeQuery;
 import org.consulkv.ports.Bytes;
+import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
 import org.consulkv.state.Indexed;
 
 /// Watches the checks of other nodes for a client agent, with blocking queries on a server.
-public record RemoteCheckSource(Router router, Timers timers) implements CatalogCheckSource {
+public record RemoteCheckSource(Router router, Timers timers, RandomSource randomSource) implements CatalogCheckSource {
   @Override
   public AliasWatch watch(
       Probe.Alias target, Supplier<String> token, Consumer<Optional<List<Aliased>>> changed) {
@@ -28,6 +29,7 @@ public record RemoteCheckSource(Router router, Timers timers) implements Catalog
         RemoteCheckSource::decode,
         target.node(),
         timers,
+        randomSource,
         changed);
   }
 

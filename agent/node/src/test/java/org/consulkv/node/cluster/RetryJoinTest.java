@@ -11,10 +11,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 import org.consulkv.config.JoinConfig;
 import org.consulkv.node.lifecycle.AgentException;
+import org.consulkv.ports.RandomSource;
 import org.consulkv.testkit.seed.Gen;
 import org.consulkv.testkit.seed.SeededTest;
+import org.consulkv.testkit.time.SeededRandomSource;
 import org.consulkv.testkit.time.VirtualTime;
 import org.junit.jupiter.api.Test;
 
@@ -25,6 +28,35 @@ class RetryJoinTest {
   private final Set<String> up = new HashSet<>();
   private final List<String> tried = new ArrayList<>();
   private boolean gaveUp;
+
+  /// Makes each pause as long as its mean.
+  private RandomSource random =
+      new RandomSource() {
+        @Override
+        public long below(long bound) {
+          return bound / 2;
+        }
+
+        @Override
+        public UUID uuid() {
+          return new UUID(0, 0);
+        }
+      };
+
+  @Test
+  void spreadsTheAttemptsOfAgentsThatStartedTogether() {
+    random = new SeededRandomSource(1);
+    for (int i = 0; i < 200; i++) {
+      start(0, "a");
+    }
+    time.advance(ofSeconds(20));
+
+    for (int second = 0; second < 100; second++) {
+      tried.clear();
+      time.advance(ofSeconds(1));
+      assertThat(tried).hasSizeLessThan(40);
+    }
+  }
 
   @Test
   void endsWhenAllWereJoined() {
@@ -122,6 +154,7 @@ class RetryJoinTest {
                       return joined;
                     },
                     time,
+                    new SeededRandomSource(gen.below(1000)),
                     Runnable::run,
                     () -> {})
                 .start();
@@ -158,6 +191,7 @@ class RetryJoinTest {
             new JoinConfig.Retry(List.of(addresses), ofSeconds(30), max),
             this::join,
             time,
+            random,
             Runnable::run,
             () -> gaveUp = true);
     joining.start();

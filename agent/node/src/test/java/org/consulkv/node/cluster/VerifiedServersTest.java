@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import org.consulkv.gossip.serf.Member;
 import org.consulkv.gossip.serf.MemberStatus;
 import org.consulkv.gossip.serf.PoolEvent;
+import org.consulkv.testkit.time.SeededRandomSource;
 import org.consulkv.testkit.time.VirtualTime;
 import org.junit.jupiter.api.Test;
 
@@ -172,7 +173,8 @@ class VerifiedServersTest {
         this::describe,
         _ -> true,
         time,
-        time);
+        time,
+        new SeededRandomSource(1));
   }
 
   private void known(Member member) {

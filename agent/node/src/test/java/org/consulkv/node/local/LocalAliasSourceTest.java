@@ -23,6 +23,7 @@ import org.consulkv.state.catalog.CatalogCommand.Deregister;
 import org.consulkv.state.catalog.CatalogCommand.Register;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Node;
+import org.consulkv.testkit.time.SeededRandomSource;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -97,7 +98,7 @@ class LocalAliasSourceTest {
     AliasSource source =
         new LocalAliasSource(
             agent.state,
-            CatalogCheckSource.of(agent.server, agent.time),
+            CatalogCheckSource.of(agent.server, agent.time, new SeededRandomSource(1)),
             Optional.empty(),
             () -> "",
             agent.time);
@@ -158,10 +159,11 @@ class LocalAliasSourceTest {
             (Indexed<Optional<List<Aliased>>> found) -> found,
             "node1",
             agent.time,
+            new SeededRandomSource(1),
             reported::add)) {
       assertThat(next()).isEmpty();
 
-      agent.time.advance(CatalogAliasWatch.RETRY_PAUSE);
+      agent.time.advance(new SeededRandomSource(1).around(CatalogAliasWatch.RETRY_PAUSE));
       assertThat(next()).isEqualTo(checks);
     }
   }

@@ -39,13 +39,14 @@ final class FakeCluster implements RpcClient, ServerDirectory, Leadership {
       };
   Optional<String> leader = Optional.empty();
   boolean leads;
+  int agents = 1;
 
   Router router(long seed, int held) {
     return new Router(
         this,
         this,
         this,
-        new RouterConfig("dc1", HOLD, Duration.ofMinutes(2), held),
+        new RouterConfig("dc1", HOLD, Duration.ofMinutes(2), held, () -> agents),
         time,
         time,
         new SeededRandomSource(seed),

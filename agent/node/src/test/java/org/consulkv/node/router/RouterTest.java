@@ -48,6 +48,24 @@ class RouterTest {
   }
 
   @Test
+  void retriesLessOftenInALargeCluster() {
+    cluster.server("s1", "dc1");
+    cluster.fails("s1", Reason.UNREACHABLE);
+
+    assertThat(attemptsInACluster(100)).isGreaterThan(15);
+    assertThat(attemptsInACluster(5_000)).isBetween(5, 9);
+  }
+
+  private int attemptsInACluster(int agents) {
+    cluster.agents = agents;
+    cluster.asked.clear();
+    CompletableFuture<Bytes> answer = router.toServer(cluster.routedCall(true));
+    cluster.time.advance(FakeCluster.HOLD);
+    assertThat(answer).isCompletedExceptionally();
+    return cluster.asked.size();
+  }
+
+  @Test
   void waitsForALeader() {
     cluster.server("s2", "dc1");
     CompletableFuture<Optional<Bytes>> answer = router.toLeader(cluster.routedCall(false));
