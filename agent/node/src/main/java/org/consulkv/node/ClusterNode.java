@@ -38,8 +38,6 @@ import org.consulkv.ports.AddressBook;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.rpc.RpcClient;
 import org.consulkv.ports.rpc.RpcMethods;
-import org.consulkv.rpc.RpcConnections;
-import org.consulkv.rpc.RpcLimits;
 import org.consulkv.server.Server;
 import org.consulkv.server.access.TokenSource;
 import org.jspecify.annotations.Nullable;

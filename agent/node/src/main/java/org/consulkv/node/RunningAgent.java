@@ -118,12 +118,16 @@ public final class RunningAgent implements Agent {
   }
 
   /// Starts one of many agents in a process.
-  public static RunningAgent startEmbedded(LoadedConfig loaded, AgentDependencies dependencies, AgentNetwork network) {
+  public static RunningAgent startEmbedded(
+      LoadedConfig loaded, AgentDependencies dependencies, AgentNetwork network) {
     return assemble(loaded, dependencies, network, new CompletableFuture<>());
   }
 
   private static RunningAgent assemble(
-      LoadedConfig loaded, AgentDependencies dependencies, AgentNetwork network, CompletableFuture<Integer> ended) {
+      LoadedConfig loaded,
+      AgentDependencies dependencies,
+      AgentNetwork network,
+      CompletableFuture<Integer> ended) {
     AgentConfig config = loaded.config();
     FileDescriptorLimit.requireEnoughFor(config.limits().httpMaxConnsPerClient());
     AgentMetrics metrics =
@@ -154,7 +158,10 @@ public final class RunningAgent implements Agent {
   }
 
   private static ClusterMembership startCluster(
-      AgentConfig config, AgentDependencies dependencies, AgentNetwork network, AgentMetrics metrics) {
+      AgentConfig config,
+      AgentDependencies dependencies,
+      AgentNetwork network,
+      AgentMetrics metrics) {
     try {
       return ClusterMembership.start(config, dependencies, network, metrics);
     } catch (AgentException e) {

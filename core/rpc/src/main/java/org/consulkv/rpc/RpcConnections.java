@@ -187,8 +187,10 @@ public final class RpcConnections implements RpcClient {
       open.remove();
     }
     if (ownsLoops) {
-    var _ =
-        loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(2, TimeUnit.SECONDS);
+      var _ =
+          loops
+              .shutdownGracefully(0, 1, TimeUnit.SECONDS)
+              .awaitUninterruptibly(2, TimeUnit.SECONDS);
     }
   }
 }

@@ -170,7 +170,8 @@ class StreamCallTest {
     var bind = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     try (RpcServer full = RpcServer.start(bind, new RpcMethods(), Optional::empty, noStreams);
         RpcConnections client = RpcConnections.start("late", Optional::empty, usual)) {
-      assertThatThrownBy(() -> client.exchange(full.address(), "echo", InputStream.nullInputStream()))
+      assertThatThrownBy(
+              () -> client.exchange(full.address(), "echo", InputStream.nullInputStream()))
           .isInstanceOfSatisfying(
               RpcException.class, e -> assertThat(e.reason()).isEqualTo(Reason.UNREACHABLE))
           .hasMessageContaining("too many streams");

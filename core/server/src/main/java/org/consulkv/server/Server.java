@@ -123,7 +123,8 @@ public final class Server implements AutoCloseable {
     store.observeClock(stamper::observe);
     writes = new CommandProposer(log, store::snapshot, memory, upgrade, stamper, leaderWait);
     blockingQueries =
-        new BlockingQueries(store::snapshot, timers, QueryEvaluator.newWorkers(), config.limits().parked());
+        new BlockingQueries(
+            store::snapshot, timers, QueryEvaluator.newWorkers(), config.limits().parked());
     operations = new OperationExecutor(reads, blockingQueries, components);
     coordinates = new CoordinateBatcher(writes.automatic(), timers);
     transactions =

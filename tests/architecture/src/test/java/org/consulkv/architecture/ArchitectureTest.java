@@ -101,7 +101,11 @@ class ArchitectureTest {
   /// Only one package of the agent uses gossip; the others see members and servers.
   @Test
   void onlyTheClusterPackageOfTheAgentUsesGossip() {
-    onlyIn("org.consulkv.gossip..", "org.consulkv.gossip..", "org.consulkv.node.cluster..", "org.consulkv.benchmarks..");
+    onlyIn(
+        "org.consulkv.gossip..",
+        "org.consulkv.gossip..",
+        "org.consulkv.node.cluster..",
+        "org.consulkv.benchmarks..");
   }
 
   @Test

@@ -258,7 +258,8 @@ public final class AgentCache<A> implements AutoCloseable {
   }
 
   private Duration pause(int failures) {
-    return randomSource.around(Durations.multiply(FIRST_PAUSE, 1L << Math.min(failures, DOUBLINGS)));
+    return randomSource.around(
+        Durations.multiply(FIRST_PAUSE, 1L << Math.min(failures, DOUBLINGS)));
   }
 
   /// Removes answers that have not been read for a long time.

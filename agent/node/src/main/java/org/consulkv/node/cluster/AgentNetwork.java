@@ -24,7 +24,11 @@ public interface AgentNetwork {
       new AgentNetwork() {
         @Override
         public GossipPool pool(
-            PoolConfig config, Keyring keyring, Clock clock, RandomSource randomSource, PoolListener listener)
+            PoolConfig config,
+            Keyring keyring,
+            Clock clock,
+            RandomSource randomSource,
+            PoolListener listener)
             throws IOException {
           return GossipPool.start(config, keyring, clock, randomSource, listener);
         }
@@ -37,7 +41,11 @@ public interface AgentNetwork {
 
   /// Starts a pool, like [GossipPool#start]. Blocks.
   GossipPool pool(
-      PoolConfig config, Keyring keyring, Clock clock, RandomSource randomSource, PoolListener listener)
+      PoolConfig config,
+      Keyring keyring,
+      Clock clock,
+      RandomSource randomSource,
+      PoolListener listener)
       throws IOException;
 
   /// @param tls read again for every connection

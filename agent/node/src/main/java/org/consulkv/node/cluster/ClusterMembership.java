@@ -10,7 +10,6 @@ import java.util.function.Consumer;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.config.JoinConfig;
 import org.consulkv.gossip.net.GossipPool;
-import org.consulkv.gossip.serf.MemberStatus;
 import org.consulkv.gossip.serf.PoolEvent;
 import org.consulkv.node.cluster.KeyringOperations.KeyringReport;
 import org.consulkv.node.cluster.KeyringOperations.KeyringRequest;
@@ -42,7 +41,8 @@ public final class ClusterMembership implements AutoCloseable {
   private final String name;
   private final RandomSource randomSource;
 
-  private ClusterMembership(AgentConfig config, AgentDependencies parts, AgentNetwork network, Metrics metrics) {
+  private ClusterMembership(
+      AgentConfig config, AgentDependencies parts, AgentNetwork network, Metrics metrics) {
     datacenter = config.node().datacenter();
     name = config.node().name();
     randomSource = parts.randomSource();

@@ -170,7 +170,10 @@ final class Pool implements AutoCloseable {
   }
 
   Optional<Member> find(String name) {
-    return unconverted().stream().filter(member -> member.name().equals(name)).findFirst().map(Pool::toMember);
+    return unconverted().stream()
+        .filter(member -> member.name().equals(name))
+        .findFirst()
+        .map(Pool::toMember);
   }
 
   /// The number of members in any status.
@@ -181,7 +184,8 @@ final class Pool implements AutoCloseable {
   /// The number of client agents that are alive.
   long clients() {
     return unconverted().stream()
-        .filter(member -> member.status() == MemberStatus.ALIVE && !MemberTags.isServer(member.tags()))
+        .filter(
+            member -> member.status() == MemberStatus.ALIVE && !MemberTags.isServer(member.tags()))
         .count();
   }
 

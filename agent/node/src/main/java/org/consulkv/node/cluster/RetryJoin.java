@@ -21,9 +21,9 @@ import org.slf4j.LoggerFactory;
 /// two separate pools.
 ///
 /// The attempts are one interval apart on average: each pause is a random 50 to 150 % of its mean.
-/// Within the first interval there are additional early
-/// attempts, the first after 125 ms and the others with growing pauses, so that agents that start
-/// together join quickly. Early attempts do not count for the limit of attempts.
+/// Within the first interval there are additional early attempts, the first after 125 ms and the
+/// others with growing pauses, so that agents that start together join quickly. Early attempts do
+/// not count for the limit of attempts.
 ///
 /// Threading: guarded by its own lock; attempts run on the executor, one at a time.
 final class RetryJoin implements AutoCloseable {

@@ -1,6 +1,5 @@
 package org.consulkv.node.router;
 
-import java.util.function.IntSupplier;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
@@ -13,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import org.consulkv.base.time.Durations;
 import org.consulkv.node.cache.AgentCache;
 import org.consulkv.node.cache.CacheCounters;
@@ -306,7 +306,11 @@ public final class Router implements AutoCloseable {
   ///   all others; further ones fail at once
   /// @param agents the number of agents in this datacenter
   public record RouterConfig(
-      String datacenter, Duration holdTimeout, Duration shuffleInterval, int maxWaiting, IntSupplier agents) {
+      String datacenter,
+      Duration holdTimeout,
+      Duration shuffleInterval,
+      int maxWaiting,
+      IntSupplier agents) {
     private static final Duration FIRST_PAUSE = Duration.ofMillis(20);
     private static final int DOUBLINGS = 4;
     private static final int AGENTS_PER_FACTOR = 500;

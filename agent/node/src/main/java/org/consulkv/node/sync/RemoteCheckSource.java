@@ -20,7 +20,8 @@ import org.consulkv.ports.Timers;
 import org.consulkv.state.Indexed;
 
 /// Watches the checks of other nodes for a client agent, with blocking queries on a server.
-public record RemoteCheckSource(Router router, Timers timers, RandomSource randomSource) implements CatalogCheckSource {
+public record RemoteCheckSource(Router router, Timers timers, RandomSource randomSource)
+    implements CatalogCheckSource {
   @Override
   public AliasWatch watch(
       Probe.Alias target, Supplier<String> token, Consumer<Optional<List<Aliased>>> changed) {

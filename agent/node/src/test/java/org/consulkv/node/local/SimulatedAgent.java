@@ -78,7 +78,11 @@ public final class SimulatedAgent {
             time,
             randomSource,
             new LocalAliasSource(
-                state, CatalogCheckSource.of(server, time, randomSource), Optional.empty(), () -> "", time),
+                state,
+                CatalogCheckSource.of(server, time, randomSource),
+                Optional.empty(),
+                () -> "",
+                time),
             state::report,
             () -> CheckTls.SYSTEM);
     registrations =

@@ -157,7 +157,8 @@ public final class ForwardedQuestionHandler {
             operations
                 .read(caller, lookup.of(question))
                 .value()
-                .map(answer -> new ResponseBuilder(asked.config(), recursion).answer(query, record, answer));
+                .map(answer ->
+                    new ResponseBuilder(asked.config(), recursion).answer(query, record, answer));
     Bytes message =
         lookup.isAboutService(question)
             ? responses.answer(

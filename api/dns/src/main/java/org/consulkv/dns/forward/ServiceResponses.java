@@ -26,10 +26,15 @@ final class ServiceResponses {
   ///
   /// @param lastChange of the catalog, from before `build` runs
   Bytes answer(
-      ForwardedQuestion asked, Caller caller, Indexed<Long> lastChange, Supplier<DnsResponse> build) {
+      ForwardedQuestion asked,
+      Caller caller,
+      Indexed<Long> lastChange,
+      Supplier<DnsResponse> build) {
     Bytes key = DnsCalls.ASK.encodeRequest(asked.anonymous());
     Entry entry = find(key);
-    if (entry == null || !entry.caller().isResolvedAs(caller) || !entry.lastChange().equals(lastChange)) {
+    if (entry == null
+        || !entry.caller().isResolvedAs(caller)
+        || !entry.lastChange().equals(lastChange)) {
       entry = new Entry(caller, lastChange, build.get());
       put(key, entry);
     }
@@ -45,7 +50,8 @@ final class ServiceResponses {
   private synchronized void put(Bytes key, Entry entry) {
     long added = (long) key.length() + entry.response().bytes();
     // The records are objects, which need several times their encoded size.
-    if (entries.size() >= DnsLimits.CACHED_ANSWERS || 4 * (bytes + added) > HeapShare.DNS_AGENT_CACHE.bytes()) {
+    if (entries.size() >= DnsLimits.CACHED_ANSWERS
+        || 4 * (bytes + added) > HeapShare.DNS_AGENT_CACHE.bytes()) {
       entries.clear();
       bytes = 0;
     }

@@ -20,7 +20,8 @@ import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
 class ServiceResponsesTest {
-  private final TestCatalog catalog = new TestCatalog().node("a", "10.0.0.1").instance("a", "web", 80);
+  private final TestCatalog catalog =
+      new TestCatalog().node("a", "10.0.0.1").instance("a", "web", 80);
   private final ServiceResponses responses = new ServiceResponses();
   private int built;
 
@@ -59,7 +60,14 @@ class ServiceResponsesTest {
     Bytes sender = Bytes.owning(new byte[] {10, 0, 0, (byte) agent});
     var asked =
         new ForwardedQuestion(
-            Bytes.owning(message.toWire()), false, sender, "agent" + agent, "", true, "consul.", dns);
+            Bytes.owning(message.toWire()),
+            false,
+            sender,
+            "agent" + agent,
+            "",
+            true,
+            "consul.",
+            dns);
     Bytes response =
         responses.answer(
             asked,
@@ -68,7 +76,10 @@ class ServiceResponsesTest {
             () -> {
               built++;
               return new ResponseBuilder(dns, false)
-                  .answer(query, Objects.requireNonNull(query.question()), catalog.look(name, Type.A).orElseThrow());
+                  .answer(
+                      query,
+                      Objects.requireNonNull(query.question()),
+                      catalog.look(name, Type.A).orElseThrow());
             });
     return new Message(response.shared());
   }

@@ -95,7 +95,10 @@ public final class GossipPool implements AutoCloseable {
         new MultiThreadIoEventLoopGroup(
             1, new DefaultThreadFactory("gossip", true), NioIoHandler.newFactory());
     Runnable stop =
-        () -> group.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(2, TimeUnit.SECONDS);
+        () ->
+            group
+                .shutdownGracefully(0, 1, TimeUnit.SECONDS)
+                .awaitUninterruptibly(2, TimeUnit.SECONDS);
     try {
       return start(config, keyring, clock, randomSource, listener, group.next(), stop);
     } catch (IOException | RuntimeException e) {
@@ -139,7 +142,8 @@ public final class GossipPool implements AutoCloseable {
       Serf serf = new Serf(config.serf(), self, keyring, dependencies, randomSource);
       GossipLoop loop = new GossipLoop(eventLoop, serf, config, clock, codec, listener, snapshot);
       loop.connect(sockets.packets(), sockets.exchanges());
-      GossipPool pool = new GossipPool(config, eventLoop, releaseLoop, sockets, loop, address, snapshot);
+      GossipPool pool =
+          new GossipPool(config, eventLoop, releaseLoop, sockets, loop, address, snapshot);
       pool.onLoop(() -> pool.begin(receiver, randomSource)).join();
       return pool;
     } catch (IOException | RuntimeException e) {

@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 /// waiter is an object in a list and needs no thread.
 ///
 /// A query that visits many rows pauses after each answer. The changes and the waiters that arrive
-/// meanwhile share the next evaluation, so its cost per second does not grow with either (ADR 0476).
+/// meanwhile share the next evaluation, so its cost per second does not grow with either (ADR
+/// 0476).
 ///
 /// Threading: thread-safe. The apply thread only starts a task; queries are evaluated on the
 /// executor of one of the waiters, or by the [QueryEvaluator] if they are long.
@@ -61,12 +62,14 @@ public final class BlockingQueries {
   /// @param fallback evaluates long queries, and those of groups whose own executors have been shut
   ///   down
   /// @param limit maximum number of waiters
-  public BlockingQueries(Supplier<Snapshot> snapshots, Timers timers, Executor fallback, int limit) {
+  public BlockingQueries(
+      Supplier<Snapshot> snapshots, Timers timers, Executor fallback, int limit) {
     this(snapshots, timers, fallback, limit, HeapShare.BLOCKING_QUERIES.bytes());
   }
 
   /// @param limitBytes maximum total size of long queries
-  BlockingQueries(Supplier<Snapshot> snapshots, Timers timers, Executor fallback, int limit, long limitBytes) {
+  BlockingQueries(
+      Supplier<Snapshot> snapshots, Timers timers, Executor fallback, int limit, long limitBytes) {
     this.timers = timers;
     this.limitBytes = limitBytes;
     this.snapshots = snapshots;
@@ -85,8 +88,8 @@ public final class BlockingQueries {
   }
 
   /// Delivers the result on this thread if it is newer than what the client has seen ([#passes]),
-  /// otherwise as soon as it is. A long query is always answered later, and a large one that
-  /// has just been answered after its pause.
+  /// otherwise as soon as it is. A long query is always answered later, and a large one that has
+  /// just been answered after its pause.
   ///
   /// @param bytes memory of the query
   /// @param askedIndex the index that the client has seen

@@ -1,9 +1,9 @@
 package org.consulkv.server.blocking;
 
-import java.util.concurrent.atomic.AtomicBoolean;
-import org.consulkv.server.blocking.QueryEvaluator.Evaluation;
 import java.lang.ref.SoftReference;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.consulkv.server.blocking.QueryEvaluator.Evaluation;
 import org.consulkv.server.blocking.QueryEvaluator.Place;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
@@ -14,11 +14,12 @@ import org.jspecify.annotations.Nullable;
 
 /// All waiters with equal queries: they share one evaluation and one registration of watches.
 ///
-/// The group is armed, being evaluated, or pausing after the answer to a large query. While it is armed, no waiter's index is below that
-/// of the last evaluation, and nothing that this evaluation read has changed since, unless a
-/// refresh has already been scheduled. While it is not armed, an evaluation is in progress or due that
-/// will consider every waiter. A change after an evaluation fires the watches from that evaluation,
-/// or is detected when they are armed, so no waiter misses it.
+/// The group is armed, being evaluated, or pausing after the answer to a large query. While it is
+/// armed, no waiter's index is below that of the last evaluation, and nothing that this evaluation
+/// read has changed since, unless a refresh has already been scheduled. While it is not armed, an
+/// evaluation is in progress or due that will consider every waiter. A change after an evaluation
+/// fires the watches from that evaluation, or is detected when they are armed, so no waiter misses
+/// it.
 ///
 /// Threading: guarded by its own lock. Queries are evaluated and results delivered without the
 /// lock, and the apply thread never takes it.
@@ -82,7 +83,8 @@ final class QueryGroup<R> {
       return Joined.CLOSED;
     }
     boolean passes =
-        (armed || paused) && BlockingQueries.passes(evaluatedIndex, restoreIndex, member.askedIndex);
+        (armed || paused)
+            && BlockingQueries.passes(evaluatedIndex, restoreIndex, member.askedIndex);
     // A refresh does not answer a waiter whose greater index is from before a restore.
     if (passes && (!large || member.askedIndex > evaluatedIndex)) {
       return Joined.PASSED;

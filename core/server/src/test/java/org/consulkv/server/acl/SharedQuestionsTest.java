@@ -45,7 +45,8 @@ class SharedQuestionsTest {
   void evaluatesOnceForAllTokensWithEqualRights() {
     server.node.put("app/a", "1");
     server.node.put("secret", "1");
-    BlockingQueries blocking = new BlockingQueries(server::state, new VirtualTime(), Runnable::run, 100);
+    BlockingQueries blocking =
+        new BlockingQueries(server::state, new VirtualTime(), Runnable::run, 100);
     for (int i = 0; i < 10; i++) {
       Token token = server.token("p" + i, "key_prefix \"app/\" { policy = \"read\" }");
       Authorizer authorizer = server.resolver.resolve(server.state(), token.secret()).authorizer();

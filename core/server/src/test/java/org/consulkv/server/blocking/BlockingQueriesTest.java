@@ -210,7 +210,8 @@ class BlockingQueriesTest {
   @Test
   void refusesTooMuchMemoryForLongQueries() {
     node.put("a", "1");
-    var few = new BlockingQueries(node.store::snapshot, new VirtualTime(), Runnable::run, 100, 100_000);
+    var few =
+        new BlockingQueries(node.store::snapshot, new VirtualTime(), Runnable::run, 100, 100_000);
     ParkedQuery first = few.ask(Get.of("a"), 60_000, 1000, asker);
     assertThatThrownBy(() -> few.ask(Get.of("b"), 60_000, 1000, asker))
         .isInstanceOf(ApiException.class);
@@ -333,7 +334,8 @@ class BlockingQueriesTest {
 
   @Test
   void releasesTheMemoryOfALongQueryThatWasRefused() {
-    var few = new BlockingQueries(node.store::snapshot, new VirtualTime(), Runnable::run, 1, 100_000);
+    var few =
+        new BlockingQueries(node.store::snapshot, new VirtualTime(), Runnable::run, 1, 100_000);
     ParkedQuery first = few.ask(Get.of("a"), 1000, asker);
     assertThatThrownBy(() -> few.ask(Get.of("b"), 60_000, 1000, asker))
         .isInstanceOf(ApiException.class);
@@ -346,7 +348,8 @@ class BlockingQueriesTest {
 
   @Test
   void countsTheWatchesOfAQueryAsItsMemory() {
-    var few = new BlockingQueries(node.store::snapshot, new VirtualTime(), Runnable::run, 10, 20_000);
+    var few =
+        new BlockingQueries(node.store::snapshot, new VirtualTime(), Runnable::run, 10, 20_000);
     BlockingQuery<Optional<KvEntry>> many =
         (snapshot, watches) -> {
           for (int i = 0; i < 1000; i++) {

@@ -23,7 +23,8 @@ class QueryEvaluatorTest {
   private final Store store = new Store();
   private final ManualEventLoop loop = new ManualEventLoop();
   private final ManualEventLoop otherThread = new ManualEventLoop();
-  private final BlockingQueries queries = new BlockingQueries(store::snapshot, new VirtualTime(), otherThread, 100);
+  private final BlockingQueries queries =
+      new BlockingQueries(store::snapshot, new VirtualTime(), otherThread, 100);
   private final RecordingWaiter<Long> waiter = new RecordingWaiter<>(loop);
 
   /// Visits so many rows, and returns the index of the state.

@@ -1,7 +1,5 @@
 package org.consulkv.server.membership;
 
-import org.jspecify.annotations.Nullable;
-import java.util.stream.Stream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -9,10 +7,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.consulkv.server.peer.ClusterMember;
 import org.consulkv.server.peer.ClusterMember.ServerPart;
 import org.consulkv.server.peer.ClusterMember.Status;
 import org.consulkv.server.peer.ClusterMembers;
+import org.jspecify.annotations.Nullable;
 
 /// A pool that says what the test wants.
 public final class FakeClusterMembers implements ClusterMembers {
@@ -70,7 +70,8 @@ public final class FakeClusterMembers implements ClusterMembers {
   }
 
   private void changed(@Nullable ClusterMember before, @Nullable ClusterMember after) {
-    if (Stream.of(before, after).anyMatch(member -> member != null && member.server().isPresent())) {
+    if (Stream.of(before, after)
+        .anyMatch(member -> member != null && member.server().isPresent())) {
       serverListeners.forEach(Runnable::run);
     }
     listeners.forEach(Runnable::run);

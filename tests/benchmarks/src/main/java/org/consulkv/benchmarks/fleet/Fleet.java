@@ -8,7 +8,6 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import org.consulkv.gossip.serf.MemberStatus;
 import org.consulkv.ports.SystemTimers;
@@ -28,15 +27,6 @@ public final class Fleet implements AutoCloseable {
 
   private static final int AGENTS_PER_LOAD_BALANCER = 10;
 
-  private static final String SETTINGS =
-      """
-      node_name = "agent-%d"
-      bind_addr = "127.1.%d.%d"
-      data_dir = "unused"
-      ports { serf_lan = %d }
-      retry_join = ["127.0.0.1:%s"]
-      """;
-
   private final SharedNetwork network = new SharedNetwork();
   private final SystemTimers timers = new SystemTimers();
   private final LongAdder failedRequests = new LongAdder();
@@ -54,11 +44,12 @@ public final class Fleet implements AutoCloseable {
   /// @param lanPort the gossip port of the agents
   /// @param serverPorts the gossip ports of the servers
   public void start(int count, int lanPort, List<Integer> serverPorts) {
-    String join = String.join("\", \"127.0.0.1:", serverPorts.stream().map(String::valueOf).toList());
+    String join =
+        String.join("\", \"127.0.0.1:", serverPorts.stream().map(String::valueOf).toList());
     List<CompletableFuture<LightAgent>> starting =
         IntStream.range(0, count)
             .mapToObj(i -> {
-              String settings = String.format(Locale.ROOT, SETTINGS, i, i / 250, 1 + i % 250, lanPort, join);
+              String settings = settings(i, lanPort, join);
               boolean balances = i % AGENTS_PER_LOAD_BALANCER == 0;
               return CompletableFuture.supplyAsync(
                   () -> new LightAgent(settings, balances, network, timers, failedRequests),
@@ -66,6 +57,23 @@ public final class Fleet implements AutoCloseable {
             })
             .toList();
     starting.forEach(agent -> running.add(agent.join()));
+  }
+
+  private static String settings(int agent, int lanPort, String join) {
+    return String.format(
+        Locale.ROOT,
+        """
+        node_name = "agent-%d"
+        bind_addr = "127.1.%d.%d"
+        data_dir = "unused"
+        ports { serf_lan = %d }
+        retry_join = ["127.0.0.1:%s"]
+        """,
+        agent,
+        agent / 250,
+        1 + agent % 250,
+        lanPort,
+        join);
   }
 
   /// The number of agents that run.
@@ -99,7 +107,8 @@ public final class Fleet implements AutoCloseable {
     var members = network.members(running.get(agent).name());
     return members.size() == running.size() + stopped.size() + servers
         && members.stream()
-            .allMatch(member -> (member.status() == MemberStatus.ALIVE) != stopped.contains(member.name()));
+            .allMatch(member ->
+                (member.status() == MemberStatus.ALIVE) != stopped.contains(member.name()));
   }
 
   public boolean hasSeenKey(int agent, long index) {
@@ -118,7 +127,10 @@ public final class Fleet implements AutoCloseable {
     failed.removeAll(stopped);
     failed.removeAll(stoppedServers);
     return new Counts(
-        network.calls.sumThenReset(), network.callBytes.sumThenReset(), failedRequests.sumThenReset(), failed.size());
+        network.calls.sumThenReset(),
+        network.callBytes.sumThenReset(),
+        failedRequests.sumThenReset(),
+        failed.size());
   }
 
   @Override

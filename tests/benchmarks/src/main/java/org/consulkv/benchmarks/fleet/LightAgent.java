@@ -1,6 +1,5 @@
 package org.consulkv.benchmarks.fleet;
 
-import org.consulkv.config.ConfigLoader.LoadedConfig;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.net.InetAddress;
@@ -13,6 +12,7 @@ import java.util.concurrent.atomic.LongAdder;
 import org.consulkv.checks.CheckStatus;
 import org.consulkv.config.ConfigInput;
 import org.consulkv.config.ConfigLoader;
+import org.consulkv.config.ConfigLoader.LoadedConfig;
 import org.consulkv.config.LogLevel;
 import org.consulkv.dns.forward.RemoteServers;
 import org.consulkv.node.RunningAgent;
@@ -57,7 +57,12 @@ final class LightAgent implements AutoCloseable {
 
   /// @param settings the configuration without services, in HCL
   /// @param failures counts the requests of applications that fail
-  LightAgent(String settings, boolean loadBalancer, SharedNetwork network, Timers timers, LongAdder failures) {
+  LightAgent(
+      String settings,
+      boolean loadBalancer,
+      SharedNetwork network,
+      Timers timers,
+      LongAdder failures) {
     this.settings = settings;
     this.timers = timers;
     this.failures = failures;
@@ -74,8 +79,11 @@ final class LightAgent implements AutoCloseable {
 
   private LoadedConfig load() {
     String all =
-        settings + String.format(Locale.ROOT, SERVICE, 1, port) + String.format(Locale.ROOT, SERVICE, 2, port);
-    return ConfigLoader.load(new ConfigInput(false, List.of(), Optional.empty(), List.of(all), List.of()));
+        settings
+            + String.format(Locale.ROOT, SERVICE, 1, port)
+            + String.format(Locale.ROOT, SERVICE, 2, port);
+    return ConfigLoader.load(
+        new ConfigInput(false, List.of(), Optional.empty(), List.of(all), List.of()));
   }
 
   private void tick() {

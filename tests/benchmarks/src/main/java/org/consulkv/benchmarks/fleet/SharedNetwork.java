@@ -52,7 +52,11 @@ final class SharedNetwork implements AgentNetwork, AutoCloseable {
 
   @Override
   public GossipPool pool(
-      PoolConfig config, Keyring keyring, Clock clock, RandomSource randomSource, PoolListener listener)
+      PoolConfig config,
+      Keyring keyring,
+      Clock clock,
+      RandomSource randomSource,
+      PoolListener listener)
       throws IOException {
     PoolListener observer =
         event -> {
@@ -63,7 +67,13 @@ final class SharedNetwork implements AgentNetwork, AutoCloseable {
         };
     GossipPool pool =
         GossipPool.start(
-            config, keyring, clock, randomSource, observer, gossip.next(), () -> pools.remove(config.name()));
+            config,
+            keyring,
+            clock,
+            randomSource,
+            observer,
+            gossip.next(),
+            () -> pools.remove(config.name()));
     pools.put(config.name(), pool);
     return pool;
   }
@@ -97,7 +107,8 @@ final class SharedNetwork implements AgentNetwork, AutoCloseable {
         InetSocketAddress to, String method, Bytes request, Duration timeout) {
       calls.increment();
       CompletableFuture<Bytes> call = client.call(to, method, request, timeout);
-      var _ = call.thenAccept(response -> callBytes.add((long) request.length() + response.length()));
+      var _ =
+          call.thenAccept(response -> callBytes.add((long) request.length() + response.length()));
       return call;
     }
 

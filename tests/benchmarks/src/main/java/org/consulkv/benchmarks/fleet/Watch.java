@@ -42,7 +42,11 @@ final class Watch {
     router = agent.router();
     origin =
         new RequestOrigin(
-            agent.config().node().name(), "127.0.0.1", ResponseSettings.of(agent.config()), false, 1);
+            agent.config().node().name(),
+            "127.0.0.1",
+            ResponseSettings.of(agent.config()),
+            false,
+            1);
     this.path = path;
     this.timers = timers;
     this.failures = failures;
@@ -85,9 +89,11 @@ final class Watch {
   /// Fetches a response that is too long for a message, and returns its head. Blocks.
   private ForwardedResponse stream() {
     byte[] head = ApiCalls.API_STREAM.encodeRequest(request(path)).shared();
-    byte[] sent = ByteBuffer.allocate(Integer.BYTES + head.length).putInt(head.length).put(head).array();
+    byte[] sent =
+        ByteBuffer.allocate(Integer.BYTES + head.length).putInt(head.length).put(head).array();
     try (InputStream in =
-        router.exchange(router.anyServer(), ApiCalls.API_STREAM.name(), new ByteArrayInputStream(sent))) {
+        router.exchange(
+            router.anyServer(), ApiCalls.API_STREAM.name(), new ByteArrayInputStream(sent))) {
       Bytes response = Bytes.owning(in.readNBytes(new DataInputStream(in).readInt()));
       in.transferTo(OutputStream.nullOutputStream());
       return ApiCalls.API_STREAM.decodeResponse(response);

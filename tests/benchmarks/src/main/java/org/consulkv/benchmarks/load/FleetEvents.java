@@ -1,11 +1,11 @@
 package org.consulkv.benchmarks.load;
 
-import java.util.stream.IntStream;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,6 +21,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.consulkv.benchmarks.fleet.Fleet;
 
 /// Three servers and a [Fleet] of client agents go through a series of events. Reports for each the
@@ -33,6 +34,7 @@ public final class FleetEvents {
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final int REQUEST_TIMEOUT_MILLIS = 10_000;
   private static final Duration DEPLOYMENT = Duration.ofSeconds(10);
+  private static final Duration TOTAL_LIMIT = Duration.ofMinutes(9);
   private static final Duration IDLE = Duration.ofSeconds(15);
   private static final String METRICS = "\"telemetry\": {\"prometheus_retention_time\": \"1h\"}, ";
 
@@ -71,6 +73,7 @@ public final class FleetEvents {
   static Workload of(int agents) {
     return setting -> {
       long start = System.nanoTime();
+      Path results = Files.createTempFile("consul-benchmark", ".md");
       Process process =
           new ProcessBuilder(
                   Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -89,15 +92,31 @@ public final class FleetEvents {
                   FleetEvents.class.getName(),
                   setting.consul().toString(),
                   Integer.toString(agents))
+              .redirectOutput(results.toFile())
               .redirectError(ProcessBuilder.Redirect.INHERIT)
               .start();
-      String lines = new String(process.getInputStream().readAllBytes(), UTF_8);
-      if (process.onExit().join().exitValue() != 0) {
-        throw new IOException("the fleet has failed after these events:\n" + lines);
-      }
-      String rows = String.join(" |\n| ", lines.lines().toList());
-      return Workload.Measurement.of(System.nanoTime() - (double) start, "%d agents | | |\n| %s", agents, rows);
+      int status = awaitExit(process);
+      String rows = String.join(" |\n| ", Files.readAllLines(results));
+      Files.delete(results);
+      return Workload.Measurement.of(
+          System.nanoTime() - (double) start,
+          "%d agents%s | | |\n| %s",
+          agents,
+          status == 0 ? "" : "; **ended with status " + status + "**",
+          rows);
     };
+  }
+
+  /// Returns the exit status, and leaves no server running.
+  private static int awaitExit(Process process) {
+    Set<ProcessHandle> started = new HashSet<>(Set.of(process.toHandle()));
+    long start = System.nanoTime();
+    while (process.isAlive() && System.nanoTime() - start < TOTAL_LIMIT.toNanos()) {
+      process.children().forEach(started::add);
+      LockSupport.parkNanos(10 * POLL_NANOS);
+    }
+    started.forEach(ProcessHandle::destroyForcibly);
+    return process.onExit().join().exitValue();
   }
 
   /// Arguments: the executable of the servers, and the number of agents.
@@ -105,18 +124,21 @@ public final class FleetEvents {
     try (ThreeServers servers = ThreeServers.start(Path.of(args[0]), METRICS);
         Fleet fleet = new Fleet()) {
       var events = new FleetEvents(servers, fleet, Integer.parseInt(args[1]));
-      events.measure("all agents start", Duration.ofSeconds(120), events::start);
+      events.measure("all agents start", Duration.ofMinutes(2), events::start);
       events.measure("idle", IDLE, () -> events.poll(() -> false));
       events.measure("deployment", Duration.ofSeconds(40), events::deploy);
       events.measure("the leader is killed", Duration.ofSeconds(30), events::killLeader);
-      events.measure("all servers restart", Duration.ofSeconds(60), events::restartServers);
-      events.measure("a third fails", Duration.ofSeconds(120), events::failThird);
+      events.measure("all servers restart", Duration.ofMinutes(1), events::restartServers);
+      events.measure("a third fails", Duration.ofMinutes(2), events::failThird);
     }
   }
 
   private void start() throws IOException {
     long key = writeKey();
-    fleet.start(agents, ServerProcess.freePort(), servers.all().stream().map(ServerProcess::lanPort).toList());
+    fleet.start(
+        agents,
+        ServerProcess.freePort(),
+        servers.all().stream().map(ServerProcess::lanPort).toList());
     awaitAgents("key", agent -> fleet.hasSeenKey(agent, key));
     awaitInstances(Fleet.FIRST_PORT, 0);
     awaitMembers();
@@ -167,7 +189,8 @@ public final class FleetEvents {
   /// Returns the index of a new value of the key; one that no agent sees if the write failed.
   private long writeKey() {
     String path = "/v1/kv/" + Fleet.KEY;
-    boolean written = await("write", () -> request("PUT", path + "?flags=" + Math.abs(startNanos)).isPresent());
+    boolean written =
+        await("write", () -> request("PUT", path + "?flags=" + Math.abs(startNanos)).isPresent());
     return written ? awaitReply(path, _ -> true) : Long.MAX_VALUE;
   }
 
@@ -221,7 +244,8 @@ public final class FleetEvents {
           }
           return next[0] == fleet.size();
         });
-    long missing = all ? 0 : IntStream.range(next[0], fleet.size()).filter(condition.negate()).count();
+    long missing =
+        all ? 0 : IntStream.range(next[0], fleet.size()).filter(condition.negate()).count();
     record(all ? name : name + " (" + missing + " agents missing)", all);
   }
 
@@ -242,7 +266,9 @@ public final class FleetEvents {
   }
 
   private void record(String name, boolean reached) {
-    times.add(String.format(Locale.ROOT, reached ? "%s %.1f s" : "%s **not within %.0f s**", name, seconds()));
+    times.add(
+        String.format(
+            Locale.ROOT, reached ? "%s %.1f s" : "%s **not within %.0f s**", name, seconds()));
   }
 
   private double seconds() {
@@ -262,13 +288,17 @@ public final class FleetEvents {
     try {
       var connection =
           (HttpURLConnection)
-              URI.create("http://127.0.0.1:" + server.http().getPort() + path).toURL().openConnection();
+              URI.create("http://127.0.0.1:" + server.http().getPort() + path)
+                  .toURL()
+                  .openConnection();
       connection.setRequestMethod(method);
       connection.setConnectTimeout(REQUEST_TIMEOUT_MILLIS);
       connection.setReadTimeout(REQUEST_TIMEOUT_MILLIS);
       try (var body = connection.getInputStream()) {
         return Optional.of(
-            new Reply(connection.getHeaderFieldLong("X-Consul-Index", 0), new String(body.readAllBytes(), UTF_8)));
+            new Reply(
+                connection.getHeaderFieldLong("X-Consul-Index", 0),
+                new String(body.readAllBytes(), UTF_8)));
       }
     } catch (IOException _) {
       return Optional.empty(); // expected while servers are down; callers retry until their limit
@@ -284,9 +314,13 @@ public final class FleetEvents {
     double gossipBytes =
         request(server, "GET", "/v1/agent/metrics?format=prometheus")
             .map(reply ->
-                reply.body().lines()
-                    .filter(line -> line.matches("consul_memberlist_(udp_sent|udp_received|tcp_sent)\\W.*"))
-                    .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
+                reply
+                    .body()
+                    .lines()
+                    .filter(line ->
+                        line.matches("consul_memberlist_(udp_sent|udp_received|tcp_sent)\\W.*"))
+                    .mapToDouble(
+                        line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
                     .sum())
             .orElse(last.gossipBytes());
     Usage now = new Usage(server.cpuSeconds(), gossipBytes);
@@ -318,8 +352,9 @@ public final class FleetEvents {
     String line =
         String.format(
             Locale.ROOT,
-            "fleet: %s | %s | %.1f s in %.0f s | %d false failures; %d failed requests; largest server %.0f MB;"
-                + " %d calls with %.1f MB; gossip of servers %.1f MB; CPU of agents %.0f s",
+            "fleet: %s | %s | %.1f s in %.0f s | %d false failures; %d failed requests; largest"
+                + " server %.0f MB; %d calls with %.1f MB; gossip of servers %.1f MB; CPU of agents"
+                + " %.0f s",
             name,
             String.join("; ", times),
             usage.cpuSeconds(),
