@@ -42,6 +42,7 @@ import org.consulkv.server.ClusterContext;
 import org.consulkv.server.Server;
 import org.consulkv.server.access.Caller;
 import org.consulkv.server.configentry.ConfigOperations;
+import org.consulkv.server.operator.SnapshotOperations;
 import org.consulkv.server.peer.ServerReport;
 import org.consulkv.server.settings.AclSettings;
 import org.consulkv.server.settings.ServerConfig;
@@ -281,7 +282,7 @@ final class ServerNode implements AutoCloseable {
                 server::leads,
                 dependencies.clock(),
                 dependencies.timers(),
-                Thread::startVirtualThread));
+                SnapshotOperations.THREADS));
   }
 
   /// A server without a log on disk must listen for calls of other agents, too.

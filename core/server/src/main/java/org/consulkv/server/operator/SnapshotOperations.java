@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -49,10 +50,15 @@ import org.slf4j.LoggerFactory;
 
 /// Saves the state to a snapshot archive, and restores it from one.
 ///
-/// Threading: thread-safe. The methods block and compute for seconds, so each operation has a
-/// platform thread: a virtual one would keep its carrier from other requests.
+/// Threading: thread-safe. The methods block, so the operations call them on [#THREADS].
 public final class SnapshotOperations {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotOperations.class);
+
+  /// Gives each task a platform thread. Saving and restoring compute for seconds, and a virtual
+  /// thread would keep its carrier from other requests.
+  public static final Executor THREADS =
+      task -> Thread.ofPlatform().daemon().name("snapshot-archive").start(task);
+
   private static final int IN_FLIGHT = 16;
 
   private final ReplicatedLog<Outcome> log;
@@ -104,7 +110,7 @@ public final class SnapshotOperations {
               throw new UncheckedIOException("failed to close an archive", e);
             }
           },
-          task -> Thread.ofPlatform().daemon().name("snapshot-archive").start(task));
+          THREADS);
     }
 
     R runBlocking(SnapshotOperations snapshots, Caller caller) throws IOException;
