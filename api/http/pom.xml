@@ -48,6 +48,10 @@
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>
+      <artifactId>netty-codec-http2</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
       <artifactId>netty-transport-classes-epoll</artifactId>
     </dependency>
     <!-- BoringSSL for HTTPS (ADR 0260), without the builds for other systems, which use the JDK's TLS. -->

@@ -1,5 +1,7 @@
 package org.consulkv.http;
 
+import io.netty.handler.ssl.ApplicationProtocolConfig;
+import io.netty.handler.ssl.ApplicationProtocolNames;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.OpenSsl;
@@ -56,6 +58,13 @@ final class Certificates {
 
   private static SslContext build(SslContextBuilder builder, TlsConfig config) {
     builder.protocols(config.protocols());
+    builder.applicationProtocolConfig(
+        new ApplicationProtocolConfig(
+            ApplicationProtocolConfig.Protocol.ALPN,
+            ApplicationProtocolConfig.SelectorFailureBehavior.NO_ADVERTISE,
+            ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
+            ApplicationProtocolNames.HTTP_2,
+            ApplicationProtocolNames.HTTP_1_1));
     if (!config.enabledSuites().isEmpty()) {
       builder.ciphers(config.enabledSuites());
     }

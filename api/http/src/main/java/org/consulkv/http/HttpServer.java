@@ -50,6 +50,7 @@ import org.consulkv.http.kv.KvRoutes;
 import org.consulkv.http.listener.HttpLimits;
 import org.consulkv.http.listener.HttpListener;
 import org.consulkv.http.listener.ListenerConfig;
+import org.consulkv.http.listener.StreamBudget;
 import org.consulkv.http.openapi.OpenApiRoute;
 import org.consulkv.http.operator.OperatorRoutes;
 import org.consulkv.http.query.QueryRoutes;
@@ -123,7 +124,8 @@ public final class HttpServer implements AutoCloseable {
             config.http().maxHeaderBytes(),
             config.http().responseHeaders(),
             0,
-            MemoryBudget.INPUT);
+            MemoryBudget.INPUT,
+ StreamBudget.PROCESS);
     SslContext tls = secure.isEmpty() ? null : Certificates.of(config, agent.autoCertificate());
     AuditLog audit = AuditLog.open(config.audit(), agent.metrics(), new SystemClock());
     ApiDispatcher api = api(agent, audit);

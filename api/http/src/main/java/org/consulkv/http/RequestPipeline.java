@@ -47,6 +47,11 @@ final class RequestPipeline implements RequestHandler {
   }
 
   @Override
+  public boolean hasAnyPermission() {
+    return RequestBudget.hasAnyPermission(call);
+  }
+
+  @Override
   public boolean streamsBody() {
     return mayWrite && call.streamsBody();
   }

@@ -35,7 +35,7 @@ final class DevAgent implements AutoCloseable {
   /// running cluster.
   ///
   /// @param folder for its output
-  static DevAgent start(Path folder) throws IOException {
+  static DevAgent start(Path folder, String... options) throws IOException {
     int http = FreePort.next();
     Path log = folder.resolve("agent.log");
     List<String> command =
@@ -49,6 +49,7 @@ final class DevAgent implements AutoCloseable {
                 "-dns-port=-1",
                 "-grpc-port=-1",
                 "-http-port=" + http));
+    command.addAll(List.of(options));
     for (String port : List.of("server", "serf-lan", "serf-wan")) {
       command.add("-" + port + "-port=" + FreePort.next());
     }

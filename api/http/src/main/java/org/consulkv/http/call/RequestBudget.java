@@ -53,6 +53,13 @@ public final class RequestBudget {
                 : GRANTED);
   }
 
+  /// Whether this agent knows, without asking a server, that the caller has any permission.
+  public static boolean hasAnyPermission(ApiCall call) {
+    Authenticator access = call.api().access();
+    return !access.isEnabled()
+        || (call.parseQuery() == null && isKnownToHavePermission(access, call.effectiveToken()));
+  }
+
   private static boolean isKnownToHavePermission(Authenticator access, String secret) {
     try {
       return access.authenticate(secret, AuditTrail.NONE).hasAnyPermission();

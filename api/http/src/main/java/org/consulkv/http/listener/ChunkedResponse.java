@@ -15,8 +15,8 @@ import java.util.zip.GZIPOutputStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A response that is sent while it is produced: in chunks or, to an HTTP/1.0 client, until the
-/// connection is closed.
+/// A response that is sent while it is produced: in chunks, in the frames of an HTTP/2 stream or, to
+/// an HTTP/1.0 client, until the connection is closed.
 ///
 /// Threading: thread-safe; bytes are sent in the order of the calls.
 final class ChunkedResponse implements ResponseStream {
@@ -35,7 +35,7 @@ final class ChunkedResponse implements ResponseStream {
   private final Semaphore pieceRoom = new Semaphore(HttpLimits.AHEAD_BYTES);
   private volatile boolean closed;
 
-  /// @param chunks false for HTTP/1.0
+  /// @param chunks true for HTTP/1.1
   /// @param ended called on the event loop after the last byte was written
   /// @param stalledClient how long [#write] waits for a client that reads nothing
   ChunkedResponse(Channel channel, boolean chunks, Runnable ended, Duration stalledClient) {

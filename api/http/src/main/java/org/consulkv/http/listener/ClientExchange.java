@@ -1,5 +1,7 @@
 package org.consulkv.http.listener;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.EventLoop;
@@ -14,12 +16,14 @@ import java.util.concurrent.CompletableFuture;
 import org.consulkv.ports.MemoryBudget;
 import org.jspecify.annotations.Nullable;
 
-/// A request that a client sent to this agent, and its response.
+/// A request that a client sent to this agent, and its response, in any version of HTTP.
 ///
 /// Threading: the connection's event loop, except [#send], [#stream] and the reader of
 /// [#bodyStream].
 final class ClientExchange implements Exchange {
-  private final HttpConnection connection;
+  private static final Logger LOG = LoggerFactory.getLogger(ClientExchange.class);
+
+  private final ExchangeChannel connection;
   private final boolean keepAlive;
   private final boolean gzip;
   private final boolean head;
@@ -41,7 +45,7 @@ final class ClientExchange implements Exchange {
   /// @param headBytes length of the request line and headers
   /// @param memory counts the request's memory if its head is long
   ClientExchange(
-      HttpConnection connection,
+      ExchangeChannel connection,
       HttpRequest request,
       RequestHandler handler,
       int headBytes,
@@ -110,23 +114,53 @@ final class ClientExchange implements Exchange {
   public void send(Response reply) {
     EventLoop loop = loop();
     if (loop.inEventLoop()) {
-      connection.answer(this, reply);
+      answer(reply);
     } else {
-      loop.execute(() -> connection.answer(this, reply));
+      loop.execute(() -> answer(reply));
+    }
+  }
+
+  private void answer(Response reply) {
+    if (!connection.awaitsResponse(this)) {
+      reply.release();
+      return;
+    }
+    if (gzip) {
+      reply.compressElsewhereIfLong();
+    }
+    if (reply.isLong()) {
+      sendInPieces(reply);
+      return;
+    }
+    try {
+      connection.respond(this, reply);
+    } catch (OutOfMemoryError e) {
+      LOG.warn("closing HTTP connection: out of memory for a response", e);
+      ChannelWrites.close(connection.channel());
+    } finally {
+      reply.release();
+    }
+  }
+
+  private void beginStream(Response reply, ChunkedResponse answer) {
+    if (connection.awaitsResponse(this)) {
+      connection.beginStream(this, reply);
+    } else {
+      answer.onDisconnect();
     }
   }
 
   @Override
   public ResponseStream stream(Response reply) {
     ChunkedResponse chunked = chunkedResponse();
-    loop().execute(() -> connection.beginStream(this, reply, chunked));
+    loop().execute(() -> beginStream(reply, chunked));
     return chunked;
   }
 
   @Override
   public PacedResponse streamPaced(Response reply) {
     ChunkedResponse chunked = chunkedResponse();
-    connection.beginStream(this, reply, chunked);
+    beginStream(reply, chunked);
     return new PacedResponse(connection.channel(), chunked, chunks());
   }
 
@@ -136,12 +170,11 @@ final class ClientExchange implements Exchange {
   }
 
   /// Sends a long response: its body is written by a virtual thread while the client reads it.
-  void sendInPieces(Response reply) {
+  private void sendInPieces(Response reply) {
     finish(); // it no longer waits for a change
     boolean compresses = gzip && reply.isCompressible();
     ChunkedResponse answer = chunkedResponse();
-    connection.beginStream(
-        this, compresses ? reply.headerLines(ResponseEncoder.GZIP) : reply, answer);
+    beginStream(compresses ? reply.headerLines(ResponseEncoder.GZIP) : reply, answer);
     if (head) {
       reply.release();
       streamEnded();
@@ -174,7 +207,7 @@ final class ClientExchange implements Exchange {
   }
 
   boolean chunks() {
-    return !http10;
+    return !http10 && connection.usesChunks();
   }
 
   /// Whether the client allows further requests on this connection.
@@ -211,8 +244,16 @@ final class ClientExchange implements Exchange {
     stream = bodyStream;
   }
 
-  @Nullable PendingResponse waiting() {
-    return waiting;
+  /// Whether it is a blocking query or a stream that waits for a change.
+  boolean waitsForChange() {
+    return waiting != null && waiting.isForChange();
+  }
+
+  /// The listener stops: ends the wait for a change.
+  void stopWaiting() {
+    if (waiting != null && waiting.isForChange()) {
+      waiting.answerNow();
+    }
   }
 
   boolean received() {
@@ -287,17 +328,36 @@ final class ClientExchange implements Exchange {
         && (expectsContinue || body.length() > HttpLimits.DISCARDED_BODY_BYTES);
   }
 
+  /// Whether the request is answered without waiting for its body.
+  boolean needsNoBody() {
+    return handler instanceof ProtocolError || refusesBody();
+  }
+
   /// Whether the body is so long that not even discarding it is acceptable.
   boolean exceedsDiscardLimit() {
     return body != null && body.length() > body.limit() + HttpLimits.DISCARDED_BODY_BYTES;
   }
 
+  /// The whole body has arrived.
+  void endBody() {
+    received = true;
+    if (stream != null) {
+      stream.end();
+    }
+  }
+
+  @SuppressWarnings("CatchingUnchecked") // the client gets a response to every request
   void start() {
     started = true;
     if (memory != null) {
       memory.complete();
     }
-    handler.handle(this);
+    try {
+      handler.handle(this);
+    } catch (Exception e) {
+      LOG.error("HTTP request failed with an unexpected error", e);
+      answer(Response.text(500, "internal error, see the log of the agent"));
+    }
   }
 
   /// Called when the last byte of a streamed response was written.
@@ -318,8 +378,12 @@ final class ClientExchange implements Exchange {
     if (kept != null && kept.memoryBytes() > MemoryBudget.SMALL_BYTES) {
       kept.discard();
     }
+    PendingResponse pending = waiting;
     finish();
     body = kept;
+    if (pending != null) {
+      pending.onClientDisconnected();
+    }
   }
 
   /// Frees the request's memory.

@@ -17,12 +17,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The connection of one client. Requests are answered in the order in which they arrive.
+/// The HTTP/1 connection of one client. Requests are answered in the order in which they arrive.
 ///
 /// Threading: the channel's event loop.
-final class HttpConnection extends ChannelInboundHandlerAdapter {
-  private static final Logger LOG = LoggerFactory.getLogger(HttpConnection.class);
-
+final class HttpConnection extends ChannelInboundHandlerAdapter implements ExchangeChannel {
   private final HttpListener listener;
   private final RequestHandlers application;
   private final Channel channel;
@@ -59,8 +57,26 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     decoder = new RequestDecoder(decoding, this, listener.headerTimeout());
   }
 
-  Channel channel() {
+  @Override
+  public Channel channel() {
     return channel;
+  }
+
+  @Override
+  public Channel socket() {
+    return channel;
+  }
+
+  @Override
+  public boolean usesChunks() {
+    return true;
+  }
+
+  /// The first bytes are the preface of HTTP/2: replaces this handler and its decoder.
+  void switchToHttp2() {
+    channel.pipeline().remove(this);
+    listener.serveHttp2(channel);
+    channel.pipeline().remove(decoder); // passes on the bytes that it holds
   }
 
   /// The decoder, which precedes this handler in the channel's pipeline.
@@ -68,8 +84,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     return decoder;
   }
 
-  /// Counts a request that uses much memory; it ends with the connection.
-  MemoryBudget.Transfer beginTransfer() {
+  @Override
+  public MemoryBudget.Transfer beginTransfer() {
     return listener.beginTransfer(channel);
   }
 
@@ -140,10 +156,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     exchange.receive(content.content());
     if (content instanceof LastHttpContent) {
       reading = null;
-      exchange.markReceived();
-      if (exchange.streamedBody() != null) {
-        exchange.streamedBody().end();
-      }
+      exchange.endBody();
       handleRequests();
     } else if (exchange == current && exchange.exceedsDiscardLimit()) {
       exchange.markReceived();
@@ -182,7 +195,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
           break;
         }
         slice.count();
-        start(current);
+        current.start();
       }
     } finally {
       handlingRequests = false;
@@ -228,21 +241,10 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     return reading != null;
   }
 
-  @SuppressWarnings("CatchingUnchecked") // the client gets a response to every request
-  private void start(ClientExchange exchange) {
-    try {
-      exchange.start();
-    } catch (Exception e) {
-      LOG.error("HTTP request failed with an unexpected error", e);
-      if (exchange == current) {
-        answer(exchange, Response.text(500, "internal error, see the log of the agent"));
-      }
-    }
-  }
-
   /// Pauses reading from the socket while too many requests or bytes are waiting, and resumes it
   /// afterwards.
-  void updateReading() {
+  @Override
+  public void updateReading() {
     boolean behind = decoder.isBehind();
     if (behind && takesRequests()) {
       slice.yieldToOthers();
@@ -251,27 +253,16 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     control.setReading(room);
   }
 
+  @Override
+  public boolean awaitsResponse(ClientExchange exchange) {
+    return exchange == current && channel.isActive();
+  }
+
   /// Sends a response and continues with the next request.
-  void answer(ClientExchange exchange, Response reply) {
-    if (exchange != current || !channel.isActive()) {
-      reply.release();
-      return;
-    }
-    if (exchange.acceptsGzip()) {
-      reply.compressElsewhereIfLong();
-    }
-    if (reply.isLong()) {
-      exchange.sendInPieces(reply);
-      return;
-    }
+  @Override
+  public void respond(ClientExchange exchange, Response reply) {
     boolean last = endsWith(exchange) || reply.closes();
-    try {
-      listener.encoder().write(channel, exchange, reply, !last);
-    } catch (OutOfMemoryError e) {
-      LOG.warn("closing HTTP connection: out of memory for a response", e);
-      ChannelWrites.close(channel);
-      return;
-    }
+    listener.encoder().write(channel, exchange, reply, !last);
     finish(exchange, last);
   }
 
@@ -283,17 +274,15 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         || !exchange.received();
   }
 
-  void beginStream(ClientExchange exchange, Response reply, ChunkedResponse answer) {
-    if (exchange != current || !channel.isActive()) {
-      answer.onDisconnect();
-      return;
-    }
+  @Override
+  public void beginStream(ClientExchange exchange, Response reply) {
     boolean last = endsWith(exchange) || exchange.isHttp10();
     listener.encoder().writeStreamHead(channel, exchange, reply, !last);
     channel.flush();
   }
 
-  void streamEnded(ClientExchange exchange) {
+  @Override
+  public void streamEnded(ClientExchange exchange) {
     if (exchange == current) {
       finish(exchange, endsWith(exchange) || exchange.isHttp10());
     }
@@ -323,26 +312,17 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
   }
 
   /// The listener stops: answers a blocking query, or closes an idle connection.
-  void stop() {
-    ClientExchange exchange = current;
-    if (exchange == null) {
+  private void stop() {
+    if (current == null) {
       ChannelWrites.close(channel);
-      return;
-    }
-    PendingResponse blockingQuery = waitingForChange(exchange);
-    if (blockingQuery != null) {
-      blockingQuery.answerNow();
+    } else {
+      current.stopWaiting();
     }
   }
 
   /// Whether the current request is a blocking query that waits for a change.
   boolean waitsForChange() {
-    return current != null && waitingForChange(current) != null;
-  }
-
-  private static @Nullable PendingResponse waitingForChange(ClientExchange exchange) {
-    PendingResponse waiting = exchange.waiting();
-    return waiting != null && waiting.isForChange() ? waiting : null;
+    return current != null && current.waitsForChange();
   }
 
   @Override
@@ -355,7 +335,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
 
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
-    if (event instanceof ChannelInputShutdownEvent) {
+    if (event == HttpListener.Event.STOP) {
+      stop();
+    } else if (event instanceof ChannelInputShutdownEvent) {
       inputEnded = true;
       ClientExchange exchange = current;
       if (reading != null && reading.streamedBody() != null) {
@@ -365,7 +347,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         closeGracefully(); // its last responses may not have been sent yet
       } else if (exchange == null
           || ending
-          || waitingForChange(exchange) != null
+          || exchange.waitsForChange()
           || !exchange.ready()) {
         ChannelWrites.close(channel);
       }
@@ -374,7 +356,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelInactive(ChannelHandlerContext context) {
-    listener.remove(this);
+    listener.remove(channel);
     unsent.update();
     ClientExchange exchange = current;
     current = null;
@@ -383,32 +365,12 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
       reading.streamedBody().markIncomplete();
     }
     if (exchange != null) {
-      PendingResponse waiting = exchange.waiting();
       exchange.abandon();
-      if (waiting != null) {
-        waiting.onClientDisconnected();
-      }
     }
   }
 
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-    if (cause.getCause() instanceof NotSslRecordException) {
-      // The exception's message contains the request, with its token.
-      LOG.atDebug()
-          .addKeyValue("address", channel.remoteAddress())
-          .log("HTTPS connection failed: not TLS");
-    } else if (cause instanceof IOException || cause.getCause() instanceof SSLException) {
-      LOG.atDebug()
-          .addKeyValue("address", channel.remoteAddress())
-          .setCause(cause)
-          .log("HTTP connection failed");
-    } else {
-      LOG.atError()
-          .addKeyValue("address", channel.remoteAddress())
-          .setCause(cause)
-          .log("closing HTTP connection after an unexpected error");
-    }
-    ChannelWrites.close(channel);
+    ChannelFailures.handle(channel, cause);
   }
 }

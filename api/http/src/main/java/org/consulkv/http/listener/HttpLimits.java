@@ -10,11 +10,30 @@ public final class HttpLimits {
   /// Bytes of pipelined requests of one connection that may wait before reading from it pauses.
   public static final int PIPELINED_BYTES = 1 << 20;
 
-  /// Requests that one connection may start before other connections of its event loop proceed.
+  /// Requests, or frames of HTTP/2, that one connection may start before other connections of its event loop proceed.
   public static final int REQUESTS_PER_SLICE = 16;
 
   /// Time that these requests may take together.
   public static final Duration SLICE = Duration.ofMillis(1);
+
+  /// Open streams of one HTTP/2 connection.
+  public static final int STREAMS_PER_CONNECTION = 1000;
+
+  /// Streams of one connection that may be reset within [#RESET_PERIOD]; with more, the connection
+  /// is closed. A client can cancel all its blocking queries twice.
+  public static final int RESETS = 2 * STREAMS_PER_CONNECTION;
+
+  public static final Duration RESET_PERIOD = Duration.ofSeconds(10);
+
+  /// How long a stream still counts for its client if it was reset while its handler was working.
+  public static final Duration ABANDONED_STREAM = Duration.ofSeconds(1);
+
+  /// Unsent bytes of a stream that do not count in the budget for output.
+  public static final int UNSENT_STREAM_BYTES = 1024;
+
+  /// Unsent bytes of an HTTP/2 connection at which reading from it pauses. Flow control keeps
+  /// bodies below this, so only headers and replies to control frames reach it.
+  public static final int UNSENT_FRAME_BYTES = 256 * 1024;
 
   /// Bytes of a body above its limit that are read and discarded, so that the connection can be
   /// reused.

@@ -39,11 +39,18 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Listens for HTTP/1.1 connections on TCP addresses and Unix sockets, with or without TLS.
+/// Listens on TCP addresses and Unix sockets, with or without TLS. The first bytes of a connection
+/// decide between HTTP/1 and HTTP/2.
 ///
 /// Threading: thread-safe. Each connection belongs to one event loop.
 public final class HttpListener implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(HttpListener.class);
+
+  /// Events that the listener sends through the pipeline of a connection.
+  enum Event {
+    /// Answer blocking queries at once, and close the connection after the requests in progress.
+    STOP
+  }
 
   private final ListenerConfig config;
   private final RequestHandlers application;
@@ -51,7 +58,7 @@ public final class HttpListener implements AutoCloseable {
   private volatile int maxConnectionsPerClient;
   private final ConnectionsByAddress clients =
       new ConnectionsByAddress(() -> maxConnectionsPerClient);
-  private final Set<HttpConnection> connections = ConcurrentHashMap.newKeySet();
+  private final Set<Channel> connections = ConcurrentHashMap.newKeySet();
   private final AtomicInteger connectionCount = new AtomicInteger();
   private final SocketTransport transport;
   private final EventLoopGroup loops;
@@ -217,10 +224,17 @@ public final class HttpListener implements AutoCloseable {
       }
       HttpConnection connection =
           new HttpConnection(HttpListener.this, application, channel, decoder);
-      connections.add(connection);
+      connections.add(channel);
       connectionCount.incrementAndGet();
       channel.pipeline().addLast(connection.decoder(), connection);
     }
+  }
+
+  /// Adds the handlers of HTTP/2 to a connection.
+  void serveHttp2(Channel channel) {
+    var admission =
+        new StreamAdmission(channel, clients, () -> maxConnectionsPerClient > 0, config.streams());
+    Http2ServerConnection.serve(this, application, channel, admission, config.maxHeaderBytes());
   }
 
   private boolean admit(Channel channel, InetAddress client) {
@@ -254,7 +268,7 @@ public final class HttpListener implements AutoCloseable {
   }
 
   /// Counts a request that uses much memory. If unfinished requests use too much memory together,
-  /// the connection of the slowest is closed.
+  /// the connection or stream of the slowest is closed.
   MemoryBudget.Transfer beginTransfer(Channel channel) {
     return config
         .input()
@@ -280,7 +294,7 @@ public final class HttpListener implements AutoCloseable {
     return stopping;
   }
 
-  void remove(HttpConnection connection) {
+  void remove(Channel connection) {
     connections.remove(connection);
     if (connectionCount.decrementAndGet() == 0 && stopping) {
       drained.complete(null);
@@ -297,9 +311,7 @@ public final class HttpListener implements AutoCloseable {
   public void stop(Duration maxWait) {
     stopping = true;
     bound.forEach(channel -> channel.close().awaitUninterruptibly());
-    for (HttpConnection connection : connections) {
-      connection.channel().eventLoop().execute(connection::stop);
-    }
+    connections.forEach(channel -> channel.pipeline().fireUserEventTriggered(Event.STOP));
     if (connectionCount.get() > 0) {
       drained.completeOnTimeout(null, maxWait.toNanos(), TimeUnit.NANOSECONDS).join();
     }
@@ -314,7 +326,7 @@ public final class HttpListener implements AutoCloseable {
     for (Path path = socketFiles.poll(); path != null; path = socketFiles.poll()) {
       UnixSockets.remove(path);
     }
-    connections.forEach(connection -> ChannelWrites.close(connection.channel()));
+    connections.forEach(ChannelWrites::close);
     loops.shutdownGracefully(0, 2, TimeUnit.SECONDS).awaitUninterruptibly(5, TimeUnit.SECONDS);
   }
 }

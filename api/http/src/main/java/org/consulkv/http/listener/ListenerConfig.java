@@ -18,6 +18,7 @@ import org.consulkv.ports.MemoryBudget;
 /// @param responseHeaders added to every response of a route
 /// @param loops number of event loops; 0 for one per processor
 /// @param input the memory budget of requests that have not arrived completely
+/// @param streams the memory budget of the streams of HTTP/2
 public record ListenerConfig(
     List<ListenAddress> addresses,
     List<ListenAddress> tlsAddresses,
@@ -28,7 +29,8 @@ public record ListenerConfig(
     int maxHeaderBytes,
     Map<String, String> responseHeaders,
     int loops,
-    MemoryBudget input) {
+    MemoryBudget input,
+    StreamBudget streams) {
 
   public ListenerConfig {
     addresses = List.copyOf(addresses);

@@ -27,7 +27,7 @@ public final class PacedResponse {
   private final ChunkedResponse response;
   private final boolean chunks;
 
-  /// @param chunks false for HTTP/1.0
+  /// @param chunks true for HTTP/1.1
   PacedResponse(Channel channel, ChunkedResponse response, boolean chunks) {
     this.channel = channel;
     this.response = response;
@@ -104,7 +104,7 @@ public final class PacedResponse {
     response.end();
   }
 
-  /// Closes the connection, so that the client notices that the response is incomplete.
+  /// Closes the connection or the stream of HTTP/2, so that the client notices that the response is incomplete.
   public void abort() {
     ChannelWrites.close(channel);
   }

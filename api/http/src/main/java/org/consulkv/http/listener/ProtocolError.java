@@ -7,7 +7,8 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;
 
-/// Error responses to malformed HTTP requests. The connection is closed after each.
+/// Error responses to requests that no handler sees. The connection, or the stream of HTTP/2, is
+/// closed after each.
 enum ProtocolError implements RequestHandler {
   BAD_REQUEST(400, "400 Bad Request"),
   MISSING_HOST(400, "400 Bad Request: missing required Host header"),
@@ -20,7 +21,12 @@ enum ProtocolError implements RequestHandler {
           + HttpLimits.HEADER_FIELDS
           + " fields, or more bytes than"
           + " http_config.max_header_bytes"),
-  UNSUPPORTED_VERSION(505, "505 HTTP Version Not Supported: unsupported protocol version");
+  UNSUPPORTED_VERSION(505, "505 HTTP Version Not Supported: unsupported protocol version"),
+  TOO_MANY_STREAMS(
+      429,
+      "Your IP has too many concurrent requests: HTTP/2 streams count towards"
+          + " limits.http_max_conns_per_client if their token has no permissions, or if the memory"
+          + " for streams is used up");
 
   /// The response to a client with too many connections, sent before it makes a request.
   static final byte[] TOO_MANY_CONNECTIONS = tooManyConnections();

@@ -18,7 +18,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threading: the channel's event loop.
 final class RequestDecoder extends StrictRequestDecoder {
+  /// The first bytes of an HTTP/2 connection (RFC 9113, section 3.4).
+  static final String HTTP2_PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
+
   private final HttpConnection connection;
+  private boolean mayBeHttp2 = true;
   private boolean behind;
   private @Nullable Object inputEnd;
   private int headBytes;
@@ -89,6 +93,16 @@ final class RequestDecoder extends StrictRequestDecoder {
   @Override
   protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out)
       throws Exception {
+    if (mayBeHttp2 && beginsLikeHttp2(in)) {
+      if (in.readableBytes() >= HTTP2_PREFACE.length()) {
+        cancelHeaderTimer();
+        connection.switchToHttp2();
+      } else if (headerTimer == null) {
+        startHeaderTimer(context);
+      }
+      return;
+    }
+    mayBeHttp2 = false;
     if (!connection.takesRequests()) {
       behind = true;
       countHead(in.readableBytes());
@@ -106,6 +120,15 @@ final class RequestDecoder extends StrictRequestDecoder {
         startHeaderTimer(context);
       }
     }
+  }
+
+  private static boolean beginsLikeHttp2(ByteBuf in) {
+    for (int i = 0; i < Math.min(in.readableBytes(), HTTP2_PREFACE.length()); i++) {
+      if (in.getByte(in.readerIndex() + i) != HTTP2_PREFACE.charAt(i)) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /// While an earlier request is being answered, reading may be paused, so the client gets more

@@ -15,7 +15,7 @@ final class RequestDispatcher {
   /// @param headBytes length of the request line and headers
   /// @param memory counts the request's memory if its head is long
   static ClientExchange open(
-      HttpConnection connection,
+      ExchangeChannel connection,
       RequestHandlers application,
       HttpRequest request,
       int headBytes,
@@ -27,7 +27,7 @@ final class RequestDispatcher {
   }
 
   private static void prepareBody(
-      HttpConnection connection, ClientExchange exchange, HttpRequest request) {
+      ExchangeChannel connection, ClientExchange exchange, HttpRequest request) {
     RequestHandler handler = exchange.handler();
     if (handler instanceof ProtocolError) {
       return;
@@ -42,7 +42,7 @@ final class RequestDispatcher {
   }
 
   private static RequestHandler handlerFor(
-      HttpConnection connection, RequestHandlers application, HttpRequest request) {
+      ExchangeChannel connection, RequestHandlers application, HttpRequest request) {
     if (request.decoderResult().isFailure()) {
       return ProtocolError.unreadable(request.decoderResult().cause());
     }
@@ -53,7 +53,7 @@ final class RequestDispatcher {
       return ProtocolError.EXPECTATION_FAILED;
     }
     ProtocolError refusal = refusalOfHost(request);
-    return refusal != null ? refusal : application.openOn(connection.channel(), request);
+    return refusal != null ? refusal : application.openOn(connection.socket(), request);
   }
 
   /// Refuses a missing, malformed or repeated `Host` header. If a proxy and this server chose

@@ -15,6 +15,12 @@ public interface RequestHandler {
     return CompletableFuture.completedFuture(null);
   }
 
+  /// Whether the caller is known to have any permission. Only then may it have more streams of
+  /// HTTP/2 than it could have connections.
+  default boolean hasAnyPermission() {
+    return false;
+  }
+
   /// Whether to call [#handle] before the body has arrived and provide the body as
   /// [Exchange#bodyStream].
   default boolean streamsBody() {

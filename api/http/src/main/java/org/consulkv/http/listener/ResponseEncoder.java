@@ -12,7 +12,8 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
-/// Encodes responses as HTTP/1.1. All but large ones need one buffer and one write.
+/// Encodes responses as HTTP/1.1. All but large ones need one buffer and one write. HTTP/2
+/// translates the same heads ([Http2Messages]).
 ///
 /// Threading: thread-safe; each event loop has its own scratch buffer.
 final class ResponseEncoder {
@@ -49,42 +50,43 @@ final class ResponseEncoder {
     configuredHeaders = Arrays.copyOf(lines.bytes(), lines.length());
   }
 
-  /// Writes the response without flushing, and releases it in any case.
+  /// Writes the response without flushing. The caller must still release it.
   ///
   /// @throws OutOfMemoryError if there is no memory for the encoded response; a part may have been
   ///   written
   void write(Channel channel, ClientExchange exchange, Response reply, boolean keepAlive) {
-    try {
-      encode(channel, exchange, reply, keepAlive);
-    } finally {
-      reply.release();
-    }
-  }
-
-  private void encode(Channel channel, ClientExchange exchange, Response reply, boolean keepAlive) {
+    HeaderLines head = wholeHead(exchange, reply, keepAlive);
     ByteBuf owned = reply.owned();
-    SharedBody body = reply.shared();
-    byte[] shared = body == null ? null : body.plain();
-    int length = owned != null ? owned.readableBytes() : shared != null ? shared.length : 0;
-    if (exchange.acceptsGzip() && length >= HttpLimits.GZIP_MIN_BYTES && reply.fromRoute()) {
-      shared = owned != null ? Gzip.compress(owned) : compressed(body);
-      reply.release();
-      owned = null;
-      length = shared.length;
-      reply.headerLines(GZIP);
-    }
-    HeaderLines head = head(exchange, reply, keepAlive);
-    if (allowsBody(reply.status())) {
-      head.raw(CONTENT_LENGTH).number(length).end();
-    }
-    head.raw(CRLF);
-    if (exchange.isHead() || length == 0) {
+    SharedBody shared = reply.shared();
+    if (!sendsBody(exchange, reply)) {
       ChannelWrites.write(channel, copy(channel.alloc(), head, head.length()));
     } else if (owned != null) {
       writeOwned(channel, head, owned);
     } else if (shared != null) {
-      writeShared(channel, head, shared);
+      writeShared(channel, head, shared.plain());
     }
+  }
+
+  static boolean sendsBody(ClientExchange exchange, Response reply) {
+    return !exchange.isHead() && reply.bodyLength() > 0;
+  }
+
+  /// Compresses the body if the client accepts this, and returns the head, which is valid until
+  /// this event loop encodes the next one.
+  HeaderLines wholeHead(ClientExchange exchange, Response reply, boolean keepAlive) {
+    if (exchange.acceptsGzip()
+        && reply.bodyLength() >= HttpLimits.GZIP_MIN_BYTES
+        && reply.fromRoute()) {
+      ByteBuf owned = reply.owned();
+      byte[] compressed = owned != null ? Gzip.compress(owned) : compressed(reply.shared());
+      reply.release();
+      reply.body(compressed).headerLines(GZIP);
+    }
+    HeaderLines head = head(exchange, reply, keepAlive);
+    if (allowsBody(reply.status())) {
+      head.raw(CONTENT_LENGTH).number(reply.bodyLength()).end();
+    }
+    return head.raw(CRLF);
   }
 
   /// Writes `100 Continue`, without flushing.
@@ -101,12 +103,17 @@ final class ResponseEncoder {
   /// connection is closed.
   void writeStreamHead(
       Channel channel, ClientExchange exchange, Response reply, boolean keepAlive) {
+    HeaderLines head = streamHead(exchange, reply, keepAlive);
+    ChannelWrites.write(channel, copy(channel.alloc(), head, head.length()));
+  }
+
+  /// The head of a streamed response; valid until this event loop encodes the next one.
+  HeaderLines streamHead(ClientExchange exchange, Response reply, boolean keepAlive) {
     HeaderLines head = head(exchange, reply, keepAlive);
     if (exchange.chunks()) {
       head.raw(CHUNKED);
     }
-    head.raw(CRLF);
-    ChannelWrites.write(channel, copy(channel.alloc(), head, head.length()));
+    return head.raw(CRLF);
   }
 
   private byte[] statusLine(int status) {

@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Counts the bytes that a connection's client does not take in the [OutputBudget], which closes
-/// the connection if it needs the memory.
+/// Counts the bytes that a client does not take in the [OutputBudget], which closes the connection
+/// or stream if it needs the memory.
 ///
 /// Threading: the channel's event loop.
 final class UnsentOutput {
@@ -15,6 +15,7 @@ final class UnsentOutput {
 
   private final Channel channel;
   private OutputBudget.@Nullable Charge charge;
+  private long chargedBytes;
 
   UnsentOutput(Channel channel) {
     this.channel = channel;
@@ -34,11 +35,22 @@ final class UnsentOutput {
     }
   }
 
+  /// Called after a write. Counts the unsent bytes again if they have doubled.
+  void afterWrite() {
+    if (charge != null && unsentBytes() > 2 * chargedBytes) {
+      update();
+    }
+  }
+
+  private long unsentBytes() {
+    return channel.bytesBeforeWritable() + channel.config().getWriteBufferLowWaterMark();
+  }
+
   private void chargeUnsent() {
     if (charge == null && channel.isActive() && !channel.isWritable()) {
       OutputBudget.Shared shared = LastSentBody.sharedBy(channel);
-      long unsent = channel.bytesBeforeWritable() + channel.config().getWriteBufferLowWaterMark();
-      charge = OutputBudget.PROCESS.charge(Math.max(0, unsent - shared.bytes()), shared);
+      chargedBytes = unsentBytes();
+      charge = OutputBudget.PROCESS.charge(Math.max(0, chargedBytes - shared.bytes()), shared);
       charge.beginWait(() -> Thread.startVirtualThread(this::close));
     }
   }

@@ -38,7 +38,8 @@ final class EchoApplication implements RequestHandlers {
         headerBytes,
         java.util.Map.of("X-Test", "yes"),
         1,
-        input);
+        input,
+        StreamBudget.PROCESS);
   }
 
   static org.consulkv.config.ListenAddress loopback() {

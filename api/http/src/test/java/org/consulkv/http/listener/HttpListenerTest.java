@@ -246,7 +246,8 @@ class HttpListenerTest {
         tcp.maxHeaderBytes(),
         tcp.responseHeaders(),
         tcp.loops(),
-        tcp.input());
+        tcp.input(),
+        tcp.streams());
   }
 
   @Test

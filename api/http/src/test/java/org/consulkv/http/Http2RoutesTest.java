@@ -1,0 +1,76 @@
+package org.consulkv.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.consulkv.http.listener.RawHttp2Client;
+import org.consulkv.http.listener.RawHttp2Client.Stream;
+import org.consulkv.testkit.machine.Await;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/// The routes that depend on their connection, over HTTP/2.
+class Http2RoutesTest {
+  private static final String TOKEN = "x-consul-token";
+
+  private final RunningApi api = RunningApi.secured("limits { http_max_conns_per_client = 10 }");
+  private final RawHttp2Client client =
+      new RawHttp2Client(api.http.addresses().getFirst(), 1 << 30);
+
+  Http2RoutesTest() throws IOException {}
+
+  @AfterEach
+  void close() throws IOException {
+    client.close();
+    api.close();
+  }
+
+  private Stream put(String target, byte[] body) throws IOException {
+    return client.request("PUT", target, false, TOKEN, RunningApi.MANAGEMENT).send(body, true);
+  }
+
+  @Test
+  void keepsMoreBlockingQueriesThanConnectionsOnlyForCallersWithPermissions() throws IOException {
+    String target = "/v1/kv/a?recurse&index=" + api.index();
+    List<Stream> queries = new ArrayList<>();
+    for (int i = 0; i < 50; i++) {
+      queries.add(client.get(target, TOKEN, RunningApi.MANAGEMENT));
+    }
+    for (int i = 0; i < 9; i++) {
+      client.get(target);
+    }
+    assertThat(client.get(target).status()).isEqualTo(429);
+    assertThat(client.get(target, TOKEN, "unknown").status()).isEqualTo(429);
+    Await.until(() -> api.parked() == 59);
+    queries.removeFirst().reset();
+    Await.until(() -> api.parked() == 58);
+
+    assertThat(put("/v1/kv/a", new byte[5000]).status()).isEqualTo(200);
+    for (Stream query : queries) {
+      assertThat(query.status()).isEqualTo(200);
+      assertThat(query.text()).contains("A".repeat(6000));
+    }
+  }
+
+  @Test
+  void streamsShortAndLongChanges() throws IOException {
+    Stream events =
+        client.get("/v1/kv/?recurse", TOKEN, RunningApi.MANAGEMENT, "accept", "text/event-stream");
+    client.readUntil(() -> events.text().contains("event: sync"));
+    for (int length : List.of(1, 200_000, 2000, 2)) {
+      put("/v1/kv/k" + length, new byte[length]);
+      client.readUntil(() -> events.text().contains("\"k" + length + "\""));
+    }
+    events.reset();
+    Await.until(() -> api.parked() == 0);
+  }
+
+  @Test
+  void refusesLargeRequestsWithoutPermissionsAndForeignWebPages() throws IOException {
+    Stream large = client.request("PUT", "/v1/txn", false).send(new byte[100_000], true);
+    assertThat(large.status()).isEqualTo(403);
+    assertThat(client.get("/v1/status/leader", "origin", "http://evil").status()).isEqualTo(403);
+  }
+}
