@@ -7,6 +7,7 @@ import java.util.Map;
 /// The rows that take minutes, and therefore run only when they are named. System properties make
 /// them smaller for a trial: `keys`, `agents`, and `seconds` for the rows that have a fixed
 /// duration.
+/// them smaller for a trial: `keys`, `watchers`, and `seconds` for the rows that have a fixed duration.
 final class LongRows {
   static Map<String, Workload> all() {
     int keys = Integer.getInteger("keys", 1_000_000);
@@ -19,6 +20,9 @@ final class LongRows {
     rows.put("large-operations-history", LargeOperations.withHistory(keys));
     rows.put("large-rollback", LargeOperations.rollback(keys));
     rows.put("fleet", FleetEvents.of(Integer.getInteger("agents", 1_000)));
+    int watchers = Integer.getInteger("watchers", 100_000);
+    rows.put("100000-queries-h2", new MultiplexedWatchers(watchers, false));
+    rows.put("100000-streams-h2", new MultiplexedWatchers(watchers, true));
     return rows;
   }
 

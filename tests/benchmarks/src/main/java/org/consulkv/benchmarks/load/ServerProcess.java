@@ -69,6 +69,11 @@ final class ServerProcess implements AutoCloseable {
     return of(consul, DURABLE + "\"bootstrap_expect\": 1, ", freePort());
   }
 
+  /// A durable server that accepts only the default number of connections from one address.
+  static ServerProcess withDefaultLimits(Path consul) throws IOException {
+    return of(consul, DURABLE + "\"bootstrap_expect\": 1, \"limits\": {}, ", freePort());
+  }
+
   /// A durable server that keeps the history of keys, with the default limits.
   static ServerProcess withHistory(Path consul) throws IOException {
     return of(
@@ -163,8 +168,7 @@ final class ServerProcess implements AutoCloseable {
             Locale.ROOT,
             "{%s\"bind_addr\": \"127.0.0.1\", \"disable_update_check\": true, \"log_level\":"
                 + " \"warn\", \"ports\": {\"http\": %d, \"https\": %d, \"dns\": %d, \"grpc\": -1,"
-                + " \"server\": %d, \"serf_lan\": %d, \"serf_wan\": %d}, \"limits\":"
-                + " {\"http_max_conns_per_client\": 15000, \"rpc_max_conns_per_client\": 15000}}",
+                + " \"server\": %d, \"serf_lan\": %d, \"serf_wan\": %d}%s}",
             server.replace("DATA", folder.resolve("data").toString())
                 + (https ? createCertificate(consul, folder) : ""),
             port,
@@ -172,7 +176,10 @@ final class ServerProcess implements AutoCloseable {
             dnsPort,
             serverPort,
             lanPort,
-            freePort()),
+            freePort(),
+            server.contains("\"limits\"")
+                ? ""
+                : ", \"limits\": {\"http_max_conns_per_client\": 15000, \"rpc_max_conns_per_client\": 15000}"),
         UTF_8);
     var arguments = new ArrayList<>(List.of("agent", "-config-file=" + file));
     if (server.isEmpty()) {
@@ -252,6 +259,14 @@ final class ServerProcess implements AutoCloseable {
     List<String> fields = List.of(stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1));
     long ticks = Long.parseLong(fields.get(11)) + Long.parseLong(fields.get(12));
     return ticks / (double) TICKS_PER_SECOND;
+  }
+
+  /// The size of the reachable objects in bytes. Causes a full collection.
+  long liveHeapBytes() throws IOException {
+    String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
+    Process histogram = new ProcessBuilder(jcmd, "" + process.pid(), "GC.class_histogram").start();
+    String output = new String(histogram.getInputStream().readAllBytes(), UTF_8).strip();
+    return Long.parseLong(output.substring(output.lastIndexOf(' ') + 1));
   }
 
   /// Resident memory in bytes.
