@@ -125,7 +125,7 @@ public final class HttpServer implements AutoCloseable {
             config.http().responseHeaders(),
             0,
             MemoryBudget.INPUT,
- StreamBudget.PROCESS);
+            StreamBudget.PROCESS);
     SslContext tls = secure.isEmpty() ? null : Certificates.of(config, agent.autoCertificate());
     AuditLog audit = AuditLog.open(config.audit(), agent.metrics(), new SystemClock());
     ApiDispatcher api = api(agent, audit);

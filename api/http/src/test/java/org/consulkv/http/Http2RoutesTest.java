@@ -35,7 +35,7 @@ class Http2RoutesTest {
   void keepsMoreBlockingQueriesThanConnectionsOnlyForCallersWithPermissions() throws IOException {
     String target = "/v1/kv/a?recurse&index=" + api.index();
     List<Stream> queries = new ArrayList<>();
-    for (int i = 0; i < 50; i++) {
+    for (int i = 0; i < 500; i++) {
       queries.add(client.get(target, TOKEN, RunningApi.MANAGEMENT));
     }
     for (int i = 0; i < 9; i++) {
@@ -43,9 +43,9 @@ class Http2RoutesTest {
     }
     assertThat(client.get(target).status()).isEqualTo(429);
     assertThat(client.get(target, TOKEN, "unknown").status()).isEqualTo(429);
-    Await.until(() -> api.parked() == 59);
+    Await.until(() -> api.parked() == 509);
     queries.removeFirst().reset();
-    Await.until(() -> api.parked() == 58);
+    Await.until(() -> api.parked() == 508);
 
     assertThat(put("/v1/kv/a", new byte[5000]).status()).isEqualTo(200);
     for (Stream query : queries) {

@@ -15,8 +15,8 @@ import java.util.zip.GZIPOutputStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A response that is sent while it is produced: in chunks, in the frames of an HTTP/2 stream or, to
-/// an HTTP/1.0 client, until the connection is closed.
+/// A response that is sent while it is produced: in chunks, in the frames of an HTTP/2 stream or,
+/// to an HTTP/1.0 client, until the connection is closed.
 ///
 /// Threading: thread-safe; bytes are sent in the order of the calls.
 final class ChunkedResponse implements ResponseStream {

@@ -1,7 +1,5 @@
 package org.consulkv.http.listener;
 
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.EventLoop;
@@ -15,6 +13,8 @@ import java.net.SocketAddress;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.ports.MemoryBudget;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// A request that a client sent to this agent, and its response, in any version of HTTP.
 ///

@@ -22,7 +22,7 @@ import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.handler.codec.http2.Http2StreamChannel;
 import io.netty.handler.codec.http2.Http2StreamChannelOption;
 import io.netty.handler.codec.http2.UniformStreamByteDistributor;
-import io.netty.handler.flush.FlushConsolidationHandler;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.util.ReferenceCountUtil;
 import java.util.HashSet;
 import java.util.List;
@@ -35,9 +35,6 @@ import java.util.Set;
 final class Http2ServerConnection extends ChannelInboundHandlerAdapter {
   /// Only the windows of streams limit input, so that a paused body does not stall the others.
   private static final int CONNECTION_WINDOW_BYTES = 1 << 30;
-
-  /// Responses that are sent with one system call at most.
-  private static final int RESPONSES_PER_FLUSH = 256;
 
   /// Consecutive DATA frames without content; with more, the connection is closed.
   private static final int EMPTY_FRAMES = 100;
@@ -85,7 +82,7 @@ final class Http2ServerConnection extends ChannelInboundHandlerAdapter {
         .addLast(
             new Http2Input(listener, channel),
             connection.codec,
-            new FlushConsolidationHandler(RESPONSES_PER_FLUSH, true),
+            new DeferredFlush(),
             new Http2MultiplexHandler(initializer),
             connection);
     var _ = channel.writeAndFlush(new DefaultHttp2WindowUpdateFrame(CONNECTION_WINDOW_BYTES));
@@ -111,6 +108,26 @@ final class Http2ServerConnection extends ChannelInboundHandlerAdapter {
       encoderEnforceMaxRstFramesPerWindow(HttpLimits.RESETS, seconds);
       decoderEnforceMaxConsecutiveEmptyDataFrames(EMPTY_FRAMES);
       gracefulShutdownTimeoutMillis(0);
+    }
+  }
+
+  /// Sends what all streams write in one task of the event loop with one system call. Netty's
+  /// `FlushConsolidationHandler` cannot be used: it flushes when the socket's buffer becomes full,
+  /// and the codec then writes DATA frames into the middle of the frame that filled it.
+  private static final class DeferredFlush extends ChannelOutboundHandlerAdapter {
+    private boolean due;
+
+    @Override
+    public void flush(ChannelHandlerContext context) {
+      if (!due) {
+        due = true;
+        context
+            .executor()
+            .execute(() -> {
+              due = false;
+              context.flush();
+            });
+      }
     }
   }
 

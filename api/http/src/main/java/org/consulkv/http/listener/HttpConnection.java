@@ -8,14 +8,9 @@ import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.LastHttpContent;
-import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.util.ReferenceCountUtil;
-import java.io.IOException;
-import javax.net.ssl.SSLException;
 import org.consulkv.ports.MemoryBudget;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// The HTTP/1 connection of one client. Requests are answered in the order in which they arrive.
 ///
@@ -345,10 +340,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Excha
         ending = true;
       } else if (exchange == null && !ending) {
         closeGracefully(); // its last responses may not have been sent yet
-      } else if (exchange == null
-          || ending
-          || exchange.waitsForChange()
-          || !exchange.ready()) {
+      } else if (exchange == null || ending || exchange.waitsForChange() || !exchange.ready()) {
         ChannelWrites.close(channel);
       }
     }

@@ -10,7 +10,8 @@ public final class HttpLimits {
   /// Bytes of pipelined requests of one connection that may wait before reading from it pauses.
   public static final int PIPELINED_BYTES = 1 << 20;
 
-  /// Requests, or frames of HTTP/2, that one connection may start before other connections of its event loop proceed.
+  /// Requests, or frames of HTTP/2, that one connection may start before other connections of its
+  /// event loop proceed.
   public static final int REQUESTS_PER_SLICE = 16;
 
   /// Time that these requests may take together.

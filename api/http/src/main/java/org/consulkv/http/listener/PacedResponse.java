@@ -104,7 +104,8 @@ public final class PacedResponse {
     response.end();
   }
 
-  /// Closes the connection or the stream of HTTP/2, so that the client notices that the response is incomplete.
+  /// Closes the connection or the stream of HTTP/2, so that the client notices that the response is
+  /// incomplete.
   public void abort() {
     ChannelWrites.close(channel);
   }

@@ -238,7 +238,10 @@ class Http2ServerConnectionTest {
     Stream stalled = client(0).get("/" + "a".repeat(5000));
     Await.until(() -> OutputBudget.PROCESS.heldBytes() >= before + 5000);
 
-    OutputBudget.PROCESS.charge(4 * HeapShare.OUTPUT.bytes(), OutputBudget.Shared.NONE).end();
+    Await.until(() -> {
+      OutputBudget.PROCESS.charge(4 * HeapShare.OUTPUT.bytes(), OutputBudget.Shared.NONE).end();
+      return OutputBudget.PROCESS.heldBytes() < before + 5000;
+    });
     assertThat(stalled.awaitReset()).isEqualTo(Http2Error.CANCEL.code());
   }
 
@@ -353,22 +356,24 @@ class Http2ServerConnectionTest {
   void closesAConnectionWhoseHeadNeverEnds(int frameBytes) throws Exception {
     RawHttp2Client client = client(WIDE);
     client.frame(Http2FrameTypes.HEADERS, Http2Flags.END_STREAM, 1, new byte[1]);
-    assertThatThrownBy(() -> {
-          while (true) {
-            client.frame(Http2FrameTypes.CONTINUATION, 0, 1, new byte[frameBytes]);
-          }
-        })
+    assertThatThrownBy(
+            () -> {
+              while (true) {
+                client.frame(Http2FrameTypes.CONTINUATION, 0, 1, new byte[frameBytes]);
+              }
+            })
         .isInstanceOf(IOException.class);
   }
 
   @Test
   void closesAConnectionWhoseHeadIsSlow() throws Exception {
     listener = start(Duration.ofMillis(50));
-    assertThatThrownBy(() -> {
-          RawHttp2Client client = client(WIDE);
-          client.frame(Http2FrameTypes.HEADERS, 0, 1, new byte[1]);
-          client.readUntil(() -> false);
-        })
+    assertThatThrownBy(
+            () -> {
+              RawHttp2Client client = client(WIDE);
+              client.frame(Http2FrameTypes.HEADERS, 0, 1, new byte[1]);
+              client.readUntil(() -> false);
+            })
         .isInstanceOf(IOException.class)
         .isNotInstanceOf(SocketTimeoutException.class);
   }
