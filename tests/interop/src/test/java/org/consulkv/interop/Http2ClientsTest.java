@@ -33,7 +33,8 @@ class Http2ClientsTest {
   private static final String CA = "consul-agent-ca.pem";
   private static final String CERTIFICATE = "dc1-server-consul-0.pem";
   private static final String KEY = "dc1-server-consul-0-key.pem";
-  private static final String WITH_TLS = "--cacert " + CA + " --cert " + CERTIFICATE + " --key " + KEY;
+  private static final String WITH_TLS =
+      "--cacert " + CA + " --cert " + CERTIFICATE + " --key " + KEY;
 
   @TempDir static Path folder;
   private static DevAgent agent;

@@ -42,7 +42,9 @@ public final class PacedResponse {
   /// Sends content that clients may share between a short prefix and suffix.
   public void write(byte[] prefix, byte[] content, byte[] suffix) {
     int length = prefix.length + content.length + suffix.length;
-    boolean copies = content.length <= COPIED_BYTES;
+    // A copy that fills the buffer of a stream would count in the budget for each client.
+    boolean copies =
+        content.length <= Math.min(COPIED_BYTES, channel.config().getWriteBufferHighWaterMark());
     try {
       ByteBuf buffer =
           channel.alloc().directBuffer(FRAME_BYTES + (copies ? length : prefix.length));

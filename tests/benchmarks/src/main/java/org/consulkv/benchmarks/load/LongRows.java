@@ -5,9 +5,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /// The rows that take minutes, and therefore run only when they are named. System properties make
-/// them smaller for a trial: `keys`, `agents`, and `seconds` for the rows that have a fixed
-/// duration.
-/// them smaller for a trial: `keys`, `watchers`, and `seconds` for the rows that have a fixed duration.
+/// them smaller for a trial: `keys`, `agents`, `watchers`, and `seconds` for the rows that have a
+/// fixed duration.
 final class LongRows {
   static Map<String, Workload> all() {
     int keys = Integer.getInteger("keys", 1_000_000);

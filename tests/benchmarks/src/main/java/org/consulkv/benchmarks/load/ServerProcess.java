@@ -179,7 +179,8 @@ final class ServerProcess implements AutoCloseable {
             freePort(),
             server.contains("\"limits\"")
                 ? ""
-                : ", \"limits\": {\"http_max_conns_per_client\": 15000, \"rpc_max_conns_per_client\": 15000}"),
+                : ", \"limits\": {\"http_max_conns_per_client\": 15000,"
+                    + " \"rpc_max_conns_per_client\": 15000}"),
         UTF_8);
     var arguments = new ArrayList<>(List.of("agent", "-config-file=" + file));
     if (server.isEmpty()) {
