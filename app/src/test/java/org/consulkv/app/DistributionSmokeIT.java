@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.condition.OS;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -153,6 +154,14 @@ class DistributionSmokeIT {
     Files.writeString(directory.resolve("machine"), "-XX:MaxRAM=" + memory);
 
     assertThat(javaFlags("@machine", arguments)).contains("-XX:MaxHeapSize=" + (heapMib << 20));
+  }
+
+  @Test
+  void aServerInlinesLessIfJavaSeesFewCoresUnlessTheUserDecides() throws Exception {
+    boolean few = OS.LINUX.isCurrentOs() && Runtime.getRuntime().availableProcessors() <= 2;
+
+    assertThat(javaFlags("", "agent -server").contains("MaxInlineLevel")).isEqualTo(few);
+    assertThat(javaFlags("-XX:+Inline", "agent -server")).doesNotContain("MaxInlineLevel");
   }
 
   private String javaFlags(String options, String arguments) throws Exception {
