@@ -1,6 +1,7 @@
 package org.consulkv.config;
 
 import java.time.Duration;
+import org.consulkv.base.time.Durations;
 
 /// `gossip_lan` or `gossip_wan`: how often members exchange messages, and how soon one that does
 /// not answer is declared failed. All members of a pool should have the same values.
@@ -18,7 +19,7 @@ public record GossipTimings(
     Duration timeout = values.duration(key + ".probe_timeout");
     // The default timeout must fit into a shorter interval.
     if (!values.has(key + ".probe_timeout") && timeout.compareTo(interval) > 0) {
-      timeout = interval.dividedBy(2);
+      timeout = Durations.divide(interval, 2);
     }
     return new GossipTimings(
             values.duration(key + ".gossip_interval"),

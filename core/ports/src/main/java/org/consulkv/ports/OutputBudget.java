@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.SequencedMap;
 import java.util.SequencedSet;
 import java.util.function.LongConsumer;
+import org.consulkv.base.time.Durations;
 import org.jspecify.annotations.Nullable;
 
 /// Limits the memory of responses that have not been sent completely.
@@ -29,7 +30,7 @@ public final class OutputBudget {
   static final Duration STALLED = Duration.ofSeconds(1);
 
   private static final long POLL_MILLIS = 100;
-  private static final Duration MAX_WAIT = STALLED.multipliedBy(2);
+  private static final Duration MAX_WAIT = Durations.multiply(STALLED, 2);
 
   private final long limitBytes;
   private final Clock clock;

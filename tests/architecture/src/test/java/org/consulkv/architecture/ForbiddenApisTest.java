@@ -61,6 +61,15 @@ class ForbiddenApisTest {
     assertThat(violations(modules, "case.txt")).isEmpty();
   }
 
+  @Test
+  void modulesThatEveryServerLoadsCalculateDurationsWithoutBigDecimal() throws Exception {
+    List<Path> modules =
+        Stream.of("ports", "rpc", "consensus", "server", "gossip", "config", "node", "http", "dns")
+            .map(Repository::module)
+            .toList();
+    assertThat(violations(modules, "durations.txt")).isEmpty();
+  }
+
   private static List<String> violations(List<Path> modules, String list, String... bundled)
       throws IOException, ParseException {
     var found = new ArrayList<String>();

@@ -177,11 +177,8 @@ record CaChanges(KeyEncryption encryption, Clock clock, RandomSource random) {
   boolean isPastHalfLife(Signer signer) throws GeneralSecurityException {
     X509Certificate certificate = Issuer.parse(signer.certificate());
     Instant start = certificate.getNotBefore().toInstant();
-    return clock
-        .now()
-        .isAfter(
-            start.plus(
-                Duration.between(start, certificate.getNotAfter().toInstant()).dividedBy(2)));
+    Duration life = Duration.between(start, certificate.getNotAfter().toInstant());
+    return clock.now().isAfter(start.plusMillis(life.toMillis() / 2));
   }
 
   Signer signer(String certificate, List<String> chain, PrivateKey key)
