@@ -22,6 +22,10 @@ final class MembershipUpdates {
   /// How often a suspect is pinged directly before it is declared dead.
   private static final int FINAL_PINGS = 10;
 
+  /// After so many final pings within a probe interval, each suspect gets only its first. When a
+  /// part of a large pool fails, every member has thousands of suspects.
+  private static final int MAX_FINAL_PINGS_PER_INTERVAL = 100;
+
   /// How many updates from one state exchange are broadcast. Gossip carries about 100 new members
   /// per second, so a member that passed on all of a large pool would be busy for many minutes.
   private static final int MAX_BROADCASTS_PER_MERGE = 64;
@@ -36,6 +40,8 @@ final class MembershipUpdates {
   private int mergedNews;
 
   private long nextCleanupNanos = Long.MIN_VALUE;
+  private long pingIntervalEndNanos = Long.MIN_VALUE;
+  private int pingsInInterval;
 
   MembershipUpdates(SwimContext context) {
     this.context = context;
@@ -233,7 +239,14 @@ final class MembershipUpdates {
       receive(new Dead(entry.incarnation(), entry.name(), context.self));
       return;
     }
-    suspectPinger.accept(entry);
+    if (context.nowNanos() >= pingIntervalEndNanos) {
+      pingIntervalEndNanos = context.nowNanos() + context.config.probeInterval().toNanos();
+      pingsInInterval = 0;
+    }
+    if (pingsLeft == FINAL_PINGS || pingsInInterval < MAX_FINAL_PINGS_PER_INTERVAL) {
+      pingsInInterval++;
+      suspectPinger.accept(entry);
+    }
     long nextNanos = context.nowNanos() + leftNanos / pingsLeft;
     entry.setDeadline(
         context.timers.schedule(

@@ -25,7 +25,8 @@ import org.consulkv.ports.Bytes;
 import org.consulkv.testkit.time.SeededRandomSource;
 import org.junit.jupiter.api.Test;
 
-/// The work of one member in a pool of thousands. The others only ack its pings.
+/// The work of one member in a pool of thousands. Those that are not suspect ack its
+/// pings, and send nothing else.
 class LargePoolTest {
   private static final int MEMBERS = 2000;
   private static final Address OTHER = Address.of("10.9.9.9", 8301);
@@ -106,6 +107,24 @@ class LargePoolTest {
     subject.run(SerfConfig.LAN.reapInterval());
 
     assertThat(subject.timeoutLookups).isEqualTo(1);
+  }
+
+  @Test
+  void pingsEachOfManySuspectsAboutOnceBeforeItDeclaresThemDead() {
+    Subject subject = new Subject(1);
+    subject.merge(MEMBERS);
+    int suspects = MEMBERS / 3;
+    for (int i = 1; i <= suspects; i++) {
+      subject.receive(new SwimMessage.Suspect(1, "m" + i, "other"));
+    }
+
+    subject.run(ofSeconds(90));
+
+    assertThat(subject.serf.members())
+        .filteredOn(member -> member.status() == MemberStatus.FAILED)
+        .hasSize(suspects);
+    assertThat(subject.sent.stream().filter(SwimMessage.Ping.class::isInstance).count())
+        .isBetween((long) suspects, 2L * suspects);
   }
 
   @Test
