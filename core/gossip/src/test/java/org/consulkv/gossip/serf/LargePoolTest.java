@@ -25,8 +25,8 @@ import org.consulkv.ports.Bytes;
 import org.consulkv.testkit.time.SeededRandomSource;
 import org.junit.jupiter.api.Test;
 
-/// The work of one member in a pool of thousands. Those that are not suspect ack its
-/// pings, and send nothing else.
+/// The work of one member in a pool of thousands. Those that are not suspect ack its pings, and
+/// send nothing else.
 class LargePoolTest {
   private static final int MEMBERS = 2000;
   private static final Address OTHER = Address.of("10.9.9.9", 8301);
