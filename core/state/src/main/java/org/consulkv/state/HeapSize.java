@@ -1,7 +1,9 @@
 package org.consulkv.state;
 
+import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.MethodType;
 import java.lang.reflect.Method;
-import java.lang.reflect.RecordComponent;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -19,18 +21,16 @@ public final class HeapSize {
   private static final int MAP_ENTRY_BYTES = 40;
   private static final int MAX_INSPECTED_CHARS = 256;
 
-  /// The accessors of a record's components that refer to objects.
-  private static final ClassValue<List<Method>> ACCESSORS =
+  /// The accessors of a record's components that refer to objects. They are method handles, because
+  /// the launcher makes each call by reflection a slow native one.
+  private static final ClassValue<List<MethodHandle>> ACCESSORS =
       new ClassValue<>() {
         @Override
-        protected List<Method> computeValue(Class<?> type) {
-          List<Method> accessors =
-              Stream.of(type.getRecordComponents())
-                  .filter(component -> !component.getType().isPrimitive())
-                  .map(RecordComponent::getAccessor)
-                  .toList();
-          accessors.forEach(accessor -> accessor.setAccessible(true));
-          return accessors;
+        protected List<MethodHandle> computeValue(Class<?> type) {
+          return Stream.of(type.getRecordComponents())
+              .filter(component -> !component.getType().isPrimitive())
+              .map(component -> handle(component.getAccessor()))
+              .toList();
         }
       };
 
@@ -73,13 +73,28 @@ public final class HeapSize {
 
   private static long ofComponents(Record row) {
     long bytes = OBJECT_BYTES;
-    for (Method accessor : ACCESSORS.get(row.getClass())) {
-      try {
-        bytes += REFERENCE_BYTES + of(accessor.invoke(row));
-      } catch (ReflectiveOperationException e) {
-        throw new Invariant.Broken("cannot read " + accessor + ": " + e);
-      }
+    for (MethodHandle accessor : ACCESSORS.get(row.getClass())) {
+      bytes += REFERENCE_BYTES + of(read(accessor, row));
     }
     return bytes;
+  }
+
+  private static MethodHandle handle(Method accessor) {
+    try {
+      accessor.setAccessible(true);
+      return MethodHandles.lookup().unreflect(accessor).asType(MethodType.genericMethodType(1));
+    } catch (IllegalAccessException e) {
+      throw new Invariant.Broken("cannot access " + accessor + ": " + e);
+    }
+  }
+
+  private static @Nullable Object read(MethodHandle accessor, Object row) {
+    try {
+      return (Object) accessor.invokeExact(row);
+    } catch (RuntimeException | Error e) {
+      throw e;
+    } catch (Throwable e) {
+      throw new Invariant.Broken("cannot read a component of " + row.getClass() + ": " + e);
+    }
   }
 }

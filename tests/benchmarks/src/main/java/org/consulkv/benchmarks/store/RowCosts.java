@@ -3,6 +3,8 @@ package org.consulkv.benchmarks.store;
 import com.sun.management.ThreadMXBean;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
@@ -61,12 +63,18 @@ public final class RowCosts {
     }
   }
 
-  private static void catalog(int instances) throws JMException {
+  private static void catalog(int instances) throws IOException, JMException {
     Store store = newStore();
     int nodes = instances / PER_NODE;
     apply(store, instance(0)); // loads the classes
     addRows("node with its check", nodes, store, nodes, RowCosts::node);
     addRows("instance with a check", instances, store, instances, RowCosts::instance);
+    var image = new ByteArrayOutputStream();
+    store.capture().writeTo(image);
+    var in = new ByteArrayInputStream(image.toByteArray());
+    var loading = new Work();
+    store.restore(in);
+    loading.print("loading an instance with a check", instances);
   }
 
   private static void save(int keys, Path file) throws IOException, JMException {
