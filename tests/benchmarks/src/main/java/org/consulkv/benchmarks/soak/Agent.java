@@ -20,11 +20,12 @@ final class Agent {
   /// Small, because the limits of caches are parts of the heap, and they have to be reached early.
   static final long HEAP_BYTES = 128L << 20;
 
-  /// The whole heap is resident from the start, so the rest of the memory is native.
+  /// The whole heap is resident from the start, so the rest of the memory is native. A full
+  /// collection leaves no garbage.
   private static final String JAVA_OPTIONS =
       String.format(
           Locale.ROOT,
-          "-Xms%1$d -Xmx%1$d -XX:+AlwaysPreTouch -XX:NativeMemoryTracking=summary",
+          "-Xms%1$d -Xmx%1$d -XX:+AlwaysPreTouch -XX:NativeMemoryTracking=summary -XX:MarkSweepDeadRatio=0",
           HEAP_BYTES);
 
   private static final String COMMON =

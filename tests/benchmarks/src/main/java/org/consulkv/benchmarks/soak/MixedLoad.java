@@ -45,25 +45,31 @@ final class MixedLoad {
     loginKeys = KeyPairGenerator.getInstance("EC").generateKeyPair();
   }
 
-  /// Creates the policy and the auth method that the clients need.
+  /// Creates the policy and the auth method that the clients need. Can be repeated after a failure.
   void prepare() throws IOException {
-    Api api = through(cluster.server(0));
-    api.put(
-        "acl/policy",
+    create(
+        "acl/policy", "acl/policies",
         """
         {'Name':'soak','Rules':'key_prefix \\'\\' { policy = \\'write\\' }'}
         """);
-    api.put(
-        "acl/auth-method",
+    create(
+        "acl/auth-method", "acl/auth-methods",
         """
         {'Name':'soak','Type':'jwt','MaxTokenTTL':'1m','Config':{'JWTSupportedAlgs':['ES384'],
         'JWTValidationPubKeys':['-----BEGIN PUBLIC KEY-----\\n%s\\n-----END PUBLIC KEY-----'],
         'ClaimMappings':{'sub':'name'}}}
         """
             .formatted(Base64.getEncoder().encodeToString(loginKeys.getPublic().getEncoded())));
-    api.put(
-        "acl/binding-rule",
+    create(
+        "acl/binding-rule", "acl/binding-rules",
         "{'AuthMethod':'soak','BindType':'service','BindName':'${value.name}'}");
+  }
+
+  private void create(String path, String listPath, String body) throws IOException {
+    Api api = through(cluster.server(0));
+    if (!api.get(listPath).contains("\"soak\"")) {
+      api.put(path, body);
+    }
   }
 
   void start(Activities activities) {

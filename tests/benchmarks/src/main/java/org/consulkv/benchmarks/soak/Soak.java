@@ -53,11 +53,8 @@ public final class Soak {
     for (Agent agent : cluster.agents()) {
       agent.start();
     }
-    for (Agent agent : cluster.agents()) {
-      awaitWritable(Api.plain(http, agent), agent);
-    }
     var load = new MixedLoad(cluster, http);
-    load.prepare();
+    awaitReady(http, load);
     try (var activities = new Activities()) {
       load.start(activities);
       var disruptions = new Disruptions(cluster, http, activities);
@@ -72,8 +69,8 @@ public final class Soak {
         for (Agent agent : cluster.agents()) {
           Duration elapsed = Duration.ofNanos(System.nanoTime() - startNanos);
           activities.run("samples", round, number -> sample(agent, number, elapsed));
-          long _ = agent.pid(); // a crash ends the run
         }
+        requireRunning();
         Files.writeString(cluster.folder().resolve("activities.md"), activities.table());
       }
       System.out.println("\n" + activities.table());
@@ -81,19 +78,29 @@ public final class Soak {
     }
   }
 
-  private static void awaitWritable(Api api, Agent agent) throws IOException, InterruptedException {
+  private void awaitReady(HttpClient http, MixedLoad load) throws IOException, InterruptedException {
     long startNanos = System.nanoTime();
     while (true) {
-      long _ = agent.pid();
+      requireRunning();
       try {
-        api.put("kv/started", "");
+        for (Agent agent : cluster.agents()) {
+          Api.plain(http, agent).put("kv/started", "");
+        }
+        load.prepare();
         return;
       } catch (IOException e) {
         if (System.nanoTime() - startNanos > START_TIMEOUT.toNanos()) {
-          throw new IOException("timed out waiting for a write through " + agent.name(), e);
+          throw new IOException("timed out waiting for writes through all agents", e);
         }
         Thread.sleep(Duration.ofMillis(500));
       }
+    }
+  }
+
+  /// A crash of an agent ends the run.
+  private void requireRunning() throws IOException {
+    for (Agent agent : cluster.agents()) {
+      long _ = agent.pid();
     }
   }
 
