@@ -18,7 +18,7 @@ record Disruptions(Cluster cluster, HttpClient http, Activities activities) {
     Duration outage = OUTAGE.compareTo(length.dividedBy(2)) < 0 ? OUTAGE : length.dividedBy(2);
     activities.run("rotations of the root", round, _ -> rotateRoot());
     activities.run("rotations of TLS certificates", round, _ -> rotateTls(round));
-    activities.run("snapshots", round, _ -> api(cluster.client()).get("snapshot"));
+    activities.run("snapshots", round, _ -> api(cluster.server(round % 2)).get("snapshot"));
     switch (round % 5) {
       case 1, 3 -> activities.run("changes of leader", round, _ -> lead(cluster.server(round % 2)));
       case 2 -> activities.run("paused leaders", round, _ -> pause(leader(), outage));

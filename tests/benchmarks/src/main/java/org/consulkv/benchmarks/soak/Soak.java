@@ -22,7 +22,6 @@ import java.util.stream.Stream;
 /// Threading: confined to the main thread.
 public final class Soak {
   private static final Duration START_TIMEOUT = Duration.ofMinutes(5);
-  private static final int GROWN_CLASSES = 20;
 
   private final Cluster cluster;
   private final Map<Agent, List<Sample>> samples = new LinkedHashMap<>();
@@ -78,6 +77,20 @@ public final class Soak {
     }
   }
 
+  private boolean judge(List<String> failedActivities) {
+    var verdict = new Verdict();
+    failedActivities.forEach(name ->
+        verdict.fail("half or more of the " + name + " failed or were skipped"));
+    for (Agent agent : cluster.agents()) {
+      // Only the disk outlasts a process.
+      List<Resource> judged =
+          agent.equals(cluster.victim()) ? List.of(Resource.DISK) : List.of(Resource.values());
+      verdict.judge(agent.name(), judged, samples.getOrDefault(agent, List.of()));
+    }
+    System.out.print(verdict.text());
+    return verdict.passed();
+  }
+
   private void awaitReady(HttpClient http, MixedLoad load) throws IOException, InterruptedException {
     long startNanos = System.nanoTime();
     while (true) {
@@ -113,56 +126,8 @@ public final class Soak {
         "| %d | %s | %s | %.1f | %d |%n",
         elapsed.toSeconds(),
         agent.name(),
-        cells(Stream.of(Resource.values()).map(sample::value)),
+        Verdict.cells(Stream.of(Resource.values()).map(sample::value)),
         sample.codeMib(),
         sample.cpu().toSeconds());
-  }
-
-  private static String cells(Stream<Double> values) {
-    return values
-        .map(value -> String.format(Locale.ROOT, "%.1f", value))
-        .collect(Collectors.joining(" | "));
-  }
-
-  /// Prints the levels and the verdict.
-  private boolean judge(List<String> failedActivities) {
-    List<String> problems = new ArrayList<>();
-    failedActivities.forEach(
-        name -> problems.add("half or more of the " + name + " failed or were skipped"));
-    System.out.println("| agent | resource | quarter 1 | 2 | 3 | 4 | second half |");
-    System.out.println("| --- ".repeat(7) + "|");
-    for (Agent agent : cluster.agents()) {
-      List<Sample> all = samples.getOrDefault(agent, List.of());
-      if (all.size() < 4) {
-        problems.add(agent.name() + " has too few samples");
-        continue;
-      }
-      // Only the disk outlasts a process.
-      for (Resource resource :
-          agent.equals(cluster.victim()) ? List.of(Resource.DISK) : List.of(Resource.values())) {
-        List<Double> values = all.stream().map(sample -> sample.value(resource)).toList();
-        System.out.printf(
-            Locale.ROOT,
-            "| %s | %s | %s | %s |%n",
-            agent.name(),
-            resource.title(),
-            cells(Stream.of(1, 2, 3, 4).map(quarter -> resource.level(values, quarter))),
-            resource.isFlat(values) ? "flat" : "grows");
-        if (!resource.isFlat(values)) {
-          problems.add(describeGrowth(agent, resource, all));
-        }
-      }
-    }
-    System.out.println(problems.isEmpty() ? "\nThe second half is flat." : "\nThe run failed:");
-    problems.forEach(problem -> System.out.println("- " + problem));
-    return problems.isEmpty();
-  }
-
-  private static String describeGrowth(Agent agent, Resource resource, List<Sample> all) {
-    String growth = agent.name() + " grows: " + resource.title();
-    return resource == Resource.HEAP
-        ? all.getLast().classesGrownSince(all.get(all.size() / 2), GROWN_CLASSES).stream()
-            .collect(Collectors.joining("\n    ", growth + "\n    ", ""))
-        : growth;
   }
 }
