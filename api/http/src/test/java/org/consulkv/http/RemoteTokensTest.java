@@ -18,6 +18,8 @@ import org.consulkv.server.acl.RuleParser;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class RemoteTokensTest {
   private static final Bytes READS = permission("read");
@@ -29,9 +31,13 @@ class RemoteTokensTest {
   private long nanos;
 
   private static Bytes permission(String access) {
+    return permission(access, Duration.ZERO);
+  }
+
+  private static Bytes permission(String access, Duration expiresIn) {
     var rules = List.copyOf(RuleParser.parse("operator = \"" + access + "\""));
     return AclCalls.RESOLVE.encodeResponse(
-        new AclCalls.Resolution(Optional.of(new AclCalls.Permissions(false, rules)), ""));
+        new AclCalls.Resolution(Optional.of(new AclCalls.Permissions(false, rules)), "", expiresIn.toMillis()));
   }
 
   private RemoteTokens tokens(String downPolicy) {
@@ -69,6 +75,20 @@ class RemoteTokensTest {
 
   private void advance(Duration time) {
     nanos += time.toNanos();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"extend-cache, 10", "extend-cache, 100", "async-cache, 10", "async-cache, 100"})
+  void refusesAnExpiredTokenWithoutAskingAServer(String downPolicy, int lifeSeconds) {
+    answer = permission("read", Duration.ofSeconds(lifeSeconds));
+    RemoteTokens tokens = tokens(downPolicy);
+    assertThat(allows(tokens, Access.READ)).isTrue();
+    reachable = false;
+    advance(Duration.ofSeconds(lifeSeconds - 1));
+    assertThat(allows(tokens, Access.READ)).isTrue();
+    advance(Duration.ofSeconds(1));
+    assertThatThrownBy(() -> allows(tokens, Access.READ)).hasMessage("ACL not found");
+    assertThat(tokens.confirm("t")).isCompletedWithValue(false);
   }
 
   @Test

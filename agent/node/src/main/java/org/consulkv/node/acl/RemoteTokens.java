@@ -30,6 +30,8 @@ import org.jspecify.annotations.Nullable;
 /// - `async-cache` does the same, and also uses an old answer while a server is asked for a new
 ///   one.
 ///
+/// No answer is used after its token has expired.
+///
 /// Threading: thread-safe; the answers are guarded by its own lock.
 public final class RemoteTokens implements TokenSource {
 
@@ -61,7 +63,13 @@ public final class RemoteTokens implements TokenSource {
       };
 
   /// A server's answer: the permissions of the token; empty if there is no such token.
-  private record Answer(Optional<ResolvedToken> token) {}
+  ///
+  /// @param expiresInMillis from the time of the answer; 0 if the token does not expire
+  private record Answer(Optional<ResolvedToken> token, long expiresInMillis) {
+    Answer(Optional<ResolvedToken> token) {
+      this(token, 0);
+    }
+  }
 
   private static final Answer ALLOWS_EVERYTHING =
       new Answer(Optional.of(ResolvedToken.of(Authorizer.UNRESTRICTED)));
@@ -104,7 +112,7 @@ public final class RemoteTokens implements TokenSource {
   public ResolvedToken resolve(String secret) {
     Answer answer;
     synchronized (this) {
-      Known token = known.get(secret);
+      Known token = lookUp(secret);
       if (token == null) {
         throw notFound();
       }
@@ -125,6 +133,19 @@ public final class RemoteTokens implements TokenSource {
       refreshIfOld(secret);
     }
     return answer.token().orElseThrow(RemoteTokens::notFound);
+  }
+
+  /// Returns the entry of a secret, in which an expired token does not exist.
+  private @Nullable Known lookUp(String secret) {
+    Known token = known.get(secret);
+    if (token != null
+        && token.answer != null
+        && token.answer.expiresInMillis() > 0
+        && Duration.ofNanos(clock.getAsLong() - token.answeredNanos).toMillis()
+            >= token.answer.expiresInMillis()) {
+      token.answer = new Answer(Optional.empty());
+    }
+    return token;
   }
 
   private boolean isFresh(Known token) {
@@ -154,7 +175,7 @@ public final class RemoteTokens implements TokenSource {
   }
 
   private synchronized boolean isConfirmed(String secret) {
-    Known token = known.get(secret);
+    Known token = lookUp(secret);
     return token != null
         && token.answer != null
         && token.answer.token().isPresent()
@@ -240,7 +261,7 @@ public final class RemoteTokens implements TokenSource {
       return new Answer(
           found
               .permissions()
-              .map(rules -> ResolvedToken.of(AclMessages.authorizer(rules), found.accessor())));
+              .map(rules -> ResolvedToken.of(AclMessages.authorizer(rules), found.accessor())), found.expiresInMillis());
     } catch (IOException _) {
       return ALLOWS_NOTHING;
     }

@@ -31,12 +31,12 @@ public record TokenRpcHandler(ServerTokens tokens) {
     try {
       ResolvedToken token = tokens.resolve(secret);
       return new Resolution(
-          Optional.of(AclMessages.permissions(token.authorizer())), token.accessor());
+          Optional.of(AclMessages.permissions(token.authorizer())), token.accessor(), tokens.lifeLeft(token).map(left -> Math.max(1, left.toMillis())).orElse(0L));
     } catch (ApiException e) {
       // A policy that cannot be read may be one that denies.
       return e.kind() == ErrorKind.FORBIDDEN
-          ? new Resolution(Optional.empty(), "")
-          : new Resolution(Optional.of(AclMessages.permissions(AclMessages.ALLOWS_NOTHING)), "");
+          ? new Resolution(Optional.empty(), "", 0)
+          : new Resolution(Optional.of(AclMessages.permissions(AclMessages.ALLOWS_NOTHING)), "", 0);
     }
   }
 }

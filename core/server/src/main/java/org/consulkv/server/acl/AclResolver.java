@@ -171,6 +171,11 @@ public final class AclResolver {
     return resolved;
   }
 
+  /// The time until a token expires; empty if it does not.
+  public Optional<Duration> lifeLeft(ResolvedToken token) {
+    return token.token().map(Token::expirationTime).map(end -> Duration.between(clock.now(), end));
+  }
+
   /// Sets the source of tokens that are not replicated to this secondary datacenter.
   public void connect(PrimaryTokenCache cache) {
     primary = cache;

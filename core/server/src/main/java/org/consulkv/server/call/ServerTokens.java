@@ -1,5 +1,6 @@
 package org.consulkv.server.call;
 
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -26,6 +27,11 @@ public final class ServerTokens implements TokenSource {
   @Override
   public ResolvedToken resolve(String secret) {
     return resolver.resolve(reads.snapshot(), secret);
+  }
+
+  /// As [AclResolver#lifeLeft].
+  public Optional<Duration> lifeLeft(ResolvedToken token) {
+    return resolver.lifeLeft(token);
   }
 
   /// As [AclResolver#load].

@@ -163,6 +163,8 @@ class AclResolverTest {
     server.upkeep.stop();
     server.node.time.advance(Duration.ofHours(1).minusNanos(1));
     assertThat(server.resolver.resolve(server.state(), token.secret()).token()).contains(token);
+    assertThat(server.resolver.lifeLeft(server.resolver.resolve(server.state(), token.secret())))
+        .contains(Duration.ofNanos(1));
     server.node.time.advance(Duration.ofNanos(1));
     server.assertUnknown(token.secret());
   }
