@@ -37,7 +37,8 @@ class RemoteTokensTest {
   private static Bytes permission(String access, Duration expiresIn) {
     var rules = List.copyOf(RuleParser.parse("operator = \"" + access + "\""));
     return AclCalls.RESOLVE.encodeResponse(
-        new AclCalls.Resolution(Optional.of(new AclCalls.Permissions(false, rules)), "", expiresIn.toMillis()));
+        new AclCalls.Resolution(
+            Optional.of(new AclCalls.Permissions(false, rules)), "", expiresIn.toMillis()));
   }
 
   private RemoteTokens tokens(String downPolicy) {

@@ -261,7 +261,8 @@ public final class RemoteTokens implements TokenSource {
       return new Answer(
           found
               .permissions()
-              .map(rules -> ResolvedToken.of(AclMessages.authorizer(rules), found.accessor())), found.expiresInMillis());
+              .map(rules -> ResolvedToken.of(AclMessages.authorizer(rules), found.accessor())),
+          found.expiresInMillis());
     } catch (IOException _) {
       return ALLOWS_NOTHING;
     }

@@ -31,7 +31,9 @@ public record TokenRpcHandler(ServerTokens tokens) {
     try {
       ResolvedToken token = tokens.resolve(secret);
       return new Resolution(
-          Optional.of(AclMessages.permissions(token.authorizer())), token.accessor(), tokens.lifeLeft(token).map(left -> Math.max(1, left.toMillis())).orElse(0L));
+          Optional.of(AclMessages.permissions(token.authorizer())),
+          token.accessor(),
+          tokens.lifeLeft(token).map(left -> Math.max(1, left.toMillis())).orElse(0L));
     } catch (ApiException e) {
       // A policy that cannot be read may be one that denies.
       return e.kind() == ErrorKind.FORBIDDEN

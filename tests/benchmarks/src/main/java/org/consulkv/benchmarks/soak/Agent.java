@@ -25,7 +25,8 @@ final class Agent {
   private static final String JAVA_OPTIONS =
       String.format(
           Locale.ROOT,
-          "-Xms%1$d -Xmx%1$d -XX:+AlwaysPreTouch -XX:NativeMemoryTracking=summary -XX:MarkSweepDeadRatio=0",
+          "-Xms%1$d -Xmx%1$d -XX:+AlwaysPreTouch -XX:NativeMemoryTracking=summary"
+              + " -XX:MarkSweepDeadRatio=0",
           HEAP_BYTES);
 
   private static final String COMMON =

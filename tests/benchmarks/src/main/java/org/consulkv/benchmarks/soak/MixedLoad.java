@@ -30,6 +30,11 @@ final class MixedLoad {
   private static final String VALUE = "v".repeat(200);
   private static final int OVERWRITTEN_KEYS = 100;
   private static final int LASTING_LEAVES = 100;
+
+  /// Few, because the client agent keeps a blocking query open for each. Thousands of them would
+  /// move megabytes between the heaps of the servers whenever it chooses another one.
+  private static final int CACHED_NAMES = 100;
+
   private static final Duration STAY = Duration.ofSeconds(2);
 
   /// Greater than any index, so that a blocking query waits.
@@ -48,12 +53,14 @@ final class MixedLoad {
   /// Creates the policy and the auth method that the clients need. Can be repeated after a failure.
   void prepare() throws IOException {
     create(
-        "acl/policy", "acl/policies",
+        "acl/policy",
+        "acl/policies",
         """
         {'Name':'soak','Rules':'key_prefix \\'\\' { policy = \\'write\\' }'}
         """);
     create(
-        "acl/auth-method", "acl/auth-methods",
+        "acl/auth-method",
+        "acl/auth-methods",
         """
         {'Name':'soak','Type':'jwt','MaxTokenTTL':'1m','Config':{'JWTSupportedAlgs':['ES384'],
         'JWTValidationPubKeys':['-----BEGIN PUBLIC KEY-----\\n%s\\n-----END PUBLIC KEY-----'],
@@ -61,7 +68,8 @@ final class MixedLoad {
         """
             .formatted(Base64.getEncoder().encodeToString(loginKeys.getPublic().getEncoded())));
     create(
-        "acl/binding-rule", "acl/binding-rules",
+        "acl/binding-rule",
+        "acl/binding-rules",
         "{'AuthMethod':'soak','BindType':'service','BindName':'${value.name}'}");
   }
 
@@ -202,9 +210,11 @@ final class MixedLoad {
 
   private void lookUp(long number) throws IOException {
     String name = "missing-" + number;
-    through(cluster.client()).get("catalog/service/" + name + "?cached&tag=a");
-    through(cluster.server(number)).get("catalog/service/" + name + "?cached&tag=b");
-    through(cluster.server(number)).get("health/service/" + name);
+    through(cluster.client()).get("catalog/service/missing-" + number % CACHED_NAMES + "?cached");
+    through(cluster.server(number)).get("catalog/service/" + name + "?tag=a");
+    for (Agent server : List.of(cluster.server(0), cluster.server(1))) {
+      through(server).get("health/service/consul?cached&tag=" + name);
+    }
     resolve(cluster.any(number), name);
   }
 

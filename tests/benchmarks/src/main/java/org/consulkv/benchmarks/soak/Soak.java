@@ -79,8 +79,8 @@ public final class Soak {
 
   private boolean judge(List<String> failedActivities) {
     var verdict = new Verdict();
-    failedActivities.forEach(name ->
-        verdict.fail("half or more of the " + name + " failed or were skipped"));
+    failedActivities.forEach(
+        name -> verdict.fail("half or more of the " + name + " failed or were skipped"));
     for (Agent agent : cluster.agents()) {
       // Only the disk outlasts a process.
       List<Resource> judged =
@@ -91,7 +91,8 @@ public final class Soak {
     return verdict.passed();
   }
 
-  private void awaitReady(HttpClient http, MixedLoad load) throws IOException, InterruptedException {
+  private void awaitReady(HttpClient http, MixedLoad load)
+      throws IOException, InterruptedException {
     long startNanos = System.nanoTime();
     while (true) {
       requireRunning();

@@ -29,9 +29,15 @@ final class Verdict {
       String levels = cells(Stream.of(1, 2, 3, 4).map(quarter -> resource.level(values, quarter)));
       boolean flat = resource.isFlat(values);
       rows.add(
-          "| " + String.join(" | ", agent, resource.title(), levels, flat ? "flat" : "grows") + " |\n");
+          "| "
+              + String.join(" | ", agent, resource.title(), levels, flat ? "flat" : "grows")
+              + " |\n");
       if (!flat) {
-        fail(agent + " grows: " + resource.title() + (resource == Resource.HEAP ? classes(samples) : ""));
+        fail(
+            agent
+                + " grows: "
+                + resource.title()
+                + (resource == Resource.HEAP ? classes(samples) : ""));
       }
     }
   }
@@ -55,9 +61,9 @@ final class Verdict {
   /// The levels as a Markdown table, and the result.
   String text() {
     return """
-        | agent | resource | quarter 1 | 2 | 3 | 4 | second half |
-        | --- | --- | --- | --- | --- | --- | --- |
-        """
+    | agent | resource | quarter 1 | 2 | 3 | 4 | second half |
+    | --- | --- | --- | --- | --- | --- | --- |
+    """
         + String.join("", rows)
         + (passed() ? "\nThe second half is flat.\n" : "\nThe run failed:\n")
         + String.join("", problems);

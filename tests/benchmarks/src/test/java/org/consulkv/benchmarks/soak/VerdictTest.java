@@ -16,7 +16,8 @@ class VerdictTest {
     verdict.judge("client", List.of(Resource.HEAP), heaps(10, 20, 20, 20));
 
     assertThat(verdict.passed()).isTrue();
-    assertThat(verdict.text()).contains("| client | heap, MiB | 10.0 | 20.0 | 20.0 | 20.0 | flat |");
+    assertThat(verdict.text())
+        .contains("| client | heap, MiB | 10.0 | 20.0 | 20.0 | 20.0 | flat |");
   }
 
   @Test
@@ -40,7 +41,11 @@ class VerdictTest {
 
   private static Sample heap(int mebibytes) {
     String histogram =
-        "   1:   " + mebibytes + "   " + (mebibytes << 20) + "  example.Leak\n"
+        "   1:   "
+            + mebibytes
+            + "   "
+            + (mebibytes << 20)
+            + "  example.Leak\n"
             + "   2:   100   2400  java.lang.String (java.base@25)\n";
     return new Sample(Map.of(Resource.HEAP, (double) mebibytes), 0, Duration.ZERO, histogram);
   }
