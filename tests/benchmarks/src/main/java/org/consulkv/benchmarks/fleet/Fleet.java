@@ -43,13 +43,14 @@ public final class Fleet implements AutoCloseable {
   ///
   /// @param lanPort the gossip port of the agents
   /// @param serverPorts the gossip ports of the servers
-  public void start(int count, int lanPort, List<Integer> serverPorts) {
+  /// @param further a field of the configuration in JSON
+  public void start(int count, int lanPort, List<Integer> serverPorts, String further) {
     String join =
         String.join("\", \"127.0.0.1:", serverPorts.stream().map(String::valueOf).toList());
     List<CompletableFuture<LightAgent>> starting =
         IntStream.range(0, count)
             .mapToObj(i -> {
-              String settings = settings(i, lanPort, join);
+              String settings = settings(i, lanPort, join, further);
               boolean balances = i % AGENTS_PER_LOAD_BALANCER == 0;
               return CompletableFuture.supplyAsync(
                   () -> new LightAgent(settings, balances, network, timers, failedRequests),
@@ -59,21 +60,17 @@ public final class Fleet implements AutoCloseable {
     starting.forEach(agent -> running.add(agent.join()));
   }
 
-  private static String settings(int agent, int lanPort, String join) {
+  private static String settings(int agent, int lanPort, String join, String further) {
     return String.format(
         Locale.ROOT,
         """
-        node_name = "agent-%d"
-        bind_addr = "127.1.%d.%d"
-        data_dir = "unused"
-        ports { serf_lan = %d }
-        retry_join = ["127.0.0.1:%s"]
+        {"node_name": "agent-%d", "bind_addr": "127.1.%d.%d", "data_dir": "unused",
+        "ports": {"serf_lan": %d}, "retry_join": ["127.0.0.1:%s"], %s}
         """,
         agent,
         agent / 250,
         1 + agent % 250,
-        lanPort,
-        join);
+        lanPort, join, further);
   }
 
   /// The number of agents that run.

@@ -41,7 +41,6 @@ final class LightAgent implements AutoCloseable {
 
   private static final String SERVICE =
       """
-
       services { name = "web" id = "web-%d" port = %d check { ttl = "10m" status = "passing" } }
       """;
 
@@ -55,7 +54,7 @@ final class LightAgent implements AutoCloseable {
   private volatile int port = Fleet.FIRST_PORT;
   private volatile boolean closed;
 
-  /// @param settings the configuration without services, in HCL
+  /// @param settings the configuration without services, in JSON
   /// @param failures counts the requests of applications that fail
   LightAgent(
       String settings,
@@ -78,12 +77,10 @@ final class LightAgent implements AutoCloseable {
   }
 
   private LoadedConfig load() {
-    String all =
-        settings
-            + String.format(Locale.ROOT, SERVICE, 1, port)
-            + String.format(Locale.ROOT, SERVICE, 2, port);
+    List<String> all =
+        List.of(settings, String.format(Locale.ROOT, SERVICE, 1, port), String.format(Locale.ROOT, SERVICE, 2, port));
     return ConfigLoader.load(
-        new ConfigInput(false, List.of(), Optional.empty(), List.of(all), List.of()));
+        new ConfigInput(false, List.of(), Optional.empty(), all, List.of()));
   }
 
   private void tick() {

@@ -22,6 +22,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import org.consulkv.base.time.Durations;
 import org.consulkv.benchmarks.fleet.Fleet;
 
 /// Three servers and a [Fleet] of client agents go through a series of events. Reports for each the
@@ -41,6 +42,7 @@ public final class FleetEvents {
   private final ThreeServers servers;
   private final Fleet fleet;
   private final int agents;
+  private final int slowdown;
 
   /// The consumption of each server's process at the last reading.
   private final Map<ServerProcess, Usage> lastUsage = new HashMap<>();
@@ -63,14 +65,17 @@ public final class FleetEvents {
     void run() throws IOException;
   }
 
-  private FleetEvents(ThreeServers servers, Fleet fleet, int agents) {
+  private FleetEvents(ThreeServers servers, Fleet fleet, int agents, int slowdown) {
+ this.slowdown = slowdown;
     this.servers = servers;
     this.fleet = fleet;
     this.agents = agents;
   }
 
   /// The row, with a line for each event.
-  static Workload of(int agents) {
+  ///
+  /// @param slowdown multiplies the intervals of gossip and all limits, for a slow machine
+  static Workload of(int agents, int slowdown) {
     return setting -> {
       long start = System.nanoTime();
       Path results = Files.createTempFile("consul-benchmark", ".md");
@@ -91,11 +96,12 @@ public final class FleetEvents {
                   System.getProperty("java.class.path"),
                   FleetEvents.class.getName(),
                   setting.consul().toString(),
-                  Integer.toString(agents))
+                  Integer.toString(agents),
+ Integer.toString(slowdown))
               .redirectOutput(results.toFile())
               .redirectError(ProcessBuilder.Redirect.INHERIT)
               .start();
-      int status = awaitExit(process);
+      int status = awaitExit(process, Durations.multiply(TOTAL_LIMIT, slowdown));
       String rows = String.join(" |\n| ", Files.readAllLines(results));
       Files.delete(results);
       return Workload.Measurement.of(
@@ -108,10 +114,10 @@ public final class FleetEvents {
   }
 
   /// Returns the exit status, and leaves no server running.
-  private static int awaitExit(Process process) {
+  private static int awaitExit(Process process, Duration limit) {
     Set<ProcessHandle> started = new HashSet<>(Set.of(process.toHandle()));
     long start = System.nanoTime();
-    while (process.isAlive() && System.nanoTime() - start < TOTAL_LIMIT.toNanos()) {
+    while (process.isAlive() && System.nanoTime() - start < limit.toNanos()) {
       process.children().forEach(started::add);
       LockSupport.parkNanos(10 * POLL_NANOS);
     }
@@ -119,11 +125,12 @@ public final class FleetEvents {
     return process.onExit().join().exitValue();
   }
 
-  /// Arguments: the executable of the servers, and the number of agents.
+  /// Arguments: the executable of the servers, the number of agents, and the slowdown.
   public static void main(String[] args) throws IOException {
-    try (ThreeServers servers = ThreeServers.start(Path.of(args[0]), METRICS);
+    int slowdown = Integer.parseInt(args[2]);
+    try (ThreeServers servers = ThreeServers.start(Path.of(args[0]), METRICS + gossip(slowdown) + ", ");
         Fleet fleet = new Fleet()) {
-      var events = new FleetEvents(servers, fleet, Integer.parseInt(args[1]));
+      var events = new FleetEvents(servers, fleet, Integer.parseInt(args[1]), slowdown);
       events.measure("all agents start", Duration.ofMinutes(2), events::start);
       events.measure("idle", IDLE, () -> events.poll(() -> false));
       events.measure("deployment", Duration.ofSeconds(40), events::deploy);
@@ -133,12 +140,20 @@ public final class FleetEvents {
     }
   }
 
+  /// The default timings, multiplied, as a field of the configuration.
+  private static String gossip(int slowdown) {
+    return String.format(
+        Locale.ROOT,
+        "\"gossip_lan\": {\"probe_interval\": \"%dms\", \"probe_timeout\": \"%dms\", \"gossip_interval\": \"%dms\"}",
+        1000 * slowdown, 500 * slowdown, 200 * slowdown);
+  }
+
   private void start() throws IOException {
     long key = writeKey();
     fleet.start(
         agents,
         ServerProcess.freePort(),
-        servers.all().stream().map(ServerProcess::lanPort).toList());
+        servers.all().stream().map(ServerProcess::lanPort).toList(), gossip(slowdown));
     awaitAgents("key", agent -> fleet.hasSeenKey(agent, key));
     awaitInstances(Fleet.FIRST_PORT, 0);
     awaitMembers();
@@ -339,7 +354,7 @@ public final class FleetEvents {
     times.clear();
     Duration agentsCpu = ownCpu();
     startNanos = System.nanoTime();
-    deadlineNanos = startNanos + limit.toNanos();
+    deadlineNanos = startNanos + limit.toNanos() * slowdown;
     event.run();
     double seconds = seconds();
     agentsCpu = ownCpu().minus(agentsCpu);
