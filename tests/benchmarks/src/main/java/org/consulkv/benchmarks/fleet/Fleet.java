@@ -65,12 +65,15 @@ public final class Fleet implements AutoCloseable {
         Locale.ROOT,
         """
         {"node_name": "agent-%d", "bind_addr": "127.1.%d.%d", "data_dir": "unused",
+        "telemetry": {"filter_default": false},
         "ports": {"serf_lan": %d}, "retry_join": ["127.0.0.1:%s"], %s}
         """,
         agent,
         agent / 250,
         1 + agent % 250,
-        lanPort, join, further);
+        lanPort,
+        join,
+        further);
   }
 
   /// The number of agents that run.

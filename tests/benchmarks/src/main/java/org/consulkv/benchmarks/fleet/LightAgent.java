@@ -78,9 +78,11 @@ final class LightAgent implements AutoCloseable {
 
   private LoadedConfig load() {
     List<String> all =
-        List.of(settings, String.format(Locale.ROOT, SERVICE, 1, port), String.format(Locale.ROOT, SERVICE, 2, port));
-    return ConfigLoader.load(
-        new ConfigInput(false, List.of(), Optional.empty(), all, List.of()));
+        List.of(
+            settings,
+            String.format(Locale.ROOT, SERVICE, 1, port),
+            String.format(Locale.ROOT, SERVICE, 2, port));
+    return ConfigLoader.load(new ConfigInput(false, List.of(), Optional.empty(), all, List.of()));
   }
 
   private void tick() {

@@ -67,7 +67,7 @@ final class SharedNetwork implements AgentNetwork, AutoCloseable {
         };
     GossipPool pool =
         GossipPool.start(
-            config,
+            uncompressed(config),
             keyring,
             clock,
             randomSource,
@@ -76,6 +76,23 @@ final class SharedNetwork implements AgentNetwork, AutoCloseable {
             () -> pools.remove(config.name()));
     pools.put(config.name(), pool);
     return pool;
+  }
+
+  /// Compressing would be a large part of the agents' work while they join.
+  private static PoolConfig uncompressed(PoolConfig config) {
+    return new PoolConfig(
+        config.serf(),
+        config.name(),
+        config.bind(),
+        config.advertise(),
+        config.tags(),
+        config.versions(),
+        false,
+        config.encryption(),
+        config.streamTimeout(),
+        config.admission(),
+        config.snapshot(),
+        config.rejoinAfterLeave());
   }
 
   /// The members according to an agent; none unless it runs.

@@ -66,7 +66,7 @@ public final class FleetEvents {
   }
 
   private FleetEvents(ThreeServers servers, Fleet fleet, int agents, int slowdown) {
- this.slowdown = slowdown;
+    this.slowdown = slowdown;
     this.servers = servers;
     this.fleet = fleet;
     this.agents = agents;
@@ -97,7 +97,7 @@ public final class FleetEvents {
                   FleetEvents.class.getName(),
                   setting.consul().toString(),
                   Integer.toString(agents),
- Integer.toString(slowdown))
+                  Integer.toString(slowdown))
               .redirectOutput(results.toFile())
               .redirectError(ProcessBuilder.Redirect.INHERIT)
               .start();
@@ -128,7 +128,8 @@ public final class FleetEvents {
   /// Arguments: the executable of the servers, the number of agents, and the slowdown.
   public static void main(String[] args) throws IOException {
     int slowdown = Integer.parseInt(args[2]);
-    try (ThreeServers servers = ThreeServers.start(Path.of(args[0]), METRICS + gossip(slowdown) + ", ");
+    try (ThreeServers servers =
+            ThreeServers.start(Path.of(args[0]), METRICS + gossip(slowdown) + ", ");
         Fleet fleet = new Fleet()) {
       var events = new FleetEvents(servers, fleet, Integer.parseInt(args[1]), slowdown);
       events.measure("all agents start", Duration.ofMinutes(2), events::start);
@@ -144,8 +145,11 @@ public final class FleetEvents {
   private static String gossip(int slowdown) {
     return String.format(
         Locale.ROOT,
-        "\"gossip_lan\": {\"probe_interval\": \"%dms\", \"probe_timeout\": \"%dms\", \"gossip_interval\": \"%dms\"}",
-        1000 * slowdown, 500 * slowdown, 200 * slowdown);
+        "\"gossip_lan\": {\"probe_interval\": \"%dms\", \"probe_timeout\": \"%dms\","
+            + " \"gossip_interval\": \"%dms\"}",
+        1000 * slowdown,
+        500 * slowdown,
+        200 * slowdown);
   }
 
   private void start() throws IOException {
@@ -153,7 +157,8 @@ public final class FleetEvents {
     fleet.start(
         agents,
         ServerProcess.freePort(),
-        servers.all().stream().map(ServerProcess::lanPort).toList(), gossip(slowdown));
+        servers.all().stream().map(ServerProcess::lanPort).toList(),
+        gossip(slowdown));
     awaitAgents("key", agent -> fleet.hasSeenKey(agent, key));
     awaitInstances(Fleet.FIRST_PORT, 0);
     awaitMembers();

@@ -18,7 +18,9 @@ final class LongRows {
     rows.put("large-operations", LargeOperations.withoutHistory(keys));
     rows.put("large-operations-history", LargeOperations.withHistory(keys));
     rows.put("large-rollback", LargeOperations.rollback(keys));
-    rows.put("fleet", FleetEvents.of(Integer.getInteger("agents", 1_000), Integer.getInteger("slowdown", 1)));
+    rows.put(
+        "fleet",
+        FleetEvents.of(Integer.getInteger("agents", 1_000), Integer.getInteger("slowdown", 1)));
     int watchers = Integer.getInteger("watchers", 100_000);
     rows.put("100000-queries-h2", new MultiplexedWatchers(watchers, false));
     rows.put("100000-streams-h2", new MultiplexedWatchers(watchers, true));
