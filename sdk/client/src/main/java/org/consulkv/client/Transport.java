@@ -48,7 +48,7 @@ final class Transport implements AutoCloseable {
     this.timeout = timeout;
     this.ownsHttp = http == null;
     this.http =
-        http == null ? HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build() : http;
+        http == null ? HttpClient.newHttpClient() : http;
   }
 
   /// A response with any status. The methods that read its body throw if it is an error.
@@ -123,11 +123,14 @@ final class Transport implements AutoCloseable {
         limit);
   }
 
+  /// Uses HTTP/1.1, also with the caller's own client: a request that times out then closes its
+  /// connection. With HTTP/2, the retry would use the same connection, which may be dead.
   HttpRequest.Builder request(String target) {
     boolean local = datacenter.isEmpty() || target.startsWith("/v1/agent/");
     HttpRequest.Builder request =
         HttpRequest.newBuilder(
-            URI.create(address + (local ? target : withQuery(target, "dc=" + encode(datacenter)))));
+            URI.create(address + (local ? target : withQuery(target, "dc=" + encode(datacenter)))))
+.version(HttpClient.Version.HTTP_1_1);
     return token.isEmpty() ? request : request.header("X-Consul-Token", token);
   }
 

@@ -1,5 +1,8 @@
 package org.consulkv.http.listener;
 
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.embedded.EmbeddedChannel;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -294,6 +297,17 @@ class Http2ServerConnectionTest {
   }
 
   @Test
+  void limitsTheStreamsOfAConnectionThatNeverAcknowledgesTheSettings() throws Exception {
+    listener.connectionsPerClient(10_000);
+    RawHttp2Client client = client(WIDE);
+    for (int i = 0; i < HttpLimits.STREAMS_PER_CONNECTION; i++) {
+      client.get("/park");
+    }
+    assertThat(client.get("/a").awaitReset()).isEqualTo(Http2Error.REFUSED_STREAM.code());
+    assertThat(echo.parked).hasSize(HttpLimits.STREAMS_PER_CONNECTION);
+  }
+
+  @Test
   void keepsNoRefusedStreamForAClientWithoutWindow() throws Exception {
     RawHttp2Client client = client(0);
     for (int i = 0; i < CONNECTIONS; i++) {
@@ -336,6 +350,37 @@ class Http2ServerConnectionTest {
 
     assertThat(client(WIDE).get("/a").status()).isEqualTo(200);
     assertThat(flooding.get("/a").status()).isEqualTo(200);
+  }
+
+  @Test
+  void passesOnlyOneSliceOfFramesAtATimeAndNoneWhileRepliesAreUnsent() {
+    var channel = new EmbeddedChannel();
+    channel.pipeline().addLast(new Http2Input(listener, channel));
+    ByteBuf flood = Unpooled.buffer().writeBytes(RequestDecoder.HTTP2_PREFACE.getBytes(ISO_8859_1));
+    for (int i = 0; i < 100; i++) {
+      flood.writeBytes(RawHttp2Client.encode(Http2FrameTypes.PING, 0, 0, new byte[8]));
+    }
+    channel.pipeline().fireChannelRead(flood);
+    int passed = channel.inboundMessages().size();
+    assertThat(passed).isBetween(1, HttpLimits.REQUESTS_PER_SLICE);
+
+    // The channel's own `write` would run the next slice first.
+    channel
+        .unsafe()
+        .write(
+            Unpooled.wrappedBuffer(new byte[2 * HttpLimits.UNSENT_FRAME_BYTES]),
+            channel.newPromise());
+    channel.runPendingTasks();
+    assertThat(channel.inboundMessages()).hasSize(passed);
+    assertThat(channel.config().isAutoRead()).isFalse();
+
+    channel.flush();
+    for (int i = 0; i < 100; i++) {
+      channel.runPendingTasks();
+    }
+    assertThat(channel.inboundMessages()).hasSize(101);
+    assertThat(channel.config().isAutoRead()).isTrue();
+    channel.finishAndReleaseAll();
   }
 
   @Test
