@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import org.consulkv.config.ListenAddress;
 import org.consulkv.http.listener.RawClient;
+import org.consulkv.http.listener.RawHttp2Client;
 import org.consulkv.node.router.Router;
 import org.consulkv.node.router.Router.Leadership;
 import org.consulkv.ports.SystemClock;
@@ -73,6 +74,11 @@ final class ForwardingCluster implements AutoCloseable {
   /// A client of the client agent's API.
   RawClient toClientAgent() throws IOException {
     return RawClient.to(client.addresses().getFirst());
+  }
+
+  /// A client of the client agent's API that uses HTTP/2.
+  RawHttp2Client toClientAgentWithHttp2() throws IOException {
+    return new RawHttp2Client(client.addresses().getFirst(), 1 << 30);
   }
 
   @Override

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import org.consulkv.http.listener.RawHttp2Client;
 import org.consulkv.http.listener.RawHttp2Client.Stream;
 import org.consulkv.testkit.machine.Await;
@@ -65,6 +66,32 @@ class Http2RoutesTest {
     }
     events.reset();
     Await.until(() -> api.parked() == 0);
+  }
+
+  @Test
+  void forwardsSnapshotsAndCancellations() throws IOException {
+    try (var cluster = new ForwardingCluster();
+        RawHttp2Client forwarded = cluster.toClientAgentWithHttp2()) {
+      byte[] value = new byte[400_000];
+      for (int i = 0; i < 6; i++) {
+        new Random(i).nextBytes(value);
+        assertThat(forwarded.request("PUT", "/v1/kv/" + i, false).send(value, true).status())
+            .isEqualTo(200);
+      }
+      Stream saved = forwarded.get("/v1/snapshot");
+      assertThat(saved.status()).isEqualTo(200);
+      assertThat(forwarded.request("DELETE", "/v1/kv/5", true).status()).isEqualTo(200);
+      assertThat(forwarded.request("PUT", "/v1/snapshot", false).send(saved.bytes(), true).status())
+          .isEqualTo(200);
+      Stream restored = forwarded.get("/v1/kv/5?raw");
+      assertThat(restored.status()).isEqualTo(200);
+      assertThat(restored.bytes()).isEqualTo(value);
+
+      Stream blocked = forwarded.get("/v1/kv/5?index=" + cluster.leader.index());
+      Await.until(() -> cluster.leader.parked() == 1);
+      blocked.reset();
+      Await.until(() -> cluster.leader.parked() == 0);
+    }
   }
 
   @Test

@@ -47,8 +47,7 @@ final class Transport implements AutoCloseable {
     this.datacenter = datacenter;
     this.timeout = timeout;
     this.ownsHttp = http == null;
-    this.http =
-        http == null ? HttpClient.newHttpClient() : http;
+    this.http = http == null ? HttpClient.newHttpClient() : http;
   }
 
   /// A response with any status. The methods that read its body throw if it is an error.
@@ -129,8 +128,9 @@ final class Transport implements AutoCloseable {
     boolean local = datacenter.isEmpty() || target.startsWith("/v1/agent/");
     HttpRequest.Builder request =
         HttpRequest.newBuilder(
-            URI.create(address + (local ? target : withQuery(target, "dc=" + encode(datacenter)))))
-.version(HttpClient.Version.HTTP_1_1);
+                URI.create(
+                    address + (local ? target : withQuery(target, "dc=" + encode(datacenter)))))
+            .version(HttpClient.Version.HTTP_1_1);
     return token.isEmpty() ? request : request.header("X-Consul-Token", token);
   }
 
