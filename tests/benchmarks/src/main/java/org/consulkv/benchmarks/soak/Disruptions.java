@@ -42,9 +42,9 @@ record Disruptions(Cluster cluster, HttpClient http, Activities activities) {
               "connect/ca/configuration",
               """
               {'Provider':'consul','Config':{'LeafCertTTL':'1h',
-              'PrivateKey':'-----BEGIN PRIVATE KEY-----\\n%s\\n-----END PRIVATE KEY-----\\n'}}
+              'PrivateKey':'-----BEGIN PRIVATE KEY-----\\nENCODED\\n-----END PRIVATE KEY-----\\n'}}
               """
-                  .formatted(key));
+                  .replace("ENCODED", key));
     } catch (GeneralSecurityException e) {
       throw new IOException("cannot generate a key", e);
     }

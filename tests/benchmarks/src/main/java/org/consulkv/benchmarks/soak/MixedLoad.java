@@ -63,10 +63,10 @@ final class MixedLoad {
         "acl/auth-methods",
         """
         {'Name':'soak','Type':'jwt','MaxTokenTTL':'1m','Config':{'JWTSupportedAlgs':['ES384'],
-        'JWTValidationPubKeys':['-----BEGIN PUBLIC KEY-----\\n%s\\n-----END PUBLIC KEY-----'],
+        'JWTValidationPubKeys':['-----BEGIN PUBLIC KEY-----\\nENCODED\\n-----END PUBLIC KEY-----'],
         'ClaimMappings':{'sub':'name'}}}
         """
-            .formatted(Base64.getEncoder().encodeToString(loginKeys.getPublic().getEncoded())));
+            .replace("ENCODED", Base64.getEncoder().encodeToString(loginKeys.getPublic().getEncoded())));
     create(
         "acl/binding-rule",
         "acl/binding-rules",
@@ -115,8 +115,8 @@ final class MixedLoad {
     String token =
         root.put(
             "acl/token",
-            "{'ExpirationTTL':'1m','Policies':[{'Name':'soak'}],'ServiceIdentities':[{'ServiceName':'%s'}]}"
-                .formatted(name));
+            "{'ExpirationTTL':'1m','Policies':[{'Name':'soak'}],'ServiceIdentities':[{'ServiceName':'NAME'}]}"
+                .replace("NAME", name));
     Api api = root.as(Api.field(token, "SecretID"));
     List<Future<HttpResponse<Void>>> streams =
         List.of(
@@ -195,10 +195,10 @@ final class MixedLoad {
       api.put(
           "agent/service/register",
           """
-          {'Name':'%1$s','Port':80,'Checks':[{'CheckID':'%1$s','TTL':'10s'},
-          {'HTTP':'%2$s/v1/status/leader','Interval':'1s'}]}
+          {'Name':'NAME','Port':80,'Checks':[{'CheckID':'NAME','TTL':'10s'},
+          {'HTTP':'AGENT/v1/status/leader','Interval':'1s'}]}
           """
-              .formatted(name, api.base()));
+              .replace("NAME", name).replace("AGENT", api.base()));
       api.put("agent/check/pass/" + name, "");
       Thread.sleep(STAY);
       resolve(agent, name);
