@@ -74,7 +74,7 @@ record Disruptions(Cluster cluster, HttpClient http, Activities activities) {
   private static void pause(Agent agent, Duration outage) throws IOException, InterruptedException {
     agent.signal("STOP");
     try {
-      Thread.sleep(outage);
+      Pause.await(outage);
     } finally {
       agent.signal("CONT");
     }
@@ -84,7 +84,7 @@ record Disruptions(Cluster cluster, HttpClient http, Activities activities) {
     Agent victim = cluster.victim();
     lead(victim);
     victim.kill();
-    Thread.sleep(outage);
+    Pause.await(outage);
     victim.start();
   }
 }

@@ -66,7 +66,8 @@ final class MixedLoad {
         'JWTValidationPubKeys':['-----BEGIN PUBLIC KEY-----\\nENCODED\\n-----END PUBLIC KEY-----'],
         'ClaimMappings':{'sub':'name'}}}
         """
-            .replace("ENCODED", Base64.getEncoder().encodeToString(loginKeys.getPublic().getEncoded())));
+            .replace(
+                "ENCODED", Base64.getEncoder().encodeToString(loginKeys.getPublic().getEncoded())));
     create(
         "acl/binding-rule",
         "acl/binding-rules",
@@ -127,7 +128,7 @@ final class MixedLoad {
             api.watch("kv/" + name + "/?keys&" + WAIT + "1s", false));
     try {
       api.put("kv/" + name + "/key?ttl=20s", VALUE);
-      Thread.sleep(STAY);
+      Pause.await(STAY);
       if (streams.stream().anyMatch(Future::isDone)) {
         throw new IOException("a stream through " + api.base() + " has ended");
       }
@@ -198,9 +199,10 @@ final class MixedLoad {
           {'Name':'NAME','Port':80,'Checks':[{'CheckID':'NAME','TTL':'10s'},
           {'HTTP':'AGENT/v1/status/leader','Interval':'1s'}]}
           """
-              .replace("NAME", name).replace("AGENT", api.base()));
+              .replace("NAME", name)
+              .replace("AGENT", api.base()));
       api.put("agent/check/pass/" + name, "");
-      Thread.sleep(STAY);
+      Pause.await(STAY);
       resolve(agent, name);
       api.get("health/service/" + name);
     } finally {
@@ -254,7 +256,7 @@ final class MixedLoad {
     try (var socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
       socket.setSoLinger(true, 0);
       socket.getOutputStream().write(start.getBytes(US_ASCII));
-      Thread.sleep(STAY);
+      Pause.await(STAY);
     }
   }
 }

@@ -64,7 +64,7 @@ public final class Soak {
       long startNanos = System.nanoTime();
       for (int round = 1; round <= rounds; round++) {
         disruptions.run(round, length);
-        Thread.sleep(length.multipliedBy(round).minusNanos(System.nanoTime() - startNanos));
+        Pause.await(length.multipliedBy(round).minusNanos(System.nanoTime() - startNanos));
         for (Agent agent : cluster.agents()) {
           Duration elapsed = Duration.ofNanos(System.nanoTime() - startNanos);
           activities.run("samples", round, number -> sample(agent, number, elapsed));
@@ -106,7 +106,7 @@ public final class Soak {
         if (System.nanoTime() - startNanos > START_TIMEOUT.toNanos()) {
           throw new IOException("timed out waiting for writes through all agents", e);
         }
-        Thread.sleep(Duration.ofMillis(500));
+        Pause.await(Duration.ofMillis(500));
       }
     }
   }
