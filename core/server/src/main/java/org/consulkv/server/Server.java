@@ -116,7 +116,9 @@ public final class Server implements AutoCloseable {
         new LeaderRetry(clock, timers, randomSource, config.holdTimeout(), config.limits().held());
     lockDelays = new LockDelays(clock, config.limits().lockDelays());
     reads = new ReadBarrier(log, store, leaderWait);
-    memory = new MemoryGuard(config.nodeName(), new StoreCapacity(heap, store::bytes, clock));
+    var capacity =
+        new StoreCapacity(heap, store::bytes, () -> log.status().peers().size() < 2, clock);
+    memory = new MemoryGuard(config.nodeName(), capacity);
     var upgrade =
         new StateUpgrade(log, store::snapshot, leaderWait, context.pool(), context.calls());
     var stamper = new CommandStamper(store::snapshot, clock, randomSource, config.limits());

@@ -1,6 +1,7 @@
 package org.consulkv.server.memory;
 
 import java.time.Duration;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.consulkv.base.time.Durations;
 import org.consulkv.ports.Clock;
@@ -10,9 +11,10 @@ import org.slf4j.LoggerFactory;
 
 /// Estimates how many bytes of rows this server can store.
 ///
-/// Rows may take 60 % of the heap. The capacity is smaller if a full garbage collection has shown
-/// that other objects need more than their share. Only then does this class start full collections,
-/// to see when they are gone: a healthy server is never paused.
+/// Rows may take 60 % of the heap, or 40 % if there are other servers: a server that installs their
+/// snapshot holds two states for a moment. The capacity is smaller if a full garbage collection has
+/// shown that other objects need more than their share. Only then does this class start full
+/// collections, to see when they are gone: a healthy server is never paused.
 ///
 /// Threading: guarded by its own lock.
 public final class StoreCapacity {
@@ -47,6 +49,7 @@ public final class StoreCapacity {
 
   private final Heap heap;
   private final LongSupplier rowBytes;
+  private final BooleanSupplier alone;
   private final Clock clock;
   private final long leastOther;
   private long rowsBefore;
@@ -60,7 +63,9 @@ public final class StoreCapacity {
   private boolean warned;
 
   /// @param rowBytes returns the size of all rows in bytes
-  public StoreCapacity(Heap heap, LongSupplier rowBytes, Clock clock) {
+  /// @param alone returns whether this is the only server
+  public StoreCapacity(Heap heap, LongSupplier rowBytes, BooleanSupplier alone, Clock clock) {
+    this.alone = alone;
     this.heap = heap;
     this.rowBytes = rowBytes;
     this.clock = clock;
@@ -87,7 +92,8 @@ public final class StoreCapacity {
 
   /// Returns the last measured capacity in bytes.
   public synchronized long known() {
-    return Math.max(0, heap.maxBytes() / 100 * USABLE - other);
+    long room = Math.max(0, heap.maxBytes() / 100 * USABLE - other);
+    return alone.getAsBoolean() ? room : room * 2 / 3;
   }
 
   /// The size of all rows in bytes.

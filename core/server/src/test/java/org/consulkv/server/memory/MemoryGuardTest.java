@@ -27,7 +27,7 @@ class MemoryGuardTest {
   private final FakeHeap heap = new FakeHeap(1000 * MIB, 100 * MIB);
   private long rows;
   private final MemoryGuard guard =
-      new MemoryGuard("node1", new StoreCapacity(heap, () -> rows, new VirtualTime()));
+      new MemoryGuard("node1", new StoreCapacity(heap, () -> rows, () -> true, new VirtualTime()));
 
   MemoryGuardTest() {
     heap.rowBytes = () -> rows;

@@ -13,7 +13,8 @@ class StoreCapacityTest {
   private final VirtualTime time = new VirtualTime();
   private final FakeHeap heap = new FakeHeap(1000 * MIB, 50 * MIB);
   private long rows;
-  private final StoreCapacity capacity = new StoreCapacity(heap, () -> rows, time);
+  private boolean alone = true;
+  private final StoreCapacity capacity = new StoreCapacity(heap, () -> rows, () -> alone, time);
 
   @BeforeEach
   void fillTheHeapWithTheRows() {
@@ -27,6 +28,13 @@ class StoreCapacityTest {
     heap.collect();
 
     assertThat(capacity.measure() / MIB).isEqualTo(600);
+  }
+
+  @Test
+  void leavesRoomForASecondStateIfAnotherServerCanSendOne() {
+    alone = false;
+
+    assertThat(capacity.measure() / MIB).isEqualTo(400);
   }
 
   @Test
