@@ -156,14 +156,20 @@ public final class BlockingQueries {
     Snapshot snapshot = snapshots.get();
     Evaluation<R> evaluation = QueryEvaluator.measure(query, snapshot, watches, place);
     Indexed<R> result = evaluation.result();
+    long groupBytes = bytes + (long) WATCH_BYTES * watches.size();
+    long counted = groupBytes <= SHORT_BYTES ? 0 : groupBytes;
     if (passes(result.index(), snapshot.restoreIndex(), askedIndex)) {
-      if (isLarge(evaluation) && bytes <= SHORT_BYTES) {
-        new QueryGroup<>(this, query, 0, snapshot.restoreIndex()).openPaused(evaluation);
+      // The waiters that join during the pause keep the group, so its memory counts from now on.
+      if (isLarge(evaluation) && reserve(counted)) {
+        new QueryGroup<>(this, query, counted, snapshot.restoreIndex()).openPaused(evaluation);
       }
       waiter.answer(indexedFor(askedIndex, result));
       return ParkedQuery.ANSWERED;
     }
-    long counted = admitQueryBytes(bytes + (long) WATCH_BYTES * watches.size());
+    if (!reserve(counted)) {
+      throw new ApiException(
+          ErrorKind.TOO_MANY_REQUESTS, "Too many long blocking queries are waiting");
+    }
     QueryGroup<R> group = new QueryGroup<>(this, query, counted, snapshot.restoreIndex());
     WaitingCall<R> member = new WaitingCall<>(waiter, askedIndex, group);
     try {
@@ -219,19 +225,13 @@ public final class BlockingQueries {
     }
   }
 
-  /// Counts the memory of one more query, unless it is short.
-  ///
-  /// @return the counted bytes
-  private long admitQueryBytes(long bytes) {
-    if (bytes <= SHORT_BYTES) {
-      return 0;
-    }
-    if (queryBytes.addAndGet(bytes) > limitBytes) {
+  /// Counts the memory of one more group; returns false if there is no room for it.
+  private boolean reserve(long bytes) {
+    if (bytes > 0 && queryBytes.addAndGet(bytes) > limitBytes) {
       queryBytes.addAndGet(-bytes);
-      throw new ApiException(
-          ErrorKind.TOO_MANY_REQUESTS, "Too many long blocking queries are waiting");
+      return false;
     }
-    return bytes;
+    return true;
   }
 
   void ended(int count) {

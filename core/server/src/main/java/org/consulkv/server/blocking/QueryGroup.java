@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 /// fires the watches from that evaluation, or is detected when they are armed, so no waiter misses
 /// it.
 ///
+/// A waiter that joins during a refresh may have seen a later state than that refresh reads. If the
+/// state has changed meanwhile, the next refresh answers it.
+///
 /// Threading: guarded by its own lock. Queries are evaluated and results delivered without the
 /// lock, and the apply thread never takes it.
 final class QueryGroup<R> {
@@ -41,6 +44,12 @@ final class QueryGroup<R> {
   private boolean paused;
   private boolean large;
   private long evaluatedIndex;
+
+  /// The number of the last refresh that has begun. It may overflow.
+  private int refreshes;
+
+  /// The least index of the waiters that have joined since then.
+  private long leastLateIndex = Long.MAX_VALUE;
 
   /// Set from when a refresh is scheduled until the group is armed again, so that there is one.
   private final AtomicBoolean refreshIsDue = new AtomicBoolean(true);
@@ -95,12 +104,20 @@ final class QueryGroup<R> {
     size++;
     greatestAskedIndex =
         size == 1 ? member.askedIndex : Math.max(greatestAskedIndex, member.askedIndex);
+    member.joinedAfter = refreshes;
+    leastLateIndex = Math.min(leastLateIndex, member.askedIndex);
     runner = executor;
-    if (passes && armed) {
+    if (passes) {
+      refreshIfArmed();
+    }
+    return Joined.PARKED;
+  }
+
+  private void refreshIfArmed() {
+    if (armed) {
       armed = false;
       changed();
     }
-    return Joined.PARKED;
   }
 
   /// Registers the group for its query and arms the watches of the first evaluation. Both happen
@@ -115,10 +132,12 @@ final class QueryGroup<R> {
     return true;
   }
 
-  /// Registers the group without waiters, unless there is another one, and starts its pause.
+  /// Registers the group without waiters and starts its pause; closes it if there is another one.
   synchronized void openPaused(Evaluation<R> evaluation) {
     if (engine.opened(this)) {
       pause(evaluation);
+    } else {
+      close();
     }
   }
 
@@ -190,7 +209,7 @@ final class QueryGroup<R> {
     return fresh;
   }
 
-  /// Called on the apply thread after something that the last evaluation read was replaced.
+  /// Called on any thread after something that the last evaluation read was replaced.
   private void changed() {
     if (!refreshIsDue.getAndSet(true)) {
       scheduleRefresh();
@@ -208,7 +227,7 @@ final class QueryGroup<R> {
   /// watches for the others.
   private void refresh(Place place) {
     var watches = new WatchSet();
-    Snapshot snapshot = engine.snapshot();
+    Snapshot snapshot = beginRefresh();
     Evaluation<R> evaluation;
     try {
       evaluation = QueryEvaluator.measure(query, snapshot, watches, place);
@@ -222,16 +241,27 @@ final class QueryGroup<R> {
     Indexed<R> result = evaluation.result();
     WaiterList<R> passed;
     synchronized (this) { // otherwise a waiter that joins in between would be missed
-      passed = takePassed(result.index(), snapshot.restoreIndex());
+      boolean keepsLate =
+          leastLateIndex < result.index() && engine.snapshot().index() != snapshot.index();
+      passed = takePassed(result.index(), snapshot.restoreIndex(), keepsLate);
       if (passed != null && BlockingQueries.isLarge(evaluation)) {
         pause(evaluation);
       } else {
         arm(watches, evaluation);
       }
+      if (keepsLate) {
+        refreshIfArmed();
+      }
     }
     for (WaiterList<R> chain = passed; chain != null; chain = chain.next) {
       ResultDelivery.of(engine, chain, result).start();
     }
+  }
+
+  private synchronized Snapshot beginRefresh() {
+    refreshes++;
+    leastLateIndex = Long.MAX_VALUE;
+    return engine.snapshot();
   }
 
   private void refreshLong() {
@@ -245,19 +275,21 @@ final class QueryGroup<R> {
 
   /// Removes and returns the waiters below the index; all of them if the state was restored,
   /// because their indexes then refer to the previous state.
-  private @Nullable WaiterList<R> takePassed(long index, long newRestoreIndex) {
+  ///
+  /// @param keepsLate whether the waiters that have joined during this refresh stay
+  private @Nullable WaiterList<R> takePassed(long index, long newRestoreIndex, boolean keepsLate) {
     armed = false;
     paused = false;
     cancelWatches();
     shared = null;
-    boolean all = index > greatestAskedIndex || newRestoreIndex > restoreIndex;
+    boolean all = (index > greatestAskedIndex && !keepsLate) || newRestoreIndex > restoreIndex;
     restoreIndex = newRestoreIndex;
     if (all) {
       return detachAll();
     }
     WaiterList<R> passed = null;
     for (WaiterList<R> chain = chains; chain != null; chain = chain.next) {
-      WaiterList<R> part = splitOff(chain, index);
+      WaiterList<R> part = splitOff(chain, index, keepsLate);
       if (part.head != null) {
         part.next = passed;
         passed = part;
@@ -276,13 +308,13 @@ final class QueryGroup<R> {
     return all;
   }
 
-  private WaiterList<R> splitOff(WaiterList<R> chain, long index) {
+  private WaiterList<R> splitOff(WaiterList<R> chain, long index, boolean keepsLate) {
     WaiterList<R> part = new WaiterList<>(chain.executor);
     part.detached = true;
     WaitingCall<R> member = chain.head;
     while (member != null) {
       WaitingCall<R> following = member.next;
-      if (member.askedIndex < index) {
+      if (member.askedIndex < index && !(keepsLate && member.joinedAfter == refreshes)) {
         chain.remove(member);
         part.add(member);
         size--;

@@ -19,6 +19,10 @@ final class WaitingCall<R> implements ParkedQuery {
   private final Waiter<R> waiter;
   private final QueryGroup<R> group;
   final long askedIndex;
+
+  /// The number of the last refresh that the group had begun when this waiter joined.
+  int joinedAfter;
+
   @Nullable WaiterList<R> chain;
   @Nullable WaitingCall<R> previous;
   @Nullable WaitingCall<R> next;

@@ -1,6 +1,7 @@
 package org.consulkv.server.blocking;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,6 +17,8 @@ import org.consulkv.testkit.seed.Gen;
 import org.consulkv.testkit.seed.SeededTest;
 import org.consulkv.testkit.time.VirtualTime;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The pauses of large queries.
 class QueryGroupTest {
@@ -28,9 +31,15 @@ class QueryGroupTest {
   private final BlockingQuery<Long> large = visiting(4_999); // and the key
   private int evaluations;
 
+  /// Runs once, when the next evaluation has taken its snapshot.
+  private Runnable duringEvaluation = () -> {};
+
   private BlockingQuery<Long> visiting(long rows) {
     return (snapshot, watches) -> {
       evaluations++;
+      Runnable meanwhile = duringEvaluation;
+      duringEvaluation = () -> {};
+      meanwhile.run();
       snapshot.visit(rows);
       return new Indexed<>(KvQueries.get(snapshot, watches, Key.of("a")).index(), snapshot.index());
     };
@@ -99,6 +108,70 @@ class QueryGroupTest {
 
     assertThat(queries.groups()).isZero();
     assertThat(evaluations).isOne();
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 4_999})
+  void doesNotAnswerAWaiterFromAnEvaluationThatBeganBeforeItsRequest(long rows) {
+    BlockingQuery<Long> query = visiting(rows);
+    long seen = write();
+    RecordingWaiter<Long> early = ask(query, seen);
+    List<RecordingWaiter<Long>> late = new ArrayList<>();
+    duringEvaluation =
+        () -> {
+          write();
+          late.add(ask(query, seen));
+        };
+
+    long first = write();
+    advance(PAUSE);
+
+    assertThat(early.answers).extracting(Indexed::index).containsExactly(first);
+    assertThat(late.getFirst().answers).extracting(Indexed::index).containsExactly(first + 1);
+  }
+
+  @Test
+  void answersAWaiterThatJoinedDuringAnEvaluationAfterAnUnrelatedWrite() {
+    BlockingQuery<Long> query = visiting(1);
+    long seen = write();
+    ask(query, seen);
+    List<RecordingWaiter<Long>> late = new ArrayList<>();
+    duringEvaluation =
+        () -> {
+          store.apply(List.of(CommandCodec.encode(new KvCommand.Set(Key.of("b"), Bytes.EMPTY, 0))));
+          late.add(ask(query, seen));
+        };
+
+    long changed = write();
+    loop.run();
+
+    assertThat(late.getFirst().answers).extracting(Indexed::index).containsExactly(changed);
+    assertThat(queries.groups()).isZero();
+  }
+
+  @Test
+  void countsTheWatchesOfAGroupThatBeginsWithAPause() {
+    var limited = new BlockingQueries(store::snapshot, time, loop, 10_000, 60_000);
+    long index = write();
+    BlockingQuery<Long> first = watching(1_000);
+    BlockingQuery<Long> second = watching(1_000);
+    limited.ask(first, index - 1, new RecordingWaiter<>(loop));
+    limited.ask(first, index, new RecordingWaiter<>(loop));
+    var behind = new RecordingWaiter<Long>(loop);
+    limited.ask(second, index - 1, behind);
+
+    assertThat(behind.answers).hasSize(1);
+    assertThatThrownBy(() -> limited.ask(second, index, new RecordingWaiter<>(loop)))
+        .hasMessageContaining("Too many long blocking queries");
+  }
+
+  private BlockingQuery<Long> watching(int points) {
+    return (snapshot, watches) -> {
+      for (int i = 0; i < points; i++) {
+        watches.add(_ -> true);
+      }
+      return large.evaluate(snapshot, watches);
+    };
   }
 
   /// No waiter gets a state from before its request, and none misses a change.
