@@ -18,6 +18,10 @@ final class LogRetention {
   /// that can catch up at all receives it faster than the log grows.
   private static final int BACKLOG_INTERVALS = 4;
 
+  /// An entry counts at least this much against that limit, because Ratis keeps its position and
+  /// term in the heap.
+  private static final int MIN_ENTRY_BYTES = 1024;
+
   private final AppliedBytes applied;
   private final Set<Follower> followers = ConcurrentHashMap.newKeySet();
 
@@ -61,7 +65,8 @@ final class LogRetention {
     if (compaction.freeBytes() < compaction.snapshotBytes() + 2 * interval) {
       return last;
     }
-    long tooOld = applied.indexBefore(BACKLOG_INTERVALS * interval);
+    long backlog = BACKLOG_INTERVALS * interval;
+    long tooOld = Math.max(applied.indexBefore(backlog), lastIndex - backlog / MIN_ENTRY_BYTES);
     for (Follower follower : followers) {
       if (follower.isResponsive()) {
         // The matching entry stays too, because the next request names its term.

@@ -55,6 +55,16 @@ class LogRetentionTest {
   }
 
   @Test
+  void limitsTheNumberOfSmallEntriesBecauseEachTakesHeap() {
+    follower.speed = 0.1;
+    long lastIndex = 4_000_000;
+    applied.add(lastIndex, 50 * lastIndex);
+    var compaction = new LogRetention.Compaction(lastIndex, MIB, 10_240, freeBytes);
+
+    assertThat(lastIndex - retention.lastToDrop(compaction, lastIndex)).isEqualTo(262_144);
+  }
+
+  @Test
   void keepsOnlyTheTrailingEntriesForAFollowerThatIsDown() {
     write(10 * interval());
 
