@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// The whole state in a snapshot file, whose format `snapshot.proto` describes.
 ///
 /// Reading builds the trees in place, and computes the hash and the memory of each row while it is
-/// in the processor's cache. So replacing a state by the image takes constant time.
+/// in the processor's cache. So replacing a state by the image copies and hashes no row.
 ///
 /// Threading: confined to the thread that reads it.
 public final class StateImage {

@@ -15,11 +15,10 @@ import org.consulkv.state.codec.MessageCodec;
 public final class Table<T> {
   private static final int ROW_BYTES = 128;
 
-  private final int number;
-
   /// The collector of servers gives whole regions of this size to an array above half of it.
   private static final long REGION_BYTES = 4 << 20;
 
+  private final int number;
   private final String name;
   private final MessageCodec<T> codec;
   private final ToLongFunction<T> indexOf;

@@ -11,7 +11,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.consulkv.ports.Bytes;
 import org.consulkv.state.history.HistoryCommand;
@@ -69,15 +69,14 @@ class RemovedTreeTest {
 
     driver.apply(DELETE);
     driver.put("big/new", "");
-    var settled = new AtomicBoolean();
-    store.afterSettling(() -> settled.set(true));
+    CompletableFuture<String> settled = store.afterSettling("result");
 
     assertThat(driver.values()).hasSize(4);
     assertThat(KvQueries.nextExpiry(store.snapshot(), WatchSet.NONE)).contains(Duration.ofHours(2));
     assertThat(store.checksums().at(driver.index())).isEmpty();
-    assertThat(settled).isFalse();
+    assertThat(settled).isNotDone();
     settle();
-    assertThat(settled).isTrue();
+    assertThat(settled).isCompletedWithValue("result");
     assertTotalsAreThoseOfTheRows();
   }
 

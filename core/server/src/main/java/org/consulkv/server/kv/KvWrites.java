@@ -84,10 +84,8 @@ public final class KvWrites {
       if (!recurse) {
         return done(context, new KvCommand.Delete(key));
       }
-      // The caller's next write must find the memory free.
-      Store store = context.component(Store.class);
       return done(context, new KvCommand.DeleteTree(key))
-          .thenCompose(done -> CompletableFuture.supplyAsync(() -> done, store::afterSettling));
+          .thenCompose(context.component(Store.class)::afterSettling);
     }
   }
 

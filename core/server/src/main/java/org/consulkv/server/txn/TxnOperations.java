@@ -50,11 +50,7 @@ public final class TxnOperations {
       } else {
         outcome = transactions.write(rules, transaction, caller::accessor);
         if (transaction.operations().stream().anyMatch(TxnOperations::deletesTree)) {
-          // The caller's next write must find the memory free.
-          Store store = context.component(Store.class);
-          outcome =
-              outcome.thenCompose(
-                  done -> CompletableFuture.supplyAsync(() -> done, store::afterSettling));
+          outcome = outcome.thenCompose(context.component(Store.class)::afterSettling);
         }
       }
       return outcome.thenApply(done -> {
