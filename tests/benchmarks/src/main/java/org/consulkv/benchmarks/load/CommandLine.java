@@ -40,11 +40,9 @@ final class CommandLine implements Workload {
   }
 
   private static void run(List<String> command) throws IOException {
-    ProcessBuilder builder = new ProcessBuilder(command);
+    ProcessBuilder builder = Programs.builder(command);
     builder.redirectOutput(ProcessBuilder.Redirect.DISCARD);
     builder.redirectError(ProcessBuilder.Redirect.INHERIT);
-    builder.environment().keySet().removeIf(name -> name.startsWith("CONSUL_"));
-    builder.environment().put("CONSUL_BUILD", "0");
     try {
       int status = builder.start().waitFor();
       if (status != 0) {

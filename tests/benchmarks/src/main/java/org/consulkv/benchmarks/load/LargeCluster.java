@@ -10,8 +10,6 @@ import java.util.Random;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntUnaryOperator;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /// Three servers with many keys of 500 random bytes below [#PREFIX], a thousand in each folder.
 ///
@@ -25,7 +23,11 @@ record LargeCluster(ThreeServers servers, int keys) implements AutoCloseable {
   private static final int WRITERS = 4;
   private static final int VALUE_BYTES = 500;
   private static final String RANDOM_BASE64 = randomBase64();
-  private static final Pattern TERM = Pattern.compile("\"term\": ?\"(\\d+)\"");
+
+  interface Transactions {
+    /// The request with the operations `first` to `end - 1`.
+    ByteBuffer of(int first, int end);
+  }
 
   /// Starts the servers and writes the keys.
   static LargeCluster start(Path consul, int keys) throws IOException {
@@ -46,15 +48,19 @@ record LargeCluster(ThreeServers servers, int keys) implements AutoCloseable {
 
   /// Writes all keys, as fast as the leader accepts them.
   void fill() throws IOException {
+    write(keys, (first, end) -> transaction(end - first, i -> first + i));
+  }
+
+  /// Sends transactions with the operations 0 to `count - 1`, as fast as the leader accepts them.
+  void write(int count, Transactions transactions) throws IOException {
     var next = new AtomicInteger();
     ServerProcess leader = servers.leader();
     Threads.runAll(
         WRITERS,
         () -> {
           try (var client = new RetryingClient(leader)) {
-            for (int first; (first = next.getAndAdd(TXN_SETS)) < keys; ) {
-              int offset = first;
-              client.sendUntilOk(transaction(Math.min(TXN_SETS, keys - first), i -> offset + i));
+            for (int first; (first = next.getAndAdd(TXN_SETS)) < count; ) {
+              client.sendUntilOk(transactions.of(first, Math.min(first + TXN_SETS, count)));
             }
           }
         });
@@ -69,13 +75,7 @@ record LargeCluster(ThreeServers servers, int keys) implements AutoCloseable {
   long term() throws IOException {
     long highest = 0;
     for (ServerProcess server : servers.all()) {
-      if (server.isAlive()) {
-        Matcher term = TERM.matcher(server.text("/v1/agent/self"));
-        if (!term.find()) {
-          throw new IOException("the server does not report its term");
-        }
-        highest = Math.max(highest, Long.parseLong(term.group(1)));
-      }
+      highest = server.isAlive() ? Math.max(highest, server.raft("term")) : highest;
     }
     return highest;
   }

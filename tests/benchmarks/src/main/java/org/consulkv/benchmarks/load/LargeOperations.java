@@ -6,15 +6,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.StringJoiner;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.consulkv.benchmarks.load.Workload.Measurement;
 
 /// Operations on many keys or services, one after the other. A [Bystander] uses the leader, and
 /// sends stale reads to every server.
@@ -23,7 +20,6 @@ import org.consulkv.benchmarks.load.Workload.Measurement;
 final class LargeOperations {
   private static final String TREE = "/v1/kv/" + LargeCluster.PREFIX;
   private static final int WATCHERS = 100;
-  private static final int WRITERS = 4;
 
   /// Fewer keys than fit into the default history.
   private static final int ROLLED_BACK_KEYS = 20_000;
@@ -37,8 +33,7 @@ final class LargeOperations {
 
   private final LargeCluster cluster;
   private final ThreeServers servers;
-  private final StringJoiner results = new StringJoiner("<br>");
-  private double slowestStaleMillis;
+  private final OperationResults results = new OperationResults();
 
   private LargeOperations(LargeCluster cluster) {
     this.cluster = cluster;
@@ -101,12 +96,7 @@ final class LargeOperations {
       try (var cluster = new LargeCluster(ThreeServers.start(setting.consul(), settings), keys)) {
         var operations = new LargeOperations(cluster);
         script.run(operations, setting);
-        return Measurement.of(
-            operations.slowestStaleMillis,
-            "slowest stale read %.0f ms | | %s; peak %.1f GB resident",
-            operations.slowestStaleMillis,
-            operations.results,
-            cluster.peakBytes() / 1e9);
+        return operations.results.measurement(cluster);
       }
     };
   }
@@ -249,18 +239,7 @@ final class LargeOperations {
   }
 
   private void write(int count, IntFunction<String> operation) throws IOException {
-    var next = new AtomicInteger();
-    ServerProcess leader = servers.leader();
-    Threads.runAll(
-        WRITERS,
-        () -> {
-          try (var client = new RetryingClient(leader)) {
-            for (int first; (first = next.getAndAdd(LargeCluster.TXN_SETS)) < count; ) {
-              int end = Math.min(first + LargeCluster.TXN_SETS, count);
-              client.sendUntilOk(transaction(first, end, operation));
-            }
-          }
-        });
+    cluster.write(count, (first, end) -> transaction(first, end, operation));
   }
 
   private static ByteBuffer transaction(int first, int end, IntFunction<String> operation) {
@@ -302,22 +281,13 @@ final class LargeOperations {
       double seconds = (System.nanoTime() - startNanos) / 1e9;
       servers.awaitWritable();
       Bystander.Observation seen = bystander.next();
-      slowestStaleMillis = Math.max(slowestStaleMillis, seen.staleReads().maxMillis());
-      String result =
+      results.add(
           String.format(
-              Locale.ROOT,
-              "%s: %.1f s%s, %d elections, %d failed requests, slowest stale read %.0f, read %.0f,"
-                  + " write %.0f ms",
-              name,
-              seconds,
-              succeeded ? "" : " (**failed**)",
-              cluster.term() - term,
-              seen.failed(),
-              seen.staleReads().maxMillis(),
-              seen.reads().maxMillis(),
-              seen.writes().maxMillis());
-      System.err.println(result);
-      results.add(result);
+              Locale.ROOT, "%s: %.1f s%s", name, seconds, succeeded ? "" : " (**failed**)"),
+          cluster.term() - term,
+          seen.failed(),
+          seen,
+          "");
     }
   }
 }

@@ -8,10 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.StringJoiner;
 import java.util.concurrent.locks.LockSupport;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /// Snapshots and long commands, one after the other, while the keys of a [LargeCluster] are
 /// overwritten. A [Bystander] uses the leader, and sends stale reads to every server. Commands go
@@ -36,12 +33,7 @@ record LargeSnapshots(int keys, int keysPerSecond) implements Workload {
       run.command("snapshot restore", Redirect.DISCARD, file.toString());
       run.command("kv export", Redirect.to(file.toFile()), LargeCluster.PREFIX);
       run.command("kv import", Redirect.DISCARD, "@" + file);
-      return Measurement.of(
-          run.slowestStaleMillis,
-          "slowest stale read %.0f ms | | %s; peak %.1f GB resident",
-          run.slowestStaleMillis,
-          run.results,
-          cluster.peakBytes() / 1e9);
+      return run.results.measurement(cluster);
     } finally {
       Files.delete(file);
     }
@@ -61,8 +53,7 @@ record LargeSnapshots(int keys, int keysPerSecond) implements Workload {
     private final LargeCluster cluster;
     private final ThreeServers servers;
     private final Overwrites overwrites;
-    private final StringJoiner results = new StringJoiner("<br>");
-    private double slowestStaleMillis;
+    private final OperationResults results = new OperationResults();
     private long peakDiskBytes;
 
     Run(Path consul, LargeCluster cluster, Overwrites overwrites) {
@@ -81,30 +72,20 @@ record LargeSnapshots(int keys, int keysPerSecond) implements Workload {
         String remark = operation.run();
         double seconds = (System.nanoTime() - startNanos) / 1e9;
         Bystander.Observation seen = bystander.next();
-        slowestStaleMillis = Math.max(slowestStaleMillis, seen.staleReads().maxMillis());
-        String result =
+        results.add(
+            String.format(Locale.ROOT, "%s: %.1f s%s", name, seconds, remark),
+            cluster.term() - term,
+            seen.failed() + overwrites.failed() - failed,
+            seen,
             String.format(
-                Locale.ROOT,
-                "%s: %.1f s%s, %d elections, %d failed requests, slowest stale read %.0f, read"
-                    + " %.0f, write %.0f ms, %,.0f overwrites/s",
-                name,
-                seconds,
-                remark,
-                cluster.term() - term,
-                seen.failed() + overwrites.failed() - failed,
-                seen.staleReads().maxMillis(),
-                seen.reads().maxMillis(),
-                seen.writes().maxMillis(),
-                (overwrites.written() - written) / seconds);
-        System.err.println(result);
-        results.add(result);
+                Locale.ROOT, ", %,.0f overwrites/s", (overwrites.written() - written) / seconds));
       }
     }
 
     String awaitLogSnapshots() throws IOException {
-      long index = raft(servers.leader(), "commit_index");
+      long index = servers.leader().raft("commit_index");
       for (ServerProcess server : servers.all()) {
-        await(() -> raft(server, "last_snapshot_index") > index);
+        await(() -> server.raft("last_snapshot_index") > index);
       }
       return "";
     }
@@ -116,8 +97,8 @@ record LargeSnapshots(int keys, int keysPerSecond) implements Workload {
       returning.kill();
       long written = overwrites.written();
       await(() -> overwrites.written() - written >= MISSED_KEYS);
-      long snapshot = raft(leader, "last_snapshot_index");
-      await(() -> raft(leader, "last_snapshot_index") > snapshot);
+      long snapshot = leader.raft("last_snapshot_index");
+      await(() -> leader.raft("last_snapshot_index") > snapshot);
       returning.restart();
       Client.awaitOk(returning, Requests.get("/v1/kv/bench/first?stale"));
       peakDiskBytes = 0;
@@ -131,11 +112,11 @@ record LargeSnapshots(int keys, int keysPerSecond) implements Workload {
 
     /// Waits until the follower is less than one interval of polling behind.
     private void awaitFollower(ServerProcess follower, ServerProcess leader) throws IOException {
-      long[] committed = {raft(leader, "commit_index")};
+      long[] committed = {leader.raft("commit_index")};
       await(() -> {
         long earlier = committed[0];
-        committed[0] = raft(leader, "commit_index");
-        return raft(follower, "applied_index") >= earlier;
+        committed[0] = leader.raft("commit_index");
+        return follower.raft("applied_index") >= earlier;
       });
     }
 
@@ -144,9 +125,7 @@ record LargeSnapshots(int keys, int keysPerSecond) implements Workload {
       List<String> line = new ArrayList<>(List.of(consul.toString()));
       line.addAll(List.of(name.split(" ", -1)));
       line.addAll(List.of(arguments));
-      var builder = new ProcessBuilder(line).redirectOutput(output).redirectError(Redirect.INHERIT);
-      builder.environment().keySet().removeIf(variable -> variable.startsWith("CONSUL_"));
-      builder.environment().put("CONSUL_BUILD", "0");
+      var builder = Programs.builder(line).redirectOutput(output).redirectError(Redirect.INHERIT);
       int port = servers.follower().http().getPort();
       builder.environment().put("CONSUL_HTTP_ADDR", "127.0.0.1:" + port);
       measure(
@@ -176,16 +155,6 @@ record LargeSnapshots(int keys, int keysPerSecond) implements Workload {
         }
         LockSupport.parkNanos(POLL_INTERVAL.toNanos());
       }
-    }
-
-    private static long raft(ServerProcess server, String name) throws IOException {
-      server.checkAlive();
-      Matcher number =
-          Pattern.compile('"' + name + "\": ?\"(\\d+)\"").matcher(server.text("/v1/agent/self"));
-      if (!number.find()) {
-        throw new IOException("the server does not report " + name);
-      }
-      return Long.parseLong(number.group(1));
     }
   }
 }

@@ -102,7 +102,7 @@ record MultiplexedWatchers(int watchers, boolean streams) implements Workload {
       socket.setTcpNoDelay(true);
       in = new DataInputStream(new BufferedInputStream(socket.getInputStream(), 1 << 16));
       out = new DataOutputStream(new BufferedOutputStream(socket.getOutputStream(), 1 << 16));
-      out.writeBytes("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n");
+      out.write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(ISO_8859_1));
       write(SETTINGS, 0, 0, new byte[0]);
       write(WINDOW_UPDATE, 0, 0, new byte[] {0x40, 0, 0, 0});
     }

@@ -18,6 +18,8 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -205,11 +207,9 @@ final class ServerProcess implements AutoCloseable {
   private static Process start(Path consul, List<String> arguments, Path folder)
       throws IOException {
     List<String> command = Stream.concat(Stream.of(consul.toString()), arguments.stream()).toList();
-    ProcessBuilder builder = new ProcessBuilder(command).directory(folder.toFile());
+    ProcessBuilder builder = Programs.builder(folder, command);
     File log = folder.resolve("agent.log").toFile();
-    builder.redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.appendTo(log));
-    builder.environment().keySet().removeIf(name -> name.startsWith("CONSUL_"));
-    builder.environment().put("CONSUL_BUILD", "0");
+    builder.redirectOutput(ProcessBuilder.Redirect.appendTo(log));
     builder.environment().put("CONSUL_JAVA_OPTS", System.getenv().getOrDefault("AGENT_OPTS", ""));
     return builder.start();
   }
@@ -299,6 +299,17 @@ final class ServerProcess implements AutoCloseable {
         URI.create("http://127.0.0.1:" + http.getPort() + path).toURL().openStream()) {
       return new String(body.readAllBytes(), UTF_8);
     }
+  }
+
+  /// A figure of Raft in `/v1/agent/self`, such as `term`.
+  long raft(String name) throws IOException {
+    checkAlive();
+    Matcher number =
+        Pattern.compile('"' + name + "\": ?\"(\\d+)\"").matcher(text("/v1/agent/self"));
+    if (!number.find()) {
+      throw new IOException("the server does not report " + name);
+    }
+    return Long.parseLong(number.group(1));
   }
 
   boolean isAlive() {

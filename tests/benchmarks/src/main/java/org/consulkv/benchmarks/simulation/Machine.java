@@ -1,6 +1,7 @@
 package org.consulkv.benchmarks.simulation;
 
 import java.util.HashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
 import org.consulkv.gossip.serf.TagCodec;
@@ -27,7 +28,7 @@ record Machine(int number, String id, Node node) {
         number,
         id.toString(),
         new Node(
-            "%s-%05d".formatted(server ? "server" : "agent", number),
+            String.format(Locale.ROOT, "%s-%05d", server ? "server" : "agent", number),
             new Address(Bytes.owning(ip), 8301),
             TagCodec.encode(tags),
             ProtocolVersions.OURS));

@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -140,7 +141,7 @@ final class SimulatedAgent {
   }
 
   void register(int port) {
-    String json = "{\"Name\":\"%s\",\"Port\":%d}".formatted(service, port);
+    String json = String.format(Locale.ROOT, "{\"Name\":\"%s\",\"Port\":%d}", service, port);
     try {
       registrations.register(
           ServiceDefinitionReader.read(new SyntaxFields(JsonSyntaxParser.parse(json))),

@@ -1,5 +1,6 @@
 package org.consulkv.benchmarks.simulation;
 
+import java.util.Locale;
 import org.consulkv.ports.Clock;
 
 /// Counts messages of one kind at the three servers together.
@@ -40,6 +41,6 @@ final class Traffic {
 
   @Override
   public String toString() {
-    return "%,d; %,d/s; %,.1f MB".formatted(messages, peakPerSecond, bytes / 1e6);
+    return String.format(Locale.ROOT, "%,d; %,d/s; %,.1f MB", messages, peakPerSecond, bytes / 1e6);
   }
 }

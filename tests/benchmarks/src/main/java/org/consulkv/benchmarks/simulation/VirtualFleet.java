@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.consulkv.gossip.serf.PoolEvent;
@@ -174,15 +175,25 @@ public final class VirtualFleet {
       return network.time.nanos() >= endNanos;
     });
     String costs =
-        "%s | %s | %s | %.1f s"
-            .formatted(
-                servers.calls, pool.packets, pool.exchanges, (cpu.totalNanos() - cpuNanos) / 1e9);
+        String.format(
+            Locale.ROOT,
+            "%s | %s | %s | %.1f s",
+            servers.calls,
+            pool.packets,
+            pool.exchanges,
+            (cpu.totalNanos() - cpuNanos) / 1e9);
     await(check);
 
     falselyFailed.andNot(wereDown);
     System.out.printf(
+        Locale.ROOT,
         "| %s | %s | %s | %s | %d | %s |%n",
-        name, agree, catalog, quiet, falselyFailed.cardinality(), costs);
+        name,
+        agree,
+        catalog,
+        quiet,
+        falselyFailed.cardinality(),
+        costs);
     falselyFailed.clear();
     wereDown.clear();
   }
@@ -272,7 +283,7 @@ public final class VirtualFleet {
 
     @Override
     public String toString() {
-      return isReached() ? "%.1f s".formatted(takenNanos / 1e9) : "not reached";
+      return isReached() ? String.format(Locale.ROOT, "%.1f s", takenNanos / 1e9) : "not reached";
     }
   }
 }

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.UUID;
+import org.consulkv.benchmarks.load.Programs;
 import org.jspecify.annotations.Nullable;
 
 /// A server or client agent with access control, TLS and gossip encryption. Its configuration, data

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.consulkv.benchmarks.load.Programs;
 
 /// Three servers and a client agent on the loopback address.
 ///

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.consulkv.benchmarks.load.Programs;
 
 /// The resources of one agent at one time.
 ///

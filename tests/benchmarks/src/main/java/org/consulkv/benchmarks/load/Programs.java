@@ -1,4 +1,4 @@
-package org.consulkv.benchmarks.soak;
+package org.consulkv.benchmarks.load;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -8,21 +8,25 @@ import java.nio.file.Path;
 import java.util.List;
 
 /// Starts programs without the variables that the launcher of this one was given.
-final class Programs {
+public final class Programs {
   private Programs() {}
 
-  static ProcessBuilder builder(Path folder, List<String> command) {
-    ProcessBuilder builder =
-        new ProcessBuilder(command).directory(folder.toFile()).redirectErrorStream(true);
+  static ProcessBuilder builder(List<String> command) {
+    var builder = new ProcessBuilder(command);
     builder.environment().keySet().removeIf(name -> name.startsWith("CONSUL_"));
     builder.environment().put("CONSUL_BUILD", "0");
     return builder;
   }
 
+  /// For a program that runs in a folder, and whose errors go to its standard output.
+  public static ProcessBuilder builder(Path folder, List<String> command) {
+    return builder(command).directory(folder.toFile()).redirectErrorStream(true);
+  }
+
   /// Waits for the end of a program, and returns its output.
   ///
   /// @throws IOException if it fails
-  static String run(Path folder, List<String> command) throws IOException {
+  public static String run(Path folder, List<String> command) throws IOException {
     Process process = builder(folder, command).start();
     try (InputStream output = process.getInputStream()) {
       String text = new String(output.readAllBytes(), UTF_8);
