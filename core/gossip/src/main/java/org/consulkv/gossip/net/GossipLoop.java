@@ -335,6 +335,10 @@ final class GossipLoop {
     metrics.count(SwimMetrics.CounterName.TCP_ACCEPT, 1);
     return switch (message) {
       case State other -> {
+        if (other.join() && joinCheck.hasRival(other.nodes())) {
+          // A new member yields only to a rival that is in the first answer that it gets.
+          recentAnswer.clear();
+        }
         Bytes own = encodedState();
         // The other member rejects this one's state for the same reason, and reports it to its
         // operator.

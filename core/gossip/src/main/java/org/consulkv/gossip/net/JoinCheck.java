@@ -60,6 +60,19 @@ final class JoinCheck {
     return reason.whenComplete((_, _) -> waiting--);
   }
 
+  /// Whether one of these members has the name or the id of another member that is known here.
+  boolean hasRival(List<NodeRecord> other) {
+    return alive(other).stream()
+        .filter(node -> !isKnown(node))
+        .anyMatch(node -> isKnownElsewhere(node) || serf.findOtherWithId(node).isPresent());
+  }
+
+  private boolean isKnownElsewhere(Node node) {
+    return serf.findRecord(node.name())
+        .filter(known -> !known.node().address().equals(node.address()))
+        .isPresent();
+  }
+
   /// Whether a member with the same description was admitted before.
   private boolean isKnown(Node node) {
     return serf.findRecord(node.name()).filter(known -> known.node().equals(node)).isPresent();

@@ -68,6 +68,21 @@ class ManyJoinsTest {
   }
 
   @Test
+  void showsAJoiningMemberTheOneThatHasJustTakenItsName() throws MalformedException {
+    join(1, 999);
+    join(1000, 1);
+    Node holder = node(1000);
+    var twin = new Node(holder.name(), node(1001).address(), holder.meta(), holder.versions());
+    var joining = new State(true, List.of(new NodeRecord(twin, 1, NodeState.ALIVE)), Bytes.EMPTY);
+
+    Bytes answer = loop.answer(twin.address(), joining).orElseThrow();
+
+    assertThat(((State) StreamCodec.decode(answer, List.of(), true)).nodes())
+        .extracting(NodeRecord::node)
+        .contains(holder);
+  }
+
+  @Test
   void alwaysAnswersWithTheCurrentStateInASmallPool() throws MalformedException {
     join(1, 100);
 
