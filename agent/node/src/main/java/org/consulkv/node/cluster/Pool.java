@@ -170,15 +170,12 @@ final class Pool implements AutoCloseable {
   }
 
   Optional<Member> find(String name) {
-    return unconverted().stream()
-        .filter(member -> member.name().equals(name))
-        .findFirst()
-        .map(Pool::toMember);
+    return running().flatMap(pool -> pool.member(name)).map(Pool::toMember);
   }
 
   /// The number of members in any status.
   int size() {
-    return Math.max(1, unconverted().size());
+    return Math.max(1, running().map(GossipPool::memberCount).orElse(0));
   }
 
   /// The number of client agents that are alive.
@@ -189,7 +186,7 @@ final class Pool implements AutoCloseable {
         .count();
   }
 
-  /// Converting a member copies its tags, which is too slow for a search in thousands.
+  /// Converting a member copies its tags, which is too slow for counting thousands.
   private List<org.consulkv.gossip.serf.Member> unconverted() {
     return running().map(GossipPool::members).orElse(List.of());
   }
