@@ -1,9 +1,14 @@
 package org.consulkv.cli.client;
 
+import java.io.ByteArrayInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.SequenceInputStream;
 import java.io.UncheckedIOException;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,11 +23,13 @@ import org.jspecify.annotations.Nullable;
 /// Threading: confined to one thread, except [#close].
 public final class Response implements AutoCloseable {
   private static final int MAX_HEADERS = 256;
+  private static final int MEMORY_BYTES = 1 << 20;
 
   private final Connection connection;
   private final int status;
   private final List<String> headers;
-  private final InputStream body;
+  private InputStream body;
+  private volatile @Nullable FileChannel file;
   private JsonReader.@Nullable Elements elements;
 
   private Response(Connection connection, int status, List<String> headers, InputStream body) {
@@ -135,6 +142,39 @@ public final class Response implements AutoCloseable {
     }
   }
 
+  /// Receives the body of a success now, a long one into a temporary file, and returns this
+  /// response. A command that prints a list needs this: its output can block for any time, and the
+  /// agent disconnects a client that stops reading.
+  public Response downloaded() {
+    if (status != 200) {
+      return this;
+    }
+    try {
+      byte[] start = body.readNBytes(MEMORY_BYTES);
+      body =
+          new SequenceInputStream(
+              new ByteArrayInputStream(start),
+              start.length < MEMORY_BYTES ? InputStream.nullInputStream() : downloadRest());
+      return this;
+    } catch (IOException e) {
+      close();
+      throw readError(e);
+    }
+  }
+
+  private InputStream downloadRest() throws IOException {
+    FileChannel copy;
+    try {
+      copy = TemporaryFile.open();
+    } catch (IOException _) {
+      return body; // as in a read-only container; this works unless the output blocks for long
+    }
+    file = copy;
+    OutputStream out = Channels.newOutputStream(copy);
+    body.transferTo(out);
+    return Channels.newInputStream(copy.position(0));
+  }
+
   private static ClientError readError(IOException e) {
     return new ClientError(
         e instanceof EOFException ? "unexpected EOF" : String.valueOf(e.getMessage()));
@@ -184,5 +224,13 @@ public final class Response implements AutoCloseable {
   @Override
   public void close() {
     connection.close();
+    FileChannel copy = file;
+    if (copy != null) {
+      try {
+        copy.close();
+      } catch (IOException e) {
+        throw readError(e);
+      }
+    }
   }
 }

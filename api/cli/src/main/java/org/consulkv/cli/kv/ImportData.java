@@ -10,7 +10,7 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
+import org.consulkv.cli.client.TemporaryFile;
 import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.InputFiles;
 import org.consulkv.cli.command.Progress;
@@ -63,13 +63,7 @@ final class ImportData implements AutoCloseable {
     if (start.length < MEMORY_BYTES) {
       return new ImportData(start, null);
     }
-    // Values may be secret. Where the system allows it, the file is unlinked at once.
-    FileChannel copy =
-        FileChannel.open(
-            Files.createTempFile("consul-import", ".json"),
-            StandardOpenOption.READ,
-            StandardOpenOption.WRITE,
-            StandardOpenOption.DELETE_ON_CLOSE);
+    FileChannel copy = TemporaryFile.open();
     try {
       OutputStream out = Channels.newOutputStream(copy);
       out.write(start);

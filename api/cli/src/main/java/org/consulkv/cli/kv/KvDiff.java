@@ -87,7 +87,7 @@ public final class KvDiff extends ClientCommand {
     if (recurse.isOn()) {
       request.param("recurse", "");
     }
-    return KvPair.orExplained(request.send());
+    return KvPair.orExplained(request.send()).downloaded();
   }
 
   private static void compare(

@@ -49,8 +49,9 @@ public final class KvExport extends ClientCommand {
             .param("recurse", "")
             .param("details", "");
     try (Progress progress = terminal.progress()) {
-      progress.step("Exporting", Progress.Unit.KEYS, Progress.UNKNOWN);
-      try (Response response = KvPair.orNotFound(request.send())) {
+      progress.step("Downloading");
+      try (Response response = KvPair.orNotFound(request.send()).downloaded()) {
+        progress.step("Exporting", Progress.Unit.KEYS, Progress.UNKNOWN);
         Iterator<JsonObject> entries =
             Stream.iterate(KvPair.next(response), Objects::nonNull, _ -> KvPair.next(response))
                 .map(pair -> {

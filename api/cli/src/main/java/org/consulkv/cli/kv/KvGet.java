@@ -152,7 +152,7 @@ public final class KvGet extends ClientCommand {
   }
 
   private int printKeys(Request request, Terminal terminal) {
-    try (Response response = send(request.param("keys", ""), terminal)) {
+    try (Response response = send(request.param("keys", ""), terminal).downloaded()) {
       if (response.status() != KvPair.NOT_FOUND) {
         for (Object key = response.nextElement(); key != null; key = response.nextElement()) {
           terminal.print(JsonObject.textOf(key));
@@ -163,7 +163,7 @@ public final class KvGet extends ClientCommand {
   }
 
   private int printTree(Request request, Terminal terminal) {
-    try (Response response = send(request.param("recurse", ""), terminal)) {
+    try (Response response = send(request.param("recurse", ""), terminal).downloaded()) {
       boolean first = true;
       for (KvPair pair = KvPair.next(response); pair != null; pair = KvPair.next(response)) {
         if (!first && detailed.isOn()) {

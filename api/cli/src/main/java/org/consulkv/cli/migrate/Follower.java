@@ -4,8 +4,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.HashSet;
@@ -17,6 +15,7 @@ import org.consulkv.base.text.GoDuration;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.Response;
+import org.consulkv.cli.client.TemporaryFile;
 import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.Progress;
 import org.consulkv.cli.command.Terminal;
@@ -130,14 +129,8 @@ final class Follower {
   void copy() {
     long startNanos = System.nanoTime();
     List<String> indexes = sourceIndexes();
-    // The file has the secrets of all tokens. Where the system allows it, it is unlinked at once.
     try (Progress progress = terminal.progress();
-        FileChannel file =
-            FileChannel.open(
-                Files.createTempFile("consul-migrate", ".snap"),
-                StandardOpenOption.READ,
-                StandardOpenOption.WRITE,
-                StandardOpenOption.DELETE_ON_CLOSE);
+        FileChannel file = TemporaryFile.open();
         Response snapshot = requestSnapshot(progress)) {
       long bytes =
           progress

@@ -10,6 +10,7 @@ import org.consulkv.cli.FakeAgent;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class KvImportTest {
@@ -89,7 +90,7 @@ class KvImportTest {
   }
 
   @Test
-  void anExportPrintsKeysBeforeAllHaveArrived() {
+  void anExportPrintsKeysBeforeAllAreParsed() {
     String entries =
         export(1_000, "eHh4".repeat(100)).replace("key", "Key").replace("value", "Value");
     agent.on("GET /v1/kv/?details=&recurse=", 200, entries.replace("]", ",{"));
@@ -97,6 +98,30 @@ class KvImportTest {
     assertThat(shell.showingProgressAfter(Duration.ZERO).run("kv", "export")).isEqualTo(1);
     assertThat(shell.out()).startsWith("[\n\t{\n\t\t\"key\": \"k0\",").doesNotContain("]");
     assertThat(shell.err()).contains("\rExporting: ", "unexpected end of JSON input");
+  }
+
+  /// Otherwise a pager or a slow pipe would stall the connection, and the agent would close it.
+  @ParameterizedTest
+  @CsvSource({
+    "kv export, details=&recurse=",
+    "kv get -recurse, recurse=",
+    "kv get -keys, keys=&separator=%2F"
+  })
+  void printsNothingOfALongListBeforeAllOfItHasArrived(String command, String query) {
+    String entries =
+        export(4_000, "eHh4".repeat(100)).replace("key", "Key").replace("value", "Value");
+    String request = "GET /v1/kv/a?" + query;
+    agent.onBytes(
+        request, "HTTP/1.1 200 OK\r\nContent-Length: 9999999\r\n\r\n" + entries.replace("]", ","));
+    agent.on(request, 200, entries);
+    String[] arguments = (command + " a").split(" ", -1);
+
+    assertThat(shell.run(arguments)).isEqualTo(1);
+    assertThat(shell.err()).contains("unexpected EOF");
+    assertThat(shell.out()).isEmpty();
+
+    assertThat(shell.run(arguments)).isZero();
+    assertThat(shell.out().lines().count()).isGreaterThanOrEqualTo(4_000);
   }
 
   private static String export(int keys, String base64) {
