@@ -103,6 +103,11 @@ public final class Authenticator {
     }
   }
 
+  /// As [TokenSource#hasExpired].
+  public boolean hasExpired(String secret) {
+    return enabled && source.hasExpired(secret);
+  }
+
   /// As [TokenSource#confirm].
   public CompletableFuture<Boolean> confirm(String secret) {
     return source.confirm(secret);

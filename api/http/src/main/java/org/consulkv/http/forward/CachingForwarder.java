@@ -25,6 +25,7 @@ import org.consulkv.node.router.Router;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Bytes;
 import org.consulkv.server.access.Denial;
+import org.consulkv.server.acl.AclResolver;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
 
@@ -177,9 +178,16 @@ final class CachingForwarder {
         (long) OVERHEAD_BYTES + answer.lines().length() + answer.body().length());
   }
 
-  /// Sends a response from the cache, unless `acl.down_policy` forbids it. A server has just
-  /// authorized a miss, and [#freshness] has limited the age of responses that are not watched.
+  /// Sends a response from the cache, unless the token has expired or `acl.down_policy` forbids it.
+  /// A server has just authorized a miss, and [#freshness] has limited the age of responses that
+  /// are not watched.
   static void relay(ApiCall call, CachedResponse<ForwardedResponse> kept) {
+    // Also for a miss, so that the agent learns the time of expiry while servers answer.
+    boolean expired = call.api().access().hasExpired(call.effectiveToken());
+    if (expired && kept.hit()) {
+      call.sendError(new ApiException(ErrorKind.FORBIDDEN, AclResolver.NOT_FOUND));
+      return;
+    }
     if (!kept.hit() || !watches(call)) {
       call.send(reply(kept));
       return;

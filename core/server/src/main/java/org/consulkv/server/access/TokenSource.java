@@ -25,4 +25,8 @@ public interface TokenSource {
   /// Completes with whether a server has reported within the time to live that the token exists.
   /// Asks a server if necessary, and never fails.
   CompletableFuture<Boolean> confirm(String secret);
+
+  /// Whether the token is known here to have expired. Does not wait for a server, but may ask one
+  /// so that later calls know.
+  boolean hasExpired(String secret);
 }

@@ -29,6 +29,12 @@ public final class ServerTokens implements TokenSource {
     return resolver.resolve(reads.snapshot(), secret);
   }
 
+  /// A server removes expired tokens, and cannot tell them from those of other datacenters.
+  @Override
+  public boolean hasExpired(String secret) {
+    return false;
+  }
+
   /// As [AclResolver#lifeLeft].
   public Optional<Duration> lifeLeft(ResolvedToken token) {
     return resolver.lifeLeft(token);
