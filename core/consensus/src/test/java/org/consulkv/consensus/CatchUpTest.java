@@ -109,6 +109,7 @@ class CatchUpTest {
 
     List<Path> synced =
         RecordingFile.readAllEvents(events).stream()
+            .filter(event -> event.getEventType().getName().equals("jdk.FileForce"))
             .map(event -> Path.of(String.valueOf(event.getString("path"))))
             .filter(file -> String.valueOf(file.getFileName()).matches("snapshot[._0-9]+(tmp)?"))
             .toList();
