@@ -164,6 +164,32 @@ class DistributionSmokeIT {
     assertThat(javaFlags("-XX:+Inline", "agent -server")).doesNotContain("MaxInlineLevel");
   }
 
+  /// The memory that is counted for large values depends on the size of G1's regions.
+  @Test
+  void namingTheCollectorOfTheRoleKeepsItsSettings() throws Exception {
+    assertThat(javaFlags("-XX:+UseG1GC", "agent -server"))
+        .contains("-XX:MaxGCPauseMillis=20 ", "-XX:G1HeapRegionSize=4194304 ");
+    assertThat(javaFlags("-XX:+UseSerialGC", "agent")).contains("-XX:MaxNewSize=25165824 ");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "JAVA_TOOL_OPTIONS, -server, -XX:MaxGCPauseMillis=90, -XX:MaxGCPauseMillis=90",
+    "JDK_JAVA_OPTIONS, -server, -XX:-ExitOnOutOfMemoryError, -XX:-ExitOnOutOfMemoryError",
+    "JAVA_TOOL_OPTIONS, -dev, -XX:+ShrinkHeapInSteps, -XX:+ShrinkHeapInSteps",
+    "JAVA_TOOL_OPTIONS, -dev, -Xmn32m, -XX:MaxNewSize=33554432"
+  })
+  void optionsInTheVariablesOfJavaOverrideThoseOfTheLauncher(
+      String variable, String role, String option, String flag) throws Exception {
+    String print = "CONSUL_JAVA_OPTS=-XX:+PrintCommandLineFlags -version";
+
+    assertThat(run("env", variable + "=" + option, print, consul(), "agent", role).lines())
+        .filteredOn(line -> line.startsWith("-XX:"))
+        .singleElement()
+        .asString()
+        .contains(flag + " ");
+  }
+
   private String javaFlags(String options, String arguments) throws Exception {
     String variable = "CONSUL_JAVA_OPTS=" + options + " -XX:+PrintCommandLineFlags -version";
     return run(
