@@ -18,6 +18,9 @@ public final class Progress implements AutoCloseable {
 
   private static final long REFRESH_MILLIS = 250;
 
+  /// Smaller amounts are shown in kB.
+  private static final long MIN_BYTES_IN_MB = 10 << 20;
+
   private final OutputStream err;
   private final long startNanos = System.nanoTime();
 
@@ -141,10 +144,11 @@ public final class Progress implements AutoCloseable {
   static String text(String step, Unit unit, long done, long total, Duration elapsed) {
     var text = new StringBuilder(step).append(": ");
     if (unit != Unit.NONE) {
-      int shift = unit == Unit.BYTES ? 20 : 0;
+      boolean small = Math.max(done, total) < MIN_BYTES_IN_MB;
+      int shift = unit == Unit.KEYS ? 0 : small ? 10 : 20;
       text.append(done >> shift)
           .append(total > 0 ? " of " + (total >> shift) : "")
-          .append(unit == Unit.BYTES ? " MB" : " keys")
+          .append(unit == Unit.KEYS ? " keys" : small ? " kB" : " MB")
           .append(total > 0 ? " (" + 100 * done / total + " %), " : ", ");
     }
     return text.append(elapsed.toSeconds()).append('s').toString();

@@ -24,6 +24,8 @@ class ProgressTest {
 
     assertThat(Progress.text("Uploading", Unit.BYTES, 120 << 20, 400 << 20, elapsed))
         .isEqualTo("Uploading: 120 of 400 MB (30 %), 12s");
+    assertThat(Progress.text("Verifying", Unit.BYTES, 100 << 10, 400 << 10, elapsed))
+        .isEqualTo("Verifying: 100 of 400 kB (25 %), 12s");
     assertThat(Progress.text("Exporting", Unit.KEYS, 7, Progress.UNKNOWN, elapsed))
         .isEqualTo("Exporting: 7 keys, 12s");
     assertThat(Progress.text("Restoring", Unit.NONE, 0, Progress.UNKNOWN, elapsed))
