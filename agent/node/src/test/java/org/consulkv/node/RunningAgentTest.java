@@ -113,6 +113,7 @@ class RunningAgentTest {
       assertThat(agent.metrics().dump().gauges().stream().map(MetricsDump.Gauge::name))
           .contains(
               "consul.node1.runtime.alloc_bytes",
+              "consul.node1.runtime.max_heap_bytes",
               "consul.node1.server.isLeader",
               "consul.node1.raft.peers",
               "consul.node1.members.clients",

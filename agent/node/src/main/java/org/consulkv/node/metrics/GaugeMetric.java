@@ -88,6 +88,8 @@ public enum GaugeMetric implements Metric {
   RPC_QUERIES_BLOCKING(
       "rpc.queries_blocking", "queries", "Blocking queries that wait on this server."),
   RUNTIME_ALLOC_BYTES("runtime.alloc_bytes", "bytes", "Java heap in use, including garbage."),
+  RUNTIME_MAX_HEAP_BYTES(
+      "runtime.max_heap_bytes", "bytes", "Size up to which the Java heap may grow. Not in Consul."),
   RUNTIME_NUM_GOROUTINES("runtime.num_goroutines", "threads", "Platform threads of the agent."),
   RUNTIME_SYS_BYTES("runtime.sys_bytes", "bytes", "Current size of the Java heap."),
   RUNTIME_TOTAL_GC_PAUSE_NS(

@@ -12,6 +12,7 @@ public final class ProcessGauges {
     metrics.gauge(
         GaugeMetric.RUNTIME_ALLOC_BYTES, () -> runtime.totalMemory() - runtime.freeMemory());
     metrics.gauge(GaugeMetric.RUNTIME_SYS_BYTES, runtime::totalMemory);
+    metrics.gauge(GaugeMetric.RUNTIME_MAX_HEAP_BYTES, runtime::maxMemory);
     metrics.gauge(GaugeMetric.RUNTIME_NUM_GOROUTINES, Thread::activeCount);
     var heap = new SystemHeap();
     metrics.gauge(GaugeMetric.RUNTIME_TOTAL_GC_RUNS, heap::pauseCount);
