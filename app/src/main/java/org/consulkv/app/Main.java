@@ -35,7 +35,7 @@ public final class Main {
   ///
   /// @return the exit status
   static int run(List<String> args) {
-    // Only the launcher can tell: Java's console is about standard input and output.
+    // Set by the launcher, because Java cannot detect whether standard error is a terminal.
     boolean showsProgress = Boolean.getBoolean("consul.terminal");
     var terminal =
         new Terminal(

@@ -204,7 +204,7 @@ final class SnapshotScheduler<R> {
     }
   }
 
-  /// Counts from a snapshot that the leader sent, as from an own one.
+  /// Counts from a snapshot that the leader sent, as from a local one.
   private void adoptReceived() throws IOException {
     Replica.Restored restored = replica.restored();
     if (restored != null && restored.snapshot().at().getIndex() > newest.getIndex()) {

@@ -143,7 +143,7 @@ final class Http2Input extends ChannelDuplexHandler {
         && (frame.getByte(FLAGS_OFFSET) & Http2Flags.END_HEADERS) == 0;
   }
 
-  /// Whether something else than a part of a body has begun to arrive.
+  /// Whether anything other than a part of a body has begun to arrive.
   private boolean awaitsHead() {
     boolean isBody =
         pending.readableBytes() > TYPE_OFFSET

@@ -209,7 +209,7 @@ final class Http2RequestStream extends ChannelDuplexHandler implements ExchangeC
     }
   }
 
-  /// Afterwards tells the client to stop a body that nobody needs (RFC 9113, section 8.1).
+  /// Then asks the client to stop sending a body that is not needed (RFC 9113, section 8.1).
   private void end(ClientExchange current, Http2StreamFrame last) {
     responseEnded = true;
     current.finish();
@@ -273,7 +273,8 @@ final class Http2RequestStream extends ChannelDuplexHandler implements ExchangeC
       return;
     }
     if (admitted != null && current.started() && !responseBegan && !current.waitsForChange()) {
-      // Its work goes on. Without the delay, a client could start any amount by resetting streams.
+      // Its work continues. Without the delay, a client could start any amount by resetting
+      // streams.
       long nanos = HttpLimits.ABANDONED_STREAM.toNanos();
       Runnable release = admitted;
       // A listener, because an event loop that stops cancels its tasks.

@@ -27,7 +27,7 @@ final class MembershipUpdates {
   private static final int MAX_FINAL_PINGS_PER_INTERVAL = 100;
 
   /// How many updates from one state exchange are broadcast. Gossip carries about 100 new members
-  /// per second, so a member that passed on all of a large pool would be busy for many minutes.
+  /// per second, so a member that broadcast all of a large pool would be busy for many minutes.
   private static final int MAX_BROADCASTS_PER_MERGE = 64;
 
   private final SwimContext context;

@@ -24,7 +24,7 @@ final class SwimContext {
   /// Bytes that a message of the layer above needs for its type.
   private static final int USER_OVERHEAD = 1;
 
-  /// In one of so many packets the messages of the layer above come first, so that a backlog of
+  /// Once in this many packets, the messages of the layer above come first, so that a backlog of
   /// membership updates does not hold up events and queries.
   private static final int USER_TURN = 4;
 

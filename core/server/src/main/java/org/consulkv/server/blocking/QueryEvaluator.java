@@ -49,7 +49,7 @@ public final class QueryEvaluator {
     /// Receives the estimated memory, without that of the rows, before the result is shared.
     void measured(long bytes);
 
-    /// Does whatever would have to visit the whole result on an event loop later.
+    /// Does the work that visits the whole result, so that no event loop has to do it later.
     default void prepare() {}
   }
 

@@ -22,7 +22,7 @@ public final class VirtualFleet {
   private static final Duration OUTAGE = Duration.ofSeconds(30);
   private static final Duration LIMIT = Duration.ofMinutes(45);
 
-  /// Traffic is counted for this time after everybody knows the truth, to include late retries.
+  /// Traffic is counted for this time after all agents are up to date, to include late retries.
   private static final Duration AFTERMATH = Duration.ofSeconds(30);
 
   /// The resolution of the reported times.
