@@ -69,7 +69,8 @@ class RemovedTreeTest {
 
     driver.apply(DELETE);
     driver.put("big/new", "");
-    CompletableFuture<String> settled = store.afterSettling("result");
+    var settled = new CompletableFuture<String>();
+    store.afterSettling(() -> settled.complete("result"));
 
     assertThat(driver.values()).hasSize(4);
     assertThat(KvQueries.nextExpiry(store.snapshot(), WatchSet.NONE)).contains(Duration.ofHours(2));

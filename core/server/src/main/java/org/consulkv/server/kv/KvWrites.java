@@ -18,7 +18,6 @@ import org.consulkv.state.kv.ExtendedKvCommand;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvCommand;
 import org.consulkv.state.kv.KvOutcome;
-import org.consulkv.state.store.Store;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -84,8 +83,7 @@ public final class KvWrites {
       if (!recurse) {
         return done(context, new KvCommand.Delete(key));
       }
-      return done(context, new KvCommand.DeleteTree(key))
-          .thenCompose(context.component(Store.class)::afterSettling);
+      return done(context, new KvCommand.DeleteTree(key)).thenCompose(context::afterSettling);
     }
   }
 

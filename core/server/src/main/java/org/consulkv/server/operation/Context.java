@@ -6,6 +6,7 @@ import org.consulkv.server.log.CommandProposer;
 import org.consulkv.state.Command;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.Snapshot;
+import org.consulkv.state.store.Store;
 
 /// An operation's access to the server. Only the executor creates it, so an operation cannot run in
 /// any other way.
@@ -34,6 +35,12 @@ public final class Context {
   /// Proposes a command, which the history attributes to the caller.
   public CompletableFuture<Outcome> propose(Command command) {
     return component(CommandProposer.class).propose(command, caller::accessor);
+  }
+
+  /// Completes with the result when the store has settled. The next write of a caller that has
+  /// deleted a tree then finds the memory free.
+  public <T> CompletableFuture<T> afterSettling(T result) {
+    return CompletableFuture.supplyAsync(() -> result, component(Store.class)::afterSettling);
   }
 
   /// One of the server's [Components].

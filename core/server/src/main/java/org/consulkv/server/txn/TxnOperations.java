@@ -9,7 +9,6 @@ import org.consulkv.server.access.Permission;
 import org.consulkv.server.operation.Action;
 import org.consulkv.server.operation.Context;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.store.Store;
 import org.consulkv.state.txn.KvVerb;
 import org.consulkv.state.txn.TxnCommand;
 import org.consulkv.state.txn.TxnOp;
@@ -50,7 +49,7 @@ public final class TxnOperations {
       } else {
         outcome = transactions.write(rules, transaction, caller::accessor);
         if (transaction.operations().stream().anyMatch(TxnOperations::deletesTree)) {
-          outcome = outcome.thenCompose(context.component(Store.class)::afterSettling);
+          outcome = outcome.thenCompose(context::afterSettling);
         }
       }
       return outcome.thenApply(done -> {

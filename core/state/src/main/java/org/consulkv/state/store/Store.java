@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -102,11 +101,10 @@ public final class Store implements StateMachine<Outcome> {
     return keys.get();
   }
 
-  /// Completes with the result when [#bytes], [#keys] and all watches reflect the commands that
-  /// have been applied. The next write of a caller that has deleted a tree then finds the memory
-  /// free.
-  public <T> CompletableFuture<T> afterSettling(T result) {
-    return CompletableFuture.supplyAsync(() -> result, database::afterSettling);
+  /// Runs the action when [#bytes], [#keys] and all watches reflect the commands that have been
+  /// applied.
+  public void afterSettling(Runnable action) {
+    database.afterSettling(action);
   }
 
   /// The most recent changes of keys. For a moment it can contain changes that [#snapshot] does
