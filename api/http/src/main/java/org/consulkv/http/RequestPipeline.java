@@ -47,7 +47,7 @@ final class RequestPipeline implements RequestHandler {
   }
 
   @Override
-  public boolean hasAnyPermission() {
+  public CompletableFuture<Boolean> hasAnyPermission() {
     return RequestBudget.hasAnyPermission(call);
   }
 

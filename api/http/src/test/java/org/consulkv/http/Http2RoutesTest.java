@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Random;
 import org.consulkv.http.listener.RawHttp2Client;
 import org.consulkv.http.listener.RawHttp2Client.Stream;
+import org.consulkv.server.settings.AclSettings;
 import org.consulkv.testkit.machine.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -52,6 +53,21 @@ class Http2RoutesTest {
     for (Stream query : queries) {
       assertThat(query.status()).isEqualTo(200);
       assertThat(query.text()).contains("A".repeat(6000));
+    }
+  }
+
+  @Test
+  void forwardsMoreBlockingQueriesThanConnectionsForATokenThatTheClientAgentHasNeverSeen()
+      throws IOException {
+    var acl = new AclSettings(true, false, "dc1", RunningApi.MANAGEMENT);
+    String settings = "acl { enabled = true } limits { http_max_conns_per_client = 10 }";
+    try (var cluster = new ForwardingCluster(acl, settings);
+        RawHttp2Client forwarded = cluster.toClientAgentWithHttp2()) {
+      for (int i = 0; i < 50; i++) {
+        forwarded.get("/v1/kv/" + i + "?index=1000", TOKEN, RunningApi.MANAGEMENT);
+      }
+      assertThat(forwarded.get("/v1/kv/a", TOKEN, RunningApi.MANAGEMENT).status()).isEqualTo(404);
+      Await.until(() -> cluster.leader.parked() == 50);
     }
   }
 

@@ -53,11 +53,23 @@ public final class RequestBudget {
                 : GRANTED);
   }
 
-  /// Whether this agent knows, without asking a server, that the caller has any permission.
-  public static boolean hasAnyPermission(ApiCall call) {
+  /// Completes with whether the caller has any permission, and never fails. Asks a server about a
+  /// token that is not known here: a request that is forwarded would not do that.
+  public static CompletableFuture<Boolean> hasAnyPermission(ApiCall call) {
     Authenticator access = call.api().access();
-    return !access.isEnabled()
-        || (call.parseQuery() == null && isKnownToHavePermission(access, call.effectiveToken()));
+    if (!access.isEnabled() || call.parseQuery() != null) {
+      return CompletableFuture.completedFuture(!access.isEnabled());
+    }
+    String secret = call.effectiveToken();
+    try {
+      return CompletableFuture.completedFuture(
+          access.authenticate(secret, AuditTrail.NONE).hasAnyPermission());
+    } catch (ApiException _) {
+      return access
+          .refresh(secret)
+          .orElse(GRANTED)
+          .handle((_, _) -> isKnownToHavePermission(access, secret));
+    }
   }
 
   private static boolean isKnownToHavePermission(Authenticator access, String secret) {

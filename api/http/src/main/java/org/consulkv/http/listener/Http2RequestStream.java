@@ -39,9 +39,7 @@ final class Http2RequestStream extends ChannelDuplexHandler implements ExchangeC
   private final UnsentOutput unsent;
   private @Nullable ClientExchange exchange;
 
-  /// Ends the counting of this stream; null unless it was admitted.
-  private @Nullable Runnable admitted;
-
+  private StreamAdmission.@Nullable Ticket ticket;
   private @Nullable ChannelFuture lastWrite;
 
   /// Bytes of the body that arrived, and for which the client has no new window yet.
@@ -117,15 +115,8 @@ final class Http2RequestStream extends ChannelDuplexHandler implements ExchangeC
     HttpRequest request = Http2Messages.request(block, !requestEnded);
     ClientExchange opened = RequestDispatcher.open(this, application, request, headBytes, memory);
     exchange = opened;
-    admitted = admission.admit(opened, request.uri(), !requestEnded);
-    if (admitted == null) {
-      opened.handler(ProtocolError.TOO_MANY_STREAMS);
-      // Nothing counts this stream, so it must not wait for a client that does not take the error.
-      var _ =
-          channel
-              .eventLoop()
-              .schedule(() -> reset(Http2Error.REFUSED_STREAM), 0, TimeUnit.NANOSECONDS);
-    }
+    ticket = admission.admit(opened, request.uri(), !requestEnded, () -> resume(opened));
+    refuseUnlessAdmitted(opened);
     if (opened.needsNoBody()) {
       opened.markReceived();
     } else if (opened.expectsContinue() && !requestEnded) {
@@ -135,14 +126,32 @@ final class Http2RequestStream extends ChannelDuplexHandler implements ExchangeC
     return opened;
   }
 
-  /// Calls the handler as soon as it has enough of the body.
+  private void refuseUnlessAdmitted(ClientExchange current) {
+    if (ticket != null && ticket.isRefused()) {
+      current.handler(ProtocolError.TOO_MANY_STREAMS);
+      current.markReceived();
+      // Nothing counts this stream, so it must not wait for a client that does not take the error.
+      var _ =
+          channel
+              .eventLoop()
+              .schedule(() -> reset(Http2Error.REFUSED_STREAM), 0, TimeUnit.NANOSECONDS);
+    }
+  }
+
+  private void resume(ClientExchange current) {
+    refuseUnlessAdmitted(current);
+    proceed(current);
+  }
+
+  /// Calls the handler as soon as the stream is admitted and enough of the body has arrived.
   private void proceed(ClientExchange current) {
     if (requestEnded) {
       current.endBody();
     } else if (current.exceedsDiscardLimit()) {
       current.markReceived();
     }
-    if (!current.started() && current.ready() && channel.isActive()) {
+    boolean waits = ticket != null && ticket.waits();
+    if (!current.started() && !waits && current.ready() && channel.isActive()) {
       current.start();
     }
     updateReading();
@@ -269,21 +278,21 @@ final class Http2RequestStream extends ChannelDuplexHandler implements ExchangeC
     connection.remove(this, channel.stream().id());
     unsent.update();
     ClientExchange current = exchange;
-    if (current == null) {
+    StreamAdmission.Ticket counted = ticket;
+    if (current == null || counted == null) {
       return;
     }
-    if (admitted != null && current.started() && !responseBegan && !current.waitsForChange()) {
+    if (current.started() && !responseBegan && !current.waitsForChange()) {
       // Its work continues. Without the delay, a client could start any amount by resetting
       // streams.
       long nanos = HttpLimits.ABANDONED_STREAM.toNanos();
-      Runnable release = admitted;
       // A listener, because an event loop that stops cancels its tasks.
       channel
           .eventLoop()
           .schedule(() -> {}, nanos, TimeUnit.NANOSECONDS)
-          .addListener(_ -> release.run());
-    } else if (admitted != null) {
-      admitted.run();
+          .addListener(_ -> counted.end());
+    } else {
+      counted.end();
     }
     if (current.streamedBody() != null) {
       current.streamedBody().markIncomplete();

@@ -108,6 +108,8 @@ final class Http2ServerConnection extends ChannelInboundHandlerAdapter {
       encoderEnforceMaxRstFramesPerWindow(HttpLimits.RESETS, seconds);
       decoderEnforceMaxConsecutiveEmptyDataFrames(EMPTY_FRAMES);
       gracefulShutdownTimeoutMillis(0);
+      // Otherwise `close` needs a timer, which an event loop that stops would cancel.
+      decoupleCloseAndGoAway(true);
     }
   }
 

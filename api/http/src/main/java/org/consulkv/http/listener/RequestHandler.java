@@ -15,10 +15,10 @@ public interface RequestHandler {
     return CompletableFuture.completedFuture(null);
   }
 
-  /// Whether the caller is known to have any permission. Only then may it have more streams of
-  /// HTTP/2 than it could have connections.
-  default boolean hasAnyPermission() {
-    return false;
+  /// Completes with whether the caller has any permission, and never fails. Only then may it have
+  /// more streams of HTTP/2 than it could have connections.
+  default CompletableFuture<Boolean> hasAnyPermission() {
+    return CompletableFuture.completedFuture(false);
   }
 
   /// Whether to call [#handle] before the body has arrived and provide the body as

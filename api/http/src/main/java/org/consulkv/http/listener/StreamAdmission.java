@@ -3,6 +3,7 @@ package org.consulkv.http.listener;
 import io.netty.channel.Channel;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import org.consulkv.ports.ConnectionsByAddress;
 import org.consulkv.ports.MemoryBudget;
@@ -10,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Decides whether an HTTP/2 connection may have another stream (ADR 0482). One stream is covered
 /// by the connection. Each further one counts in the [StreamBudget] if its caller has permissions
-/// and there is room, and otherwise as a connection of its address, as with HTTP/1.
+/// and there is room, and otherwise as a connection of its address, as with HTTP/1. While a server
+/// is asked for the permissions, it counts in both, or waits if its address has no room.
 ///
 /// Threading: the connection's event loop.
 final class StreamAdmission {
@@ -41,22 +43,83 @@ final class StreamAdmission {
   /// Counts a stream.
   ///
   /// @param hasBody whether a body follows the head
-  /// @return ends the counting; null if the stream must be refused
-  @Nullable Runnable admit(ClientExchange exchange, String target, boolean hasBody) {
+  /// @param decided called on the event loop when the wait of the ticket is over
+  Ticket admit(ClientExchange exchange, String target, boolean hasBody, Runnable decided) {
+    var ticket = new Ticket();
     if (!connectionIsUsed) {
       connectionIsUsed = true;
-      return () -> connectionIsUsed = false;
+      ticket.release = () -> connectionIsUsed = false;
+      return ticket;
     }
-    InetAddress limited = limitsClients.getAsBoolean() ? client : null;
     long bytes =
         STREAM_BYTES
             + (long) TARGET_FACTOR * target.length()
             + exchange.memoryBytes()
             + (hasBody ? uncountedBodyBytes(exchange) : 0);
-    if ((limited == null || exchange.handler().hasAnyPermission()) && budget.tryAcquire(bytes)) {
-      return () -> budget.release(bytes);
+    if (client == null || !limitsClients.getAsBoolean()) {
+      ticket.count(true, bytes);
+    } else if (budget.tryAcquire(bytes)) { // limits the questions to servers, which outlive a reset
+      CompletableFuture<Boolean> permitted =
+          exchange.handler().hasAnyPermission().whenComplete((_, _) -> budget.release(bytes));
+      ticket.pending = !permitted.isDone();
+      ticket.count(!ticket.pending && permitted.join(), bytes);
+      if (ticket.pending) {
+        var _ = permitted.thenAcceptAsync(it -> ticket.decide(it, bytes, decided), exchange.loop());
+      }
+    } else {
+      ticket.count(false, bytes);
     }
-    return limited != null && clients.enter(limited) ? () -> clients.leave(limited) : null;
+    return ticket;
+  }
+
+  /// The place of one stream in the limits.
+  final class Ticket {
+    /// Ends the counting; null while the stream is not counted.
+    private @Nullable Runnable release;
+
+    /// Whether the caller's permissions are being looked up for a stream that is still open.
+    private boolean pending;
+
+    /// Whether the request must wait, because it is neither admitted nor refused yet.
+    boolean waits() {
+      return release == null && pending;
+    }
+
+    boolean isRefused() {
+      return release == null && !pending;
+    }
+
+    void end() {
+      pending = false;
+      countAs(null);
+    }
+
+    private void decide(boolean permitted, long bytes, Runnable decided) {
+      if (pending) {
+        boolean waited = waits();
+        pending = false;
+        count(permitted, bytes);
+        if (waited) {
+          decided.run();
+        }
+      }
+    }
+
+    private void count(boolean mayUseBudget, long bytes) {
+      InetAddress limited = limitsClients.getAsBoolean() ? client : null;
+      if (mayUseBudget && budget.tryAcquire(bytes)) {
+        countAs(() -> budget.release(bytes));
+      } else if (release == null && limited != null && clients.enter(limited)) {
+        countAs(() -> clients.leave(limited));
+      }
+    }
+
+    private void countAs(@Nullable Runnable newRelease) {
+      if (release != null) {
+        release.run();
+      }
+      release = newRelease;
+    }
   }
 
   /// The part of a body that the [MemoryBudget] does not count: a short body, or the buffer and the

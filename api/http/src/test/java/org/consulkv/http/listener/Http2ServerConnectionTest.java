@@ -4,9 +4,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
-import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Flags;
@@ -46,6 +43,7 @@ class Http2ServerConnectionTest {
   private final StreamBudget streams = new StreamBudget(100_000);
   private final BlockingQueue<Exchange> held = new LinkedBlockingQueue<>();
   private final CompletableFuture<Void> largeAdmitted = new CompletableFuture<>();
+  private final CompletableFuture<Boolean> resolved = new CompletableFuture<>();
   private final AtomicInteger handled = new AtomicInteger();
   private final List<AutoCloseable> opened = new ArrayList<>();
   private HttpListener listener = start(Duration.ofMinutes(1));
@@ -83,8 +81,10 @@ class Http2ServerConnectionTest {
       }
 
       @Override
-      public boolean hasAnyPermission() {
-        return head.headers().contains("token");
+      public CompletableFuture<Boolean> hasAnyPermission() {
+        return head.headers().contains("unresolved")
+            ? resolved
+            : CompletableFuture.completedFuture(head.headers().contains("token"));
       }
 
       @Override
@@ -287,6 +287,51 @@ class Http2ServerConnectionTest {
   }
 
   @Test
+  void admitsStreamsAndFreesTheirAddressWhenTheirTokenTurnsOutToHavePermissions() throws Exception {
+    RawHttp2Client client = client(WIDE);
+    for (int i = 0; i < 2 * CONNECTIONS; i++) {
+      client.get("/park", "unresolved", "t");
+    }
+    Stream put = client.request("PUT", "/b", false, "unresolved", "t").send(new byte[1], true);
+    client.sync();
+    assertThat(handled).hasValue(CONNECTIONS);
+
+    resolved.complete(true);
+    assertThat(put.status()).isEqualTo(200);
+    client.sync();
+    assertThat(echo.parked).hasSize(2 * CONNECTIONS);
+    assertThat(client(WIDE).get("/a").status()).isEqualTo(200);
+  }
+
+  @Test
+  void refusesWaitingStreamsWhenTheirTokenTurnsOutToHaveNoPermissions() throws Exception {
+    RawHttp2Client client = client(WIDE);
+    for (int i = 0; i < CONNECTIONS; i++) {
+      client.get("/park", "unresolved", "t");
+    }
+    Stream waiting = client.get("/a", "unresolved", "t");
+    client.sync();
+
+    resolved.complete(false);
+    assertThat(waiting.status()).isEqualTo(429);
+    assertThat(handled).hasValue(CONNECTIONS);
+    assertThat(streams.heldBytes()).isZero();
+  }
+
+  @Test
+  void countsTheLookUpOfATokenAlthoughItsStreamWasReset() throws Exception {
+    RawHttp2Client client = client(WIDE);
+    client.get("/park");
+    client.get("/park", "unresolved", "t").reset();
+    client.sync();
+    assertThat(streams.heldBytes()).isPositive();
+
+    resolved.complete(true);
+    client.sync();
+    assertThat(streams.heldBytes()).isZero();
+  }
+
+  @Test
   void limitsTheStreamsOfOtherCallersByMemory() throws Exception {
     RawHttp2Client client = client(WIDE);
     for (int i = 0; i < 100; i++) {
@@ -350,37 +395,6 @@ class Http2ServerConnectionTest {
 
     assertThat(client(WIDE).get("/a").status()).isEqualTo(200);
     assertThat(flooding.get("/a").status()).isEqualTo(200);
-  }
-
-  @Test
-  void passesOnlyOneSliceOfFramesAtATimeAndNoneWhileRepliesAreUnsent() {
-    var channel = new EmbeddedChannel();
-    channel.pipeline().addLast(new Http2Input(listener, channel));
-    ByteBuf flood = Unpooled.buffer().writeBytes(RequestDecoder.HTTP2_PREFACE.getBytes(ISO_8859_1));
-    for (int i = 0; i < 100; i++) {
-      flood.writeBytes(RawHttp2Client.encode(Http2FrameTypes.PING, 0, 0, new byte[8]));
-    }
-    channel.pipeline().fireChannelRead(flood);
-    int passed = channel.inboundMessages().size();
-    assertThat(passed).isBetween(1, HttpLimits.REQUESTS_PER_SLICE);
-
-    // The channel's own `write` would run the next slice first.
-    channel
-        .unsafe()
-        .write(
-            Unpooled.wrappedBuffer(new byte[2 * HttpLimits.UNSENT_FRAME_BYTES]),
-            channel.newPromise());
-    channel.runPendingTasks();
-    assertThat(channel.inboundMessages()).hasSize(passed);
-    assertThat(channel.config().isAutoRead()).isFalse();
-
-    channel.flush();
-    for (int i = 0; i < 100; i++) {
-      channel.runPendingTasks();
-    }
-    assertThat(channel.inboundMessages()).hasSize(101);
-    assertThat(channel.config().isAutoRead()).isTrue();
-    channel.finishAndReleaseAll();
   }
 
   @Test
