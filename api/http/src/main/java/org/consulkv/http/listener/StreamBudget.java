@@ -7,13 +7,20 @@ import java.util.concurrent.atomic.AtomicLong;
 /// Threading: thread-safe.
 public final class StreamBudget {
   /// Streams of all agents in this process, which share one heap.
-  public static final StreamBudget PROCESS = new StreamBudget(Runtime.getRuntime().maxMemory() / 6);
+  public static final StreamBudget PROCESS =
+      new StreamBudget(shareOf(Runtime.getRuntime().maxMemory()));
 
   private final long limitBytes;
   private final AtomicLong heldBytes = new AtomicLong();
 
   StreamBudget(long limitBytes) {
     this.limitBytes = limitBytes;
+  }
+
+  /// A small heap has less to spare: the agent's own objects and the collector's free regions do
+  /// not shrink with it.
+  static long shareOf(long heapBytes) {
+    return Math.max(heapBytes / 32, (heapBytes - (96L << 20)) / 6);
   }
 
   /// Counts the bytes if they fit.
