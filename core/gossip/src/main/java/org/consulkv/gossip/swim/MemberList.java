@@ -35,8 +35,14 @@ final class MemberList {
 
   /// Returns the member with this node's id and another name, unless it is gone.
   @Nullable MemberEntry findOtherWithId(Node node) {
-    MemberEntry holder = byId.get(ids.apply(node));
+    MemberEntry holder = byId.get(idOf(node));
     return holder == null || holder.isGone() || holder.name().equals(node.name()) ? null : holder;
+  }
+
+  /// Avoids decoding the tags of a member that is known with the same description.
+  private String idOf(Node node) {
+    MemberEntry known = byName.get(node.name());
+    return known != null && known.node().equals(node) ? known.id() : ids.apply(node);
   }
 
   /// Replaces the description of a member.
