@@ -37,7 +37,11 @@ import org.consulkv.rpc.SocketTransport;
 final class SharedNetwork implements AgentNetwork, AutoCloseable {
   private static final int LOOPS = Runtime.getRuntime().availableProcessors();
 
-  private final EventLoopGroup gossip = SocketTransport.NIO.loops("gossip", LOOPS);
+  /// The scheduler divides the processors among threads. With few loops, the gossip of all agents
+  /// would get no more than one busy thread of a server.
+  private static final int GOSSIP_LOOPS = Math.max(16, LOOPS);
+
+  private final EventLoopGroup gossip = SocketTransport.NIO.loops("gossip", GOSSIP_LOOPS);
   private final EventLoopGroup rpc = SocketTransport.best().loops("rpc-client", LOOPS);
   private final Map<String, GossipPool> pools = new ConcurrentHashMap<>();
 

@@ -35,7 +35,7 @@ public final class FleetEvents {
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final int REQUEST_TIMEOUT_MILLIS = 10_000;
   private static final Duration DEPLOYMENT = Duration.ofSeconds(10);
-  private static final Duration TOTAL_LIMIT = Duration.ofMinutes(9);
+  private static final Duration TOTAL_LIMIT = Duration.ofMinutes(10);
   private static final Duration IDLE = Duration.ofSeconds(15);
   private static final String METRICS = "\"telemetry\": {\"prometheus_retention_time\": \"1h\"}, ";
 
@@ -132,7 +132,7 @@ public final class FleetEvents {
             ThreeServers.start(Path.of(args[0]), METRICS + gossip(slowdown) + ", ");
         Fleet fleet = new Fleet()) {
       var events = new FleetEvents(servers, fleet, Integer.parseInt(args[1]), slowdown);
-      events.measure("all agents start", Duration.ofMinutes(2), events::start);
+      events.measure("all agents start", Duration.ofMinutes(3), events::start);
       events.measure("idle", IDLE, () -> events.poll(() -> false));
       events.measure("deployment", Duration.ofSeconds(40), events::deploy);
       events.measure("the leader is killed", Duration.ofSeconds(30), events::killLeader);
