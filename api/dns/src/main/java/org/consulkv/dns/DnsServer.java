@@ -45,7 +45,7 @@ public final class DnsServer implements AutoCloseable {
     AnswerSource source =
         agent
             .server()
-            .<AnswerSource>map(server -> localSource(agent, server, serial, servers))
+            .<AnswerSource>map(server -> localSource(agent, server, serial, servers, clock))
             .orElseGet(() -> new AnswerSource.Remote(agent::config, servers));
     DnsMetrics metrics =
         new DnsMetrics(
@@ -64,10 +64,10 @@ public final class DnsServer implements AutoCloseable {
   /// Answers from this server's state. A server also answers the questions that other agents
   /// forward to it.
   private static AnswerSource localSource(
-      Agent agent, Server server, LongSupplier serial, RemoteServers servers) {
+      Agent agent, Server server, LongSupplier serial, RemoteServers servers, Clock clock) {
     BiFunction<String, String, QueryExecutor> queries =
         (node, token) -> new PreparedQueryExecutor(server.operations(), node, () -> token);
-    new ForwardedQuestionHandler(server, queries, serial, servers).addTo(agent.rpc());
+    new ForwardedQuestionHandler(server, queries, serial, servers, clock).addTo(agent.rpc());
     Supplier<String> token = agent.tokens()::dns;
     return new AnswerSource.Local(
         agent::config,

@@ -25,6 +25,7 @@ import org.consulkv.node.router.CallWorkers;
 import org.consulkv.node.router.RpcErrors;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.ports.Bytes;
+import org.consulkv.ports.Clock;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
 import org.consulkv.ports.rpc.RpcMethods;
@@ -52,7 +53,7 @@ public final class ForwardedQuestionHandler {
   private final BiFunction<String, String, QueryExecutor> queries;
   private final LongSupplier serial;
   private final RemoteServers servers;
-  private final ServiceResponses responses = new ServiceResponses();
+  private final ServiceResponses responses;
 
   /// @param queries returns the executor of prepared queries for the agent with the given name, and
   ///   the secret of its token
@@ -60,12 +61,13 @@ public final class ForwardedQuestionHandler {
       Server server,
       BiFunction<String, String, QueryExecutor> queries,
       LongSupplier serial,
-      RemoteServers servers) {
+      RemoteServers servers,
+      Clock clock) {
     this.server = server;
-
     this.queries = queries;
     this.serial = serial;
     this.servers = servers;
+    responses = new ServiceResponses(clock::nanos);
   }
 
   public void addTo(RpcMethods services) {

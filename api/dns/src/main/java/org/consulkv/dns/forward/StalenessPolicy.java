@@ -9,12 +9,17 @@ import org.consulkv.server.operation.OperationExecutor;
 public final class StalenessPolicy {
   private StalenessPolicy() {}
 
+  /// Whether stale answers are allowed, and `max_stale` does not restrict them.
+  static boolean allowsAnyAge(DnsConfig config) {
+    return config.allowStale() && config.maxStale().compareTo(DnsConfig.DEFAULT.maxStale()) >= 0;
+  }
+
   /// Completes when the present state may be used.
   public static CompletableFuture<Void> barrier(OperationExecutor operations, DnsConfig config) {
     boolean stale =
-        config.allowStale()
-            && (config.maxStale().compareTo(DnsConfig.DEFAULT.maxStale()) >= 0
-                || operations.contact().last().compareTo(config.maxStale()) <= 0);
+        allowsAnyAge(config)
+            || (config.allowStale()
+                && operations.contact().last().compareTo(config.maxStale()) <= 0);
     return operations.barrier(stale ? Consistency.STALE : Consistency.DEFAULT);
   }
 }

@@ -110,6 +110,11 @@ public final class DnsResponse {
     return bytes;
   }
 
+  /// The number of record groups from which each message takes its answers.
+  public int choices() {
+    return choices.length;
+  }
+
   /// The maximum number of bytes that [#write] writes.
   public int mostBytes() {
     return Math.min(bytes, DnsLimits.MESSAGE_BYTES);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.util.Objects;
+import org.consulkv.config.DnsConfig;
 import org.consulkv.dns.TestCatalog;
 import org.consulkv.dns.message.DnsQuery;
 import org.consulkv.dns.message.ResponseBuilder;
@@ -11,6 +12,7 @@ import org.consulkv.ports.AuditTrail;
 import org.consulkv.ports.Bytes;
 import org.consulkv.server.access.Caller;
 import org.consulkv.server.catalog.CatalogLookup;
+import org.consulkv.state.Indexed;
 import org.junit.jupiter.api.Test;
 import org.xbill.DNS.DClass;
 import org.xbill.DNS.Message;
@@ -22,8 +24,11 @@ import org.xbill.DNS.Type;
 class ServiceResponsesTest {
   private final TestCatalog catalog =
       new TestCatalog().node("a", "10.0.0.1").instance("a", "web", 80);
-  private final ServiceResponses responses = new ServiceResponses();
+  private long nanos;
+  private final ServiceResponses responses = new ServiceResponses(() -> nanos);
+  private DnsConfig dns = catalog.config().dns();
   private int built;
+  private int restores;
 
   @Test
   void buildsOneResponseForAllAgents() throws IOException {
@@ -51,12 +56,63 @@ class ServiceResponsesTest {
     assertThat(built).isEqualTo(2);
   }
 
+  @Test
+  void reusesALargeResponseForATimeProportionalToItsSize() throws IOException {
+    grow(0, 399);
+    ask(1, Caller.SYSTEM);
+    for (int millis = 1; millis < 100; millis++) {
+      nanos = millis * 1_000_000L;
+      grow(400 + millis, 401 + millis);
+      ask(1, Caller.SYSTEM);
+    }
+    assertThat(built).isOne();
+
+    nanos = 100_000_000;
+    ask(1, Caller.SYSTEM);
+    assertThat(built).isEqualTo(2);
+  }
+
+  @Test
+  void buildsALargeResponseAgainForOtherPermissions() throws IOException {
+    grow(0, 399);
+    ask(1, Caller.SYSTEM);
+    ask(1, Caller.unauthenticated(AuditTrail.NONE));
+
+    assertThat(built).isEqualTo(2);
+  }
+
+  @Test
+  void buildsALargeResponseAgainIfStaleAnswersAreNotAllowed() throws IOException {
+    dns = new TestCatalog("dns_config { allow_stale = false }").config().dns();
+    grow(0, 399);
+    ask(1, Caller.SYSTEM);
+    grow(400, 401);
+    ask(1, Caller.SYSTEM);
+
+    assertThat(built).isEqualTo(2);
+  }
+
+  @Test
+  void buildsALargeResponseAgainAfterARestore() throws IOException {
+    grow(0, 399);
+    ask(1, Caller.SYSTEM);
+    restores++;
+    ask(1, Caller.SYSTEM);
+
+    assertThat(built).isEqualTo(2);
+  }
+
+  private void grow(int from, int to) {
+    for (int i = from; i < to; i++) {
+      catalog.node("n" + i, "10.1." + i / 250 + "." + (1 + i % 250)).instance("n" + i, "web", 80);
+    }
+  }
+
   private Message ask(int agent, Caller caller) throws IOException {
     String name = "web.service.consul.";
     Message message = Message.newQuery(Record.newRecord(Name.fromString(name), Type.A, DClass.IN));
     message.getHeader().setID(agent);
     DnsQuery query = DnsQuery.read(message.toWire(), false).orElseThrow();
-    var dns = catalog.config().dns();
     Bytes sender = Bytes.owning(new byte[] {10, 0, 0, (byte) agent});
     var asked =
         new ForwardedQuestion(
@@ -68,11 +124,12 @@ class ServiceResponsesTest {
             true,
             "consul.",
             dns);
+    var change = catalog.server().operations().read(Caller.SYSTEM, new CatalogLookup.LastChange());
     Bytes response =
         responses.answer(
             asked,
             caller,
-            catalog.server().operations().read(Caller.SYSTEM, new CatalogLookup.LastChange()),
+            new Indexed<>(change.index(), change.value() + restores),
             () -> {
               built++;
               return new ResponseBuilder(dns, false)
