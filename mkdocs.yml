@@ -45,6 +45,7 @@ nav:
       - Java: guides/jvm.md
       - Web interface: guides/web-interface.md
       - Operations: guides/operations.md
+      - Sizing: guides/sizing.md
       - Security: guides/security.md
       - Service identity: guides/service-identity.md
       - Migration: guides/migration.md
