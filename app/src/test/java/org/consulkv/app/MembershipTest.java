@@ -101,6 +101,8 @@ class MembershipTest {
               .allMatch(
                   server -> client.get("/v1/agent/members").contains('"' + name(server) + '"')));
       client.awaitRegistered();
+      // The leader registers the servers, and each adds its metadata with its first sync.
+      Await.until(() -> !leader.get("/v1/catalog/service/consul").contains("\"NodeMeta\":null"));
       String raft = leader.get("/v1/operator/raft/configuration");
       String catalog = leader.get("/v1/catalog/service/consul");
       Map<String, String> phantom = serverTags(leader);
