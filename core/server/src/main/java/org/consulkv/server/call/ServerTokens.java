@@ -29,7 +29,7 @@ public final class ServerTokens implements TokenSource {
     return resolver.resolve(reads.snapshot(), secret);
   }
 
-  /// A server removes expired tokens, and cannot tell them from those of other datacenters.
+  /// Always false: an expired token is removed, so it is as unknown as one of another datacenter.
   @Override
   public boolean hasExpired(String secret) {
     return false;
