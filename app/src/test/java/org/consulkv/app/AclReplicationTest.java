@@ -171,6 +171,20 @@ class AclReplicationTest {
   }
 
   @Test
+  void serversUseCachedResponsesOfOtherDatacentersOnlyForValidTokens() {
+    String token = createToken(primary, false);
+    String self = "/v1/acl/token/self?stale&token=" + field(token, "SecretID");
+    String cached = "/v1/catalog/service/consul?cached&dc=dc1&token=" + field(token, "SecretID");
+    Await.until(() -> write(replica, token).equals("200 true"));
+    assertThat(replica.get(cached)).contains("\"s1\"");
+
+    assertThat(primary.answer("DELETE", path(token) + AS_ROOT, "")).isEqualTo("200 true");
+    Await.until(() -> replica.get(cached).equals(NOT_FOUND) || replica.get(self).equals(NOT_FOUND));
+
+    assertThat(replica.get(cached)).isEqualTo(NOT_FOUND);
+  }
+
+  @Test
   void localTokensAreWrittenAndValidInOneDatacenter() {
     String token = createToken(replica, true);
     assertThat(write(replica, token)).isEqualTo("200 true");

@@ -118,11 +118,17 @@ public final class RequestForwarder implements Forwarder {
     }
     Runnable uncached =
         () -> relayed(call, sender.apply(routedCall(call, false)), relayFrom(destination), null);
-    if (caching.handles(call)) {
+    if (caching.handles(call) && !isForeignToken(call)) {
       relayed(call, caching.forward(call, sender), CachingForwarder::relay, uncached);
     } else {
       uncached.run();
     }
+  }
+
+  /// Whether this server cannot confirm the token. It may be a local one of the other datacenter, so
+  /// that one decides each time.
+  private boolean isForeignToken(ApiCall call) {
+    return server && call.api().access().hasExpired(call.effectiveToken());
   }
 
   @Override

@@ -7,6 +7,7 @@ import java.util.function.BooleanSupplier;
 import org.consulkv.server.access.ResolvedToken;
 import org.consulkv.server.access.TokenSource;
 import org.consulkv.server.acl.AclResolver;
+import org.consulkv.server.error.ApiException;
 import org.consulkv.server.log.Consistency;
 import org.consulkv.server.log.ReadBarrier;
 
@@ -29,10 +30,15 @@ public final class ServerTokens implements TokenSource {
     return resolver.resolve(reads.snapshot(), secret);
   }
 
-  /// Always false: an expired token is removed, so it is as unknown as one of another datacenter.
+  /// True for every token that is not valid here, because an expired token is removed.
   @Override
   public boolean hasExpired(String secret) {
-    return false;
+    try {
+      ResolvedToken _ = resolve(secret);
+      return false;
+    } catch (ApiException _) {
+      return true;
+    }
   }
 
   /// As [AclResolver#lifeLeft].
