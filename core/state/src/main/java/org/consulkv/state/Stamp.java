@@ -5,7 +5,8 @@ import org.jspecify.annotations.Nullable;
 /// The time and author of a command, as the proposing server saw them. Only commands that need a
 /// stamp have one.
 ///
-/// @param timeMillis the wall-clock time for the history, since 1970; 0 if unknown
+/// @param timeMillis the wall-clock time for the history of keys and of checks, since 1970; 0 if
+///   unknown
 /// @param author the accessor of the caller's token; empty if there is none
 /// @param clock null unless the command concerns expiring keys
 public record Stamp(long timeMillis, String author, @Nullable ClockReading clock) {

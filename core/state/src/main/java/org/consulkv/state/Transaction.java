@@ -30,6 +30,7 @@ public final class Transaction extends StateView {
 
   private @Nullable Object scratch;
 
+  private long timeMillis;
   private int version;
   private long index;
   private long restoreIndex;
@@ -59,6 +60,18 @@ public final class Transaction extends StateView {
     index++;
     commandStart = changes.size();
     scratch = null;
+    timeMillis = 0;
+  }
+
+  /// Like [#beginCommand()], for a command with a time.
+  public void beginCommand(Stamp stamp) {
+    beginCommand();
+    timeMillis = stamp.timeMillis();
+  }
+
+  /// The wall-clock time that the leader logged with the current command, since 1970; 0 if none.
+  public long timeMillis() {
+    return timeMillis;
   }
 
   /// Returns the temporary state of the current command. It is created at the first call, and again

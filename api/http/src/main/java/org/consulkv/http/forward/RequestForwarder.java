@@ -125,8 +125,8 @@ public final class RequestForwarder implements Forwarder {
     }
   }
 
-  /// Whether this server cannot confirm the token. It may be a local one of the other datacenter, so
-  /// that one decides each time.
+  /// Whether this server cannot confirm the token. It may be a local one of the other datacenter,
+  /// so that one decides each time.
   private boolean isForeignToken(ApiCall call) {
     return server && call.api().access().hasExpired(call.effectiveToken());
   }

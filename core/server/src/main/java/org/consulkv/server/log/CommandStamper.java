@@ -9,16 +9,18 @@ import org.consulkv.server.settings.ServerLimits;
 import org.consulkv.state.Command;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.Stamp;
+import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.history.HistoryCommand;
 import org.consulkv.state.history.HistoryQueries;
 import org.consulkv.state.history.HistoryRetention;
 import org.consulkv.state.kv.ExpiryTables.LoggedClock;
 import org.consulkv.state.kv.ExtendedKvCommand;
+import org.consulkv.state.store.AuthorizedCommand;
 import org.consulkv.state.txn.TxnCommand;
 import org.jspecify.annotations.Nullable;
 
 /// Creates the [Stamp] of commands that need one: all while history is enabled, and those for
-/// expiring keys.
+/// expiring keys and for checks.
 ///
 /// Threading: thread-safe.
 public final class CommandStamper {
@@ -60,7 +62,17 @@ public final class CommandStamper {
     if (historyConfigured || HistoryQueries.isEnabled(snapshot)) {
       return new Stamp(clock.now().toEpochMilli(), author.get(), reading);
     }
-    return reading == null ? null : new Stamp(0, "", reading);
+    return reading != null || mayChangeChecks(command)
+        ? new Stamp(clock.now().toEpochMilli(), "", reading)
+        : null;
+  }
+
+  private static boolean mayChangeChecks(Command command) {
+    return switch (command) {
+      case AuthorizedCommand authorized -> mayChangeChecks(authorized.command());
+      case CatalogCommand.Register _, TxnCommand _ -> true;
+      default -> false;
+    };
   }
 
   /// Records when a reading was applied, so that this server can continue from it as the leader.

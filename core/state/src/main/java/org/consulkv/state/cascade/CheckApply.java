@@ -1,6 +1,7 @@
 package org.consulkv.state.cascade;
 
 import java.util.List;
+import java.util.Optional;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.state.Index;
 import org.consulkv.state.StateView;
@@ -8,7 +9,9 @@ import org.consulkv.state.Transaction;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.CatalogTables.NodeScopedId;
 import org.consulkv.state.catalog.Check;
+import org.consulkv.state.catalog.CheckHistory;
 import org.consulkv.state.catalog.Service;
+import org.consulkv.state.catalog.StatusHistory;
 import org.consulkv.state.radix.WatchSet;
 import org.consulkv.state.session.Session;
 import org.consulkv.state.session.SessionTable;
@@ -47,14 +50,33 @@ final class CheckApply {
         markChanged(txn, old);
       }
     }
+    recordStatus(txn, check);
     if (check.status().equals(Check.CRITICAL)) {
       invalidateSessions(txn, check);
     }
   }
 
+  private static void recordStatus(Transaction txn, Check check) {
+    Optional<CheckHistory> old = historyOf(txn, check);
+    StatusHistory history = old.map(CheckHistory::history).orElse(StatusHistory.EMPTY);
+    if (history.differsFrom(check.status())) {
+      history = history.with(txn.timeMillis(), check.status(), check.output());
+    } else if (old.filter(row -> row.serviceId().equals(check.serviceId())).isPresent()) {
+      return;
+    }
+    txn.put(
+        CheckHistory.TABLE,
+        new CheckHistory(check.node(), check.id(), check.serviceId(), history, txn.index()));
+  }
+
+  private static Optional<CheckHistory> historyOf(Transaction txn, Check check) {
+    return txn.first(CheckHistory.ID, new NodeScopedId(check.node(), check.id()));
+  }
+
   /// Removes a check and invalidates the sessions that depend on it.
   static void remove(Transaction txn, Check check) {
     txn.remove(CatalogTables.CHECKS, check);
+    historyOf(txn, check).ifPresent(row -> txn.remove(CheckHistory.TABLE, row));
     markChanged(txn, check);
     invalidateSessions(txn, check);
   }

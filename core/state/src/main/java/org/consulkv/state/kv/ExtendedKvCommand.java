@@ -1,15 +1,36 @@
 package org.consulkv.state.kv;
 
 import java.time.Duration;
+import java.util.List;
 import org.consulkv.state.Command;
+import org.jspecify.annotations.Nullable;
 
-/// Commands for expiring keys and fencing numbers. Each needs a [org.consulkv.state.Stamp] with a
-/// clock reading.
+/// Commands for expiring keys, fencing numbers and checks of keys. Each needs a
+/// [org.consulkv.state.Stamp] with a clock reading.
 public sealed interface ExtendedKvCommand extends Command {
   /// Writes a value with a TTL. The outcome of a successful lock is [KvOutcome.Acquired].
   ///
   /// @param ttl zero for none
-  record Write(KvCommand.ValueWrite write, Duration ttl) implements ExtendedKvCommand {}
+  /// @param binding null to keep the checks that the key has
+  record Write(KvCommand.ValueWrite write, Duration ttl, @Nullable Binding binding)
+      implements ExtendedKvCommand {
+    public Write(KvCommand.ValueWrite write, Duration ttl) {
+      this(write, ttl, null);
+    }
+  }
+
+  /// Replaces the checks of a key without changing its entry.
+  record Bind(Key key, Binding binding) implements ExtendedKvCommand {}
+
+  /// Stores results of the own checks of keys that belong to one node.
+  record Report(String node, List<CheckResult> results) implements ExtendedKvCommand {
+    public Report {
+      results = List.copyOf(results);
+    }
+  }
+
+  /// @param ownId see [BindingTables.BoundKey#ownId]
+  record CheckResult(String ownId, String status, String output) {}
 
   /// Restarts the TTL of a key without changing its entry.
   ///

@@ -1,6 +1,5 @@
 package org.consulkv.state.kv;
 
-import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import org.consulkv.ports.Bytes;
@@ -52,7 +51,9 @@ public final class KvApply {
 
   public static Outcome apply(Transaction txn, ExtendedKvCommand command) {
     return switch (command) {
-      case ExtendedKvCommand.Write write -> apply(txn, write.write(), write.ttl());
+      case ExtendedKvCommand.Write write -> write(txn, write);
+      case ExtendedKvCommand.Bind bind -> BindingApply.bind(txn, bind.key(), bind.binding());
+      case ExtendedKvCommand.Report report -> BindingApply.report(txn, report);
       case ExtendedKvCommand.Renew renew -> ExpiryApply.renew(txn, renew.key(), renew.ttl());
       case ExtendedKvCommand.Expire expire -> {
         ExpiryApply.due(txn, expire.limit()).forEach(key -> delete(txn, key));
@@ -61,13 +62,18 @@ public final class KvApply {
     };
   }
 
-  private static Outcome apply(Transaction txn, KvCommand.ValueWrite write, Duration ttl) {
+  private static Outcome write(Transaction txn, ExtendedKvCommand.Write command) {
+    KvCommand.ValueWrite write = command.write();
     Outcome outcome = apply(txn, write);
     if (!(outcome instanceof KvOutcome.Done)) {
       return outcome;
     }
-    if (!ttl.isZero()) {
-      ExpiryApply.renew(txn, write.key(), ttl);
+    if (!command.ttl().isZero()) {
+      ExpiryApply.renew(txn, write.key(), command.ttl());
+    }
+    Binding binding = command.binding();
+    if (binding != null) {
+      BindingApply.bind(txn, write.key(), binding);
     }
     return write instanceof Lock
         ? new KvOutcome.Acquired(KvQueries.fence(txn, write.key()))
@@ -197,6 +203,7 @@ public final class KvApply {
     if (old.isPresent()) {
       txn.remove(KvTable.TABLE, old.get());
       removeFence(txn, old.get());
+      BindingApply.remove(txn, key);
       txn.put(KvTable.TOMBSTONES, new Tombstone(key, txn.index()));
     }
     return KvOutcome.DONE;
@@ -206,6 +213,7 @@ public final class KvApply {
     if (txn.removePrefix(KvTable.TABLE, prefix.encoded())) {
       txn.removePrefix(ExpiryTables.DEADLINES, prefix.encoded());
       txn.removePrefix(FenceTable.TABLE, prefix.encoded());
+      BindingApply.removeTree(txn, prefix);
       // One tombstone for the whole prefix replaces the older ones below it.
       txn.removePrefix(KvTable.TOMBSTONES, prefix.encoded());
       txn.put(KvTable.TOMBSTONES, new Tombstone(prefix, txn.index()));

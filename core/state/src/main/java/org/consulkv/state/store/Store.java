@@ -174,13 +174,13 @@ public final class Store implements StateMachine<Outcome> {
       txn.raiseVersion(raise.version());
       return new Outcome.VersionRaised();
     }
-    txn.beginCommand();
     return command instanceof Command.Stamped stamped
         ? apply(txn, stamped.command(), stamped.stamp())
         : apply(txn, command, Stamp.NONE);
   }
 
   private Outcome apply(Transaction txn, Command command, Stamp stamp) {
+    txn.beginCommand(stamp);
     Stamp.ClockReading clock = stamp.clock();
     if (clock != null) {
       ExpiryApply.advanceClock(txn, clock);

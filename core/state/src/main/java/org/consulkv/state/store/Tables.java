@@ -6,11 +6,13 @@ import org.consulkv.state.acl.AclTables;
 import org.consulkv.state.autopilot.AutopilotTable;
 import org.consulkv.state.ca.CaTable;
 import org.consulkv.state.catalog.CatalogTables;
+import org.consulkv.state.catalog.CheckHistory;
 import org.consulkv.state.configentry.ConfigTable;
 import org.consulkv.state.connect.ServiceCaTable;
 import org.consulkv.state.coordinate.CoordinateTable;
 import org.consulkv.state.history.Gap;
 import org.consulkv.state.history.HistoryTables;
+import org.consulkv.state.kv.BindingTables;
 import org.consulkv.state.kv.ExpiryTables;
 import org.consulkv.state.kv.FenceTable;
 import org.consulkv.state.kv.KvTable;
@@ -51,7 +53,11 @@ public final class Tables {
               HistoryTables.CHANGES,
               HistoryTables.STATUS,
               Gap.TABLE,
-              CopyGuard.TABLE));
+              CopyGuard.TABLE,
+              CheckHistory.TABLE,
+              BindingTables.BINDINGS,
+              BindingTables.STATUSES,
+              BindingTables.OUTPUTS));
 
   private Tables() {}
 }

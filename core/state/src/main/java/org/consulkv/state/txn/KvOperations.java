@@ -64,7 +64,7 @@ final class KvOperations {
   }
 
   private static Step write(Transaction txn, TxnOp.KvOp op, KvCommand.ValueWrite command) {
-    return write(txn, op, new ExtendedKvCommand.Write(command, op.ttl()));
+    return write(txn, op, new ExtendedKvCommand.Write(command, op.ttl(), op.binding()));
   }
 
   private static Step write(Transaction txn, TxnOp.KvOp op, ExtendedKvCommand command) {

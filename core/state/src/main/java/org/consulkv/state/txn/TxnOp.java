@@ -5,7 +5,9 @@ import org.consulkv.ports.Bytes;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
+import org.consulkv.state.kv.Binding;
 import org.consulkv.state.kv.Key;
+import org.jspecify.annotations.Nullable;
 
 /// One operation of a transaction.
 public sealed interface TxnOp {
@@ -18,9 +20,22 @@ public sealed interface TxnOp {
   /// @param index the expected ModifyIndex or fencing number, for verbs that compare it
   /// @param session the session as the client wrote it; may be empty
   /// @param ttl zero for none
+  /// @param binding null to keep the checks that the key has
   record KvOp(
-      KvVerb verb, Key key, Bytes value, long flags, long index, String session, Duration ttl)
+      KvVerb verb,
+      Key key,
+      Bytes value,
+      long flags,
+      long index,
+      String session,
+      Duration ttl,
+      @Nullable Binding binding)
       implements TxnOp {
+    public KvOp(
+        KvVerb verb, Key key, Bytes value, long flags, long index, String session, Duration ttl) {
+      this(verb, key, value, flags, index, session, ttl, null);
+    }
+
     public KvOp(KvVerb verb, Key key, Bytes value, long flags, long index, String session) {
       this(verb, key, value, flags, index, session, Duration.ZERO);
     }

@@ -1,0 +1,30 @@
+package org.consulkv.state.catalog;
+
+import java.util.Optional;
+import org.consulkv.state.Index;
+import org.consulkv.state.Table;
+import org.consulkv.state.catalog.CatalogTables.NodeScopedId;
+
+/// The changes of a check's status. Each [Check] has one such row, which new output alone does not
+/// change. So a query that needs only the status watches this row.
+///
+/// @param serviceId empty for a check of the node
+public record CheckHistory(
+    String node, String id, String serviceId, StatusHistory history, long index) {
+
+  public static final Index<CheckHistory, NodeScopedId> ID =
+      Index.unique(
+          "id",
+          row -> new NodeScopedId(row.node(), row.id()),
+          at -> Index.nameKey(at.node(), at.id()));
+
+  /// The checks of a node itself.
+  public static final Index<CheckHistory, String> OF_NODE =
+      Index.sparse(
+          "node",
+          row -> Optional.of(row.node()).filter(_ -> row.serviceId().isEmpty()),
+          Index::nameKey);
+
+  public static final Table<CheckHistory> TABLE =
+      Table.of(28, CatalogCodec.CHECK_HISTORY, CheckHistory::index, ID, OF_NODE);
+}

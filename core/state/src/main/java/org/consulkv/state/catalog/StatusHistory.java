@@ -1,0 +1,64 @@
+package org.consulkv.state.catalog;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/// The last changes of a check's status. Its size is bounded, however often the status changes.
+///
+/// The limits decide what is stored, so other values need a new state version.
+///
+/// @param changes the latest first; the first status of a check is also a change
+/// @param count the number of all changes, including those that were dropped
+public record StatusHistory(List<StatusChange> changes, long count) {
+  public static final StatusHistory EMPTY = new StatusHistory(List.of(), 0);
+
+  public static final int MAX_CHANGES = 10;
+
+  /// In UTF-16 units.
+  public static final int MAX_OUTPUT_LENGTH = 256;
+
+  private static final String ELLIPSIS = " ... ";
+
+  /// @param timeMillis the leader's wall-clock time, since 1970; 0 if unknown
+  /// @param output the check's output at that time; the middle of a long one is left out
+  public record StatusChange(long timeMillis, String status, String output) {}
+
+  public StatusHistory {
+    changes = List.copyOf(changes);
+  }
+
+  /// The current status; `critical` before the first.
+  public String status() {
+    return changes.isEmpty() ? Check.CRITICAL : changes.getFirst().status();
+  }
+
+  /// The time of the last change, since 1970; 0 if unknown.
+  public long sinceMillis() {
+    return changes.isEmpty() ? 0 : changes.getFirst().timeMillis();
+  }
+
+  /// Whether this status would be a change.
+  public boolean differsFrom(String status) {
+    return changes.isEmpty() || !status().equals(status);
+  }
+
+  /// Adds a change, and drops the oldest one if there are too many.
+  public StatusHistory with(long timeMillis, String status, String output) {
+    List<StatusChange> latest = new ArrayList<>();
+    latest.add(new StatusChange(timeMillis, status, shortened(output)));
+    latest.addAll(changes.subList(0, Math.min(changes.size(), MAX_CHANGES - 1)));
+    return new StatusHistory(latest, count + 1);
+  }
+
+  /// Keeps both ends: the start names the target, and the end the cause.
+  private static String shortened(String output) {
+    if (output.length() <= MAX_OUTPUT_LENGTH) {
+      return output;
+    }
+    int half = (MAX_OUTPUT_LENGTH - ELLIPSIS.length()) / 2;
+    int end = Character.isLowSurrogate(output.charAt(half)) ? half - 1 : half;
+    int start = output.length() - half;
+    start += Character.isLowSurrogate(output.charAt(start)) ? 1 : 0;
+    return output.substring(0, end) + ELLIPSIS + output.substring(start);
+  }
+}

@@ -1,0 +1,45 @@
+package org.consulkv.state.kv;
+
+import java.time.Duration;
+import java.util.List;
+import org.consulkv.ports.Bytes;
+import org.jspecify.annotations.Nullable;
+
+/// The checks that decide the health of a key.
+///
+/// @param checks checks in the catalog; they need not exist
+/// @param own null if the key has no check of its own
+/// @param deleteAfter how long the key may be critical before it is deleted; zero for no limit
+public record Binding(List<CheckRef> checks, @Nullable OwnCheck own, Duration deleteAfter) {
+  /// A key without checks. Writing it removes a binding.
+  public static final Binding NONE = new Binding(List.of(), null, Duration.ZERO);
+
+  public static final int MAX_CHECKS = 16;
+
+  /// Names a check of a node or of a service.
+  public record CheckRef(String node, String id) {}
+
+  /// A check that exists only for its key, and is not in the catalog.
+  ///
+  /// @param node the node whose agent runs it
+  /// @param type `http`, `tcp`, `grpc` or `ttl`
+  /// @param target the URL or address, for display; empty for a TTL check
+  /// @param definition the JSON of the agent's definition of a check; servers only store it
+  /// @param ttl zero unless the type is `ttl`
+  /// @param initialStatus the status before the first result
+  public record OwnCheck(
+      String node,
+      String type,
+      String target,
+      Bytes definition,
+      Duration ttl,
+      String initialStatus) {}
+
+  public Binding {
+    checks = List.copyOf(checks);
+  }
+
+  public boolean isEmpty() {
+    return checks.isEmpty() && own == null;
+  }
+}

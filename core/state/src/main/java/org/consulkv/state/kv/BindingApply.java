@@ -1,0 +1,102 @@
+package org.consulkv.state.kv;
+
+import java.util.HexFormat;
+import java.util.Objects;
+import java.util.Optional;
+import org.consulkv.base.digest.Sha256;
+import org.consulkv.state.Index;
+import org.consulkv.state.Transaction;
+import org.consulkv.state.catalog.CatalogTables.NodeScopedId;
+import org.consulkv.state.catalog.StatusHistory;
+import org.consulkv.state.kv.Binding.OwnCheck;
+import org.consulkv.state.kv.BindingTables.BoundKey;
+import org.consulkv.state.kv.BindingTables.OwnOutput;
+import org.consulkv.state.kv.BindingTables.OwnStatus;
+import org.jspecify.annotations.Nullable;
+
+/// Changes the checks of keys, and the results of their own checks.
+public final class BindingApply {
+  private static final int ID_BYTES = 16;
+
+  private BindingApply() {}
+
+  /// Replaces the binding. An own check that stays the same keeps its status.
+  static KvOutcome bind(Transaction txn, Key key, Binding binding) {
+    if (KvApply.entry(txn, key).isEmpty()) {
+      return new KvOutcome.Refused(KvOutcome.Reason.KEY_MISSING);
+    }
+    if (binding.isEmpty()) {
+      remove(txn, key);
+      return KvOutcome.DONE;
+    }
+    BoundKey old = txn.first(BindingTables.ID, key).orElse(null);
+    if (old == null || !old.binding().equals(binding)) {
+      String ownId =
+          old != null && Objects.equals(old.binding().own(), binding.own())
+              ? old.ownId()
+              : replaceOwn(txn, key, binding.own());
+      txn.put(
+          BindingTables.BINDINGS, new BoundKey(key, binding, ownId, txn.timeMillis(), txn.index()));
+    }
+    return KvOutcome.DONE;
+  }
+
+  /// Returns the id of the new check; empty if there is none.
+  private static String replaceOwn(Transaction txn, Key key, @Nullable OwnCheck own) {
+    removeResult(txn, key);
+    if (own == null) {
+      return "";
+    }
+    StatusHistory history = StatusHistory.EMPTY.with(txn.timeMillis(), own.initialStatus(), "");
+    txn.put(BindingTables.STATUSES, new OwnStatus(key, history, false, txn.index()));
+    byte[] hash = Sha256.of(Index.numberKey(txn.index()).concat(key.encoded()).shared());
+    return HexFormat.of().formatHex(hash, 0, ID_BYTES);
+  }
+
+  /// Stores results. Those of checks that were removed or replaced meanwhile are skipped.
+  static KvOutcome report(Transaction txn, ExtendedKvCommand.Report report) {
+    for (ExtendedKvCommand.CheckResult result : report.results()) {
+      txn.first(BindingTables.OWN_CHECK, new NodeScopedId(report.node(), result.ownId()))
+          .ifPresent(bound -> store(txn, bound.key(), result.status(), result.output()));
+    }
+    return KvOutcome.DONE;
+  }
+
+  private static void store(Transaction txn, Key key, String status, String output) {
+    Optional<OwnStatus> old = txn.first(BindingTables.STATUS_ID, key);
+    StatusHistory history = old.map(OwnStatus::history).orElse(StatusHistory.EMPTY);
+    if (history.differsFrom(status)) {
+      history = history.with(txn.timeMillis(), status, output);
+      txn.put(BindingTables.STATUSES, new OwnStatus(key, history, true, txn.index()));
+    } else if (old.filter(OwnStatus::reported).isEmpty()) {
+      txn.put(BindingTables.STATUSES, new OwnStatus(key, history, true, txn.index()));
+    }
+    if (!txn.first(BindingTables.OUTPUT_ID, key).map(OwnOutput::output).orElse("").equals(output)) {
+      txn.put(BindingTables.OUTPUTS, new OwnOutput(key, output, txn.index()));
+    }
+  }
+
+  static void remove(Transaction txn, Key key) {
+    if (txn.lastIndex(BindingTables.BINDINGS) != 0) {
+      txn.first(BindingTables.ID, key)
+          .ifPresent(bound -> {
+            txn.remove(BindingTables.BINDINGS, bound);
+            removeResult(txn, key);
+          });
+    }
+  }
+
+  private static void removeResult(Transaction txn, Key key) {
+    txn.first(BindingTables.STATUS_ID, key)
+        .ifPresent(row -> txn.remove(BindingTables.STATUSES, row));
+    txn.first(BindingTables.OUTPUT_ID, key)
+        .ifPresent(row -> txn.remove(BindingTables.OUTPUTS, row));
+  }
+
+  static void removeTree(Transaction txn, Key prefix) {
+    if (txn.removePrefix(BindingTables.BINDINGS, prefix.encoded())) {
+      txn.removePrefix(BindingTables.STATUSES, prefix.encoded());
+      txn.removePrefix(BindingTables.OUTPUTS, prefix.encoded());
+    }
+  }
+}
