@@ -34,6 +34,7 @@ import org.consulkv.state.ca.CaTable;
 import org.consulkv.state.catalog.CatalogQueries.Instance;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.Check;
+import org.consulkv.state.catalog.CheckHistory;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
 import org.consulkv.state.configentry.ConfigTable;
@@ -80,6 +81,8 @@ class StoredJsonTest {
           ExpiryTables.DEADLINES,
           FenceTable.TABLE,
           HistoryTables.CHANGES,
+          // It is shown as details of checks.
+          CheckHistory.TABLE,
           // Private keys; responses are computed from the certificates.
           CaTable.TABLE,
           ServiceCaTable.TABLE,

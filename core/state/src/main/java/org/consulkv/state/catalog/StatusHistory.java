@@ -1,5 +1,6 @@
 package org.consulkv.state.catalog;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -16,6 +17,9 @@ public record StatusHistory(List<StatusChange> changes, long count) {
 
   /// In UTF-16 units.
   public static final int MAX_OUTPUT_LENGTH = 256;
+
+  private static final int FLAPPING_CHANGES = 5;
+  private static final Duration FLAPPING_PERIOD = Duration.ofMinutes(10);
 
   private static final String ELLIPSIS = " ... ";
 
@@ -35,6 +39,16 @@ public record StatusHistory(List<StatusChange> changes, long count) {
   /// The time of the last change, since 1970; 0 if unknown.
   public long sinceMillis() {
     return changes.isEmpty() ? 0 : changes.getFirst().timeMillis();
+  }
+
+  /// Whether the last five changes happened within ten minutes. The first status does not count.
+  /// The result depends on no clock, so it is the same on all servers and until the next change.
+  public boolean isFlapping() {
+    if (count <= FLAPPING_CHANGES || changes.size() < FLAPPING_CHANGES) {
+      return false;
+    }
+    long startMillis = changes.get(FLAPPING_CHANGES - 1).timeMillis();
+    return startMillis != 0 && sinceMillis() - startMillis <= FLAPPING_PERIOD.toMillis();
   }
 
   /// Whether this status would be a change.
