@@ -236,7 +236,7 @@ public record CheckDefinition(
   }
 
   /// Whether it defines several probes, of which only [#probe] runs.
-  boolean hasSeveralProbes() {
+  public boolean hasSeveralProbes() {
     long targets =
         Stream.of(grpc, h2ping, http, tcp, udp, osService).filter(it -> !it.isEmpty()).count();
     return targets + (args.isEmpty() && dockerContainerId.isEmpty() ? 0 : 1) + (isAlias() ? 1 : 0)

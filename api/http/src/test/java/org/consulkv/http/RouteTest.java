@@ -80,7 +80,7 @@ class RouteTest {
     try (RunningApi api = new RunningApi()) {
       ApiDispatcher dispatcher = HttpServer.api(api.agent);
       RequestOrigin origin =
-          new RequestOrigin("node2", "", dispatcher.config().answers(), false, 1);
+          new RequestOrigin("node2", "", dispatcher.config().answers(), false, 1, "dc1");
       dispatcher
           .routes()
           .all()

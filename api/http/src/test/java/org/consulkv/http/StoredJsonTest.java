@@ -44,6 +44,7 @@ import org.consulkv.state.coordinate.CoordinateTable;
 import org.consulkv.state.coordinate.NodeCoordinate;
 import org.consulkv.state.history.Gap;
 import org.consulkv.state.history.HistoryTables;
+import org.consulkv.state.kv.BindingTables;
 import org.consulkv.state.kv.ExpiryTables;
 import org.consulkv.state.kv.FenceTable;
 import org.consulkv.state.kv.KvEntry;
@@ -81,6 +82,9 @@ class StoredJsonTest {
           ExpiryTables.DEADLINES,
           FenceTable.TABLE,
           HistoryTables.CHANGES,
+          BindingTables.BINDINGS,
+          BindingTables.STATUSES,
+          BindingTables.OUTPUTS,
           // It is shown as details of checks.
           CheckHistory.TABLE,
           // Private keys; responses are computed from the certificates.

@@ -34,6 +34,9 @@ record AuditEvent(UUID id, String type, Instant time, String accessor, ObjectNod
   /// A token after the wrong separator, as in `/v1/kv/a&token=` or `?cas=0?token=`.
   private static final Pattern MISPLACED_TOKEN = Pattern.compile("([?&;]token=)[\\w-]+");
 
+  /// The user and password in a URL, such as that of a key's check.
+  private static final Pattern USER_INFO = Pattern.compile("(?<=://)[^/?#]*(?=@)");
+
   /// Parameters that hold a secret, also under a name that the API does not know.
   private static final Pattern SECRET_NAME = Pattern.compile("token|secret|password|authorization");
 
@@ -65,7 +68,10 @@ record AuditEvent(UUID id, String type, Instant time, String accessor, ObjectNod
   /// A parameter that is repeated has an array of values.
   private static void putParameter(ObjectNode parameters, String name, String value) {
     String key = withoutToken(name);
-    String shown = SECRET_NAME.matcher(Ascii.lower(name)).find() ? HIDDEN : withoutToken(value);
+    String shown =
+        SECRET_NAME.matcher(Ascii.lower(name)).find()
+            ? HIDDEN
+            : USER_INFO.matcher(withoutToken(value)).replaceFirst(HIDDEN);
     JsonNode before = parameters.get(key);
     if (before == null) {
       parameters.put(key, shown);

@@ -298,6 +298,11 @@ public final class ApiCall {
     return origin == null ? api.config().nodeName() : origin.node();
   }
 
+  /// The datacenter of the agent that the client is connected to.
+  public String agentDatacenter() {
+    return origin == null ? api.config().datacenter() : origin.datacenter();
+  }
+
   /// The response settings of the agent that the client is connected to.
   public ResponseSettings settings() {
     if (streamRequest != null) {

@@ -7,8 +7,14 @@ package org.consulkv.http.call;
 /// @param settings response settings of that agent
 /// @param onlyLeader whether only the leader may answer; other servers reject the request
 /// @param hops how often the request was forwarded
+/// @param datacenter that of the agent
 public record RequestOrigin(
-    String node, String client, ResponseSettings settings, boolean onlyLeader, int hops) {
+    String node,
+    String client,
+    ResponseSettings settings,
+    boolean onlyLeader,
+    int hops,
+    String datacenter) {
   /// From a client agent to a server, to another datacenter and its leader, to the primary
   /// datacenter and its leader, and one more.
   private static final int MAX_HOPS = 6;
@@ -23,14 +29,25 @@ public record RequestOrigin(
     return call.origin()
         .map(from ->
             new RequestOrigin(
-                from.node(), from.client(), from.settings(), onlyLeader, from.hops() + 1))
+                from.node(),
+                from.client(),
+                from.settings(),
+                onlyLeader,
+                from.hops() + 1,
+                from.datacenter()))
         .orElseGet(() ->
-            new RequestOrigin(call.nodeName(), call.clientIp(), call.settings(), onlyLeader, 1));
+            new RequestOrigin(
+                call.nodeName(),
+                call.clientIp(),
+                call.settings(),
+                onlyLeader,
+                1,
+                call.agentDatacenter()));
   }
 
   /// The same without the client, for a response that several clients share.
   public RequestOrigin anonymous() {
-    return new RequestOrigin(node, "", settings, onlyLeader, hops);
+    return new RequestOrigin(node, "", settings, onlyLeader, hops, datacenter);
   }
 
   public boolean mayBeForwarded() {

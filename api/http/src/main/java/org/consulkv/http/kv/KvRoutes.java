@@ -14,12 +14,15 @@ import org.consulkv.http.read.ReadOptions;
 import org.consulkv.http.request.QueryString;
 import org.consulkv.http.stream.ChangeFeeds;
 import org.consulkv.ports.Bytes;
+import org.consulkv.server.json.JsonObject;
+import org.consulkv.server.json.JsonReader;
 import org.consulkv.server.kv.KvListPage;
 import org.consulkv.server.kv.KvPermissions;
 import org.consulkv.server.kv.KvReads;
 import org.consulkv.server.kv.KvWrites;
 import org.consulkv.server.operation.Action;
 import org.consulkv.server.text.GoNumberParser;
+import org.consulkv.state.kv.Binding;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvCommand;
 import org.consulkv.state.kv.KvOutcome;
@@ -52,6 +55,10 @@ public final class KvRoutes {
                 .onBlockingGet(READ, this::get)
                 .on("PUT", WRITE, KvRoutes::put, maxValueBytes)
                 .on("DELETE", WRITE, KvRoutes::delete),
+            routes
+                .at("/v1/kv-health/")
+                .on("PUT", WRITE, KvRoutes::bind)
+                .on("DELETE", WRITE, KvRoutes::unbind),
             routes.at("/v1/kv-renew/").on("PUT", WRITE, KvRoutes::renew),
             routes.at("/v1/kv-history/").onBlockingGet(READ, this::history),
             routes.at("/v1/kv-rollback/").on("PUT", ROLLBACK, KvRoutes::rollback),
@@ -137,7 +144,8 @@ public final class KvRoutes {
       write = new KvCommand.Set(key, value, flags);
     }
     boolean reportsFence = !ttl.isZero() || query.has("details");
-    call.run(new KvWrites.Put(write, ttl, reportsFence), outcome -> answerPut(call, outcome));
+    var put = new KvWrites.Put(write, ttl, reportsFence, BindingReader.fromParameters(call));
+    call.run(put, outcome -> answerPut(call, outcome));
   }
 
   private static void answerPut(ApiCall call, KvOutcome outcome) {
@@ -148,7 +156,31 @@ public final class KvRoutes {
     call.json(reply, json -> json.writeBoolean(!(outcome instanceof KvOutcome.Refused)));
   }
 
+  private static void bind(ApiCall call) {
+    refuseUnsupported(call.query(), "cas", "acquire", "release", "recurse", "ttl", "flags");
+    Binding binding = BindingReader.fromParameters(call);
+    if ((binding == null) == (call.rawBody().length == 0)) {
+      throw ApiCall.badRequest("Give the checks either in the body or as parameters");
+    }
+    if (binding == null) {
+      binding =
+          call.decode(body -> BindingReader.fromJson(call, JsonObject.of(JsonReader.read(body))));
+    }
+    answer(call, new KvWrites.Bind(new Key(call.rest()), binding));
+  }
+
+  private static void unbind(ApiCall call) {
+    refuseUnsupported(call.query(), "cas", "recurse", "filter", "passing");
+    refuseBinding(call.query());
+    answer(call, new KvWrites.Bind(new Key(call.rest()), Binding.NONE));
+  }
+
+  private static void refuseBinding(QueryString query) {
+    refuseUnsupported(query, BindingReader.PARAMETERS.toArray(String[]::new));
+  }
+
   private static void renew(ApiCall call) {
+    refuseBinding(call.query());
     refuseUnsupported(call.query(), "cas", "acquire", "release", "recurse");
     answer(call, new KvWrites.Renew(new Key(call.rest()), KvParameters.ttl(call.query())));
   }
@@ -162,7 +194,9 @@ public final class KvRoutes {
   private static void rollback(ApiCall call) {
     boolean recurse = call.query().has("recurse");
     Key key = recurse ? new Key(call.rest()) : required(call);
-    refuseUnsupported(call.query(), "cas", "filter", "depth", "limit", "cursor", "count");
+    refuseUnsupported(
+        call.query(), "cas", "filter", "depth", "limit", "cursor", "count", "passing");
+    refuseBinding(call.query());
     call.run(
         new KvWrites.Rollback(key, recurse, KvParameters.point(call.query())),
         restored ->
@@ -193,7 +227,7 @@ public final class KvRoutes {
     checkReadParameters(call);
     Key key = new Key(call.rest());
     KvParameters.refuseConflict(query, "recurse", "cas");
-    refuseUnsupported(query, "filter", "depth", "limit", "cursor", "count", "at");
+    refuseUnsupported(query, "filter", "depth", "limit", "cursor", "count", "at", "passing");
     Optional<Long> cas = query.value("cas").map(text -> GoNumberParser.unsigned("cas", text));
     answer(
         call,

@@ -12,6 +12,7 @@ import org.consulkv.base.text.Choices;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.http.call.ApiCall;
 import org.consulkv.http.catalog.CatalogBody;
+import org.consulkv.http.kv.BindingReader;
 import org.consulkv.http.kv.KvParameters;
 import org.consulkv.ports.Bytes;
 import org.consulkv.server.catalog.RegistrationValidator;
@@ -23,6 +24,7 @@ import org.consulkv.server.json.JsonReader;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
+import org.consulkv.state.kv.Binding;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.txn.CatalogVerb;
 import org.consulkv.state.txn.KvVerb;
@@ -34,13 +36,15 @@ import org.jspecify.annotations.Nullable;
 final class TxnBody {
   private static final List<String> KINDS = List.of("KV", "Node", "Service", "Check");
   private static final List<String> KV_FIELDS =
-      List.of("Verb", "Key", "Value", "Flags", "Index", "Session", "TTL");
+      List.of("Verb", "Key", "Value", "Flags", "Index", "Session", "TTL", "Binding");
   private static final List<String> BRANCHES = List.of("If", "Then", "Else");
 
+  private final ApiCall call;
   private final String datacenter;
   private final long maxValueBytes;
 
-  TxnBody(String datacenter, long maxValueBytes) {
+  TxnBody(ApiCall call, String datacenter, long maxValueBytes) {
+    this.call = call;
     this.datacenter = datacenter;
     this.maxValueBytes = maxValueBytes;
   }
@@ -172,9 +176,21 @@ final class TxnBody {
               + "; use "
               + Choices.list(verbs(KvVerb::takesTtl)));
     }
+    JsonObject checks = fields.object("Binding");
+    if (checks != null && verb.filter(KvVerb::takesBinding).isEmpty()) {
+      throw ApiCall.badRequest(
+          "Invalid Binding: not supported by the verb "
+              + Quoting.go(word)
+              + "; use "
+              + Choices.list(verbs(KvVerb::takesBinding)));
+    }
+    if (checks == null && verb.equals(Optional.of(KvVerb.BIND))) {
+      throw ApiCall.badRequest("Missing Binding: the verb bind needs one; {} removes all checks");
+    }
+    Binding binding = checks == null ? null : BindingReader.fromJson(call, checks);
     // A missing key is reported before an unknown verb.
     return verb.isPresent() || key.encoded().isEmpty()
-        ? new TxnOp.KvOp(verb.orElse(KvVerb.GET), key, value, flags, index, session, ttl)
+        ? new TxnOp.KvOp(verb.orElse(KvVerb.GET), key, value, flags, index, session, ttl, binding)
         : new TxnOp.UnknownVerb("KV", word);
   }
 

@@ -24,7 +24,8 @@ public final class TxnRoutes {
   private final ReadHandler reading;
 
   private final RequestRouting routing;
-  private final TxnBody bodies;
+  private final String datacenter;
+  private final long maxValueBytes;
   private final Sample readTime;
 
   public TxnRoutes(
@@ -37,7 +38,8 @@ public final class TxnRoutes {
     this.reading = reading;
 
     this.routing = routing;
-    bodies = new TxnBody(datacenter, maxValueBytes);
+    this.datacenter = datacenter;
+    this.maxValueBytes = maxValueBytes;
   }
 
   /// @param maxBodyBytes `limits.txn_max_req_len`
@@ -49,7 +51,8 @@ public final class TxnRoutes {
     byte[] body = call.body("txn_max_req_len");
     TxnCommand transaction;
     try {
-      transaction = bodies.read(body, call.query().has("details"));
+      transaction =
+          new TxnBody(call, datacenter, maxValueBytes).read(body, call.query().has("details"));
     } catch (JsonDecodeException e) {
       throw ApiCall.badRequest("Failed to parse body: " + e.getMessage());
     }

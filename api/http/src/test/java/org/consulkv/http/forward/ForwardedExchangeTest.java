@@ -35,7 +35,7 @@ class ForwardedExchangeTest {
             List.of(),
             Bytes.EMPTY,
             0,
-            new RequestOrigin("n1", "", settings, false, 1),
+            new RequestOrigin("n1", "", settings, false, 1, "dc1"),
             false);
     var exchange =
         new ForwardedExchange(

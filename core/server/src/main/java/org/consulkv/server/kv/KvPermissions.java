@@ -1,6 +1,9 @@
 package org.consulkv.server.kv;
 
+import java.util.ArrayList;
+import java.util.List;
 import org.consulkv.server.access.Access;
+import org.consulkv.server.access.Denial;
 import org.consulkv.server.access.Permission;
 import org.consulkv.server.access.Resource;
 import org.consulkv.server.access.ResultFilter;
@@ -8,7 +11,12 @@ import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
 import org.consulkv.server.operation.Context;
 import org.consulkv.server.settings.AclSettings;
+import org.consulkv.state.StateView;
+import org.consulkv.state.catalog.CatalogTables;
+import org.consulkv.state.catalog.CatalogTables.NodeScopedId;
+import org.consulkv.state.kv.Binding;
 import org.consulkv.state.kv.Key;
+import org.consulkv.state.radix.WatchSet;
 
 /// The permissions for keys.
 public final class KvPermissions {
@@ -24,6 +32,38 @@ public final class KvPermissions {
   /// Writes one key, or all keys with this prefix.
   public static Permission write(Key key, boolean recurse) {
     return recurse ? Permission.under(Access.WRITE, key) : Permission.of(Access.WRITE, key);
+  }
+
+  /// Binds a key to checks, besides the permission to write it. Every reader of the key sees the
+  /// status of the named checks, and an agent connects wherever the key's own check says.
+  public static Permission bind(StateView state, Binding binding) {
+    List<Permission> needed = new ArrayList<>();
+    for (Binding.CheckRef check : binding.checks()) {
+      needed.add(Permission.of(Resource.NODE, Access.READ, check.node()));
+      needed.add(readServiceOf(state, check));
+    }
+    Binding.OwnCheck own = binding.own();
+    if (own != null) {
+      needed.add(Permission.of(Resource.NODE, Access.WRITE, own.node()));
+    }
+    return Permission.all(needed);
+  }
+
+  /// A check that does not exist may become one of any service. The denial is the same in both
+  /// cases, so that it does not reveal whether the check exists.
+  private static Permission readServiceOf(StateView state, Binding.CheckRef ref) {
+    Permission ofCheck =
+        state
+            .first(CatalogTables.CHECK_ID, new NodeScopedId(ref.node(), ref.id()), WatchSet.NONE)
+            .map(check ->
+                check.serviceName().isEmpty()
+                    ? Permission.NONE
+                    : Permission.of(Resource.SERVICE, Access.READ, check.serviceName()))
+            .orElse(Permission.of(Resource.SERVICE, Access.READ));
+    return ofCheck.deniedWith(
+        Denial.PHRASE
+            + ": naming a check needs service:read on its service, or on all services if the check"
+            + " is not in the catalog");
   }
 
   /// For a read that skips unreadable keys itself.

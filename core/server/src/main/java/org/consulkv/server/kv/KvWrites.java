@@ -14,10 +14,12 @@ import org.consulkv.state.Outcome;
 import org.consulkv.state.history.HistoryCommand;
 import org.consulkv.state.history.HistoryOutcome;
 import org.consulkv.state.history.HistoryPoint;
+import org.consulkv.state.kv.Binding;
 import org.consulkv.state.kv.ExtendedKvCommand;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvCommand;
 import org.consulkv.state.kv.KvOutcome;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -54,10 +56,18 @@ public final class KvWrites {
   ///
   /// @param ttl zero for none
   /// @param reportsFence whether the outcome of a lock has its fencing number; always with a TTL
-  public record Put(KvCommand.ValueWrite write, Duration ttl, boolean reportsFence)
+  /// @param binding null to keep the checks that the key has
+  public record Put(
+      KvCommand.ValueWrite write, Duration ttl, boolean reportsFence, @Nullable Binding binding)
       implements OfKey<KvOutcome> {
     public Put(KvCommand.ValueWrite write) {
-      this(write, Duration.ZERO, false);
+      this(write, Duration.ZERO, false, null);
+    }
+
+    @Override
+    public Permission permission(Context context) {
+      Permission key = KvPermissions.write(key(), false);
+      return binding == null ? key : key.and(KvPermissions.bind(context.snapshot(), binding));
     }
 
     @Override
@@ -70,9 +80,23 @@ public final class KvWrites {
       if (write instanceof KvCommand.Lock && context.component(LockDelays.class).isActive(key())) {
         return CompletableFuture.completedFuture(new KvOutcome.Refused(KvOutcome.Reason.LOCK_HELD));
       }
+      boolean isPlain = ttl.isZero() && !reportsFence && binding == null;
       return context
-          .propose(ttl.isZero() && !reportsFence ? write : new ExtendedKvCommand.Write(write, ttl))
+          .propose(isPlain ? write : new ExtendedKvCommand.Write(write, ttl, binding))
           .thenApply(KvWrites::checked);
+    }
+  }
+
+  /// Replaces the checks of a key that exists.
+  public record Bind(Key key, Binding binding) implements OfKey<Boolean> {
+    @Override
+    public Permission permission(Context context) {
+      return KvPermissions.write(key, false).and(KvPermissions.bind(context.snapshot(), binding));
+    }
+
+    @Override
+    public CompletableFuture<Boolean> run(Context context) {
+      return done(context, new ExtendedKvCommand.Bind(key, binding));
     }
   }
 

@@ -20,6 +20,9 @@ import org.consulkv.state.configentry.ConfigValue;
 import org.consulkv.state.configentry.ConfigValue.Fields;
 import org.consulkv.state.configentry.ConfigValue.Items;
 import org.consulkv.state.configentry.ConfigValue.Text;
+import org.consulkv.state.kv.Binding;
+import org.consulkv.state.kv.BindingTables;
+import org.consulkv.state.kv.ExtendedKvCommand;
 import org.consulkv.state.query.PreparedQuery;
 import org.consulkv.state.query.QueryCommand;
 import org.consulkv.state.session.Session;
@@ -57,6 +60,8 @@ public final class NameValidator {
                   register.checks().stream())
               .flatMap(rows -> rows)
               .toList();
+      case ExtendedKvCommand.Write write -> Stream.ofNullable(write.binding()).toList();
+      case ExtendedKvCommand.Bind bind -> List.of(bind.binding());
       case TxnCommand transaction -> transaction.operations();
       case SessionCommand.Create create -> List.of(create.session());
       case QueryCommand.Put put -> List.of(put.query());
@@ -86,6 +91,16 @@ public final class NameValidator {
           FoldedName.problem("Name", query.name())
               .or(() -> FoldedName.problem("Service", query.service().service()));
       case ConfigEntry entry -> problem("", entry.data());
+      case Binding binding ->
+          binding.checks().stream()
+              .flatMap(check ->
+                  FoldedName.problem("Node", check.node())
+                      .or(() -> FoldedName.problem("CheckID", check.id()))
+                      .stream())
+              .findFirst();
+      case BindingTables.BoundKey bound -> problem(bound.binding());
+      case TxnOp.KvOp operation ->
+          Optional.ofNullable(operation.binding()).flatMap(NameValidator::problem);
       case TxnOp.NodeOp operation -> problem(operation.node());
       case TxnOp.ServiceOp operation -> problem(operation.service());
       case TxnOp.CheckOp operation -> problem(operation.check());

@@ -12,12 +12,15 @@ import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Service;
+import org.consulkv.state.kv.Binding;
 import org.consulkv.state.kv.ExtendedKvCommand;
+import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvCommand;
 import org.consulkv.state.radix.WatchSet;
 import org.consulkv.state.restore.RestoreCommand;
 import org.consulkv.state.txn.TxnCommand;
 import org.consulkv.state.txn.TxnOp;
+import org.jspecify.annotations.Nullable;
 
 /// Estimates the memory that a command adds to the state, which can be many times its length.
 public final class CommandSize {
@@ -26,6 +29,8 @@ public final class CommandSize {
 
   /// A stored row also has index entries, and larger objects than its command.
   private static final int STORED_FACTOR = 2;
+
+  private static final int ROW_BYTES = 128;
 
   private CommandSize() {}
 
@@ -36,6 +41,12 @@ public final class CommandSize {
   public static long of(Command command, StateView state) {
     long bytes =
         switch (command) {
+          case ExtendedKvCommand.Write write ->
+              write.binding() == null
+                  ? 0
+                  : HeapSize.of(write.write()) + of(write.write().key(), write.binding());
+          case ExtendedKvCommand.Bind bind -> of(bind.key(), bind.binding());
+          case ExtendedKvCommand.Report report -> HeapSize.of(report);
           case KvCommand _, ExtendedKvCommand _, RestoreCommand _ -> 0;
           case CatalogCommand.Register register ->
               HeapSize.of(command)
@@ -51,12 +62,21 @@ public final class CommandSize {
     return STORED_FACTOR * bytes;
   }
 
+  /// A key's own check has two further rows, and each row has a copy of the key.
+  private static long of(Key key, @Nullable Binding binding) {
+    if (binding == null || binding.isEmpty()) {
+      return 0;
+    }
+    return HeapSize.of(binding) + (binding.own() == null ? 1 : 3) * (ROW_BYTES + HeapSize.of(key));
+  }
+
   private static long of(List<TxnOp> operations, StateView state) {
     long bytes = 0;
     List<Service> services = new ArrayList<>();
     List<Check> checks = new ArrayList<>();
     for (TxnOp operation : operations) {
-      bytes += operation instanceof TxnOp.KvOp ? 0 : HeapSize.of(operation);
+      bytes +=
+          operation instanceof TxnOp.KvOp kv ? of(kv.key(), kv.binding()) : HeapSize.of(operation);
       if (operation instanceof TxnOp.ServiceOp op && op.writes()) {
         services.add(op.service());
       } else if (operation instanceof TxnOp.CheckOp op && op.writes()) {

@@ -6,6 +6,7 @@ import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.configentry.ConfigCommand;
 import org.consulkv.state.coordinate.CoordinateCommand;
 import org.consulkv.state.history.HistoryCommand;
+import org.consulkv.state.kv.Binding;
 import org.consulkv.state.kv.ExtendedKvCommand;
 import org.consulkv.state.kv.KvCommand;
 import org.consulkv.state.query.QueryCommand;
@@ -15,6 +16,7 @@ import org.consulkv.state.txn.CatalogVerb;
 import org.consulkv.state.txn.KvVerb;
 import org.consulkv.state.txn.TxnCommand;
 import org.consulkv.state.txn.TxnOp;
+import org.jspecify.annotations.Nullable;
 
 /// How a command affects the memory of the state, which decides when it is refused.
 enum MemoryDemand {
@@ -28,8 +30,9 @@ enum MemoryDemand {
   static MemoryDemand of(Command command) {
     return switch (command) {
       case KvCommand kv -> of(kv);
-      case ExtendedKvCommand.Write write -> of(write.write());
-      case ExtendedKvCommand.Renew _ -> UPKEEP;
+      case ExtendedKvCommand.Write write -> larger(of(write.write()), of(write.binding()));
+      case ExtendedKvCommand.Bind bind -> of(bind.binding());
+      case ExtendedKvCommand.Renew _, ExtendedKvCommand.Report _ -> UPKEEP;
       case HistoryCommand.Rollback _ -> DATA;
       case TxnCommand txn ->
           txn.operations().stream().map(MemoryDemand::of).reduce(NONE, MemoryDemand::larger);
@@ -60,12 +63,16 @@ enum MemoryDemand {
 
   private static MemoryDemand of(TxnOp operation) {
     return switch (operation) {
-      case TxnOp.KvOp kv -> of(kv.verb());
+      case TxnOp.KvOp kv -> larger(of(kv.verb()), of(kv.binding()));
       case TxnOp.NodeOp node -> of(node.verb());
       case TxnOp.ServiceOp service -> of(service.verb());
       case TxnOp.CheckOp check -> of(check.verb());
       case TxnOp.UnknownVerb _ -> NONE;
     };
+  }
+
+  private static MemoryDemand of(@Nullable Binding binding) {
+    return binding == null || binding.isEmpty() ? NONE : DATA;
   }
 
   private static MemoryDemand of(KvVerb verb) {
@@ -79,6 +86,7 @@ enum MemoryDemand {
           CHECK_SESSION,
           CHECK_NOT_EXISTS,
           CHECK_LOCK,
+          BIND,
           DELETE,
           DELETE_TREE,
           DELETE_CAS ->

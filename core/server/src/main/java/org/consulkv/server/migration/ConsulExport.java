@@ -27,6 +27,7 @@ import org.consulkv.state.configentry.ConfigTable;
 import org.consulkv.state.coordinate.CoordinateTable;
 import org.consulkv.state.history.Gap;
 import org.consulkv.state.history.HistoryTables;
+import org.consulkv.state.kv.BindingTables;
 import org.consulkv.state.kv.ExpiryTables;
 import org.consulkv.state.kv.FenceTable;
 import org.consulkv.state.kv.KvEntry;
@@ -55,6 +56,8 @@ public final class ConsulExport {
           KvTable.REAPED,
           UploadTable.TABLE,
           CopyGuard.TABLE,
+          BindingTables.STATUSES,
+          BindingTables.OUTPUTS,
           ExpiryTables.CLOCK,
           Gap.TABLE,
           HistoryTables.STATUS);
@@ -91,6 +94,8 @@ public final class ConsulExport {
         report.omit("TTLs of keys", "the keys are saved, but never expire in Consul", rows);
       } else if (rows > 0 && table == HistoryTables.CHANGES) {
         report.omit("earlier versions of keys", UNSUPPORTED, rows);
+      } else if (rows > 0 && table == BindingTables.BINDINGS) {
+        report.omit("checks of keys", "the keys are saved, also those that are not passing", rows);
       } else if (rows > 0 && table == FenceTable.TABLE) {
         report.omit("fencing numbers", "the locks are saved without them", rows);
       } else if (rows > 0) {

@@ -9,8 +9,10 @@ import org.consulkv.server.access.Denial;
 import org.consulkv.server.access.Resource;
 import org.consulkv.server.catalog.CatalogPermissions;
 import org.consulkv.server.catalog.CatalogWriteAccess;
+import org.consulkv.server.kv.KvPermissions;
 import org.consulkv.state.StateView;
 import org.consulkv.state.catalog.Ownership;
+import org.consulkv.state.kv.Binding;
 import org.consulkv.state.kv.KvDetails;
 import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.kv.KvQueries;
@@ -23,17 +25,20 @@ import org.consulkv.state.txn.TxnOutcome;
 import org.consulkv.state.txn.TxnOutcome.Committed;
 import org.consulkv.state.txn.TxnOutcome.Failure;
 import org.consulkv.state.txn.TxnOutcome.Result;
+import org.jspecify.annotations.Nullable;
 
 /// Authorizes the operations of a transaction. A denied write or comparison fails the transaction.
 /// Reads are not refused, but results that the caller may not read are left out.
 final class TxnPermissions {
 
   private final Authorizer caller;
+  private final StateView state;
   private final CatalogWriteAccess catalog;
 
   /// @param state the present one, which says whose service an id is
   TxnPermissions(Authorizer caller, StateView state) {
     this.caller = caller;
+    this.state = state;
     catalog = new CatalogWriteAccess(caller, state);
   }
 
@@ -55,7 +60,7 @@ final class TxnPermissions {
 
   private boolean allows(TxnOp operation) {
     return switch (operation) {
-      case TxnOp.KvOp kv -> allows(kv);
+      case TxnOp.KvOp kv -> allows(kv) && mayBind(kv.binding());
       case TxnOp.NodeOp(var verb, var node) -> !verb.writes() || catalog.mayWrite(node);
       case TxnOp.ServiceOp(var verb, var service) ->
           !verb.writes() || catalog.mayWrite(service.node(), service);
@@ -65,6 +70,10 @@ final class TxnPermissions {
     };
   }
 
+  private boolean mayBind(@Nullable Binding binding) {
+    return binding == null || KvPermissions.bind(state, binding).isGrantedBy(caller);
+  }
+
   private boolean allows(TxnOp.KvOp kv) {
     Bytes key = kv.key().encoded();
     return switch (kv.verb()) {
@@ -72,7 +81,7 @@ final class TxnPermissions {
       case CHECK_INDEX, CHECK_SESSION, CHECK_LOCK -> caller.allows(Resource.KEY, Access.READ, key);
       case DELETE_TREE -> caller.allowsUnder(Resource.KEY, Access.WRITE, key);
       // Consul treats check-not-exists as a write.
-      case SET, CAS, LOCK, UNLOCK, DELETE, DELETE_CAS, RENEW, CHECK_NOT_EXISTS ->
+      case SET, CAS, LOCK, UNLOCK, DELETE, DELETE_CAS, RENEW, BIND, CHECK_NOT_EXISTS ->
           caller.allows(Resource.KEY, Access.WRITE, key);
     };
   }

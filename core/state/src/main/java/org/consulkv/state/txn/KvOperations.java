@@ -1,10 +1,12 @@
 package org.consulkv.state.txn;
 
+import java.util.Objects;
 import java.util.Optional;
 import org.consulkv.ports.Invariant;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.StateView;
 import org.consulkv.state.Transaction;
+import org.consulkv.state.kv.Binding;
 import org.consulkv.state.kv.ExtendedKvCommand;
 import org.consulkv.state.kv.KvApply;
 import org.consulkv.state.kv.KvCommand;
@@ -31,6 +33,12 @@ final class KvOperations {
       case UNLOCK ->
           write(txn, op, new KvCommand.Unlock(op.key(), op.value(), op.flags(), op.session()));
       case RENEW -> write(txn, op, new ExtendedKvCommand.Renew(op.key(), op.ttl()));
+      case BIND ->
+          write(
+              txn,
+              op,
+              new ExtendedKvCommand.Bind(
+                  op.key(), Objects.requireNonNullElse(op.binding(), Binding.NONE)));
       case DELETE -> remove(txn, op, new KvCommand.Delete(op.key()));
       case DELETE_TREE -> remove(txn, op, new KvCommand.DeleteTree(op.key()));
       case DELETE_CAS -> remove(txn, op, new KvCommand.DeleteCas(op.key(), op.index()));
@@ -58,7 +66,7 @@ final class KvOperations {
               .orElseGet(() -> missing("failed to check lock, ", op));
       case CHECK_NOT_EXISTS ->
           entry.isEmpty() ? Step.NOTHING : new Step.Failed("key " + quoted(op) + " exists");
-      case SET, CAS, LOCK, UNLOCK, DELETE, DELETE_TREE, DELETE_CAS, RENEW ->
+      case SET, CAS, LOCK, UNLOCK, DELETE, DELETE_TREE, DELETE_CAS, RENEW, BIND ->
           throw new Invariant.Broken(op.verb() + " does not read");
     };
   }
@@ -84,7 +92,8 @@ final class KvOperations {
   private static String refusal(TxnOp.KvOp op, KvOutcome.Reason reason) {
     return switch (reason) {
       case STALE_INDEX -> "failed to set key " + quoted(op) + ", index is stale";
-      case KEY_MISSING -> "failed to renew key " + quoted(op) + ", key doesn't exist";
+      case KEY_MISSING ->
+          "failed to " + op.verb().word() + " key " + quoted(op) + ", key doesn't exist";
       case NO_TTL -> "failed to renew key " + quoted(op) + ", key has no TTL";
       case LOCK_HELD -> "failed to lock key " + quoted(op) + ", lock is already held";
       case LOCK_NOT_HELD ->

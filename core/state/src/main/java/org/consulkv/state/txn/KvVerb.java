@@ -18,7 +18,8 @@ public enum KvVerb {
   DELETE_TREE("delete-tree", true),
   DELETE_CAS("delete-cas", true),
   RENEW("renew", true),
-  CHECK_LOCK("check-lock", false);
+  CHECK_LOCK("check-lock", false),
+  BIND("bind", true);
 
   private final String word;
   private final boolean writes;
@@ -47,6 +48,10 @@ public enum KvVerb {
 
   public boolean takesTtl() {
     return this == SET || this == CAS || this == LOCK || this == UNLOCK || this == RENEW;
+  }
+
+  public boolean takesBinding() {
+    return this == SET || this == CAS || this == LOCK || this == UNLOCK || this == BIND;
   }
 
   public static Optional<KvVerb> parse(String word) {

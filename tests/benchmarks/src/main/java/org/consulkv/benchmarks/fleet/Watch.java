@@ -46,7 +46,8 @@ final class Watch {
             "127.0.0.1",
             ResponseSettings.of(agent.config()),
             false,
-            1);
+            1,
+            "dc1");
     this.path = path;
     this.timers = timers;
     this.failures = failures;

@@ -1,0 +1,94 @@
+package org.consulkv.config.definition;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.consulkv.base.text.FoldedName;
+import org.consulkv.checks.CheckDefinition;
+import org.consulkv.ports.Bytes;
+import org.consulkv.server.json.JsonDecodeException;
+import org.consulkv.server.json.JsonMapping;
+import org.consulkv.server.json.JsonObject;
+import org.consulkv.server.json.JsonReader;
+import org.consulkv.state.kv.Binding.OwnCheck;
+
+/// Converts between the definition of a check and the form in which a key stores its own check.
+public final class OwnChecks {
+  /// The types that execute nothing on the agent's machine and read nothing of its state.
+  private static final Set<String> TYPES = Set.of("http", "tcp", "grpc", "ttl");
+
+  private static final int MAX_DEFINITION_BYTES = 8192;
+  private static final int MAX_OUTPUT_BYTES = 65_536;
+  private static final Duration MAX_DURATION = Duration.ofDays(3650);
+  private static final Pattern USER_INFO = Pattern.compile("(?<=://)[^/?#]*@");
+
+  /// Equal definitions have equal bytes, and a request may contain them as they are.
+  private static final JsonMapping<CheckDefinition> STORED =
+      CheckJson.REQUEST.without("ID", "Token", "ServiceID", "H2PingUseTLS");
+
+  private OwnChecks() {}
+
+  /// Returns why a key cannot have this check; empty if it can.
+  public static Optional<String> fault(CheckDefinition definition) {
+    if (!TYPES.contains(definition.type()) || definition.hasSeveralProbes()) {
+      return Optional.of(
+          "a key's own check must have exactly one of HTTP, TCP, GRPC and TTL; register a check of"
+              + " another type with the agent, and name it");
+    }
+    if (!definition.serviceId().isEmpty()
+        || !definition.token().isEmpty()
+        || !definition.deregisterAfter().isZero()) {
+      return Optional.of(
+          "a key's own check has no ServiceID, Token or DeregisterCriticalServiceAfter");
+    }
+    if (definition.outputMaxSize() > MAX_OUTPUT_BYTES) {
+      return Optional.of("OutputMaxSize must be at most " + MAX_OUTPUT_BYTES);
+    }
+    if (definition.ttl().compareTo(MAX_DURATION) > 0
+        || definition.interval().compareTo(MAX_DURATION) > 0) {
+      return Optional.of("TTL and Interval must be at most 87600h");
+    }
+    if (STORED.bytes(definition).length > MAX_DEFINITION_BYTES) {
+      return Optional.of("the definition is longer than " + MAX_DEFINITION_BYTES + " bytes");
+    }
+    return definition.fault().or(() -> FoldedName.problem("target", target(definition)));
+  }
+
+  /// @param node the node whose agent runs the check
+  /// @param definition one without a [#fault]; its id is dropped
+  public static OwnCheck of(String node, CheckDefinition definition) {
+    return new OwnCheck(
+        node,
+        definition.type(),
+        target(definition),
+        Bytes.owning(STORED.bytes(definition)),
+        definition.type().equals("ttl") ? definition.ttl() : Duration.ZERO,
+        definition.initialStatus().text());
+  }
+
+  /// Returns the definition, without an id.
+  ///
+  /// @throws IllegalArgumentException if it is malformed, or one that a key cannot have
+  public static CheckDefinition definition(OwnCheck own) {
+    CheckDefinition definition;
+    try {
+      JsonObject fields = JsonObject.of(JsonReader.read(own.definition().shared()));
+      definition = STORED.readOver(CheckDefinition.EMPTY, fields);
+    } catch (JsonDecodeException e) {
+      throw new IllegalArgumentException("malformed definition: " + e.getMessage(), e);
+    }
+    Optional<String> fault = fault(definition);
+    if (fault.isPresent()) {
+      throw new IllegalArgumentException(fault.get());
+    }
+    return definition;
+  }
+
+  /// The target is shown to more callers than the definition, so it has no password.
+  private static String target(CheckDefinition definition) {
+    return USER_INFO.matcher(definition.http()).replaceFirst("")
+        + definition.tcp()
+        + definition.grpc();
+  }
+}

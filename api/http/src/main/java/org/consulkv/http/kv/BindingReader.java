@@ -1,0 +1,212 @@
+package org.consulkv.http.kv;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.consulkv.base.text.Choices;
+import org.consulkv.base.text.GoDuration;
+import org.consulkv.checks.CheckDefinition;
+import org.consulkv.config.definition.CheckJson;
+import org.consulkv.config.definition.OwnChecks;
+import org.consulkv.http.call.ApiCall;
+import org.consulkv.http.request.QueryString;
+import org.consulkv.server.json.JsonDecodeException;
+import org.consulkv.server.json.JsonMapping;
+import org.consulkv.server.json.JsonObject;
+import org.consulkv.state.kv.Binding;
+import org.consulkv.state.kv.Binding.CheckRef;
+import org.consulkv.state.kv.Binding.OwnCheck;
+import org.jspecify.annotations.Nullable;
+
+/// Reads the checks of a key from the parameters or the JSON of a request. Errors have status 400.
+public final class BindingReader {
+  private static final List<String> TYPES = List.of("http", "tcp", "grpc", "check-ttl");
+  private static final List<String> PROBES = List.of("http", "tcp", "grpc");
+  private static final List<String> HTTP = List.of("http");
+
+  private enum Kind {
+    TEXT,
+    DURATION,
+    FLAG,
+    NUMBERS
+  }
+
+  /// A parameter that sets a field of the key's own check.
+  ///
+  /// @param types the parameters of which it needs one
+  private record Option(String name, String field, Kind kind, List<String> types) {}
+
+  private static final List<Option> OPTIONS =
+      List.of(
+          new Option("http", "HTTP", Kind.TEXT, TYPES),
+          new Option("tcp", "TCP", Kind.TEXT, TYPES),
+          new Option("grpc", "GRPC", Kind.TEXT, TYPES),
+          new Option("check-ttl", "TTL", Kind.DURATION, TYPES),
+          new Option("interval", "Interval", Kind.DURATION, PROBES),
+          new Option("timeout", "Timeout", Kind.DURATION, PROBES),
+          new Option("grace", "GracePeriod", Kind.DURATION, TYPES),
+          new Option("tls-skip-verify", "TLSSkipVerify", Kind.FLAG, List.of("http", "grpc")),
+          new Option("grpc-use-tls", "GRPCUseTLS", Kind.FLAG, List.of("grpc")),
+          new Option("expect-status", "ExpectStatus", Kind.NUMBERS, HTTP),
+          new Option("expect-body", "ExpectBody", Kind.TEXT, HTTP),
+          new Option("reject-body", "RejectBody", Kind.TEXT, HTTP));
+
+  /// The names of all parameters that belong to a binding.
+  static final List<String> PARAMETERS =
+      Stream.concat(
+              Stream.of("check", "delete-after", "no-checks"), OPTIONS.stream().map(Option::name))
+          .toList();
+
+  private static final JsonMapping<CheckDefinition> INTERVAL =
+      JsonMapping.of(CheckDefinition.class).field("Interval");
+
+  private static final String DEFAULT_INTERVAL = "10s";
+
+  private BindingReader() {}
+
+  /// Returns null if the request has none of the [#PARAMETERS].
+  static @Nullable Binding fromParameters(ApiCall call) {
+    QueryString query = call.query();
+    if (query.isEmpty() || PARAMETERS.stream().noneMatch(query::has)) {
+      return null;
+    }
+    if (query.has("no-checks")) {
+      KvParameters.refuseConflict(query, PARAMETERS.toArray(String[]::new));
+      return flag(query, "no-checks") ? Binding.NONE : null;
+    }
+    List<CheckRef> checks = new ArrayList<>();
+    for (String text : query.all("check")) {
+      int slash = text.indexOf('/');
+      checks.add(named(call, text.substring(0, Math.max(slash, 0)), text.substring(slash + 1)));
+    }
+    Duration deleteAfter =
+        query.has("delete-after") ? duration(query, "delete-after") : Duration.ZERO;
+    ObjectNode fields = ownFields(query);
+    try {
+      return binding(
+          checks, fields.isEmpty() ? null : own(call, JsonObject.of(fields)), deleteAfter);
+    } catch (JsonDecodeException e) {
+      throw ApiCall.badRequest("Invalid check: " + e.getMessage());
+    }
+  }
+
+  /// Reads an object with the fields `Checks`, `Check` and `DeleteAfter`.
+  public static Binding fromJson(ApiCall call, JsonObject fields) throws JsonDecodeException {
+    fields.onlyKnows(List.of("Checks", "Check", "DeleteAfter"));
+    List<CheckRef> checks = new ArrayList<>();
+    for (JsonObject check : fields.objects("Checks")) {
+      check.onlyKnows(List.of("Node", "CheckID"));
+      checks.add(named(call, check.text("Node"), check.text("CheckID")));
+    }
+    Duration deleteAfter = fields.duration("DeleteAfter");
+    JsonObject own = fields.object("Check");
+    return binding(
+        checks,
+        own == null ? null : own(call, own),
+        deleteAfter == null || deleteAfter.isZero()
+            ? Duration.ZERO
+            : KvParameters.ttl("DeleteAfter", GoDuration.format(deleteAfter)));
+  }
+
+  private static Binding binding(
+      List<CheckRef> checks, @Nullable OwnCheck own, Duration deleteAfter) {
+    if (checks.size() > Binding.MAX_CHECKS) {
+      throw ApiCall.badRequest("Invalid check: a key can name at most " + Binding.MAX_CHECKS);
+    }
+    var binding = new Binding(checks.stream().distinct().toList(), own, deleteAfter);
+    if (binding.isEmpty() && !deleteAfter.isZero()) {
+      throw ApiCall.badRequest("Invalid binding: a key without checks is never critical");
+    }
+    return binding;
+  }
+
+  private static CheckRef named(ApiCall call, String node, String id) {
+    if (id.isEmpty()) {
+      throw ApiCall.badRequest("Invalid check: the ID is missing");
+    }
+    return new CheckRef(node.isEmpty() ? agentNode(call) : node, id);
+  }
+
+  private static OwnCheck own(ApiCall call, JsonObject fields) throws JsonDecodeException {
+    if (CheckJson.hasInvalidStatus(fields)) {
+      throw ApiCall.badRequest("Bad check status");
+    }
+    CheckDefinition definition = CheckJson.REQUEST.read(fields);
+    if (!definition.type().equals("ttl") && definition.interval().isZero()) {
+      ObjectNode interval = JsonNodeFactory.instance.objectNode().put("Interval", DEFAULT_INTERVAL);
+      definition = INTERVAL.readOver(definition, JsonObject.of(interval));
+    }
+    Optional<String> fault = OwnChecks.fault(definition);
+    if (fault.isPresent()) {
+      throw ApiCall.badRequest("Invalid check: " + fault.get());
+    }
+    return OwnChecks.of(agentNode(call), definition);
+  }
+
+  /// In another datacenter, the agent's name would mean another node, or none.
+  private static String agentNode(ApiCall call) {
+    if (!call.agentDatacenter().equals(call.api().config().datacenter())) {
+      throw ApiCall.badRequest(
+          "Invalid check: a key of another datacenter can only name checks with their node");
+    }
+    return call.nodeName();
+  }
+
+  private static ObjectNode ownFields(QueryString query) {
+    KvParameters.refuseConflict(query, TYPES.toArray(String[]::new));
+    ObjectNode fields = JsonNodeFactory.instance.objectNode();
+    for (Option option : OPTIONS) {
+      String name = option.name();
+      if (!query.has(name)) {
+        continue;
+      }
+      if (option.types().stream().noneMatch(query::has)) {
+        throw ApiCall.badRequest(
+            "Invalid " + name + ": needs the parameter " + Choices.list(option.types()));
+      }
+      switch (option.kind()) {
+        case TEXT -> fields.put(option.field(), text(query, name));
+        case DURATION -> fields.put(option.field(), GoDuration.format(duration(query, name)));
+        case FLAG -> fields.put(option.field(), flag(query, name));
+        case NUMBERS -> addStatusCodes(query, name, fields.putArray(option.field()));
+      }
+    }
+    return fields;
+  }
+
+  private static String text(QueryString query, String name) {
+    String text = KvParameters.single(query, name);
+    if (text.isEmpty()) {
+      throw ApiCall.badRequest("Invalid " + name + ": the value is missing");
+    }
+    return text;
+  }
+
+  private static Duration duration(QueryString query, String name) {
+    return KvParameters.ttl(name, KvParameters.single(query, name));
+  }
+
+  private static boolean flag(QueryString query, String name) {
+    String text = KvParameters.single(query, name);
+    return switch (text) {
+      case "", "true", "1" -> true;
+      case "false", "0" -> false;
+      default -> throw KvParameters.invalid(name, text, "true or false");
+    };
+  }
+
+  private static void addStatusCodes(QueryString query, String name, ArrayNode codes) {
+    String text = KvParameters.single(query, name);
+    for (String code : text.split(",", -1)) {
+      if (!code.matches("[0-9]{3}")) {
+        throw KvParameters.invalid(name, text, "status codes such as 200,204");
+      }
+      codes.add(Integer.parseInt(code));
+    }
+  }
+}
