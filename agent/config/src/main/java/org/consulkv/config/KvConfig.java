@@ -23,8 +23,9 @@ public record KvConfig(
   }
 
   static KvConfig of(ConfigValues values) {
-    boolean enabled = values.flag("kv_history.enabled");
-    boolean configured = values.has("kv_history.enabled");
+    boolean set = values.has("kv_history.enabled");
+    boolean enabled = set ? values.flag("kv_history.enabled") : values.dev();
+    boolean configured = set || values.dev();
     for (String limit :
         List.of("kv_history.max_age", "kv_history.max_versions", "kv_history.max_bytes")) {
       if (!configured && values.has(limit)) {

@@ -312,6 +312,51 @@ class KvExtensionsTest {
     assertThat(get("/v1/kv-history/p/c").text()).contains("History is disabled");
   }
 
+  @SeededTest(runs = 3)
+  void listsTheLatestReadableChangesOfAPrefix(Gen gen) {
+    reset();
+    List<String> keys = List.of("p/a", "p/a/b", "p/b", "p/c", "p/c/d", "q");
+    Set<String> existing = new HashSet<>();
+    List<String> expected = new ArrayList<>();
+    for (int i = 0; i < 40; i++) {
+      String key = gen.oneOf(keys);
+      String change = existing.add(key) ? "created" : gen.oneOf(List.of("updated", "deleted"));
+      if (change.equals("deleted")) {
+        existing.remove(key);
+        api.send(RunningApi.MANAGEMENT, "DELETE", "/v1/kv/" + key, "");
+      } else {
+        put("/v1/kv/" + key + "?flags=" + i, "");
+      }
+      if (key.matches("p/a|p/c.*")) {
+        expected.addFirst(key + " " + change + " " + (change.equals("deleted") ? "" : i));
+      }
+    }
+    for (int limit : List.of(1, 7, 100)) {
+      assertThat(json(getLimited("/v1/kv-history/p/?recurse&limit=" + limit)))
+          .map(it ->
+              it.path("Key").asText()
+                  + " "
+                  + it.path("Change").asText()
+                  + " "
+                  + it.at("/KV/Flags").asText())
+          .isEqualTo(expected.stream().limit(limit).toList());
+    }
+    assertThat(getLimited("/v1/kv-history/p/b?recurse").status()).isEqualTo(404);
+  }
+
+  @Test
+  void anAgeCountsBackFromNow() {
+    set("a", "old");
+    assertThat(get("/v1/kv/a?raw&at=0s").text()).isEqualTo("old");
+    assertThat(get("/v1/kv/a?at=5m").status()).isEqualTo(404);
+    assertThat(get("/v1/kv/?keys&at=1h30m").text()).doesNotContain("\"a\"");
+    assertThat(get("/v1/kv/a?at=1000000h").status()).isEqualTo(410);
+    for (String invalid : List.of("-5m", "2d", "m", "99999999999h")) {
+      assertThat(get("/v1/kv/a?at=" + invalid).text()).contains("an age such as 5m");
+    }
+    assertThat(json(put("/v1/kv-rollback/a?at=5m", "")).path("Deleted").asInt()).isEqualTo(1);
+  }
+
   @Test
   void executesOneBranchAtomically() {
     String body =

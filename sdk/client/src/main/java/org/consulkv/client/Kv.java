@@ -74,6 +74,11 @@ public final class Kv {
     return transport.put(path(key) + "?cas=" + modifyIndex, value.getBytes(UTF_8)).json().isTrue();
   }
 
+  /// The former values of keys. Consul does not support this.
+  public KvHistory history() {
+    return new KvHistory(transport);
+  }
+
   /// Deletes a key if it exists.
   public void delete(String key) {
     transport.send("DELETE", path(key), Transport.NO_BODY).requireOk();
@@ -168,7 +173,7 @@ public final class Kv {
     return prefixPath(Transport.requireText("the key", key));
   }
 
-  private static String prefixPath(String prefix) {
+  static String prefixPath(String prefix) {
     // Agents and proxies normalize such paths, which would select other keys.
     String path = "/v1/kv/" + Transport.encode(prefix);
     if (path.contains("//") || (path + "/").contains("/./") || (path + "/").contains("/../")) {

@@ -36,10 +36,10 @@ public final class KvDiff extends ClientCommand {
         Prints removed lines after "-" and added lines after "+". Binary values appear
         in Base64. The exit status is 0 whether or not there are differences.
 
-        A POINT is an index, a time in RFC 3339 format, or "now". The servers need
-        kv_history.
+        A POINT is an index, a time in RFC 3339 format, an age such as 5m, or "now".
+        The servers need kv_history, which -dev enables.
         """,
-        "consul kv diff -from=42 app/color",
+        "consul kv diff -from=5m app/color",
         "consul kv diff -recurse -from=2026-01-31T08:00:00Z app/");
   }
 

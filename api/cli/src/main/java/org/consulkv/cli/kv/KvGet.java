@@ -58,8 +58,8 @@ public final class KvGet extends ClientCommand {
         use -count, -cursor, -depth, -filter and -limit. A missing key is an error; a
         prefix without keys is not.
 
-        A POINT is an index, a time in RFC 3339 format, or "now". Reading the past
-        needs kv_history on the servers.
+        A POINT is an index, a time in RFC 3339 format, an age such as 5m, or "now".
+        Reading the past needs kv_history on the servers, which -dev enables.
         """,
         "consul kv get app/color",
         "consul kv get -keys app/",

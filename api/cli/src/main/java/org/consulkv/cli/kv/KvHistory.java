@@ -2,6 +2,7 @@ package org.consulkv.cli.kv;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import org.consulkv.base.text.Quoting;
@@ -23,6 +24,8 @@ public final class KvHistory extends ClientCommand {
   private static final int SHOWN_BYTES = 60;
 
   private final Flag limit = flags.string("limit", "N", "Lists only the latest N versions");
+  private final Flag recurse =
+      flags.toggle("recurse", "Lists the changes of all keys that start with KEY, which may then be omitted");
 
   public KvHistory() {
     super(RequestScope.NAMESPACE);
@@ -31,14 +34,17 @@ public final class KvHistory extends ClientCommand {
   @Override
   public CommandHelp describe() {
     return new CommandHelp(
-        "consul kv history [options] KEY",
-        "Shows how a key has changed, newest version first",
+        "consul kv history [options] [KEY]",
+        "Shows how a key or a prefix has changed, newest version first",
         """
         Each line has the index and time of a change, the writer's accessor ID,
         and the start of the value. To get a whole value, pass its index to
-        "consul kv get -at". The servers need kv_history.
+        "consul kv get -at". With -recurse, a line also has the key, and whether it
+        was created, updated or deleted. The servers need kv_history, which -dev
+        enables.
         """,
-        "consul kv history -limit=10 app/color");
+        "consul kv history -limit=10 app/color",
+        "consul kv history -recurse app/");
   }
 
   @Override
@@ -48,25 +54,42 @@ public final class KvHistory extends ClientCommand {
 
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
-    String key = KeyArgument.required(arguments, false);
+    String key = KeyArgument.required(arguments, recurse.isOn());
     Request request = client.get("/v1/kv-history/" + PercentEncoding.key(key));
     if (limit.isSet()) {
       request.param("limit", limit.text());
+    }
+    if (recurse.isOn()) {
+      request.param("recurse", "");
     }
     Response response = KvPair.orExplained(request.send());
     if (response.status() == KvPair.NOT_FOUND) {
       return terminal.fail("Error! No history exists for: " + key);
     }
-    Columns table = new Columns().row("Index", "Time", "AccessorID", "Value");
-    for (JsonObject version : JsonObject.objectsOf(response.json())) {
-      table.row(
-          Long.toString(version.number("Index")),
-          orDash(version.text("Time")),
-          orDash(version.text("AccessorID")),
-          version.isTrue("Deleted") ? "(deleted)" : preview(version.object("KV").text("Value")));
+    List<JsonObject> versions = JsonObject.objectsOf(response.json());
+    boolean hasMessages = versions.stream().anyMatch(it -> !it.text("Message").isEmpty());
+    List<String> columns = new ArrayList<>(List.of("Index", "Time", "AccessorID"));
+    if (recurse.isOn()) {
+      columns.addAll(List.of("Change", "Key"));
+    }
+    if (hasMessages) {
+      columns.add("Message");
+    }
+    columns.add("Value");
+    Columns table = new Columns().row(columns.toArray(new String[0]));
+    for (JsonObject version : versions) {
+      table.row(columns.stream().map(column -> cell(version, column)).toArray(String[]::new));
     }
     terminal.print(table.toString());
     return ExitCode.OK;
+  }
+
+  private static String cell(JsonObject version, String column) {
+    if (column.equals("Value")) {
+      return version.isTrue("Deleted") ? "(deleted)" : preview(version.object("KV").text("Value"));
+    }
+    String text = version.text(column);
+    return text.chars().anyMatch(Character::isISOControl) ? Quoting.go(text) : orDash(text);
   }
 
   private static String orDash(String text) {

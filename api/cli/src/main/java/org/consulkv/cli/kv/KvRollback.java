@@ -33,8 +33,8 @@ public final class KvRollback extends ClientCommand {
         A single transaction brings back the values and flags of that point, and removes
         keys that were created later. Locks are not restored.
 
-        A POINT is an index, a time in RFC 3339 format, or "now". The servers need
-        kv_history.
+        A POINT is an index, a time in RFC 3339 format, an age such as 5m, or "now".
+        The servers need kv_history, which -dev enables.
         """,
         "consul kv rollback -at=42 app/color",
         "consul kv rollback -recurse -at=2026-01-31T08:00:00Z app/");

@@ -40,13 +40,23 @@ final class KvFormats {
   static final ResponseFormat<List<HistoryQueries.Version>> VERSIONS =
       new ListFormat<>(
           (json, versions) -> KvMappings.VERSION.list().write(json, versions),
-          version -> 160 + (version.entry() == null ? 0 : entryBytes(version.entry())),
+          KvFormats::versionBytes,
+          true);
+
+  static final ResponseFormat<List<HistoryQueries.KeyVersion>> KEY_VERSIONS =
+      new ListFormat<>(
+          (json, versions) -> KvMappings.KEY_VERSION.list().write(json, versions),
+          change -> keyBytes(change.key()) + versionBytes(change.version()),
           true);
 
   private KvFormats() {}
 
   static long entryBytes(KvEntry entry) {
     return 256L + entry.key().encoded().length() + entry.value().length() * 4L / 3;
+  }
+
+  private static long versionBytes(HistoryQueries.Version version) {
+    return 160 + (version.entry() == null ? 0 : entryBytes(version.entry()));
   }
 
   static long keyBytes(Key key) {

@@ -23,6 +23,9 @@ public final class KvParameters {
   private static final Duration MIN_TTL = Duration.ofMillis(1);
   private static final Duration MAX_TTL = Duration.ofDays(3650);
 
+  private static final String POINTS =
+      "an index, a time such as 2026-01-31T12:00:00Z, an age such as 5m or 48h, or now";
+
   private KvParameters() {}
 
   private static final List<String> LIST_OPTIONS =
@@ -94,7 +97,7 @@ public final class KvParameters {
     return ttl;
   }
 
-  /// Reads `?at`.
+  /// Reads `?at`. An age counts back from now, so the point is fixed while a query blocks.
   static HistoryPoint point(QueryString query) {
     String text = single(query, "at");
     if (text.equals("now")) {
@@ -104,11 +107,22 @@ public final class KvParameters {
       long index = Long.parseUnsignedLong(text);
       return HistoryPoint.ofIndex(index < 0 ? Long.MAX_VALUE : index);
     }
+    if (!text.startsWith("-") && (text.endsWith("s") || text.endsWith("m") || text.endsWith("h"))) {
+      return HistoryPoint.ofTime(Instant.now().minus(age(text)).toEpochMilli());
+    }
     try {
       // The plus sign of an offset arrives as a space unless the client escapes it.
       return HistoryPoint.ofTime(Instant.parse(text.replace(' ', '+')).toEpochMilli());
     } catch (DateTimeParseException | ArithmeticException e) {
-      throw invalid("at", text, "an index, a time such as 2026-01-31T12:00:00Z, or now");
+      throw invalid("at", text, POINTS);
+    }
+  }
+
+  private static Duration age(String text) {
+    try {
+      return GoDuration.parse(text);
+    } catch (IllegalArgumentException e) {
+      throw invalid("at", text, POINTS);
     }
   }
 

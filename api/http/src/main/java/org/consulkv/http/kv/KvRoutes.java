@@ -20,6 +20,7 @@ import org.consulkv.server.kv.KvListPage;
 import org.consulkv.server.kv.KvPermissions;
 import org.consulkv.server.kv.KvReads;
 import org.consulkv.server.kv.KvWrites;
+import org.consulkv.server.kv.PrefixHistory;
 import org.consulkv.server.operation.Action;
 import org.consulkv.server.text.GoNumberParser;
 import org.consulkv.state.kv.Binding;
@@ -186,9 +187,14 @@ public final class KvRoutes {
   }
 
   private void history(ApiCall call) {
-    refuseUnsupported(call.query(), "recurse", "at", "filter");
+    refuseUnsupported(call.query(), "at", "filter", "depth", "cursor", "count");
     int limit = KvParameters.positive(call.query(), "limit", Integer.MAX_VALUE);
-    reading.answer(call, new KvReads.Versions(new Key(call.rest()), limit), KvFormats.VERSIONS);
+    Key key = new Key(call.rest());
+    if (call.query().has("recurse")) {
+      reading.answer(call, new PrefixHistory(key, limit), KvFormats.KEY_VERSIONS);
+    } else {
+      reading.answer(call, new KvReads.Versions(key, limit), KvFormats.VERSIONS);
+    }
   }
 
   private static void rollback(ApiCall call) {

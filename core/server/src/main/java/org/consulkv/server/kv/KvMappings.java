@@ -1,5 +1,6 @@
 package org.consulkv.server.kv;
 
+import org.consulkv.state.history.HistoryQueries.KeyVersion;
 import static org.consulkv.server.json.FieldOption.EMPTY_AS_NULL;
 import static org.consulkv.server.json.FieldOption.NULLABLE;
 import static org.consulkv.server.json.FieldOption.OMIT_EMPTY;
@@ -61,7 +62,20 @@ public final class KvMappings {
           .computed("Deleted", FLAG, it -> it.entry() == null)
           .field("KV", "entry", ENTRY, NULLABLE);
 
+  public static final JsonMapping<KeyVersion> KEY_VERSION =
+      JsonMapping.of(KeyVersion.class)
+          .computed("Key", KEY, it -> it.key().encoded().shared())
+          .computed("Change", TEXT, KvMappings::kind)
+          .include("version", VERSION);
+
   private KvMappings() {}
+
+  private static String kind(KeyVersion change) {
+    if (change.version().entry() == null) {
+      return "deleted";
+    }
+    return change.created() ? "created" : "updated";
+  }
 
   private static @Nullable Duration expiresIn(KvDetails details) {
     return details.ttl().isZero() ? null : Duration.ofMillis(details.expiresIn().toMillis());

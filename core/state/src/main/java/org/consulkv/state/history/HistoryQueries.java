@@ -1,5 +1,11 @@
 package org.consulkv.state.history;
 
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Predicate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,6 +32,11 @@ public final class HistoryQueries {
   /// @param timeMillis 0 if the change that wrote it is not retained
   /// @param entry null for a deletion
   public record Version(long index, long timeMillis, String author, @Nullable KvEntry entry) {}
+
+  /// A version in a list of several keys.
+  ///
+  /// @param created whether the key did not exist before
+  public record KeyVersion(Key key, boolean created, Version version) {}
 
   /// Empty while history is disabled.
   public static Optional<Status> status(StateView view, WatchSet watches) {
@@ -54,13 +65,45 @@ public final class HistoryQueries {
     for (UndoRecord change = newest(view, key, entry);
         change != null && versions.size() < limit;
         change = previous(view, change)) {
-      versions.add(new Version(change.index(), change.timeMillis(), change.author(), entry));
+      versions.add(version(change, entry));
       entry = change.before();
     }
     if (entry != null && versions.size() < limit) {
       versions.add(new Version(entry.modifyIndex(), 0, "", entry));
     }
     return versions;
+  }
+
+  /// The retained changes of the wanted keys with a prefix: the newest first, and those of one
+  /// command in the order of their keys. It visits the whole history once.
+  public static List<KeyVersion> changesUnder(
+      StateView view, Key prefix, Predicate<Key> wanted, int limit) {
+    requireEnabled(view);
+    Deque<UndoRecord> latest = new ArrayDeque<>();
+    TreeScan<UndoRecord> log = view.everything(HistoryTables.LOG, WatchSet.NONE);
+    for (UndoRecord change = log.next(); change != null; change = log.next()) {
+      if (change.key().encoded().startsWith(prefix.encoded()) && wanted.test(change.key())) {
+        latest.addFirst(change);
+        if (latest.size() > limit) {
+          latest.removeLast();
+        }
+      }
+    }
+    List<KeyVersion> versions = new ArrayList<>(latest.size());
+    Map<Key, UndoRecord> following = new HashMap<>();
+    for (UndoRecord change : latest) {
+      UndoRecord next = following.put(change.key(), change);
+      KvEntry after = next == null ? KvApply.entry(view, change.key()).orElse(null) : next.before();
+      versions.add(new KeyVersion(change.key(), change.before() == null, version(change, after)));
+    }
+    versions.sort(
+        Comparator.comparingLong((KeyVersion it) -> -it.version().index())
+            .thenComparing(KeyVersion::key));
+    return versions;
+  }
+
+  private static Version version(UndoRecord change, @Nullable KvEntry after) {
+    return new Version(change.index(), change.timeMillis(), change.author(), after);
   }
 
   /// The key as it was after the command with this index.

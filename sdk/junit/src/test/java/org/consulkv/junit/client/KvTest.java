@@ -1,5 +1,6 @@
 package org.consulkv.junit.client;
 
+import org.consulkv.client.KvHistory;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -42,6 +43,25 @@ class KvTest {
     assertThat(kv.get(key)).isEmpty();
     kv.deletePrefix("ü/");
     assertThat(kv.list("")).isEmpty();
+  }
+
+  @Test
+  void readsTheHistoryWithoutConfiguration(ConsulClient client) {
+    Kv kv = client.kv();
+    kv.put("history/a", "1");
+    kv.put("history/a", "2");
+    kv.delete("history/a");
+
+    List<KvHistory.Change> changes = kv.history().changes("history/", 10);
+
+    assertThat(changes)
+        .map(change -> change.entry().map(KvEntry::text).orElse("deleted") + " " + change.created())
+        .containsExactly("deleted false", "2 false", "1 true");
+    assertThat(changes.getFirst().accessorId()).isNotEmpty();
+    assertThat(kv.history().get("history/a", changes.getLast().index()))
+        .isEqualTo(changes.getLast().entry());
+    assertThatThrownBy(() -> kv.history().get("history/a", Duration.ofDays(1)))
+        .hasMessageContaining("does not reach back");
   }
 
   @Test

@@ -1,0 +1,66 @@
+package org.consulkv.client;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/// Reads the history of keys. The servers need `kv_history`, which `-dev` enables. A call fails with
+/// status 400 without it, and with 410 if the history does not reach back far enough.
+///
+/// Threading: thread-safe.
+public final class KvHistory {
+  private final Transport transport;
+
+  KvHistory(Transport transport) {
+    this.transport = transport;
+  }
+
+  /// One change of a key.
+  ///
+  /// @param accessorId of the token that made the change; empty if there was none
+  /// @param message that of the sync which made the change; otherwise empty
+  /// @param created whether the key did not exist before
+  /// @param entry the result; empty if the key was deleted
+  public record Change(
+      String key,
+      long index,
+      Instant time,
+      String accessorId,
+      String message,
+      boolean created,
+      Optional<KvEntry> entry) {}
+
+  /// Returns the latest changes of the keys that start with the prefix, the newest first.
+  public List<Change> changes(String prefix, int limit) {
+    String path = Kv.prefixPath(prefix).replaceFirst("/kv/", "/kv-history/");
+    return read(path + "?recurse&limit=" + limit).list(KvHistory::change);
+  }
+
+  /// Returns the entry of a key as it was this long ago, if it existed.
+  public Optional<KvEntry> get(String key, Duration age) {
+    return Kv.entry(
+        read(Kv.path(key) + "?at=" + Transport.format(Transport.requirePositive("age", age))));
+  }
+
+  /// Returns the entry of a key as it was at an index, if it existed.
+  public Optional<KvEntry> get(String key, long index) {
+    return Kv.entry(read(Kv.path(key) + "?at=" + index));
+  }
+
+  private Transport.Response read(String target) {
+    transport.requireKvExtension("the history of keys");
+    return transport.get(target);
+  }
+
+  private static Change change(Json json) {
+    return new Change(
+        json.get("Key").text(),
+        json.get("Index").number(),
+        json.get("Time").text().isEmpty() ? Instant.EPOCH : Instant.parse(json.get("Time").text()),
+        json.get("AccessorID").text(),
+        json.get("Message").text(),
+        json.get("Change").text().equals("created"),
+        json.get("Deleted").isTrue() ? Optional.empty() : Optional.of(new KvEntry(json.get("KV"))));
+  }
+}
