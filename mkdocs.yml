@@ -40,6 +40,7 @@ nav:
   - Guides:
       - Tutorial: guides/tutorial.md
       - Key-value store: guides/kv.md
+      - Status of checks: guides/check-status.md
       - Streams: guides/streams.md
       - Locks: guides/locks.md
       - Java: guides/jvm.md

@@ -36,6 +36,7 @@ import org.consulkv.cli.event.Event;
 import org.consulkv.cli.event.Keyring;
 import org.consulkv.cli.event.Rtt;
 import org.consulkv.cli.excluded.ExcludedCommands;
+import org.consulkv.cli.health.Health;
 import org.consulkv.cli.kv.KvDelete;
 import org.consulkv.cli.kv.KvDiff;
 import org.consulkv.cli.kv.KvExport;
@@ -125,6 +126,7 @@ final class CommandTable {
           "event",
           "exec",
           "force-leave",
+          "health",
           "info",
           "intention check",
           "intention create",
@@ -225,6 +227,7 @@ final class CommandTable {
     return switch (name) {
       case "agent" -> new AgentCommand(agent);
       case "force-leave" -> new ForceLeave();
+      case "health" -> new Health();
       case "info" -> new AgentInfo();
       case "join" -> new Join();
       case "keygen" -> new Keygen();

@@ -88,6 +88,7 @@ final class HelpPages {
     statuses.put(
         Integer.toString(ExitCode.NO_MATCH),
         "A result that the command's help explains, such as an empty list");
+    statuses.put(Integer.toString(ExitCode.CRITICAL), "A health check is critical");
     statuses.put(Integer.toString(ExitCode.UNKNOWN_COMMAND), "The first argument is not a command");
     return statuses;
   }

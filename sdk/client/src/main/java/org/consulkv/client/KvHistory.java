@@ -5,8 +5,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/// Reads the history of keys. The servers need `kv_history`, which `-dev` enables. A call fails with
-/// status 400 without it, and with 410 if the history does not reach back far enough.
+/// Reads the history of keys. The servers need `kv_history`, which `-dev` enables. A call fails
+/// with status 400 without it, and with 410 if the history does not reach back far enough.
 ///
 /// Threading: thread-safe.
 public final class KvHistory {

@@ -25,7 +25,9 @@ public final class KvHistory extends ClientCommand {
 
   private final Flag limit = flags.string("limit", "N", "Lists only the latest N versions");
   private final Flag recurse =
-      flags.toggle("recurse", "Lists the changes of all keys that start with KEY, which may then be omitted");
+      flags.toggle(
+          "recurse",
+          "Lists the changes of all keys that start with KEY, which may then be omitted");
 
   public KvHistory() {
     super(RequestScope.NAMESPACE);

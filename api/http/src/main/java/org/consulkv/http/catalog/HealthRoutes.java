@@ -20,9 +20,13 @@ import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.server.catalog.CatalogJson;
 import org.consulkv.server.catalog.CatalogReads;
 import org.consulkv.server.catalog.CatalogSelectors;
+import org.consulkv.server.catalog.HealthDetails;
+import org.consulkv.server.catalog.HealthDetails.DetailedCheck;
+import org.consulkv.server.catalog.HealthDetails.DetailedHealth;
 import org.consulkv.server.catalog.HealthReads;
 import org.consulkv.server.catalog.HealthReads.Target;
 import org.consulkv.server.catalog.InstanceJson;
+import org.consulkv.server.catalog.ListOptions;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.log.Consistency;
 import org.consulkv.server.text.GoNumberParser;
@@ -35,6 +39,11 @@ public final class HealthRoutes {
       ResponseFormat.list(CatalogJson.CHECK::write);
   private static final ResponseFormat<List<Health>> INSTANCES =
       ResponseFormat.list(InstanceJson.HEALTH::write);
+
+  private static final ResponseFormat<List<DetailedCheck>> DETAILED_CHECKS =
+      ResponseFormat.list(DetailedCheck.JSON::write);
+  private static final ResponseFormat<List<DetailedHealth>> DETAILED_INSTANCES =
+      ResponseFormat.list(DetailedHealth.JSON::write);
 
   private static final String INVALID_PASSING = "Invalid value for ?passing";
 
@@ -117,6 +126,13 @@ public final class HealthRoutes {
   }
 
   private void checks(ApiCall call, ReadOptions options, HealthReads.CheckSelection selection) {
+    if (call.query().has("details")) {
+      ListOptions<DetailedCheck> list = list(call, DetailedCheck.SELECTORS);
+      var plain = new HealthReads.Checks(selection, list.unfiltered(CatalogSelectors.CHECK));
+      reading.answer(
+          call, options, new HealthDetails.Checks(plain, list.filter()), DETAILED_CHECKS);
+      return;
+    }
     var read = new HealthReads.Checks(selection, list(call, CatalogSelectors.CHECK));
     reading.answer(call, options, read, CHECKS);
   }
@@ -129,14 +145,23 @@ public final class HealthRoutes {
       reading.answer(call, ReadOptions.PLAIN, new CatalogReads.Exists(name), BAD_REQUEST);
       return;
     }
+    ListOptions<DetailedHealth> detailed =
+        call.query().has("details") ? list(call, DetailedHealth.SELECTORS) : null;
     var read =
         new HealthReads.Instances(
             name,
             target,
             passing.get(),
             call.query().all("tag"),
-            list(call, CatalogSelectors.HEALTH),
+            detailed == null
+                ? list(call, CatalogSelectors.HEALTH)
+                : detailed.unfiltered(CatalogSelectors.HEALTH),
             addresses(call));
+    if (detailed != null) {
+      var details = new HealthDetails.Instances(read, detailed.filter());
+      reading.answer(call, reading.cached(call, options, details), details, DETAILED_INSTANCES);
+      return;
+    }
     ReadOptions cached = reading.cached(call, options, read);
     reading.answer(call, streams(cached, read) ? cached.streaming() : cached, read, INSTANCES);
   }

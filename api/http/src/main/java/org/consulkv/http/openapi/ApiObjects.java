@@ -16,6 +16,7 @@ import org.consulkv.server.acl.AclJson;
 import org.consulkv.server.autopilot.AutopilotJson;
 import org.consulkv.server.catalog.CatalogJson;
 import org.consulkv.server.catalog.GatewayJson;
+import org.consulkv.server.catalog.HealthDetails;
 import org.consulkv.server.catalog.InstanceJson;
 import org.consulkv.server.catalog.ProxyJson;
 import org.consulkv.server.connect.CaJson;
@@ -39,7 +40,7 @@ final class ApiObjects {
   private ApiObjects() {
     // Keys and sessions
     add("KvEntry", KvMappings.DETAILED);
-    add("KvVersion", KvMappings.VERSION);
+    add("KvVersion", KvMappings.VERSION, KvMappings.KEY_VERSION);
     add("Session", SessionJson.SESSION, SessionJson.REQUEST);
 
     // Catalog
@@ -51,7 +52,7 @@ final class ApiObjects {
     add("Weights", CatalogJson.WEIGHTS);
     add("Proxy", ProxyJson.PROXY);
     add("Upstream", ProxyJson.UPSTREAM);
-    add("Check", CatalogJson.CHECK);
+    add("Check", CatalogJson.CHECK, HealthDetails.DetailedCheck.JSON);
     add("CheckDefinition", CheckJson.DEFINITION);
     add("Instance", InstanceJson.HEALTH);
     add("CatalogInstance", InstanceJson.FLAT);

@@ -115,9 +115,12 @@ public final class HealthReads {
 
     @Override
     public ResultFilter<List<Health>> filter() {
-      return target == Target.DIRECT
-          ? ReadableResults.HEALTH
-          : ReadableResults.proxiesOf(service, ReadableResults.HEALTH);
+      return restricted(ReadableResults.HEALTH);
+    }
+
+    /// Adds the permission that the target needs to a filter of instances.
+    <E> ResultFilter<List<E>> restricted(ResultFilter<List<E>> instances) {
+      return target == Target.DIRECT ? instances : ReadableResults.proxiesOf(service, instances);
     }
 
     @Override

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import org.consulkv.server.filter.Filter;
+import org.consulkv.server.filter.Selectors;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.Node;
@@ -30,6 +31,11 @@ public record ListOptions<T>(Map<String, String> nodeMeta, Filter<T> filter, Str
   /// Whether the list is not sorted by distance, so that its order depends only on its elements.
   public boolean isInNaturalOrder() {
     return near.isEmpty();
+  }
+
+  /// The same options without the filter, for another type of elements.
+  public <E> ListOptions<E> unfiltered(Selectors<E> selectors) {
+    return new ListOptions<>(nodeMeta, Filter.parse("", selectors), near);
   }
 
   /// Filters and sorts a list.

@@ -31,6 +31,18 @@ public final class ReadableResults {
   static final ResultFilter<List<Health>> HEALTH =
       ResultFilter.each(CatalogPermissions::mayRead, Resource.NODE, Resource.SERVICE);
 
+  static final ResultFilter<List<HealthDetails.DetailedCheck>> DETAILED_CHECKS =
+      ResultFilter.each(
+          (caller, one) -> CatalogPermissions.mayRead(caller, one.check()),
+          Resource.NODE,
+          Resource.SERVICE);
+
+  static final ResultFilter<List<HealthDetails.DetailedHealth>> DETAILED_HEALTH =
+      ResultFilter.each(
+          (caller, one) -> CatalogPermissions.mayRead(caller, one.health()),
+          Resource.NODE,
+          Resource.SERVICE);
+
   /// A node that the caller may not read is returned as if it did not exist.
   static final ResultFilter<Optional<NodeServices>> NODE =
       ResultFilter.of(ReadableResults::node, Resource.NODE, Resource.SERVICE);

@@ -1,6 +1,5 @@
 package org.consulkv.server.kv;
 
-import org.consulkv.state.history.HistoryQueries.KeyVersion;
 import static org.consulkv.server.json.FieldOption.EMPTY_AS_NULL;
 import static org.consulkv.server.json.FieldOption.NULLABLE;
 import static org.consulkv.server.json.FieldOption.OMIT_EMPTY;
@@ -18,6 +17,7 @@ import org.consulkv.ports.Bytes;
 import org.consulkv.server.json.Json;
 import org.consulkv.server.json.JsonMapping;
 import org.consulkv.server.json.JsonType;
+import org.consulkv.state.history.HistoryQueries.KeyVersion;
 import org.consulkv.state.history.HistoryQueries.Version;
 import org.consulkv.state.kv.KvDetails;
 import org.consulkv.state.kv.KvEntry;

@@ -1,17 +1,5 @@
 package org.consulkv.server.kv;
 
-import org.consulkv.server.access.Access;
-import org.consulkv.server.access.Authorizer;
-import org.consulkv.server.access.Permission;
-import org.consulkv.server.access.Resource;
-import org.consulkv.server.access.ResultFilter;
-import org.consulkv.server.operation.Context;
-import org.consulkv.server.operation.Read;
-import org.consulkv.server.operation.ReadContext;
-import org.consulkv.state.Indexed;
-import org.consulkv.state.Snapshot;
-import org.consulkv.state.kv.Key;
-import org.consulkv.state.kv.KvQueries;
 import java.util.List;
 import org.consulkv.server.access.Access;
 import org.consulkv.server.access.Authorizer;

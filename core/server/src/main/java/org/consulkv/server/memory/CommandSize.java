@@ -32,6 +32,9 @@ public final class CommandSize {
 
   private static final int ROW_BYTES = 128;
 
+  /// The row of a check's history, and one change. Its output is part of the command.
+  private static final int HISTORY_BYTES = 256;
+
   private CommandSize() {}
 
   /// Call it before the command is encoded, because encoding multiplies what its parts share.
@@ -87,10 +90,10 @@ public final class CommandSize {
   }
 
   /// Returns the bytes that checks copy from their services, which are stored or in the same
-  /// command.
+  /// command, and those of their histories.
   private static long copied(StateView state, List<Service> written, List<Check> checks) {
     long largest = written.stream().mapToLong(Service::bytesPerCheck).max().orElse(0);
-    long bytes = 0;
+    long bytes = (long) checks.size() * HISTORY_BYTES;
     for (int i = 0; i < checks.size() && bytes <= MAX_BYTES; i++) {
       Check check = checks.get(i);
       if (!check.serviceId().isEmpty()) {

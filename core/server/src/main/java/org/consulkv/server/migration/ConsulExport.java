@@ -21,6 +21,7 @@ import org.consulkv.state.acl.BindingRule;
 import org.consulkv.state.acl.Token;
 import org.consulkv.state.autopilot.AutopilotTable;
 import org.consulkv.state.catalog.CatalogTables;
+import org.consulkv.state.catalog.CheckHistory;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.configentry.ConfigEntry;
 import org.consulkv.state.configentry.ConfigTable;
@@ -53,6 +54,7 @@ public final class ConsulExport {
           AutopilotTable.TABLE,
           AclTables.BOOTSTRAP,
           CatalogTables.SERVICE_CHANGES,
+          CheckHistory.TABLE,
           KvTable.REAPED,
           UploadTable.TABLE,
           CopyGuard.TABLE,

@@ -27,6 +27,7 @@ import org.consulkv.state.autopilot.AutopilotTable;
 import org.consulkv.state.ca.CaTable;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.Check;
+import org.consulkv.state.catalog.CheckHistory;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
 import org.consulkv.state.configentry.ConfigEntry;
@@ -299,6 +300,7 @@ public final class ConsulImport {
           "their nodes are external until their agents join the new cluster");
     } else if (names.admit("checks", check)) {
       include("checks", CatalogTables.CHECKS, check);
+      out.row(CheckHistory.TABLE, CheckHistory.undated(check));
     }
   }
 
@@ -438,6 +440,7 @@ public final class ConsulImport {
     keep(CatalogTables.NODES, Node::name);
     keep(CatalogTables.SERVICES, Service::node).forEach(service -> services.add(service.name()));
     keep(CatalogTables.CHECKS, Check::node);
+    keep(CheckHistory.TABLE, CheckHistory::node);
     keep(CoordinateTable.TABLE, NodeCoordinate::node);
     services.forEach(name -> raise(IndexNames.service(name), newIndex));
     raise(IndexNames.service(""), newIndex);
@@ -478,5 +481,6 @@ public final class ConsulImport {
     for (Table<?> table : IndexNames.TABLES) {
       out.start(table, indexes.getOrDefault(table.name(), filled.contains(table) ? lastIndex : 0));
     }
+    out.start(CheckHistory.TABLE, indexes.getOrDefault(CheckHistory.TABLE.name(), lastIndex));
   }
 }

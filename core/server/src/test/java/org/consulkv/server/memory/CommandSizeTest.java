@@ -3,12 +3,14 @@ package org.consulkv.server.memory;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.state.catalog.CatalogCommand.Register;
 import org.consulkv.state.catalog.Check;
+import org.consulkv.state.catalog.CheckHistory;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
 import org.consulkv.state.store.CommandCodec;
@@ -38,5 +40,37 @@ class CommandSizeTest {
     assertThatThrownBy(() -> CommandSize.of(checks(1000), store.snapshot()))
         .isInstanceOf(ApiException.class)
         .hasMessageContaining("split it");
+  }
+
+  @Test
+  void coversWhatARegistrationOfSmallChecksStores() {
+    List<Check> checks = new ArrayList<>();
+    for (int i = 0; i < 100; i++) {
+      checks.add(
+          new Check(
+              "n",
+              "c" + i,
+              "",
+              "",
+              "",
+              "",
+              "",
+              "",
+              null,
+              "",
+              "",
+              "",
+              0,
+              Check.Definition.NONE,
+              0,
+              0));
+    }
+    var register = new Register(NODE, false, Optional.empty(), checks);
+    long estimate = CommandSize.of(register, store.snapshot());
+
+    store.apply(List.of(CommandCodec.encode(register)));
+
+    assertThat(store.snapshot().rows(CheckHistory.TABLE).count()).isEqualTo(100);
+    assertThat(estimate).isGreaterThan(store.bytes());
   }
 }

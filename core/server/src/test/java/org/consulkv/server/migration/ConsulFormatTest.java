@@ -27,6 +27,7 @@ import org.consulkv.state.acl.AclQueries;
 import org.consulkv.state.acl.AclTables;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.Check;
+import org.consulkv.state.catalog.CheckHistory;
 import org.consulkv.state.catalog.Service;
 import org.consulkv.state.configentry.ConfigTable;
 import org.consulkv.state.configentry.ConfigValue.Fields;
@@ -151,6 +152,22 @@ class ConsulFormatTest {
     assertThat(state.rows(CatalogTables.CHECKS).toList())
         .map(Check::id)
         .containsExactly("node-up", "web-http", "service:db-1");
+  }
+
+  @Test
+  void everyImportedOrKeptCheckHasAHistory() throws IOException {
+    restore(recorded());
+    List<Check> checks = store.snapshot().rows(CatalogTables.CHECKS).toList();
+    List<CheckHistory> expected = checks.stream().map(CheckHistory::undated).toList();
+
+    assertThat(store.snapshot().rows(CheckHistory.TABLE).toList()).isEqualTo(expected).isNotEmpty();
+    assertThat(store.snapshot().lastIndex(CheckHistory.TABLE))
+        .isGreaterThanOrEqualTo(store.snapshot().lastIndex(CatalogTables.CHECKS));
+
+    String member = checks.getFirst().node();
+    restore(file(2), new ConsulImport.Target(store.snapshot(), true, Set.of(member)));
+    assertThat(store.snapshot().rows(CheckHistory.TABLE).toList())
+        .isEqualTo(expected.stream().filter(row -> row.node().equals(member)).toList());
   }
 
   @Test

@@ -15,6 +15,7 @@ import org.consulkv.state.catalog.StatusHistory;
 import org.consulkv.state.radix.WatchSet;
 import org.consulkv.state.session.Session;
 import org.consulkv.state.session.SessionTable;
+import org.jspecify.annotations.Nullable;
 
 /// Applies changes to checks and invalidates the sessions that depend on them.
 final class CheckApply {
@@ -50,19 +51,25 @@ final class CheckApply {
         markChanged(txn, old);
       }
     }
-    recordStatus(txn, check);
+    recordStatus(txn, old, check);
     if (check.status().equals(Check.CRITICAL)) {
       invalidateSessions(txn, check);
     }
   }
 
-  private static void recordStatus(Transaction txn, Check check) {
-    Optional<CheckHistory> old = historyOf(txn, check);
-    StatusHistory history = old.map(CheckHistory::history).orElse(StatusHistory.EMPTY);
+  /// The history starts again if the check moves to a service of another name, whose readers may
+  /// not see the former outputs.
+  private static void recordStatus(Transaction txn, @Nullable Check old, Check check) {
+    boolean continues = old != null && FoldedName.same(old.serviceName(), check.serviceName());
+    if (old != null
+        && continues
+        && old.status().equals(check.status())
+        && old.serviceId().equals(check.serviceId())) {
+      return;
+    }
+    StatusHistory history = continues ? CheckHistory.of(txn, check) : StatusHistory.EMPTY;
     if (history.differsFrom(check.status())) {
       history = history.with(txn.timeMillis(), check.status(), check.output());
-    } else if (old.filter(row -> row.serviceId().equals(check.serviceId())).isPresent()) {
-      return;
     }
     txn.put(
         CheckHistory.TABLE,

@@ -2,8 +2,10 @@ package org.consulkv.state.catalog;
 
 import java.util.Optional;
 import org.consulkv.state.Index;
+import org.consulkv.state.StateView;
 import org.consulkv.state.Table;
 import org.consulkv.state.catalog.CatalogTables.NodeScopedId;
+import org.consulkv.state.radix.WatchSet;
 
 /// The changes of a check's status. Each [Check] has one such row, which new output alone does not
 /// change. So a query that needs only the status watches this row.
@@ -27,4 +29,18 @@ public record CheckHistory(
 
   public static final Table<CheckHistory> TABLE =
       Table.of(28, CatalogCodec.CHECK_HISTORY, CheckHistory::index, ID, OF_NODE);
+
+  /// The row of a check whose earlier changes are unknown.
+  public static CheckHistory undated(Check check) {
+    StatusHistory history = StatusHistory.EMPTY.with(0, check.status(), check.output());
+    return new CheckHistory(
+        check.node(), check.id(), check.serviceId(), history, check.modifyIndex());
+  }
+
+  /// The changes of a stored check. They are not watched: the check changes whenever they do.
+  public static StatusHistory of(StateView view, Check check) {
+    return view.first(ID, new NodeScopedId(check.node(), check.id()), WatchSet.NONE)
+        .map(CheckHistory::history)
+        .orElse(StatusHistory.EMPTY);
+  }
 }

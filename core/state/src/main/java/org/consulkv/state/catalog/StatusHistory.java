@@ -15,7 +15,7 @@ public record StatusHistory(List<StatusChange> changes, long count) {
 
   public static final int MAX_CHANGES = 10;
 
-  /// In UTF-16 units.
+  /// In UTF-16 units. It also applies to the status, which can be any text in the catalog.
   public static final int MAX_OUTPUT_LENGTH = 256;
 
   private static final int FLAPPING_CHANGES = 5;
@@ -48,18 +48,18 @@ public record StatusHistory(List<StatusChange> changes, long count) {
       return false;
     }
     long startMillis = changes.get(FLAPPING_CHANGES - 1).timeMillis();
-    return startMillis != 0 && sinceMillis() - startMillis <= FLAPPING_PERIOD.toMillis();
+    return startMillis != 0 && Math.abs(sinceMillis() - startMillis) <= FLAPPING_PERIOD.toMillis();
   }
 
   /// Whether this status would be a change.
   public boolean differsFrom(String status) {
-    return changes.isEmpty() || !status().equals(status);
+    return changes.isEmpty() || !status().equals(shortened(status));
   }
 
   /// Adds a change, and drops the oldest one if there are too many.
   public StatusHistory with(long timeMillis, String status, String output) {
     List<StatusChange> latest = new ArrayList<>();
-    latest.add(new StatusChange(timeMillis, status, shortened(output)));
+    latest.add(new StatusChange(timeMillis, shortened(status), shortened(output)));
     latest.addAll(changes.subList(0, Math.min(changes.size(), MAX_CHANGES - 1)));
     return new StatusHistory(latest, count + 1);
   }

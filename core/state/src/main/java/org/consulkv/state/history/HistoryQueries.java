@@ -1,15 +1,15 @@
 package org.consulkv.state.history;
 
-import java.util.ArrayDeque;
-import java.util.Deque;
-import java.util.Comparator;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.function.Predicate;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.consulkv.ports.Bytes;
 import org.consulkv.state.StateView;
 import org.consulkv.state.history.HistoryTables.Status;

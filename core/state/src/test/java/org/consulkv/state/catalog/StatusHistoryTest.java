@@ -49,4 +49,13 @@ class StatusHistoryTest {
       assertThat(new String(kept.getBytes(UTF_8), UTF_8)).isEqualTo(kept);
     }
   }
+
+  @Test
+  void limitsTheLengthOfAStatus() {
+    String status = "x".repeat(100_000);
+    StatusHistory history = StatusHistory.EMPTY.with(1, status, "");
+
+    assertThat(history.status()).hasSizeLessThanOrEqualTo(StatusHistory.MAX_OUTPUT_LENGTH);
+    assertThat(history.differsFrom(status)).isFalse();
+  }
 }

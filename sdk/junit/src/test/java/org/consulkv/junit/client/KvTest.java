@@ -1,6 +1,5 @@
 package org.consulkv.junit.client;
 
-import org.consulkv.client.KvHistory;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,6 +12,7 @@ import org.consulkv.client.ConsulClient;
 import org.consulkv.client.Kv;
 import org.consulkv.client.KvChanges;
 import org.consulkv.client.KvEntry;
+import org.consulkv.client.KvHistory;
 import org.consulkv.client.KvOperation;
 import org.consulkv.client.TxnResult;
 import org.consulkv.junit.ConsulTest;

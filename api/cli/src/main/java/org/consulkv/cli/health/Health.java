@@ -1,0 +1,173 @@
+package org.consulkv.cli.health;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.function.Supplier;
+import org.consulkv.cli.client.Client;
+import org.consulkv.cli.client.ClientError;
+import org.consulkv.cli.client.PercentEncoding;
+import org.consulkv.cli.client.Request;
+import org.consulkv.cli.client.Response;
+import org.consulkv.cli.command.ClientCommand;
+import org.consulkv.cli.command.CommandHelp;
+import org.consulkv.cli.command.ExitCode;
+import org.consulkv.cli.command.RequestScope;
+import org.consulkv.cli.command.Terminal;
+import org.consulkv.cli.flag.Flag;
+import org.consulkv.cli.json.JsonObject;
+import org.consulkv.cli.json.JsonWriter;
+import org.consulkv.cli.watch.RetryDelay;
+
+/// `consul health`.
+public final class Health extends ClientCommand {
+  private static final Duration RETRY = Duration.ofSeconds(2);
+
+  /// Limits the rate of requests in a cluster whose checks change all the time.
+  private static final Duration PAUSE = Duration.ofMillis(250);
+
+  private final Flag all = flags.toggle("all", "Also lists the checks that pass");
+  private final Flag format =
+      flags.string("format", "FORMAT", "Prints text (pretty) or JSON (json)").byDefault("pretty");
+  private final Flag watch =
+      flags.toggle("watch", "Keeps running, and prints the result again when it changes");
+
+  private final Supplier<Instant> clock;
+  private final RetryDelay delay;
+
+  public Health() {
+    this(Instant::now, RetryDelay.REAL);
+  }
+
+  Health(Supplier<Instant> clock, RetryDelay delay) {
+    super(RequestScope.NAMESPACE);
+    this.clock = clock;
+    this.delay = delay;
+  }
+
+  @Override
+  public CommandHelp describe() {
+    return new CommandHelp(
+        "consul health [options] [SERVICE]",
+        "Shows which checks fail, since when and why",
+        """
+        Lists the checks that fail or are flapping, the worst first, and counts all.
+        With SERVICE, it considers only the checks of that service and of its nodes.
+        JSON is a list of the same checks, with their whole output and last changes;
+        with -watch, each list is one line.
+
+        The exit status is 0 if all checks pass, 2 if the worst is a warning, 3 if one
+        is critical, and 1 for an error, such as a service without instances.
+        """,
+        "consul health",
+        "consul health -watch web",
+        "consul health -all -format=json web");
+  }
+
+  @Override
+  protected String failure() {
+    return "Error reading health";
+  }
+
+  @Override
+  protected int run(List<String> arguments, Client client, Terminal terminal) {
+    if (arguments.size() > 1) {
+      return terminal.fail("Too many arguments (expected 1, got " + arguments.size() + ")");
+    }
+    if (!List.of("pretty", "json").contains(format.text())) {
+      return terminal.fail("Error! -format must be pretty or json");
+    }
+    if (arguments.contains("")) {
+      return terminal.fail("Error! SERVICE must not be empty");
+    }
+    String service = arguments.isEmpty() ? "" : arguments.getFirst();
+    Result result = Result.of(request(client, service).sendOk());
+    if (result.filtered()) {
+      terminal.error("Some checks are not included, because the token may not read them.");
+    }
+    if (watch.isOn()) {
+      return follow(result, client, service, terminal);
+    }
+    if (result.elements().isEmpty()) {
+      return terminal.fail(notFound(service));
+    }
+    HealthReport report = report(result, service);
+    terminal.print(isJson() ? JsonWriter.indented(report.shown(), "    ") : report.text());
+    return report.worst().exitCode();
+  }
+
+  /// @param elements checks, or instances with their checks
+  private record Result(List<JsonObject> elements, String index, boolean filtered) {
+    static Result of(Response response) {
+      return new Result(
+          JsonObject.objectsOf(response.json()),
+          response.header("X-Consul-Index"),
+          response.header("X-Consul-Results-Filtered-By-Acls").equals("true"));
+    }
+  }
+
+  private static Request request(Client client, String service) {
+    String path = service.isEmpty() ? "state/any" : "service/" + PercentEncoding.segment(service);
+    return client.get("/v1/health/" + path).param("details", "");
+  }
+
+  /// Every cluster has checks, so an empty list does not mean that all is well.
+  private static String notFound(String service) {
+    return service.isEmpty()
+        ? "Error! No checks found; the token needs node:read and service:read"
+        : "Error! The service has no instances that the token may read: " + service;
+  }
+
+  private boolean isJson() {
+    return format.text().equals("json");
+  }
+
+  private HealthReport report(Result result, String service) {
+    List<JsonObject> checks =
+        service.isEmpty()
+            ? result.elements()
+            : result.elements().stream().flatMap(it -> it.objects("Checks").stream()).toList();
+    return new HealthReport(checks, all.isOn(), clock.get());
+  }
+
+  /// Runs until it is interrupted.
+  private int follow(Result first, Client client, String service, Terminal terminal) {
+    String printed = "";
+    try {
+      for (Result result = first; ; result = next(result, client, service, terminal)) {
+        HealthReport report = report(result, service);
+        String json = JsonWriter.compact(report.shown());
+        String content = result.elements().isEmpty() + json + (isJson() ? "" : report.summary());
+        if (content.equals(printed)) {
+          continue;
+        }
+        printed = content;
+        if (result.elements().isEmpty()) {
+          terminal.error(notFound(service));
+        } else {
+          terminal.print(isJson() ? json : report.text() + "\n");
+        }
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return ExitCode.FAILED;
+    }
+  }
+
+  /// Waits for a change, but not for long: a check stops flapping without one.
+  private Result next(Result last, Client client, String service, Terminal terminal)
+      throws InterruptedException {
+    delay.pause(PAUSE);
+    Request request = request(client, service).param("index", last.index()).param("wait", "1m");
+    while (true) {
+      try {
+        return Result.of(request.sendOk());
+      } catch (ClientError e) {
+        terminal.error(failure() + ", will retry: " + e.text());
+        delay.pause(RETRY);
+        // The agent may have started again with lower indexes.
+        request = request(client, service);
+      }
+    }
+  }
+}

@@ -1,0 +1,86 @@
+package org.consulkv.cli.health;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.consulkv.cli.command.Columns;
+import org.consulkv.cli.json.JsonObject;
+
+/// The checks of one response at one time: the worst first, and then by node and ID.
+final class HealthReport {
+  /// A check whose last change is older has stopped flapping.
+  private static final Duration FLAPPING_ENDS_AFTER = Duration.ofMinutes(10);
+
+  private final Set<JsonObject> checks =
+      new TreeSet<>(
+          Comparator.comparing(HealthReport::severity)
+              .thenComparing(check -> check.text("Node"))
+              .thenComparing(check -> check.text("CheckID")));
+  private final boolean showsAll;
+  private final Instant now;
+
+  /// @param checks may repeat a check, as the instances on one node do
+  HealthReport(List<JsonObject> checks, boolean showsAll, Instant now) {
+    this.checks.addAll(checks);
+    this.showsAll = showsAll;
+    this.now = now;
+  }
+
+  private static Severity severity(JsonObject check) {
+    return Severity.of(check.text("Status"));
+  }
+
+  Severity worst() {
+    return checks.stream().findFirst().map(HealthReport::severity).orElse(Severity.PASSING);
+  }
+
+  List<JsonObject> shown() {
+    return checks.stream()
+        .filter(check -> showsAll || severity(check) != Severity.PASSING || isFlapping(check))
+        .toList();
+  }
+
+  private boolean isFlapping(JsonObject check) {
+    return check.isTrue("Flapping")
+        && HealthText.age(check.text("Since"), now)
+            .filter(age -> age.compareTo(FLAPPING_ENDS_AFTER) < 0)
+            .isPresent();
+  }
+
+  /// Such as `1 critical, 0 warning, 7 passing`.
+  String summary() {
+    List<String> counts = new ArrayList<>();
+    for (Severity one : Severity.values()) {
+      counts.add(
+          checks.stream().filter(check -> severity(check) == one).count() + " " + one.text());
+    }
+    return String.join(", ", counts);
+  }
+
+  String text() {
+    List<JsonObject> shown = shown();
+    if (shown.isEmpty()) {
+      return summary();
+    }
+    Columns table = new Columns().row("STATUS", "NODE", "SERVICE", "CHECK", "SINCE", "OUTPUT");
+    for (JsonObject check : shown) {
+      table.row(
+          cell(check, "Status") + (isFlapping(check) ? ",flapping" : ""),
+          cell(check, "Node"),
+          cell(check, "ServiceName"),
+          cell(check, "CheckID"),
+          HealthText.ago(check.text("Since"), now),
+          cell(check, check.text("Output").isBlank() ? "Notes" : "Output"));
+    }
+    return table + "\n\n" + summary();
+  }
+
+  private static String cell(JsonObject check, String field) {
+    String text = HealthText.oneLine(check.text(field));
+    return text.isEmpty() ? "-" : text;
+  }
+}

@@ -1,0 +1,5 @@
+/// `consul health`.
+@NullMarked
+package org.consulkv.cli.health;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,116 @@
+package org.consulkv.cli.health;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.ByteArrayOutputStream;
+import java.io.InputStream;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.consulkv.cli.FakeAgent;
+import org.consulkv.cli.command.Terminal;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class HealthTest {
+  private static final String ALL = "GET /v1/health/state/any?details=";
+
+  private final FakeAgent agent = new FakeAgent();
+  private final ByteArrayOutputStream out = new ByteArrayOutputStream();
+  private final ByteArrayOutputStream err = new ByteArrayOutputStream();
+  private int pausesLeft;
+
+  @AfterEach
+  void close() {
+    agent.close();
+  }
+
+  private int run(String... arguments) {
+    var health =
+        new Health(
+            () -> Instant.parse("2026-01-31T12:00:00Z"),
+            _ -> {
+              if (pausesLeft-- == 0) {
+                throw new InterruptedException();
+              }
+            });
+    var environment = Map.of("CONSUL_HTTP_ADDR", agent.address());
+    return health.execute(
+        List.of(arguments), new Terminal(environment, InputStream.nullInputStream(), out, err));
+  }
+
+  private static String check(String id, String status, String since, boolean flapping) {
+    return """
+    {"Node":"n","CheckID":"%s","Status":"%s","Output":"a\\n\\u001bb",\
+    "Since":"2026-01-31T%sZ","Flapping":%s}\
+    """
+        .formatted(id, status, since, flapping);
+  }
+
+  private static String list(String... elements) {
+    return "[" + String.join(",", elements) + "]";
+  }
+
+  @Test
+  void listsFailingAndFlappingChecksWorstFirst() {
+    agent.on(
+        ALL,
+        200,
+        list(
+            check("a", "passing", "11:55:00", true),
+            check("b", "warning", "09:00:00", false),
+            check("c", "critical", "11:59:20", false),
+            check("settled", "passing", "11:00:00", true)));
+
+    assertThat(run()).isEqualTo(3);
+    assertThat(out.toString(UTF_8))
+        .isEqualTo(
+            """
+            STATUS            NODE  SERVICE  CHECK  SINCE    OUTPUT
+            critical          n     -        c      40s ago  a b
+            warning           n     -        b      3h ago   a b
+            passing,flapping  n     -        a      5m ago   a b
+
+            1 critical, 1 warning, 2 passing
+            """);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"passing, 0", "warning, 2", "critical, 3", "unknown, 3"})
+  void exitsWithTheWorstStatusAndCountsACheckOfANodeOnce(String status, int exitCode) {
+    String instance = "{\"Checks\":" + list(check("node", status, "11:00:00", false)) + "}";
+    agent.on("GET /v1/health/service/web?details=", 200, list(instance, instance));
+
+    assertThat(run("-all", "-format=json", "web")).isEqualTo(exitCode);
+    assertThat(out.toString(UTF_8)).containsOnlyOnce("\"CheckID\": \"node\"");
+  }
+
+  @Test
+  void failsIfItSeesNothing() {
+    agent.on(ALL, 200, "[]").on("GET /v1/health/service/web?details=", 200, "[]");
+
+    assertThat(run()).isEqualTo(1);
+    assertThat(run("web")).isEqualTo(1);
+    assertThat(err.toString(UTF_8)).contains("needs node:read", "has no instances");
+  }
+
+  @Test
+  void watchPrintsEachChangeOnceAndSurvivesErrors() {
+    String failing = list(check("a", "critical", "11:00:00", false));
+    agent
+        .on(ALL, 200, failing, "X-Consul-Index: 7")
+        .on(ALL + "&index=7&wait=1m", 200, failing, "X-Consul-Index: 8")
+        .on(ALL + "&index=8&wait=1m", 500, "No cluster leader")
+        .on(ALL, 200, list(check("a", "passing", "12:00:00", false)), "X-Consul-Index: 2");
+    pausesLeft = 3;
+
+    run("-watch", "-format=json");
+
+    assertThat(Thread.interrupted()).isTrue();
+    assertThat(out.toString(UTF_8).lines()).containsExactly(failing, "[]");
+    assertThat(err.toString(UTF_8)).contains("will retry", "No cluster leader");
+  }
+}
