@@ -9,6 +9,7 @@ import java.util.function.ToLongFunction;
 import org.consulkv.http.call.Headers;
 import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.server.json.Json;
+import org.consulkv.server.kv.KeyHealthJson;
 import org.consulkv.server.kv.KvJson;
 import org.consulkv.server.kv.KvMappings;
 import org.consulkv.server.kv.KvPage;
@@ -70,7 +71,8 @@ final class KvFormats {
       return switch (page) {
         case KvPage.Count _ -> 200;
         case KvPage.Keys(var keys, _) -> keys.isEmpty() && hasPrefix ? 404 : 200;
-        case KvPage.Entries(var entries, _, _) -> entries.isEmpty() ? 404 : 200;
+        case KvPage.Entries(var entries, _, _, _) -> entries.isEmpty() ? 404 : 200;
+        case KvPage.Reports(var reports, _) -> reports.isEmpty() ? 404 : 200;
       };
     }
 
@@ -85,8 +87,11 @@ final class KvFormats {
       return switch (page) {
         case KvPage.Count _ -> 64;
         case KvPage.Keys(var keys, _) -> keys.stream().mapToLong(KvFormats::keyBytes).sum();
-        case KvPage.Entries(var entries, _, _) ->
-            entries.stream().mapToLong(KvFormats::entryBytes).sum();
+        case KvPage.Entries(var entries, _, var health, _) ->
+            entries.stream().mapToLong(KvFormats::entryBytes).sum()
+                + health.values().stream().mapToLong(KeyHealthJson::briefBytes).sum();
+        case KvPage.Reports(var reports, _) ->
+            reports.stream().mapToLong(KeyHealthJson::bytes).sum();
       };
     }
 
@@ -105,10 +110,15 @@ final class KvFormats {
           json.writeEndObject();
         }
         case KvPage.Keys(var keys, _) -> KvJson.keys(json, keys);
-        case KvPage.Entries(var entries, var details, _) -> {
+        case KvPage.Reports(var reports, _) -> KeyHealthJson.KEY_REPORT.list().write(json, reports);
+        case KvPage.Entries(var entries, var details, var health, _) -> {
           json.writeStartArray();
           for (KvEntry entry : entries) {
-            KvJson.entry(json, entry, details.getOrDefault(entry.key(), KvDetails.NONE));
+            KvJson.entry(
+                json,
+                entry,
+                details.getOrDefault(entry.key(), KvDetails.NONE),
+                health.get(entry.key()));
           }
           json.writeEndArray();
         }

@@ -11,6 +11,7 @@ import org.consulkv.http.call.ApiCall;
 import org.consulkv.http.request.QueryString;
 import org.consulkv.ports.Bytes;
 import org.consulkv.server.error.ApiException;
+import org.consulkv.server.filter.Filter;
 import org.consulkv.server.kv.FilteredEntry;
 import org.consulkv.server.kv.KvListOptions;
 import org.consulkv.server.kv.ListCursor;
@@ -37,10 +38,26 @@ public final class KvParameters {
         return true;
       }
     }
-    return false;
+    return passing(query);
   }
 
-  static KvListOptions listOptions(Key prefix, QueryString query, Optional<Bytes> separator) {
+  /// Reads `?passing`, which is true without a value. The history has no health.
+  public static boolean passing(QueryString query) {
+    if (!query.has("passing")) {
+      return false;
+    }
+    refuseConflict(query, "passing", "at");
+    String text = single(query, "passing");
+    try {
+      return text.isEmpty() || GoNumberParser.bool("passing", text);
+    } catch (ApiException e) {
+      throw invalid("passing", text, "true or false");
+    }
+  }
+
+  /// @param reports as [KvListOptions#reports]
+  static KvListOptions listOptions(
+      Key prefix, QueryString query, Optional<Bytes> separator, boolean reports) {
     refuseConflict(query, "count", "limit");
     refuseConflict(query, "details", "keys");
     refuseConflict(query, "details", "at");
@@ -55,15 +72,21 @@ public final class KvParameters {
     if (cursor != null && (cursor.index() != 0) != query.has("at")) {
       throw ApiCall.badRequest("Invalid cursor: use at for all pages or for none");
     }
+    Filter<FilteredEntry> filter = FilteredEntry.parse(single(query, "filter"));
+    if (query.has("at") && FilteredEntry.usesHealth(filter)) {
+      throw ApiCall.badRequest("Invalid filter: the history has no health; remove Health or at");
+    }
     return new KvListOptions(
         prefix,
         keysOnly,
         query.has("count"),
         query.has("details"),
+        reports,
+        passing(query),
         positive(query, "limit", Integer.MAX_VALUE),
         positive(query, "depth", keysOnly && separator.isPresent() ? 1 : 0),
         separator.orElse(Bytes.utf8("/")),
-        FilteredEntry.parse(single(query, "filter")),
+        filter,
         cursor,
         query.has("at") ? point(query) : null);
   }

@@ -17,11 +17,13 @@ import org.consulkv.ports.Bytes;
 import org.consulkv.server.json.JsonObject;
 import org.consulkv.server.json.JsonReader;
 import org.consulkv.server.kv.KvListPage;
+import org.consulkv.server.kv.KvPage;
 import org.consulkv.server.kv.KvPermissions;
 import org.consulkv.server.kv.KvReads;
 import org.consulkv.server.kv.KvWrites;
 import org.consulkv.server.kv.PrefixHistory;
 import org.consulkv.server.operation.Action;
+import org.consulkv.server.operation.Read;
 import org.consulkv.server.text.GoNumberParser;
 import org.consulkv.state.kv.Binding;
 import org.consulkv.state.kv.Key;
@@ -58,6 +60,7 @@ public final class KvRoutes {
                 .on("DELETE", WRITE, KvRoutes::delete),
             routes
                 .at("/v1/kv-health/")
+                .onBlockingGet(READ, this::health)
                 .on("PUT", WRITE, KvRoutes::bind)
                 .on("DELETE", WRITE, KvRoutes::unbind),
             routes.at("/v1/kv-renew/").on("PUT", WRITE, KvRoutes::renew),
@@ -81,7 +84,17 @@ public final class KvRoutes {
       list(call, options, key);
     } else if (query.has("details")) {
       KvParameters.refuseConflict(query, "details", "raw", "at");
-      reading.answer(call, options, new KvReads.GetDetails(key), new KvFormats.Page(true));
+      reading.answer(
+          call,
+          options,
+          new KvReads.GetDetails(key, KvParameters.passing(query)),
+          new KvFormats.Page(true));
+    } else if (KvParameters.passing(query)) {
+      reading.answer(
+          call,
+          options,
+          new KvReads.GetPassing(key),
+          query.has("raw") ? KvFormats.RAW : KvFormats.ENTRY);
     } else {
       reading.answer(
           call,
@@ -97,7 +110,7 @@ public final class KvRoutes {
     QueryString query = call.query();
     boolean hasPrefix = !prefix.encoded().isEmpty();
     if (KvParameters.hasListOptions(query)) {
-      var page = new KvListPage(KvParameters.listOptions(prefix, query, separator(query)));
+      var page = new KvListPage(KvParameters.listOptions(prefix, query, separator(query), false));
       reading.answer(call, options, page, new KvFormats.Page(hasPrefix));
     } else if (query.has("keys")) {
       var keys = new KvReads.Keys(prefix, separator(query));
@@ -105,6 +118,20 @@ public final class KvRoutes {
     } else {
       reading.answer(call, options, new KvReads.Entries(prefix), KvFormats.ENTRIES);
     }
+  }
+
+  private void health(ApiCall call) {
+    QueryString query = call.query();
+    Key key = new Key(call.rest());
+    refuseUnsupported(query, "at", "keys", "raw");
+    Read<KvPage> read;
+    if (query.has("recurse")) {
+      read = new KvListPage(KvParameters.listOptions(key, query, separator(query), true));
+    } else {
+      refuseUnsupported(query, "filter", "limit", "cursor", "count", "depth");
+      read = new KvReads.GetHealth(key, KvParameters.passing(query));
+    }
+    reading.answer(call, read, new KvFormats.Page(true));
   }
 
   /// Reads `?separator`. Old clients send the misspelled `?seperator`.

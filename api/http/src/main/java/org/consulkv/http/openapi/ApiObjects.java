@@ -24,6 +24,7 @@ import org.consulkv.server.coordinate.CoordinateJson;
 import org.consulkv.server.intention.Decision;
 import org.consulkv.server.intention.IntentionJson;
 import org.consulkv.server.json.JsonMapping;
+import org.consulkv.server.kv.KeyHealthJson;
 import org.consulkv.server.kv.KvMappings;
 import org.consulkv.server.login.LoginOperations;
 import org.consulkv.server.operator.RaftConfiguration;
@@ -41,6 +42,8 @@ final class ApiObjects {
     // Keys and sessions
     add("KvEntry", KvMappings.DETAILED);
     add("KvVersion", KvMappings.VERSION, KvMappings.KEY_VERSION);
+    add("KeyHealth", KeyHealthJson.KEY_REPORT);
+    add("KeyCheck", KeyHealthJson.CHECK);
     add("Session", SessionJson.SESSION, SessionJson.REQUEST);
 
     // Catalog

@@ -5,6 +5,7 @@ import java.io.IOException;
 import org.consulkv.http.listener.HttpLimits;
 import org.consulkv.ports.Bytes;
 import org.consulkv.server.catalog.CatalogJson;
+import org.consulkv.server.kv.KeyHealthJson;
 import org.consulkv.server.kv.KvJson;
 import org.consulkv.server.txn.TxnResult;
 import org.consulkv.state.kv.Key;
@@ -43,8 +44,9 @@ final class TxnJson {
     long[] bytes = {RESULT_BYTES};
     outcome.forEach(result -> {
       bytes[0] += RESULT_BYTES;
-      if (result instanceof TxnOutcome.KvResult(var entry, _)) {
+      if (result instanceof TxnOutcome.KvResult(var entry, _, var health)) {
         bytes[0] += entry.key().encoded().length() + entry.value().length() * 4L / 3;
+        bytes[0] += KeyHealthJson.briefBytes(health);
       }
       return bytes[0] <= HttpLimits.WHOLE_ANSWER_BYTES;
     });
@@ -80,9 +82,9 @@ final class TxnJson {
   private static void result(JsonGenerator json, TxnOutcome.Result result) throws IOException {
     json.writeStartObject();
     switch (result) {
-      case TxnOutcome.KvResult(var entry, var details) -> {
+      case TxnOutcome.KvResult(var entry, var details, var health) -> {
         json.writeFieldName("KV");
-        KvJson.entry(json, entry, details);
+        KvJson.entry(json, entry, details, health);
       }
       case TxnOutcome.MissingKeyResult(Key key) -> {
         json.writeFieldName("KV");

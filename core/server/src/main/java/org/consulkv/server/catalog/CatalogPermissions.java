@@ -36,9 +36,13 @@ public final class CatalogPermissions {
   }
 
   public static boolean mayRead(Authorizer caller, Check check) {
-    return mayReadNode(caller, check.node())
-        && (check.serviceName().isEmpty()
-            || caller.allows(Resource.SERVICE, Access.READ, check.serviceName()));
+    return mayReadCheck(caller, check.node(), check.serviceName());
+  }
+
+  /// @param service empty for a check of the node
+  public static boolean mayReadCheck(Authorizer caller, String node, String service) {
+    return mayReadNode(caller, node)
+        && (service.isEmpty() || caller.allows(Resource.SERVICE, Access.READ, service));
   }
 
   /// The service whose traffic a proxy receives. Registering the proxy needs permission to write

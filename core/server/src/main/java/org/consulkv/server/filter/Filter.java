@@ -1,8 +1,11 @@
 package org.consulkv.server.filter;
 
 import java.util.List;
+import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.RegexLimits;
 import org.consulkv.ports.SystemClock;
@@ -25,7 +28,11 @@ public final class Filter<T> implements Predicate<T> {
   private final Selectors<T> selectors;
   private final Predicate<T> predicate;
 
-  private Filter(String text, Selectors<T> selectors, Predicate<T> predicate) {
+  /// The first part of each selector.
+  private final Set<String> fields;
+
+  private Filter(String text, Selectors<T> selectors, Predicate<T> predicate, Set<String> fields) {
+    this.fields = fields;
     this.text = text;
     this.selectors = selectors;
     this.predicate = predicate;
@@ -40,12 +47,16 @@ public final class Filter<T> implements Predicate<T> {
   /// Parses a filter for an endpoint whose errors begin differently.
   public static <T> Filter<T> parse(String text, Selectors<T> selectors, String errorPrefix) {
     if (text.isEmpty()) {
-      return new Filter<>("", selectors, value -> true);
+      return new Filter<>("", selectors, value -> true, Set.of());
     }
     try {
       Expression expression = FilterParser.parse(text, selectors.hasOrder());
       requireAffordable(regexCost(expression));
-      return new Filter<>(text, selectors, compile(expression, selectors));
+      return new Filter<>(
+          text,
+          selectors,
+          compile(expression, selectors),
+          fields(expression).collect(Collectors.toSet()));
     } catch (FilterException e) {
       throw new ApiException(ErrorKind.REFUSED, errorPrefix + e.getMessage(), e);
     }
@@ -71,6 +82,15 @@ public final class Filter<T> implements Predicate<T> {
     return operands.stream().map(operand -> compile(operand, selectors)).toList();
   }
 
+  private static Stream<String> fields(Expression expression) {
+    return switch (expression) {
+      case And(var operands) -> operands.stream().flatMap(Filter::fields);
+      case Or(var operands) -> operands.stream().flatMap(Filter::fields);
+      case Not(var negated) -> fields(negated);
+      case Match match -> match.selector().stream().limit(1);
+    };
+  }
+
   /// The total cost of the regular expressions.
   private static long regexCost(Expression expression) {
     return switch (expression) {
@@ -90,6 +110,11 @@ public final class Filter<T> implements Predicate<T> {
   /// The error for a filter that needs too much memory, stack or time.
   public static ApiException tooLarge(String reason) {
     return new ApiException(ErrorKind.BAD_REQUEST, "The filter is too large: " + reason);
+  }
+
+  /// Whether a comparison selects this field of the value, or a part of it.
+  public boolean selects(String field) {
+    return fields.contains(field);
   }
 
   /// Whether the filter accepts all values.

@@ -5,12 +5,17 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import java.util.List;
 import org.consulkv.hcl.JsonSyntaxParser;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
 import org.consulkv.server.filter.Filter;
 import org.consulkv.server.filter.Selectors;
+import org.consulkv.server.json.JsonMapping;
 import org.consulkv.server.json.JsonReader;
+import org.consulkv.server.json.JsonTypes;
+import org.consulkv.state.health.HealthReport;
+import org.consulkv.state.health.HealthReport.CheckReport;
 import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.session.SessionId;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +30,14 @@ public final class FilteredEntry {
               DeserializationFeature.FAIL_ON_TRAILING_TOKENS,
               DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS);
 
+  private static final String HEALTH = "Health";
+
+  /// The status is read without the checks, so that their output wakes no filter of the status.
+  private static final JsonMapping<FilteredEntry> HEALTH_FIELDS =
+      JsonMapping.of(FilteredEntry.class)
+          .computed("Status", JsonTypes.TEXT, e -> e.health.status(e.entry.key()))
+          .computed("Checks", KeyHealthJson.BRIEF_CHECK.list(), FilteredEntry::checks);
+
   private static final Selectors<FilteredEntry> SELECTORS =
       Selectors.<FilteredEntry>builder()
           .text("Key", e -> e.entry.key().text())
@@ -36,15 +49,19 @@ public final class FilteredEntry {
           .ordered("CreateIndex", e -> e.entry.createIndex())
           .ordered("ModifyIndex", e -> e.entry.modifyIndex())
           .json("JSON", FilteredEntry::json)
+          .object(HEALTH, e -> e, Selectors.of(HEALTH_FIELDS))
           .build();
 
   private static final int MAX_JSON_VALUES = 100_000;
 
   private final KvEntry entry;
+  private final VisibleHealth health;
+  private @Nullable List<CheckReport> checks;
   private @Nullable String text;
   private @Nullable JsonNode json;
 
-  FilteredEntry(KvEntry entry) {
+  FilteredEntry(KvEntry entry, VisibleHealth health) {
+    this.health = health;
     this.entry = entry;
   }
 
@@ -54,6 +71,17 @@ public final class FilteredEntry {
     } catch (ApiException e) {
       throw new ApiException(ErrorKind.BAD_REQUEST, "Invalid filter: " + e.getMessage(), e);
     }
+  }
+
+  public static boolean usesHealth(Filter<FilteredEntry> filter) {
+    return filter.selects(HEALTH);
+  }
+
+  private List<CheckReport> checks() {
+    if (checks == null) {
+      checks = health.brief(entry.key()).orElse(HealthReport.UNCHECKED).checks();
+    }
+    return checks;
   }
 
   private String text() {

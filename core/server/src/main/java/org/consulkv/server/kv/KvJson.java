@@ -6,11 +6,16 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import org.consulkv.base.text.GoDuration;
+import org.consulkv.ports.Bytes;
 import org.consulkv.server.json.Json;
+import org.consulkv.server.json.JsonType;
+import org.consulkv.server.json.JsonTypes;
+import org.consulkv.state.health.HealthReport;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvDetails;
 import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.session.SessionId;
+import org.jspecify.annotations.Nullable;
 
 /// Writes keys and entries as JSON. This is the hot path of the benchmark of reads, so it is
 /// written by hand; [KvMappings] describes the same JSON.
@@ -22,6 +27,11 @@ public final class KvJson {
   private static final SerializedString SESSION = new SerializedString("Session");
   private static final SerializedString CREATE_INDEX = new SerializedString("CreateIndex");
   private static final SerializedString MODIFY_INDEX = new SerializedString("ModifyIndex");
+
+  /// Each byte of a key that is not valid UTF-8 is replaced.
+  static final JsonType<byte[]> KEY_TYPE =
+      new JsonType.Custom<>(
+          JsonTypes.TEXT, Json::text, (in, name) -> Bytes.utf8(in.text(name)).shared());
 
   private KvJson() {}
 
@@ -35,11 +45,12 @@ public final class KvJson {
 
   /// Writes one entry. An empty value is written as `null`.
   public static void entry(JsonGenerator json, KvEntry entry) throws IOException {
-    entry(json, entry, KvDetails.NONE);
+    entry(json, entry, KvDetails.NONE, null);
   }
 
   /// Writes one entry with those details that it has.
-  public static void entry(JsonGenerator json, KvEntry entry, KvDetails details)
+  public static void entry(
+      JsonGenerator json, KvEntry entry, KvDetails details, @Nullable HealthReport health)
       throws IOException {
     json.writeStartObject();
     fields(json, entry);
@@ -50,6 +61,10 @@ public final class KvJson {
     }
     if (details.fence() != 0) {
       json.writeNumberField("Fence", details.fence());
+    }
+    if (health != null) {
+      json.writeFieldName("Health");
+      KeyHealthJson.BRIEF.write(json, health);
     }
     json.writeEndObject();
   }

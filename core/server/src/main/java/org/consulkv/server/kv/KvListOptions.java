@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
 /// The parameters of a list that uses more than Consul's API has.
 ///
 /// @param keysOnly `?keys` instead of `?recurse`
+/// @param reports the health of the keys instead of their entries
+/// @param passing only keys whose checks all pass
 /// @param depth number of levels below the prefix; 0 for all
 /// @param at null for the current state
 public record KvListOptions(
@@ -17,6 +19,8 @@ public record KvListOptions(
     boolean keysOnly,
     boolean count,
     boolean details,
+    boolean reports,
+    boolean passing,
     int limit,
     int depth,
     Bytes separator,

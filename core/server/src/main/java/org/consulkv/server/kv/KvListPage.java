@@ -42,9 +42,11 @@ public record KvListPage(KvListOptions options) implements Read<KvPage> {
     }
     Snapshot snapshot = context.snapshot();
     try {
-      return snapshot.indexed(
-          KvQueries.watch(snapshot, context.watches(), options.prefix()),
-          new Evaluation(context).result());
+      VisibleHealth health = VisibleHealth.under(context, options.prefix());
+      return health.indexed(
+          snapshot.indexed(
+              KvQueries.watch(snapshot, context.watches(), options.prefix()),
+              new Evaluation(context, health).result()));
     } catch (HistoryUnavailableException e) {
       throw HistoryErrors.of(e.reason());
     }
@@ -52,7 +54,12 @@ public record KvListPage(KvListOptions options) implements Read<KvPage> {
 
   @Override
   public ResultFilter<KvPage> filter() {
-    return KvPermissions.whileReading();
+    if (options.reports()) {
+      return HealthVisibility.FULL.whileReading();
+    }
+    return options.details() || FilteredEntry.usesHealth(options.filter())
+        ? HealthVisibility.BRIEF.whileReading()
+        : KvPermissions.whileReading();
   }
 
   /// The index of the state to list.
@@ -82,9 +89,11 @@ public record KvListPage(KvListOptions options) implements Read<KvPage> {
     private final Predicate<FilteredEntry> filter = options.filter().withTimeLimit();
     private final long timeline;
     private final Predicate<Key> readable;
+    private final VisibleHealth health;
     private boolean ended;
 
-    Evaluation(ReadContext context) {
+    Evaluation(ReadContext context, VisibleHealth health) {
+      this.health = health;
       snapshot = context.snapshot();
       Authorizer caller = context.authorizer();
       readable = key -> caller.allows(Resource.KEY, Access.READ, key.encoded());
@@ -123,9 +132,13 @@ public record KvListPage(KvListOptions options) implements Read<KvPage> {
       if (options.keysOnly()) {
         return new KvPage.Keys(entries.stream().map(entry -> nameOf(entry.key())).toList(), more);
       }
+      if (options.reports()) {
+        return new KvPage.Reports(
+            entries.stream().map(entry -> health.full(entry.key())).toList(), more);
+      }
       return options.details()
-          ? KvPage.Entries.withDetails(entries, snapshot, more)
-          : new KvPage.Entries(entries, Map.of(), more);
+          ? KvPage.Entries.withDetails(entries, snapshot, health, more)
+          : new KvPage.Entries(entries, Map.of(), Map.of(), more);
     }
 
     /// The next result; for a folder, its first matching entry. Null at the end.
@@ -138,7 +151,8 @@ public record KvListPage(KvListOptions options) implements Read<KvPage> {
         Key folder = options.folderOf(entry.key());
         if (folder != null && !options.keysOnly() && !folder.equals(entry.key())) {
           skip(folder);
-        } else if (filter.test(new FilteredEntry(entry))) {
+        } else if ((!options.passing() || health.isPassing(entry.key()))
+            && filter.test(new FilteredEntry(entry, health))) {
           skip(folder);
           return entry;
         }

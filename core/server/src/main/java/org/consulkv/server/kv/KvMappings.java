@@ -14,9 +14,8 @@ import static org.consulkv.server.json.JsonTypes.UNSIGNED;
 import java.time.Duration;
 import java.time.Instant;
 import org.consulkv.ports.Bytes;
-import org.consulkv.server.json.Json;
 import org.consulkv.server.json.JsonMapping;
-import org.consulkv.server.json.JsonType;
+import org.consulkv.state.health.HealthReport;
 import org.consulkv.state.history.HistoryQueries.KeyVersion;
 import org.consulkv.state.history.HistoryQueries.Version;
 import org.consulkv.state.kv.KvDetails;
@@ -27,17 +26,13 @@ import org.jspecify.annotations.Nullable;
 /// The JSON of keys. Reads of keys are a hot path, so [KvJson] writes entries without this mapping;
 /// a test compares the two.
 public final class KvMappings {
-  /// Each byte of a key that is not valid UTF-8 is replaced.
-  private static final JsonType<byte[]> KEY =
-      new JsonType.Custom<>(TEXT, Json::text, (in, name) -> Bytes.utf8(in.text(name)).shared());
-
   /// An entry with the details that a caller asked for.
-  public record Detailed(KvEntry entry, KvDetails details) {}
+  public record Detailed(KvEntry entry, KvDetails details, @Nullable HealthReport health) {}
 
   private static final JsonMapping<KvEntry> ENTRY =
       JsonMapping.of(KvEntry.class)
           .field("LockIndex")
-          .field("Key", "keyBytes", KEY)
+          .field("Key", "keyBytes", KvJson.KEY_TYPE)
           .field("Flags", UNSIGNED)
           .field("Value", "valueBytes", BASE64.as(Bytes::owning, Bytes::shared), EMPTY_AS_NULL)
           .field("Session", "holder", TEXT.from(SessionId::text), OMIT_NULL)
@@ -48,7 +43,8 @@ public final class KvMappings {
           .include("entry", ENTRY)
           .field("TTL", "details.ttl", OMIT_EMPTY)
           .computed("ExpiresIn", DURATION, it -> expiresIn(it.details()), OMIT_NULL)
-          .field("Fence", "details.fence", OMIT_EMPTY);
+          .field("Fence", "details.fence", OMIT_EMPTY)
+          .field("Health", KeyHealthJson.BRIEF, OMIT_NULL);
 
   public static final JsonMapping<Version> VERSION =
       JsonMapping.of(Version.class)
@@ -64,7 +60,7 @@ public final class KvMappings {
 
   public static final JsonMapping<KeyVersion> KEY_VERSION =
       JsonMapping.of(KeyVersion.class)
-          .computed("Key", KEY, it -> it.key().encoded().shared())
+          .computed("Key", KvJson.KEY_TYPE, it -> it.key().encoded().shared())
           .computed("Change", TEXT, KvMappings::kind)
           .include("version", VERSION);
 

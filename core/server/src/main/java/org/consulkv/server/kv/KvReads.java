@@ -52,15 +52,56 @@ public final class KvReads {
     }
   }
 
-  /// One entry with its expiry and fencing number.
-  public record GetDetails(Key key) implements OfKey<KvPage> {
+  /// One entry, unless one of its checks does not pass.
+  public record GetPassing(Key key) implements OfKey<Optional<KvEntry>> {
+    @Override
+    public Indexed<Optional<KvEntry>> evaluate(ReadContext context) {
+      VisibleHealth health = VisibleHealth.ofOneKey(context);
+      return health.indexed(
+          new Get(key).evaluate(context).map(entry -> entry.filter(_ -> health.isPassing(key))));
+    }
+  }
+
+  /// One entry with its expiry, fencing number and health.
+  ///
+  /// @param passing whether an entry is left out unless its checks all pass
+  public record GetDetails(Key key, boolean passing) implements OfKey<KvPage> {
     @Override
     public Indexed<KvPage> evaluate(ReadContext context) {
-      return new Get(key)
-          .evaluate(context)
-          .map(entry ->
-              KvPage.Entries.withDetails(entry.stream().toList(), context.snapshot(), null));
+      VisibleHealth health = VisibleHealth.ofOneKey(context);
+      return health.indexed(
+          find(context, key, passing)
+              .map(found -> KvPage.Entries.withDetails(found, context.snapshot(), health, null)));
     }
+
+    @Override
+    public ResultFilter<KvPage> filter() {
+      return HealthVisibility.BRIEF.whileReading();
+    }
+  }
+
+  /// The health of one key.
+  ///
+  /// @param passing as for [GetDetails]
+  public record GetHealth(Key key, boolean passing) implements OfKey<KvPage> {
+    @Override
+    public Indexed<KvPage> evaluate(ReadContext context) {
+      VisibleHealth health = VisibleHealth.ofOneKey(context);
+      return health.indexed(
+          find(context, key, passing)
+              .map(found ->
+                  new KvPage.Reports(found.stream().map(_ -> health.full(key)).toList(), null)));
+    }
+
+    @Override
+    public ResultFilter<KvPage> filter() {
+      return HealthVisibility.FULL.whileReading();
+    }
+  }
+
+  private static Indexed<List<KvEntry>> find(ReadContext context, Key key, boolean passing) {
+    Read<Optional<KvEntry>> read = passing ? new GetPassing(key) : new Get(key);
+    return read.evaluate(context).map(entry -> entry.stream().toList());
   }
 
   /// One entry as it was at a point of the history.

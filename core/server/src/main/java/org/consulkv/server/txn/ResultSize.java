@@ -4,6 +4,8 @@ import java.util.List;
 import org.consulkv.state.HeapSize;
 import org.consulkv.state.StateView;
 import org.consulkv.state.catalog.Service;
+import org.consulkv.state.kv.BindingTables;
+import org.consulkv.state.radix.WatchSet;
 import org.consulkv.state.txn.CatalogVerb;
 import org.consulkv.state.txn.KvVerb;
 import org.consulkv.state.txn.TxnApply;
@@ -28,6 +30,9 @@ final class ResultSize {
       bytes +=
           switch (operation) {
             case TxnOp.KvOp kv when kv.verb() == KvVerb.GET_TREE -> limitBytes + 1;
+            // Health has the output of any number of checks.
+            case TxnOp.KvOp kv when transaction.details() && mayHaveChecks(state, kv) ->
+                limitBytes + 1;
             // A check has the tags of its service.
             case TxnOp.CheckOp(var verb, var check) when verb.writes() ->
                 (writesServices ? requestBytes : 0)
@@ -43,6 +48,11 @@ final class ResultSize {
       }
     }
     return false;
+  }
+
+  private static boolean mayHaveChecks(StateView state, TxnOp.KvOp operation) {
+    return operation.binding() != null
+        || state.first(BindingTables.ID, operation.key(), WatchSet.NONE).isPresent();
   }
 
   private static long stored(StateView state, TxnOp read) {

@@ -9,13 +9,12 @@ import org.consulkv.server.access.Denial;
 import org.consulkv.server.access.Resource;
 import org.consulkv.server.catalog.CatalogPermissions;
 import org.consulkv.server.catalog.CatalogWriteAccess;
+import org.consulkv.server.kv.HealthVisibility;
 import org.consulkv.server.kv.KvPermissions;
 import org.consulkv.state.StateView;
 import org.consulkv.state.catalog.Ownership;
 import org.consulkv.state.kv.Binding;
-import org.consulkv.state.kv.KvDetails;
 import org.consulkv.state.kv.KvEntry;
-import org.consulkv.state.kv.KvQueries;
 import org.consulkv.state.kv.KvTable;
 import org.consulkv.state.radix.TreeScan;
 import org.consulkv.state.radix.WatchSet;
@@ -99,7 +98,8 @@ final class TxnPermissions {
       boolean wantsMore =
           switch (item) {
             case TxnOutcome.KvTree tree -> passOn(caller, tree, sink);
-            case Result result -> !mayRead(caller, result) || sink.accept(result);
+            case Result result ->
+                !mayRead(caller, result) || sink.accept(restricted(caller, result));
           };
       if (!wantsMore) {
         return;
@@ -114,18 +114,27 @@ final class TxnPermissions {
     for (KvEntry entry = caller.nextReadable(scan);
         entry != null;
         entry = caller.nextReadable(scan)) {
-      KvDetails details =
-          tree.details() ? KvQueries.details(tree.state(), entry.key()) : KvDetails.NONE;
-      if (!sink.accept(new TxnOutcome.KvResult(entry, details))) {
+      Result result =
+          tree.details()
+              ? TxnOutcome.KvResult.withDetails(tree.state(), entry)
+              : new TxnOutcome.KvResult(entry);
+      if (!sink.accept(restricted(caller, result))) {
         return false;
       }
     }
     return true;
   }
 
+  private static Result restricted(Authorizer caller, Result result) {
+    return result instanceof TxnOutcome.KvResult(var entry, var details, var health)
+            && health != null
+        ? new TxnOutcome.KvResult(entry, details, HealthVisibility.BRIEF.restrict(caller, health))
+        : result;
+  }
+
   private static boolean mayRead(Authorizer caller, Result result) {
     return switch (result) {
-      case TxnOutcome.KvResult(var entry, _) ->
+      case TxnOutcome.KvResult(var entry, _, _) ->
           caller.allows(Resource.KEY, Access.READ, entry.key().encoded());
       // Omitted like an existing key, so that the response does not reveal whether it exists.
       case TxnOutcome.MissingKeyResult missing ->

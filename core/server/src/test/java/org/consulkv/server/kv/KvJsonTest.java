@@ -11,7 +11,9 @@ class KvJsonTest {
   void theHandWrittenEncoderEqualsTheMapping() {
     RecordExtremes.of(KvMappings.Detailed.class)
         .forEach((path, it) ->
-            assertThat(Json.bytes(false, json -> KvJson.entry(json, it.entry(), it.details())))
+            assertThat(
+                    Json.bytes(
+                        false, json -> KvJson.entry(json, it.entry(), it.details(), it.health())))
                 .as(path)
                 .isEqualTo(KvMappings.DETAILED.bytes(it)));
   }

@@ -6,7 +6,6 @@ import org.consulkv.base.text.Quoting;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.StateView;
 import org.consulkv.state.Transaction;
-import org.consulkv.state.kv.KvQueries;
 import org.consulkv.state.txn.TxnOutcome.Committed;
 import org.consulkv.state.txn.TxnOutcome.Failure;
 import org.consulkv.state.txn.TxnOutcome.Item;
@@ -82,8 +81,7 @@ public final class TxnApply {
 
   private static Item withDetails(StateView view, Item result) {
     return switch (result) {
-      case TxnOutcome.KvResult(var entry, _) ->
-          new TxnOutcome.KvResult(entry, KvQueries.details(view, entry.key()));
+      case TxnOutcome.KvResult(var entry, _, _) -> TxnOutcome.KvResult.withDetails(view, entry);
       case TxnOutcome.KvTree(var state, var prefix, _) ->
           new TxnOutcome.KvTree(state, prefix, true);
       default -> result;

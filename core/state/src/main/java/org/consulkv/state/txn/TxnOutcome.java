@@ -6,9 +6,13 @@ import org.consulkv.state.StateView;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
+import org.consulkv.state.health.HealthQuery;
+import org.consulkv.state.health.HealthReport;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvDetails;
 import org.consulkv.state.kv.KvEntry;
+import org.consulkv.state.kv.KvQueries;
+import org.consulkv.state.radix.WatchSet;
 import org.jspecify.annotations.Nullable;
 
 /// The result of a transaction.
@@ -45,15 +49,25 @@ public sealed interface TxnOutcome extends Outcome {
   /// server that answers, while it sends them.
   ///
   /// @param state as the preceding operation left it
-  /// @param details whether the results include TTLs and fencing numbers
+  /// @param details whether the results include TTLs, fencing numbers and health
   record KvTree(StateView state, Key prefix, boolean details) implements Item {}
 
   sealed interface Result extends Item {}
 
   /// An entry; without its value after a write.
-  record KvResult(KvEntry entry, KvDetails details) implements Result {
+  ///
+  /// @param health null unless details were requested and the key has checks
+  record KvResult(KvEntry entry, KvDetails details, @Nullable HealthReport health)
+      implements Result {
     public KvResult(KvEntry entry) {
-      this(entry, KvDetails.NONE);
+      this(entry, KvDetails.NONE, null);
+    }
+
+    public static KvResult withDetails(StateView view, KvEntry entry) {
+      return new KvResult(
+          entry,
+          KvQueries.details(view, entry.key()),
+          HealthQuery.of(view, WatchSet.NONE).report(entry.key()).orElse(null));
     }
   }
 

@@ -264,7 +264,7 @@ class TxnApplyTest {
 
     KvEntry entry = driver.entry("a").orElseThrow();
     assertThat(detailed.results())
-        .containsExactly(new TxnOutcome.KvResult(entry, new KvDetails(ttl, ttl, fence)));
+        .containsExactly(new TxnOutcome.KvResult(entry, new KvDetails(ttl, ttl, fence), null));
     assertThat(plain.results()).containsExactly(new TxnOutcome.KvResult(entry));
     assertThat(new TxnCommand(lock).startsTtl()).isTrue();
   }

@@ -1,0 +1,183 @@
+package org.consulkv.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.consulkv.http.RunningApi.MANAGEMENT;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.consulkv.http.listener.RawClient;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(60)
+class KeyHealthReadsTest {
+  private static final String KEYS = "key_prefix \"\" { policy = \"read\" }\n";
+  private static final String NODE = "node \"n\" { policy = \"read\" }\n";
+  private static final String SERVICE = "service \"db\" { policy = \"read\" }\n";
+
+  private final RunningApi api = RunningApi.secured();
+  private final CheckedKeys keys = new CheckedKeys(api);
+
+  @BeforeEach
+  void fill() {
+    keys.check("up", "passing", "output of up");
+    keys.check("slow", "warning", "output of slow");
+    keys.put("p/a?check=n/up");
+    keys.put("p/b?check=n/slow");
+    keys.put("p/c");
+    keys.put("p/d/gone?check=n/gone");
+    keys.put("p/own");
+    keys.bindOwn("p/own");
+  }
+
+  @AfterEach
+  void close() {
+    api.close();
+  }
+
+  private RawClient.Answer get(String target) {
+    return api.send(MANAGEMENT, "GET", "/v1/" + target, "");
+  }
+
+  private JsonNode json(String target) throws IOException {
+    return StreamClient.JSON.readTree(get(target).text());
+  }
+
+  private List<String> names(String target) throws IOException {
+    return json(target).findValuesAsText("Key");
+  }
+
+  private static String filter(String expression) {
+    return "kv/p/?recurse&filter=" + URLEncoder.encode(expression, StandardCharsets.UTF_8);
+  }
+
+  @Test
+  void passingSelectsKeysInEveryFormOfRead() throws IOException {
+    assertThat(names("kv/p/?recurse&passing")).containsExactly("p/a", "p/c");
+    assertThat(names("kv/p/?recurse&passing=false")).hasSize(5);
+    assertThat(names("kv-health/p/?recurse&passing")).containsExactly("p/a", "p/c");
+    assertThat(json("kv/p/?keys&passing&separator=/")).hasToString("[\"p/a\",\"p/c\"]");
+    assertThat(json("kv/p/?recurse&passing&count").path("Count").asInt()).isEqualTo(2);
+    String cursor = get("kv/p/?recurse&passing&limit=1").header("X-Consul-Next-Cursor");
+    assertThat(names("kv/p/?recurse&passing&limit=1&cursor=" + cursor)).containsExactly("p/c");
+    for (String form : List.of("", "&raw", "&details", "&recurse")) {
+      assertThat(get("kv/p/a?passing" + form).status()).isEqualTo(200);
+      assertThat(get("kv/p/b?passing" + form).status()).isEqualTo(404);
+    }
+  }
+
+  @Test
+  void refusesHealthInThePastAndMalformedParameters() {
+    for (String target :
+        List.of(
+            "kv/p/a?passing&at=now",
+            "kv/p/?keys&passing&at=now",
+            filter("Health.Status == passing") + "&at=now",
+            "kv/p/a?passing=maybe",
+            "kv-health/p/a?at=now",
+            "kv-health/")) {
+      assertThat(get(target).status()).as(target).isEqualTo(400);
+    }
+  }
+
+  @Test
+  void filtersSelectTheStatusAndTheChecks() throws IOException {
+    assertThat(names(filter("Health.Status == passing"))).containsExactly("p/a", "p/c");
+    assertThat(names(filter("Health.Checks.Missing == true"))).containsExactly("p/d/gone");
+    assertThat(names(filter("Health.Checks is empty"))).containsExactly("p/c");
+    assertThat(names(filter("slow in Health.Checks.Output"))).containsExactly("p/b");
+  }
+
+  @Test
+  void onlyDetailsOfKeysWithChecksHaveHealth() throws IOException {
+    assertThat(get("kv/p/?recurse&passing").text()).doesNotContain("Health");
+    assertThat(get("kv/p/c?details").text()).doesNotContain("Health");
+    assertThat(get("kv/p/?recurse&details").text()).doesNotContain("Definition", "Changes");
+    JsonNode health = json("kv/p/b?details").at("/0/Health");
+    assertThat(health.path("Status").asText()).isEqualTo("warning");
+    assertThat(health.at("/Checks/0/Output").asText()).isEqualTo("output of slow");
+  }
+
+  @Test
+  void listsTheHealthOfAllKeysWithoutValues() throws IOException {
+    keys.report("p/own", "passing", "200 OK");
+
+    JsonNode all = json("kv-health/p/?recurse");
+
+    assertThat(all.findValues("Value")).isEmpty();
+    assertThat(all.get(2)).hasToString("{\"Key\":\"p/c\",\"Status\":\"passing\",\"Checks\":[]}");
+    assertThat(all.at("/3/Checks/0/Output").asText()).isEqualTo("The check is not in the catalog");
+    assertThat(all.at("/4/DeleteAfter").asText()).isEqualTo("10m0s");
+    assertThat(all.at("/4/Checks/0/Definition/HTTP").asText()).isEqualTo("http://target");
+    assertThat(all.at("/4/Checks/0/Changes").findValuesAsText("Status"))
+        .containsExactly("passing", "critical");
+    assertThat(json("kv-health/p/own").get(0)).isEqualTo(all.get(4));
+    assertThat(get("kv-health/p/").status()).isEqualTo(404);
+  }
+
+  /// Everything that a token can read about the health of the keys.
+  private List<String> views(String token, String key) {
+    String txn = "[{\"KV\":{\"Verb\":\"%s\",\"Key\":\"" + key + "\"}}]";
+    return List.of(
+        api.send(token, "GET", "/v1/kv/" + key + "?details", "").text(),
+        api.send(token, "GET", "/v1/kv/" + key + "?recurse&details", "").text(),
+        api.send(token, "GET", "/v1/kv-health/" + key, "").text(),
+        api.send(token, "GET", "/v1/kv-health/" + key + "?recurse", "").text(),
+        api.send(token, "PUT", "/v1/txn?details", txn.formatted("get")).text(),
+        api.send(token, "PUT", "/v1/txn?details", txn.formatted("get-tree")).text());
+  }
+
+  @Test
+  void showsACheckOnlyToThoseWhoMayReadIt() {
+    String probe = "/v1/" + filter("slow in Health.Checks.Output");
+    for (String rules : List.of(KEYS, KEYS + NODE, KEYS + SERVICE)) {
+      String token = api.token(rules);
+      assertThat(views(token, "p/b"))
+          .allSatisfy(
+              view -> assertThat(view).contains("warning", "Filtered").doesNotContain("slow"));
+      assertThat(api.send(token, "GET", probe, "").status()).isEqualTo(404);
+    }
+    String reader = api.token(KEYS + NODE + SERVICE);
+    assertThat(views(reader, "p/b"))
+        .allSatisfy(view -> assertThat(view).contains("output of slow").doesNotContain("Filtered"));
+    assertThat(api.send(reader, "GET", probe, "").status()).isEqualTo(200);
+    assertThat(views(api.token(NODE + SERVICE), "p/b")).noneMatch(it -> it.contains("warning"));
+  }
+
+  @Test
+  void showsADefinitionOnlyToThoseWhoMayWriteItsNode() {
+    String readsAll = "node_prefix \"\" {policy=\"read\"} service_prefix \"\" {policy=\"read\"}";
+    assertThat(views(api.token(KEYS), "p/own")).noneMatch(view -> view.contains("target"));
+    assertThat(views(api.token(KEYS + readsAll), "p/own"))
+        .allSatisfy(view -> assertThat(view).contains("http://target").doesNotContain("secret"));
+    assertThat(views(api.token(KEYS + "node \"n\" { policy = \"write\" }"), "p/own"))
+        .filteredOn(view -> view.contains("secret"))
+        .hasSize(2);
+  }
+
+  @Test
+  void theIndexRisesOnlyForThoseWhoAskForWhatChanged() {
+    List<String> plain = List.of("kv/p/a", "kv/p/?recurse", filter("Size > 0"));
+    List<String> statuses =
+        List.of("kv/p/a?passing", "kv/p/?keys&passing", filter("Health.Status == passing"));
+    List<String> outputs = List.of("kv/p/a?details", "kv/p/?recurse&details", "kv-health/p/a");
+    long start = api.index();
+
+    keys.check("up", "passing", "other output");
+    assertThat(outputs).allMatch(target -> index(target) > start);
+    assertThat(statuses).allMatch(target -> index(target) <= start);
+
+    keys.check("up", "critical", "other output");
+    assertThat(statuses).allMatch(target -> index(target) > start);
+    assertThat(plain).allMatch(target -> index(target) <= start);
+  }
+
+  private long index(String target) {
+    return Long.parseLong(get(target).header("X-Consul-Index"));
+  }
+}

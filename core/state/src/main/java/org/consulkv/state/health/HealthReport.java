@@ -1,0 +1,44 @@
+package org.consulkv.state.health;
+
+import java.time.Duration;
+import java.util.List;
+import org.consulkv.ports.Bytes;
+import org.consulkv.state.health.KeyHealth.CheckState;
+
+/// The health of a key with the outputs of its checks, for display.
+///
+/// @param sinceMillis as [KeyHealth#sinceMillis]
+/// @param filtered whether checks or definitions were left out that the caller may not read
+public record HealthReport(
+    String status,
+    long sinceMillis,
+    Duration deleteAfter,
+    List<CheckReport> checks,
+    boolean filtered) {
+  /// A key without checks.
+  public static final HealthReport UNCHECKED = of(KeyHealth.UNCHECKED, List.of());
+
+  /// @param service the name of the service that it checks; empty if there is none
+  /// @param target empty unless it is the key's own check
+  /// @param definition JSON; empty unless it is the key's own check
+  public record CheckReport(
+      CheckState state,
+      String service,
+      String type,
+      String target,
+      Bytes definition,
+      String output) {
+    public CheckReport withoutDefinition() {
+      return new CheckReport(state, service, type, target, Bytes.EMPTY, output);
+    }
+  }
+
+  public HealthReport {
+    checks = List.copyOf(checks);
+  }
+
+  static HealthReport of(KeyHealth health, List<CheckReport> checks) {
+    return new HealthReport(
+        health.status(), health.sinceMillis(), health.deleteAfter(), checks, false);
+  }
+}
