@@ -80,7 +80,8 @@ class RpcPermissionsTest {
           "cluster.adopt",
           "cluster.leave",
           "cluster.checksums",
-          "cluster.identity");
+          "cluster.identity",
+          "key-checks.server-report");
 
   private static final String GOSSIP_KEY = "pUqJrVyVRj5jsiYEkM/tFQYfWyJIv4s3XkvDwy7Cu5s=";
   private static final String READ_KEY = "key \"key\" { policy = \"read\" }";
@@ -150,6 +151,16 @@ class RpcPermissionsTest {
           new Call(
               "node_prefix \"new\" { policy = \"write\" }",
               RpcPermissionsTest::newNode,
+              String::isEmpty);
+      case "key-checks.assigned" ->
+          new Call(
+              "node \"n\" { policy = \"write\" }",
+              secret -> message(1, "n", 2, 1, 4, secret),
+              "\b\1"::equals);
+      case "key-checks.report" ->
+          new Call(
+              "node \"n\" { policy = \"write\" }",
+              secret -> message(1, "n", 4, secret),
               String::isEmpty);
       case "dns" -> new Call(both, RpcPermissionsTest::question, ADDRESS);
       case "dns.watch" -> new Call(both, secret -> message(1, question(secret)), ADDRESS);

@@ -61,13 +61,18 @@ public final class CheckRunners implements AutoCloseable {
   /// Starts a check, and stops the one with the same id. The definition must be valid, see
   /// [CheckDefinition#fault]. Its initial status is not reported.
   public void start(CheckDefinition check) {
+    start(check, PeriodicCheck.interval(check));
+  }
+
+  /// As [#start(CheckDefinition)], with the first run within this positive time at the latest.
+  public void start(CheckDefinition check, Duration within) {
     if (check.hasSeveralProbes()) {
       LOG.atWarn()
           .addKeyValue("check", check.id())
           .addKeyValue("runs", check.type())
           .log("check defines several types, but only one runs; register one check for each");
     }
-    RunningCheck started = runner(check);
+    RunningCheck started = runner(check, within);
     RunningCheck replaced = running.put(FoldedName.of(check.id()), started);
     if (replaced != null) {
       replaced.stop();
@@ -109,14 +114,15 @@ public final class CheckRunners implements AutoCloseable {
     probers.close();
   }
 
-  private RunningCheck runner(CheckDefinition check) {
+  private RunningCheck runner(CheckDefinition check, Duration within) {
     int outputLimit = outputLimit(check);
     return switch (check.probe()) {
       case Probe.Ttl _ -> new TtlCheck(check, timers, reporter, outputLimit);
       case Probe.Alias alias -> new AliasCheck(check, alias, aliases, reporter, outputLimit);
       case Probe.Active probe -> {
         Prober prober = probers.prober(probe, check, outputLimit);
-        long delayNanos = randomSource.below(PeriodicCheck.interval(check).toNanos());
+        long delayNanos =
+            randomSource.below(Math.min(PeriodicCheck.interval(check).toNanos(), within.toNanos()));
         Duration firstDelay = Duration.ofNanos(delayNanos);
         yield new PeriodicCheck(check, prober, clock, timers, reporter, outputLimit, firstDelay);
       }

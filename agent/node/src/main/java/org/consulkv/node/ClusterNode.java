@@ -15,6 +15,9 @@ import org.consulkv.node.cluster.AgentNetwork;
 import org.consulkv.node.cluster.ClusterMembership;
 import org.consulkv.node.cluster.ServerDirectory;
 import org.consulkv.node.cluster.VerifiedServers;
+import org.consulkv.node.keycheck.KeyCheckClient;
+import org.consulkv.node.keycheck.RemoteKeyCheckClient;
+import org.consulkv.node.keycheck.ServerKeyCheckClient;
 import org.consulkv.node.lifecycle.AgentDependencies;
 import org.consulkv.node.limit.RequestLimiter;
 import org.consulkv.node.local.CatalogCheckSource;
@@ -51,6 +54,7 @@ import org.jspecify.annotations.Nullable;
 /// @param rpcMethods the methods for calls from other agents, which only call servers
 /// @param catalog accesses the catalog, locally or through a server
 /// @param aliases watches the checks of other nodes
+/// @param keyChecks gets the own checks of keys that this agent runs, and stores their results
 /// @param tokens the tokens that this agent uses for its own calls
 record ClusterNode(
     @Nullable ServerNode serverNode,
@@ -61,6 +65,7 @@ record ClusterNode(
     RequestLimiter requestLimiter,
     CatalogClient catalog,
     CatalogCheckSource aliases,
+    KeyCheckClient keyChecks,
     ReloadableConfig reloadable,
     AgentTokens tokens)
     implements AutoCloseable {
@@ -112,6 +117,8 @@ record ClusterNode(
         new RequestLimiter(() -> reloadable.limits().requests(), dependencies.clock(), metrics);
     var catalog = new ServerCatalogClient(server, router, node.rpcMethods().audit());
     new CatalogRpcHandler(server, catalog, limiter).addTo(node.rpcMethods());
+    var keyChecks = new ServerKeyCheckClient(server, router);
+    keyChecks.addTo(node.rpcMethods(), limiter);
     new AutoEncryptHandler(server, reloadable.agentTls(), config.node(), dependencies.clock())
         .addTo(node.rpcMethods());
     new RemoteQueryHandler(server.calls()).addTo(node.rpcMethods());
@@ -129,6 +136,7 @@ record ClusterNode(
         limiter,
         catalog,
         CatalogCheckSource.of(server, dependencies.timers(), dependencies.randomSource()),
+        keyChecks,
         reloadable,
         tokens);
   }
@@ -162,6 +170,7 @@ record ClusterNode(
         new RequestLimiter(() -> RequestLimitConfig.DEFAULT, dependencies.clock(), metrics),
         new RemoteCatalogClient(router, tokens::agent),
         new RemoteCheckSource(router, dependencies.timers(), dependencies.randomSource()),
+        new RemoteKeyCheckClient(router, config.node().name(), tokens::agent),
         reloadable,
         tokens);
   }

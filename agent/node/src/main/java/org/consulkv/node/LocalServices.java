@@ -3,11 +3,14 @@ package org.consulkv.node;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import org.consulkv.checks.CheckListener;
 import org.consulkv.checks.CheckRunners;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.node.cluster.ClusterMembership;
 import org.consulkv.node.coordinate.CoordinateReporter;
+import org.consulkv.node.keycheck.KeyCheckRunner;
 import org.consulkv.node.lifecycle.AgentDependencies;
 import org.consulkv.node.lifecycle.AgentException;
 import org.consulkv.node.lifecycle.DataDirectory;
@@ -16,6 +19,7 @@ import org.consulkv.node.local.DeferredOutputs;
 import org.consulkv.node.local.LocalAliasSource;
 import org.consulkv.node.local.LocalState;
 import org.consulkv.node.local.Registrations;
+import org.consulkv.node.metrics.GaugeMetric;
 import org.consulkv.node.metrics.Metrics;
 import org.consulkv.node.sync.AntiEntropy;
 import org.consulkv.node.sync.CatalogEntryWatch;
@@ -37,6 +41,7 @@ final class LocalServices implements AutoCloseable {
   private final AntiEntropy antiEntropy;
   private final CatalogEntryWatch entryWatch;
   private final ProxyDefaultsWatch defaultsWatch;
+  private final KeyCheckRunner keyChecks;
   private final Optional<CoordinateReporter> coordinate;
 
   private LocalServices(
@@ -48,6 +53,7 @@ final class LocalServices implements AutoCloseable {
       AntiEntropy antiEntropy,
       CatalogEntryWatch entryWatch,
       ProxyDefaultsWatch defaultsWatch,
+      KeyCheckRunner keyChecks,
       Optional<CoordinateReporter> coordinate) {
     this.state = state;
     this.deferrals = deferrals;
@@ -57,6 +63,7 @@ final class LocalServices implements AutoCloseable {
     this.antiEntropy = antiEntropy;
     this.entryWatch = entryWatch;
     this.defaultsWatch = defaultsWatch;
+    this.keyChecks = keyChecks;
     this.coordinate = coordinate;
   }
 
@@ -77,20 +84,22 @@ final class LocalServices implements AutoCloseable {
             dependencies.clock(),
             deferrals,
             node.tokens());
-    CheckRunners runners =
-        new CheckRunners(
-            config.checks().settings(),
-            dependencies.clock(),
-            dependencies.timers(),
-            dependencies.randomSource(),
-            new LocalAliasSource(
-                state,
-                node.aliases(),
-                node.newTokenSource(config.acl()),
-                node.tokens()::agent,
-                dependencies.timers()),
-            state::report,
-            node.tls()::checks);
+    Function<CheckListener, CheckRunners> newRunners =
+        listener ->
+            new CheckRunners(
+                config.checks().settings(),
+                dependencies.clock(),
+                dependencies.timers(),
+                dependencies.randomSource(),
+                new LocalAliasSource(
+                    state,
+                    node.aliases(),
+                    node.newTokenSource(config.acl()),
+                    node.tokens()::agent,
+                    dependencies.timers()),
+                listener,
+                node.tls()::checks);
+    CheckRunners runners = newRunners.apply(state::report);
     Registrations registrations =
         new Registrations(
             state,
@@ -126,6 +135,16 @@ final class LocalServices implements AutoCloseable {
             virtual,
             registrations::defaults);
     registrations.onProxy(defaultsWatch::start);
+    var keyChecks =
+        new KeyCheckRunner(
+            config.node().name(),
+            node.keyChecks(),
+            newRunners,
+            config.checks().updateInterval(),
+            dependencies.timers(),
+            dependencies.randomSource());
+    afterTokensExist(dependencies, virtual).execute(keyChecks::start);
+    metrics.gauge(GaugeMetric.KV_CHECKS_RUNNING, keyChecks::size);
     return new LocalServices(
         state,
         deferrals,
@@ -140,6 +159,7 @@ final class LocalServices implements AutoCloseable {
             dependencies.randomSource(),
             antiEntropy::syncAll),
         defaultsWatch,
+        keyChecks,
         coordinate(config, dependencies, cluster, node));
   }
 
@@ -185,6 +205,7 @@ final class LocalServices implements AutoCloseable {
     }
     deferrals.interval(config.checks().updateInterval());
     runners.discardOutput(config.checks().discardOutput());
+    keyChecks.reload(config.checks().updateInterval(), config.checks().discardOutput());
     state.node(NodeRegistration.of(config, state.node().id()));
   }
 
@@ -204,6 +225,7 @@ final class LocalServices implements AutoCloseable {
   void stopSyncing() {
     entryWatch.close();
     defaultsWatch.close();
+    keyChecks.close();
     antiEntropy.close();
   }
 

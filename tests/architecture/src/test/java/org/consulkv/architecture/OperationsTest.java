@@ -74,6 +74,8 @@ class OperationsTest {
           "creates the configuration entries of its own configuration",
           "node.acl.Authenticator",
           "authenticates the agent's recovery token",
+          "node.keycheck.ServerKeyCheckClient",
+          "runs the checks that keys have on a server's own node",
           "node.secure.InitialTokens",
           "creates the first tokens of a cluster",
           "node.sync.LeaderCatalogClient",

@@ -33,7 +33,7 @@ public final class DeferredOutputs {
   /// Delays the check's output. Returns false if delays are disabled.
   ///
   /// @param due called after the delay, unless it is cancelled before
-  boolean defer(String checkId, Runnable due) {
+  public boolean defer(String checkId, Runnable due) {
     long nanos = interval.toNanos();
     if (nanos <= 0) {
       return false;
@@ -50,11 +50,11 @@ public final class DeferredOutputs {
   /// Ends a delay whose time is up.
   ///
   /// @return false if it was cancelled meanwhile
-  boolean endDelay(String checkId) {
+  public boolean endDelay(String checkId) {
     return pending.remove(checkId) != null;
   }
 
-  void cancel(String checkId) {
+  public void cancel(String checkId) {
     Scheduled timer = pending.remove(checkId);
     if (timer != null) {
       timer.cancel();

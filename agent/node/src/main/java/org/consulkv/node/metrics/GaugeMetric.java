@@ -22,6 +22,8 @@ public enum GaugeMetric implements Metric {
       "servers",
       "Servers whose checksum of the data differs from this one's. Not in Consul."),
   CACHE_ENTRIES_COUNT("cache.entries_count", "responses", "Responses in the agent's cache."),
+  KV_CHECKS_RUNNING(
+      "kv.checks.running", "checks", "Own checks of keys that this agent runs. Not in Consul."),
   LEADER_REPLICATION_ACL_POLICIES_INDEX(
       "leader.replication.acl-policies.index",
       "index",

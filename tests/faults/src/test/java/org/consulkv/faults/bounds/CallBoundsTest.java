@@ -151,6 +151,16 @@ class CallBoundsTest {
           Example.of(READ, secret -> Message.of(1, "load-1", 2, "s1", 4, secret));
       case "catalog.change" ->
           Example.of("service \"mine\" {policy=\"write\"}", CallBoundsTest::registration);
+      case "key-checks.assigned" ->
+          Example.of(
+              "node \"load-1\" {policy=\"write\"}",
+              secret -> Message.of(1, "load-1", 2, 1, 4, secret));
+      case "key-checks.report" ->
+          Example.of(
+              "node \"load-1\" {policy=\"write\"}",
+              secret ->
+                  Message.of(
+                      1, "load-1", 2, Message.of(1, "id", 2, "passing", 3, "output"), 4, secret));
       case "dns" -> Example.of(READ, CallBoundsTest::question);
       case "dns.watch" -> Example.of(READ, secret -> Message.of(1, question(secret)));
       case "query.execute" ->

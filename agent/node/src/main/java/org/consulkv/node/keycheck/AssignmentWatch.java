@@ -1,0 +1,135 @@
+package org.consulkv.node.keycheck;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.consulkv.base.time.Durations;
+import org.consulkv.ports.AsyncErrors;
+import org.consulkv.ports.RandomSource;
+import org.consulkv.ports.Timers;
+import org.consulkv.ports.Timers.Scheduled;
+import org.consulkv.server.keycheck.Assignment;
+import org.consulkv.server.keycheck.AssignmentPage;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Follows the checks that this agent has to run, with one blocking call. While it fails, the agent
+/// continues with the checks that it has.
+///
+/// Threading: guarded by its own lock, which is not held during calls of the client.
+final class AssignmentWatch implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger("agent");
+
+  /// Follows a change, for each of its pages. It combines the changes that follow.
+  private static final Duration PAUSE = Duration.ofMillis(200);
+
+  /// The pause after a failure doubles up to the maximum.
+  private static final Duration MAX_RETRY_PAUSE = Duration.ofSeconds(10);
+
+  private final KeyCheckClient client;
+  private final Timers timers;
+  private final RandomSource randomSource;
+  private final Consumer<List<Assignment>> listener;
+
+  private long digest;
+  private Duration retryPause = PAUSE;
+  private boolean closed;
+  private @Nullable Scheduled timer;
+  private @Nullable CompletableFuture<?> pending;
+
+  /// @param listener receives all checks after each change
+  AssignmentWatch(
+      KeyCheckClient client,
+      Timers timers,
+      RandomSource randomSource,
+      Consumer<List<Assignment>> listener) {
+    this.client = client;
+    this.timers = timers;
+    this.randomSource = randomSource;
+    this.listener = listener;
+  }
+
+  synchronized void start() {
+    if (!closed) {
+      queryAfter(Duration.ZERO);
+    }
+  }
+
+  private void queryAfter(Duration pause) {
+    timer = timers.after(pause, () -> query("", new ArrayList<>(), 1));
+  }
+
+  private void query(String from, List<Assignment> checks, int pages) {
+    CompletableFuture<AssignmentPage> answer = client.awaitAssigned(digest(), from);
+    if (!track(answer)) {
+      answer.cancel(false);
+      return;
+    }
+    var _ =
+        answer.whenComplete((page, failure) -> {
+          if (failure != null) {
+            failed(failure);
+            return;
+          }
+          checks.addAll(page.checks());
+          if (page.next().isEmpty()) {
+            received(page.changed(), checks, pages);
+          } else {
+            query(page.next(), checks, pages + 1);
+          }
+        });
+  }
+
+  private synchronized long digest() {
+    return digest;
+  }
+
+  private synchronized boolean track(CompletableFuture<?> answer) {
+    pending = answer;
+    return !closed;
+  }
+
+  /// The digest is that of what was received, so a change between two pages ends the next wait.
+  private synchronized void received(boolean changed, List<Assignment> checks, int pages) {
+    if (closed) {
+      return;
+    }
+    retryPause = PAUSE;
+    if (changed) {
+      digest = checks.stream().mapToLong(Assignment::digest).sum();
+      listener.accept(checks);
+    }
+    queryAfter(Durations.multiply(PAUSE, pages));
+  }
+
+  /// Anti-entropy fails for the same reasons, and warns of them.
+  private synchronized void failed(Throwable failure) {
+    if (closed) {
+      return;
+    }
+    LOG.atDebug()
+        .addKeyValue("error", AsyncErrors.cause(failure).getMessage())
+        .log("failed to get the checks of keys, will retry");
+    queryAfter(randomSource.around(retryPause));
+    retryPause = Collections.min(List.of(Durations.multiply(retryPause, 2), MAX_RETRY_PAUSE));
+  }
+
+  @Override
+  public void close() {
+    CompletableFuture<?> open;
+    synchronized (this) {
+      closed = true;
+      open = pending;
+      if (timer != null) {
+        timer.cancel();
+      }
+    }
+    if (open != null) {
+      open.cancel(false);
+    }
+  }
+}

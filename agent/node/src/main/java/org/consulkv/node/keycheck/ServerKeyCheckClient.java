@@ -1,0 +1,157 @@
+package org.consulkv.node.keycheck;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.consulkv.node.keycheck.KeyCheckCalls.AssignmentQuery;
+import org.consulkv.node.keycheck.KeyCheckCalls.ResultBatch;
+import org.consulkv.node.keycheck.KeyCheckCalls.ResultsStored;
+import org.consulkv.node.limit.RequestLimiter;
+import org.consulkv.node.router.CallWorkers;
+import org.consulkv.node.router.Router;
+import org.consulkv.node.router.RpcErrors;
+import org.consulkv.ports.AuditTrail;
+import org.consulkv.ports.Bytes;
+import org.consulkv.ports.rpc.CallAudit;
+import org.consulkv.ports.rpc.CallerRole;
+import org.consulkv.ports.rpc.RpcException;
+import org.consulkv.ports.rpc.RpcMethods;
+import org.consulkv.ports.rpc.RpcPeer;
+import org.consulkv.server.Server;
+import org.consulkv.server.access.Caller;
+import org.consulkv.server.keycheck.AssignmentPage;
+import org.consulkv.server.keycheck.KeyCheckOperations;
+import org.consulkv.server.log.Consistency;
+import org.consulkv.state.Indexed;
+import org.consulkv.state.codec.CallMethod;
+import org.consulkv.state.kv.ExtendedKvCommand.CheckResult;
+
+/// Serves a server's own agent, and the calls of other agents. The own agent needs no token: each
+/// of its checks was bound by a caller that may write its node.
+///
+/// Threading: thread-safe.
+public final class ServerKeyCheckClient implements KeyCheckClient {
+  /// Three bytes for each UTF-16 unit, and the ids and statuses.
+  private static final int MAX_REPORT_BYTES = 4 * MAX_OUTPUTS_LENGTH;
+
+  private static final Bytes STORED = KeyCheckCalls.REPORT.encodeResponse(new ResultsStored());
+
+  private final Server server;
+  private final Router router;
+  private final String node;
+
+  public ServerKeyCheckClient(Server server, Router router) {
+    this.server = server;
+    this.router = router;
+    node = server.config().nodeName();
+  }
+
+  @Override
+  public CompletableFuture<AssignmentPage> awaitAssigned(long digest, String from) {
+    return await(Caller.SYSTEM, new KeyCheckOperations.Assigned(node, digest, from));
+  }
+
+  @Override
+  public CompletableFuture<Void> report(List<CheckResult> results) {
+    return serverReport(new ResultBatch(node, results, false, ""));
+  }
+
+  public void addTo(RpcMethods methods, RequestLimiter limiter) {
+    methods.on(
+        KeyCheckCalls.ASSIGNED.name(),
+        request -> assigned(KeyCheckCalls.ASSIGNED.decodeRequest(request)));
+    onReport(
+        methods,
+        KeyCheckCalls.REPORT,
+        batch -> {
+          limiter.admit(
+              server.leads() ? RequestLimiter.Kind.LEADER_WRITE : RequestLimiter.Kind.WRITE,
+              KeyCheckCalls.REPORT.name(),
+              () -> "agent");
+          return agentReport(methods.audit(), batch);
+        });
+    onReport(methods.openTo(CallerRole.SERVER), KeyCheckCalls.SERVER_REPORT, this::serverReport);
+  }
+
+  private static void onReport(
+      RpcMethods methods,
+      CallMethod<ResultBatch, ResultsStored> method,
+      Function<ResultBatch, CompletableFuture<Void>> store) {
+    methods
+        .accepting(MAX_REPORT_BYTES)
+        .on(
+            method.name(),
+            request ->
+                RpcErrors.translate(
+                    () -> store.apply(method.decodeRequest(request)).thenApply(_ -> STORED)));
+  }
+
+  private CompletableFuture<Bytes> assigned(AssignmentQuery query) {
+    var read = new KeyCheckOperations.Assigned(query.node(), query.digest(), query.from());
+    return RpcErrors.translateCancellable(
+        server.calls().asCaller(query.token(), AuditTrail.NONE, caller -> await(caller, read)),
+        KeyCheckCalls.ASSIGNED::encodeResponse);
+  }
+
+  /// The barrier keeps a server that lags from starting removed checks, or stopping new ones.
+  private CompletableFuture<AssignmentPage> await(Caller caller, KeyCheckOperations.Assigned read) {
+    var ended = new CompletableFuture<Void>();
+    CompletableFuture<AssignmentPage> page =
+        server
+            .operations()
+            .barrier(Consistency.DEFAULT)
+            .thenComposeAsync(
+                _ -> {
+                  long index = server.operations().index();
+                  var wait =
+                      server.calls().await(caller, read, index, MAX_WAIT, CallWorkers::execute);
+                  var _ = ended.thenRun(() -> wait.cancel(false));
+                  return wait;
+                },
+                CallWorkers::execute)
+            .thenApply(Indexed::value);
+    var _ = page.whenComplete((_, _) -> ended.complete(null));
+    return page;
+  }
+
+  private CompletableFuture<Void> agentReport(CallAudit audit, ResultBatch batch) {
+    var report = new KeyCheckOperations.Report(batch.node(), batch.results());
+    return audit.run(
+        new CallAudit.Call(
+            KeyCheckCalls.REPORT.name(),
+            "report",
+            RpcPeer.current(),
+            batch.token(),
+            report::resources),
+        trail ->
+            onLeader(
+                KeyCheckCalls.REPORT,
+                batch,
+                () -> server.calls().run(batch.token(), trail, report)));
+  }
+
+  private CompletableFuture<Void> serverReport(ResultBatch batch) {
+    var report = new KeyCheckOperations.Report(batch.node(), batch.results());
+    return onLeader(
+        KeyCheckCalls.SERVER_REPORT, batch, () -> server.operations().run(Caller.SYSTEM, report));
+  }
+
+  private CompletableFuture<Void> onLeader(
+      CallMethod<ResultBatch, ResultsStored> method,
+      ResultBatch batch,
+      Supplier<CompletableFuture<Void>> here) {
+    if (router.leads()) {
+      return here.get();
+    }
+    if (batch.onlyLeader()) {
+      return CompletableFuture.failedFuture(
+          new RpcException(RpcException.Reason.NO_LEADER, "not the leader"));
+    }
+    var forwarded = new ResultBatch(batch.node(), batch.results(), true, batch.token());
+    return router
+        .toLeader(RemoteKeyCheckClient.call(router, method, forwarded))
+        .thenCompose(
+            answer -> answer.isPresent() ? CompletableFuture.completedFuture(null) : here.get());
+  }
+}

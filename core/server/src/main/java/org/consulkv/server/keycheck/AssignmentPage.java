@@ -1,0 +1,15 @@
+package org.consulkv.server.keycheck;
+
+import java.util.List;
+
+/// A part of the checks that one agent has to run, in the order of their ids.
+///
+/// @param changed false if the agent already runs exactly the right ones; none are listed then
+/// @param next the id at which the next page starts; empty if this is the last
+public record AssignmentPage(boolean changed, List<Assignment> checks, String next) {
+  static final AssignmentPage UNCHANGED = new AssignmentPage(false, List.of(), "");
+
+  public AssignmentPage {
+    checks = List.copyOf(checks);
+  }
+}

@@ -1,0 +1,187 @@
+package org.consulkv.server.keycheck;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.consulkv.server.access.Permission;
+import org.consulkv.server.access.ResultFilter;
+import org.consulkv.server.catalog.AgentPermissions;
+import org.consulkv.server.error.ApiException;
+import org.consulkv.server.error.ErrorKind;
+import org.consulkv.server.log.CommandProposer;
+import org.consulkv.server.operation.Action;
+import org.consulkv.server.operation.Context;
+import org.consulkv.server.operation.Read;
+import org.consulkv.server.operation.ReadContext;
+import org.consulkv.state.Index;
+import org.consulkv.state.Indexed;
+import org.consulkv.state.Snapshot;
+import org.consulkv.state.catalog.CatalogTables.NodeScopedId;
+import org.consulkv.state.catalog.Check;
+import org.consulkv.state.kv.Binding.OwnCheck;
+import org.consulkv.state.kv.BindingTables;
+import org.consulkv.state.kv.BindingTables.BoundKey;
+import org.consulkv.state.kv.ExtendedKvCommand;
+import org.consulkv.state.kv.ExtendedKvCommand.CheckResult;
+import org.consulkv.state.kv.Key;
+import org.consulkv.state.radix.TreeScan;
+import org.consulkv.state.radix.WatchSet;
+import org.jspecify.annotations.Nullable;
+
+/// The operations on the checks that keys bring with them.
+public final class KeyCheckOperations {
+  /// The length of the longest output, in UTF-16 units. It exceeds what a probe returns by default.
+  public static final int MAX_OUTPUT_LENGTH = 6 * 1024;
+
+  private static final int PAGE_BYTES = 512 * 1024;
+  private static final int BYTES_PER_CHECK = 64;
+  private static final Set<String> STATUSES = Set.of(Check.PASSING, Check.WARNING, Check.CRITICAL);
+
+  private KeyCheckOperations() {}
+
+  /// The checks that the agent of a node has to run. Definitions may have secrets, so it needs the
+  /// permission with which they are registered.
+  ///
+  /// No index says when the checks of one node last changed, so the agent states what it has. The
+  /// result's index is above that of the state exactly if that differs. A blocking query therefore
+  /// passes the current index.
+  ///
+  /// @param digest see [Assignment#digest]
+  /// @param from see [AssignmentPage#next]; empty for the first page
+  public record Assigned(String node, long digest, String from) implements Read<AssignmentPage> {
+    @Override
+    public Permission permission(Context context) {
+      return AgentPermissions.toWriteNode(node);
+    }
+
+    @Override
+    public ResultFilter<AssignmentPage> filter() {
+      return ResultFilter.none();
+    }
+
+    @Override
+    public Indexed<AssignmentPage> evaluate(ReadContext context) {
+      Snapshot state = context.snapshot();
+      return from.isEmpty() && currentDigest(context) == digest
+          ? state.indexed(0, AssignmentPage.UNCHANGED)
+          : state.indexed(state.index() + 1, page(scan(context)));
+    }
+
+    private long currentDigest(ReadContext context) {
+      long sum = 0;
+      TreeScan<BoundKey> rows = scan(context);
+      for (Assignment check = next(rows); check != null; check = next(rows)) {
+        sum += check.digest();
+      }
+      return sum;
+    }
+
+    private AssignmentPage page(TreeScan<BoundKey> rows) {
+      rows.skipTo(Index.nameKey(node, from));
+      List<Assignment> checks = new ArrayList<>();
+      long bytes = 0;
+      Assignment check = next(rows);
+      for (; check != null && bytes < PAGE_BYTES; check = next(rows)) {
+        checks.add(check);
+        bytes += BYTES_PER_CHECK + check.definition().length();
+      }
+      return new AssignmentPage(true, checks, check == null ? "" : check.id());
+    }
+
+    private TreeScan<BoundKey> scan(ReadContext context) {
+      return context
+          .snapshot()
+          .prefix(BindingTables.OWN_CHECK, Index.nameKey(node), context.watches());
+    }
+
+    private static @Nullable Assignment next(TreeScan<BoundKey> rows) {
+      for (BoundKey row = rows.next(); row != null; row = rows.next()) {
+        OwnCheck own = row.binding().own();
+        if (own != null && isProbed(row)) {
+          return new Assignment(row.ownId(), own.type(), own.definition());
+        }
+      }
+      return null;
+    }
+  }
+
+  /// Stores the results of an agent. Those that change nothing are not logged, so an agent may
+  /// repeat them. Those for TTL checks are skipped, because a heartbeat needs `key:write`.
+  public record Report(String node, List<CheckResult> results) implements Action<Void> {
+    @Override
+    public void validate() {
+      results.forEach(result -> requireValid(result.status(), result.output()));
+    }
+
+    @Override
+    public Permission permission(Context context) {
+      return AgentPermissions.toWriteNode(node);
+    }
+
+    @Override
+    public List<String> resources() {
+      return List.of("node:" + node);
+    }
+
+    @Override
+    public boolean needsCurrentState(Context context) {
+      return true;
+    }
+
+    @Override
+    public CompletableFuture<Void> run(Context context) {
+      List<CheckResult> changes =
+          results.stream().filter(result -> isChange(context.snapshot(), result)).toList();
+      if (changes.isEmpty()) {
+        return CompletableFuture.completedFuture(null);
+      }
+      return context
+          .component(CommandProposer.class)
+          .automatic()
+          .propose(new ExtendedKvCommand.Report(node, changes))
+          .thenAccept(_ -> {});
+    }
+
+    private boolean isChange(Snapshot state, CheckResult result) {
+      return state
+          .first(BindingTables.OWN_CHECK, new NodeScopedId(node, result.ownId()), WatchSet.NONE)
+          .filter(row -> isProbed(row) && !isStored(state, row.key(), result))
+          .isPresent();
+    }
+  }
+
+  private static boolean isProbed(BoundKey row) {
+    OwnCheck own = row.binding().own();
+    return own != null && own.ttl().isZero();
+  }
+
+  /// Whether the key's own check has reported this result last.
+  static boolean isStored(Snapshot state, Key key, CheckResult result) {
+    return hasReported(state, key, result.status())
+        && state
+            .first(BindingTables.OUTPUT_ID, key, WatchSet.NONE)
+            .map(BindingTables.OwnOutput::output)
+            .orElse("")
+            .equals(result.output());
+  }
+
+  static boolean hasReported(Snapshot state, Key key, String status) {
+    return state
+        .first(BindingTables.STATUS_ID, key, WatchSet.NONE)
+        .filter(row -> row.reported() && row.history().status().equals(status))
+        .isPresent();
+  }
+
+  private static void requireValid(String status, String output) {
+    if (!STATUSES.contains(status)) {
+      throw new ApiException(
+          ErrorKind.BAD_REQUEST, "Invalid status: must be passing, warning or critical");
+    }
+    if (output.length() > MAX_OUTPUT_LENGTH) {
+      throw new ApiException(
+          ErrorKind.BAD_REQUEST,
+          "Invalid output of a check: longer than " + MAX_OUTPUT_LENGTH + " characters");
+    }
+  }
+}
