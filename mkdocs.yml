@@ -41,6 +41,7 @@ nav:
       - Tutorial: guides/tutorial.md
       - Key-value store: guides/kv.md
       - Status of checks: guides/check-status.md
+      - Keys with health: guides/key-health.md
       - Streams: guides/streams.md
       - Locks: guides/locks.md
       - Java: guides/jvm.md

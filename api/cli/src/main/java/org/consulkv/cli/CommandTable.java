@@ -37,16 +37,20 @@ import org.consulkv.cli.event.Keyring;
 import org.consulkv.cli.event.Rtt;
 import org.consulkv.cli.excluded.ExcludedCommands;
 import org.consulkv.cli.health.Health;
+import org.consulkv.cli.kv.KvBind;
 import org.consulkv.cli.kv.KvDelete;
 import org.consulkv.cli.kv.KvDiff;
 import org.consulkv.cli.kv.KvExport;
 import org.consulkv.cli.kv.KvGet;
+import org.consulkv.cli.kv.KvHealth;
+import org.consulkv.cli.kv.KvHeartbeat;
 import org.consulkv.cli.kv.KvHistory;
 import org.consulkv.cli.kv.KvImport;
 import org.consulkv.cli.kv.KvPurge;
 import org.consulkv.cli.kv.KvPut;
 import org.consulkv.cli.kv.KvRenew;
 import org.consulkv.cli.kv.KvRollback;
+import org.consulkv.cli.kv.KvUnbind;
 import org.consulkv.cli.lock.Lock;
 import org.consulkv.cli.migrate.MigrateFollow;
 import org.consulkv.cli.operator.AutopilotGetConfig;
@@ -137,16 +141,20 @@ final class CommandTable {
           "join",
           "keygen",
           "keyring",
+          "kv bind",
           "kv delete",
           "kv diff",
           "kv export",
           "kv get",
+          "kv health",
+          "kv heartbeat",
           "kv history",
           "kv import",
           "kv purge",
           "kv put",
           "kv renew",
           "kv rollback",
+          "kv unbind",
           "leave",
           "lock",
           "login",
@@ -231,16 +239,20 @@ final class CommandTable {
       case "info" -> new AgentInfo();
       case "join" -> new Join();
       case "keygen" -> new Keygen();
+      case "kv bind" -> new KvBind();
       case "kv delete" -> new KvDelete();
       case "kv diff" -> new KvDiff();
       case "kv export" -> new KvExport();
       case "kv get" -> new KvGet();
+      case "kv health" -> new KvHealth();
+      case "kv heartbeat" -> new KvHeartbeat();
       case "kv history" -> new KvHistory();
       case "kv import" -> new KvImport();
       case "kv put" -> new KvPut();
       case "kv purge" -> new KvPurge();
       case "kv renew" -> new KvRenew();
       case "kv rollback" -> new KvRollback();
+      case "kv unbind" -> new KvUnbind();
       case "leave" -> new Leave();
       case "members" -> new Members();
       case "monitor" -> new Monitor();

@@ -42,7 +42,7 @@ class CliTest {
     assertThat(shell.run(word)).isZero();
     assertThat(shell.out()).contains("Commands:\n  acl ");
     assertThat(shell.run("kv", word)).isZero();
-    assertThat(shell.out()).contains("  get       Reads");
+    assertThat(shell.out()).contains("  get        Reads");
     assertThat(shell.run("kv", "get", "some-key", word)).isZero();
     assertThat(shell.out()).startsWith("Usage: consul kv get [options] [KEY]\n");
   }
@@ -54,7 +54,7 @@ class CliTest {
     assertThat(shell.err()).contains("Commands:\n  acl ");
     assertThat(shell.run("kv")).isEqualTo(1);
     assertThat(shell.run("kv", "nosuch")).isEqualTo(1);
-    assertThat(shell.err()).contains("Commands:\n  delete ");
+    assertThat(shell.err()).contains("Commands:\n  bind ");
     assertThat(shell.out()).isEmpty();
   }
 

@@ -20,7 +20,7 @@ class CompleterTest {
           'consul connect envoy '              | pipe-bootstrap
           'consul -auto'                       | -autocomplete-install -autocomplete-uninstall
           'consul kv -'                        | -help
-          'consul kv put -t'                   | -ttl -tls-server-name -token -token-file
+          'consul kv put -t'                   | -tcp -timeout -tls-skip-verify -ttl -tls-server-name -token -token-file
           'consul kv put --tt'                 | --ttl
           'consul agent -node a -dev -secu'    | -secure -secure-join
           'consul maint -reason="a b" -en'     | -enable

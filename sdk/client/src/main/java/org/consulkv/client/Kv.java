@@ -89,6 +89,65 @@ public final class Kv {
     transport.send("DELETE", prefixPath(prefix) + "?recurse", Transport.NO_BODY).requireOk();
   }
 
+  /// Writes a key together with its checks. Other writes keep them. Consul does not support this.
+  public void put(String key, String value, KvBinding binding) {
+    requireValid(Transport.requireText("the key", key));
+    transport.requireKvExtension(KvBinding.FEATURE);
+    Object operation = KvOperation.put(key, value).withBinding(binding).json();
+    transport.put("/v1/txn", Json.write(List.of(operation))).requireOk();
+  }
+
+  /// Replaces the checks of a key; [KvBinding#NONE] removes them. Consul does not support this.
+  ///
+  /// @return false if the key does not exist
+  public boolean bind(String key, KvBinding binding) {
+    String target = healthTarget("kv-health", path(key));
+    return transport.put(target, Json.write(binding.json())).json().isTrue();
+  }
+
+  /// Reports that a key with a [KvBinding#ttl] check is passing. Consul does not support this.
+  ///
+  /// @return false if the key does not exist or has no such check
+  public boolean heartbeat(String key) {
+    return heartbeat(key, KvHealth.Status.PASSING, "");
+  }
+
+  /// Like [#heartbeat(String)], with any status and an output.
+  public boolean heartbeat(String key, KvHealth.Status status, String output) {
+    String query = "?status=" + status.text() + "&note=" + Transport.encode(output);
+    Transport.Response response =
+        transport.put(healthTarget("kv-heartbeat", path(key)) + query, Transport.NO_BODY);
+    if (response.status() == 404) {
+      return false;
+    }
+    response.requireOk();
+    return true;
+  }
+
+  /// Returns the health of a key, if it exists. Consul does not support this.
+  public Optional<KvHealth> health(String key) {
+    return transport.get(healthTarget("kv-health", path(key))).list(KvHealth::of).stream()
+        .findFirst();
+  }
+
+  /// Returns the health of all keys that start with the prefix. Consul does not support this.
+  public List<KvHealth> listHealth(String prefix) {
+    return transport
+        .get(healthTarget("kv-health", prefixPath(prefix)) + "?recurse")
+        .list(KvHealth::of);
+  }
+
+  /// Returns a view for reading in which a key exists only while all its checks pass. Consul does
+  /// not support this.
+  public PassingKeys passing() {
+    return new PassingKeys(transport, background);
+  }
+
+  private String healthTarget(String endpoint, String path) {
+    transport.requireKvExtension(KvBinding.FEATURE);
+    return path.replaceFirst("/kv/", "/" + endpoint + "/");
+  }
+
   /// Executes all operations atomically, or none if one of them fails.
   public TxnResult transaction(KvOperation... operations) {
     return transaction(List.of(operations));
@@ -132,20 +191,7 @@ public final class Kv {
   /// Reports the current entries below a prefix before it returns, and then every write once and in
   /// order from another thread, also across reconnections. Consul does not support this.
   public Subscription stream(String prefix, Consumer<? super KvChanges> listener) {
-    KvStream stream = new KvStream(transport, prefixPath(prefix) + "?recurse");
-    try {
-      listener.accept(stream.next());
-    } catch (RuntimeException e) {
-      stream.disconnect();
-      throw e;
-    }
-    return background.repeat(
-        "stream",
-        task -> {
-          KvChanges changes = stream.next();
-          task.deliver(() -> listener.accept(changes));
-        },
-        stream::disconnect);
+    return new KvStream(transport, prefixPath(prefix) + "?recurse").start(background, listener);
   }
 
   private static List<Object> encode(List<KvOperation> operations) {
@@ -174,13 +220,17 @@ public final class Kv {
   }
 
   static String prefixPath(String prefix) {
+    requireValid(prefix);
+    return "/v1/kv/" + Transport.encode(prefix);
+  }
+
+  private static void requireValid(String prefix) {
     // Agents and proxies normalize such paths, which would select other keys.
-    String path = "/v1/kv/" + Transport.encode(prefix);
+    String path = "/" + prefix;
     if (path.contains("//") || (path + "/").contains("/./") || (path + "/").contains("/../")) {
       throw new IllegalArgumentException(
           "a key must not start with a slash or have a part that is empty, \".\" or \"..\": "
               + prefix);
     }
-    return path;
   }
 }

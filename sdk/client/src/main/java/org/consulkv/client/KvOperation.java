@@ -41,6 +41,11 @@ public final class KvOperation {
     return of("set", key).with("Value", value.clone());
   }
 
+  /// Replaces the checks of a key; fails if it does not exist. Consul does not support this.
+  public static KvOperation bind(String key, KvBinding binding) {
+    return of("bind", key).with("Binding", binding.json());
+  }
+
   /// Deletes a key if it exists.
   public static KvOperation delete(String key) {
     return of("delete", key);
@@ -85,12 +90,21 @@ public final class KvOperation {
     return with("TTL", Transport.format(Transport.requirePositive("ttl", ttl)));
   }
 
+  /// Returns this `put` with checks that replace those of the key. Consul does not support this.
+  public KvOperation withBinding(KvBinding binding) {
+    requirePut();
+    return with("Binding", binding.json());
+  }
+
   Object json() {
     return Map.of("KV", fields);
   }
 
   /// The extension of consul-kv that this operation needs.
   Optional<String> extension() {
+    if (fields.containsKey("Binding")) {
+      return Optional.of(KvBinding.FEATURE);
+    }
     if (fields.containsKey("TTL")) {
       return Optional.of("expiring keys");
     }
@@ -99,7 +113,7 @@ public final class KvOperation {
 
   private void requirePut() {
     if (!verb.equals("set")) {
-      throw new IllegalStateException("only a put has flags and a TTL");
+      throw new IllegalStateException("only a put has flags, a TTL and checks");
     }
   }
 

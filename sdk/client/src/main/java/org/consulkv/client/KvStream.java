@@ -10,6 +10,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the changes below a prefix (docs/guides/streams.md). After a failure it continues behind
@@ -30,8 +31,25 @@ final class KvStream {
     this.target = target;
   }
 
+  /// Reports the current state, and continues in the background.
+  Subscription start(Background background, Consumer<? super KvChanges> listener) {
+    try {
+      listener.accept(next());
+    } catch (RuntimeException e) {
+      disconnect();
+      throw e;
+    }
+    return background.repeat(
+        "stream",
+        task -> {
+          KvChanges changes = next();
+          task.deliver(() -> listener.accept(changes));
+        },
+        this::disconnect);
+  }
+
   /// Waits for the next group of changes; connects if necessary.
-  KvChanges next() {
+  private KvChanges next() {
     try {
       ResponseLines lines = connection;
       return read(lines == null ? connect() : lines);
@@ -41,7 +59,7 @@ final class KvStream {
     }
   }
 
-  void disconnect() {
+  private void disconnect() {
     ResponseLines lines = connection;
     connection = null;
     if (lines != null) {

@@ -6,6 +6,8 @@ import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
 /// Selects the healthy instances of a service in turn, without a request. A watch updates them;
 /// while the agent is unreachable, the last known instances remain.
@@ -18,8 +20,8 @@ public final class LoadBalancer implements AutoCloseable {
   private final Subscription watch;
   private volatile List<ServiceInstance> instances = List.of();
 
-  LoadBalancer(Services services, String service, String... tags) {
-    watch = services.watch(service, this::update, tags);
+  LoadBalancer(Function<Consumer<List<ServiceInstance>>, Subscription> startWatch) {
+    watch = startWatch.apply(this::update);
   }
 
   /// Returns the next instance; empty if none is healthy.

@@ -77,7 +77,7 @@ public final class Services {
 
   /// Returns a load balancer for the healthy instances with all these tags.
   public LoadBalancer balancer(String service, String... tags) {
-    return new LoadBalancer(this, service, tags);
+    return new LoadBalancer(listener -> watch(service, listener, tags));
   }
 
   private void define(ServiceInstance instance, Duration ttl, String status) {

@@ -13,6 +13,8 @@ import org.consulkv.cli.command.Progress;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.json.JsonNumber;
 import org.consulkv.cli.json.JsonObject;
+import org.consulkv.cli.json.JsonWriter;
+import org.jspecify.annotations.Nullable;
 
 /// Writes the keys of an import in their order, and stops at the first one that fails. A large
 /// import uses transactions, because a connection and a sync for each key would take hours.
@@ -37,9 +39,19 @@ final class ImportWriter {
   private long batchBytes;
 
   /// @param inPath whether to write it by the path of a URL if it is written alone
-  private record Entry(String key, boolean inPath, GoBase64 value, long flags, String ttl) {
+  private record Entry(
+      String key,
+      boolean inPath,
+      GoBase64 value,
+      long flags,
+      String ttl,
+      @Nullable JsonObject binding) {
     JsonObject operation() {
-      return KvWrite.operation(key, value.bytes(), flags, ttl);
+      JsonObject operation = KvWrite.operation(key, value.bytes(), flags, ttl);
+      if (binding != null) {
+        operation.object("KV").put("Binding", binding);
+      }
+      return operation;
     }
   }
 
@@ -55,8 +67,9 @@ final class ImportWriter {
 
   /// Writes an entry of an export, at the latest by [#flush].
   ///
+  /// @param binding null to keep the checks of an existing key
   /// @throws CommandError if this or an earlier one fails
-  void write(JsonObject entry) {
+  void write(JsonObject entry, @Nullable JsonObject binding) {
     String name = JsonObject.textOf(entry.find("key"));
     GoBase64 value =
         GoBase64.decode(JsonObject.textOf(entry.find("value")).getBytes(StandardCharsets.UTF_8));
@@ -66,13 +79,16 @@ final class ImportWriter {
     }
     String key = prefix.isEmpty() || prefix.endsWith("/") ? prefix + name : prefix + "/" + name;
     // An export may contain keys such as "/a", which only transactions can create.
-    boolean inPath = !KvWrite.fitsInPath(prefix) || KvWrite.fitsInPath(name);
+    boolean inPath = binding == null && (!KvWrite.fitsInPath(prefix) || KvWrite.fitsInPath(name));
     long flags = entry.find("flags") instanceof JsonNumber number ? number.toLong() : 0;
-    long bytes = (long) key.length() + value.bytes().length;
+    long bytes =
+        (long) key.length()
+            + value.bytes().length
+            + (binding == null ? 0 : JsonWriter.compact(binding).length());
     if (batchBytes + bytes > BATCH_BYTES) {
       flush();
     }
-    batch.add(new Entry(key, inPath, value, flags, JsonObject.textOf(entry.find("ttl"))));
+    batch.add(new Entry(key, inPath, value, flags, JsonObject.textOf(entry.find("ttl")), binding));
     batchBytes += bytes;
     if (batch.size() == batchKeys) {
       flush();

@@ -14,11 +14,14 @@ import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.Progress;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
+import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.json.JsonObject;
 import org.consulkv.cli.json.JsonWriter;
 
 /// `consul kv export`.
 public final class KvExport extends ClientCommand {
+  private final Flag noChecks = flags.toggle("no-checks", "Omits the checks of keys");
+
   public KvExport() {
     super(RequestScope.NAMESPACE);
   }
@@ -29,8 +32,9 @@ public final class KvExport extends ClientCommand {
         "consul kv export [options] [PREFIX]",
         "Prints keys as JSON for \"consul kv import\"",
         """
-        Each entry has the key, its flags, its value in Base64, and its TTL if it has
-        one. Without PREFIX, the command exports all keys that the token may read.
+        Each entry has the key, its flags, its value in Base64, and its TTL and checks
+        if it has any. Without PREFIX, the command exports all keys that the token may
+        read. It fails if the token may not see the checks of one of them.
         """,
         "consul kv export app/ > app.json");
   }
@@ -50,13 +54,14 @@ public final class KvExport extends ClientCommand {
             .param("details", "");
     try (Progress progress = terminal.progress()) {
       progress.step("Downloading");
-      try (Response response = KvPair.orNotFound(request.send()).downloaded()) {
+      try (Response response = KvPair.orNotFound(request.send()).downloaded();
+          var bindings = new ExportedBindings(client, prefix)) {
         progress.step("Exporting", Progress.Unit.KEYS, Progress.UNKNOWN);
         Iterator<JsonObject> entries =
             Stream.iterate(KvPair.next(response), Objects::nonNull, _ -> KvPair.next(response))
                 .map(pair -> {
                   progress.add(1);
-                  return entry(Objects.requireNonNull(pair));
+                  return entry(Objects.requireNonNull(pair), bindings);
                 })
                 .iterator();
         JsonWriter.print(entries, "\t", terminal::print);
@@ -65,12 +70,18 @@ public final class KvExport extends ClientCommand {
     return ExitCode.OK;
   }
 
-  private static JsonObject entry(KvPair pair) {
+  private JsonObject entry(KvPair pair, ExportedBindings bindings) {
     JsonObject entry =
         new JsonObject()
             .put("key", pair.key())
             .put("flags", pair.flags())
             .put("value", pair.base64());
-    return pair.ttl().isEmpty() ? entry : entry.put("ttl", pair.ttl());
+    if (!pair.ttl().isEmpty()) {
+      entry.put("ttl", pair.ttl());
+    }
+    JsonObject health = pair.health();
+    return health == null || noChecks.isOn()
+        ? entry
+        : entry.put("binding", bindings.of(pair.key(), health));
   }
 }

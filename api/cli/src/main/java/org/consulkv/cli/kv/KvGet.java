@@ -17,7 +17,7 @@ import org.consulkv.cli.json.JsonObject;
 public final class KvGet extends ClientCommand {
   private final Flag base64 = flags.toggle("base64", "Prints values in Base64");
   private final Flag detailed =
-      flags.toggle("detailed", "Also prints the indexes, flags and session of each key");
+      flags.toggle("detailed", "Also prints the indexes, flags, session and health of each key");
   private final Flag keys =
       flags.toggle("keys", "Lists only names, up to the next separator after the prefix");
   private final Flag recurse =
@@ -32,6 +32,8 @@ public final class KvGet extends ClientCommand {
       flags.string("at", "POINT", "Reads the state at this point in the history");
   private final Flag ttl =
       flags.toggle("ttl", "Prints the remaining lifetime instead of the value");
+  private final Flag passing =
+      flags.toggle("passing", "Treats keys as missing unless all their checks pass");
   private final Flag count = flags.toggle("count", "Prints only the number of results");
 
   /// They are sent as parameters of the same name.
@@ -63,6 +65,7 @@ public final class KvGet extends ClientCommand {
         """,
         "consul kv get app/color",
         "consul kv get -keys app/",
+        "consul kv get -recurse -passing backends/",
         "consul kv get -recurse -filter='Size > 1024' -limit=20 app/");
   }
 
@@ -91,6 +94,9 @@ public final class KvGet extends ClientCommand {
     if (at.isSet()) {
       request.param("at", at.text());
     }
+    if (passing.isOn()) {
+      request.param("passing", "");
+    }
     if (ttl.isOn()) {
       return list
           ? terminal.fail("Error! -ttl requires a single key")
@@ -105,6 +111,9 @@ public final class KvGet extends ClientCommand {
     if (keys.isOn()) {
       return printKeys(request, terminal);
     }
+    if (detailed.isOn() && !at.isSet()) {
+      request.param("details", "");
+    }
     return recurse.isOn() ? printTree(request, terminal) : printOne(request, key, terminal);
   }
 
@@ -118,7 +127,7 @@ public final class KvGet extends ClientCommand {
   }
 
   private Response send(Request request, Terminal terminal) {
-    if (!at.isSet() && !hasListFlags()) {
+    if (!at.isSet() && !passing.isOn() && !hasListFlags()) {
       return KvPair.orNotFound(request.send());
     }
     Response response = KvPair.orExplained(request.send());
@@ -138,10 +147,10 @@ public final class KvGet extends ClientCommand {
     return ExitCode.OK;
   }
 
-  private static int printTtl(Request request, String key, Terminal terminal) {
+  private int printTtl(Request request, String key, Terminal terminal) {
     Response response = KvPair.orExplained(request.param("details", "").send());
     if (response.status() == KvPair.NOT_FOUND) {
-      return terminal.fail("Error! No key exists at: " + key);
+      return missing(key, terminal);
     }
     String remaining = JsonObject.objectsOf(response.json()).getFirst().text("ExpiresIn");
     if (remaining.isEmpty()) {
@@ -149,6 +158,11 @@ public final class KvGet extends ClientCommand {
     }
     terminal.print(remaining);
     return ExitCode.OK;
+  }
+
+  private int missing(String key, Terminal terminal) {
+    return terminal.fail(
+        (passing.isOn() ? "Error! No passing key exists at: " : "Error! No key exists at: ") + key);
   }
 
   private int printKeys(Request request, Terminal terminal) {
@@ -185,7 +199,7 @@ public final class KvGet extends ClientCommand {
       pair = KvPair.next(response);
     }
     if (pair == null) {
-      return terminal.fail("Error! No key exists at: " + key);
+      return missing(key, terminal);
     }
     terminal.print(
         detailed.isOn() ? KvText.detailed(pair, base64.isOn()) : KvText.value(pair, base64.isOn()));

@@ -6,6 +6,7 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.ClientCommand;
+import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.Progress;
@@ -24,6 +25,9 @@ public final class KvImport extends ClientCommand {
           + " [{\"key\": \"a/b\", \"flags\": 0, \"value\": \"BASE64\"}, ...]";
 
   private final Flag prefix = flags.string("prefix", "PREFIX", "Writes the keys into this folder");
+  private final Flag foreignChecks =
+      flags.string(
+          "foreign-checks", "ACTION", "For own checks of keys on other nodes: adopt or drop");
 
   public KvImport() {
     super(RequestScope.NAMESPACE);
@@ -38,6 +42,10 @@ public final class KvImport extends ClientCommand {
         DATA is the output of "consul kv export": the JSON itself, @FILE, or - for
         standard input. Keys are written in order, so after an error the earlier ones
         remain. More than 1000 keys are written in transactions. TTLs start again.
+
+        Keys get their checks again. If a key's own check belongs to another node than
+        the agent's, nothing is written unless you give -foreign-checks: adopt moves it
+        to this agent, and drop omits it. A key without checks counts as passing.
         """,
         "consul kv import @app.json",
         "consul kv export app/ | consul kv import -prefix=copy -");
@@ -56,19 +64,20 @@ public final class KvImport extends ClientCommand {
     if (arguments.size() > 1) {
       return terminal.fail("Too many arguments (expected 1, got " + arguments.size() + ")");
     }
+    var bindings = new ImportedBindings(client, foreignChecks.text());
     try (Progress progress = terminal.progress();
         ImportData data = ImportData.of(arguments.get(0), terminal, progress)) {
       if (data.size() == 0) {
         return terminal.fail("Error! Missing DATA argument");
       }
-      long keys = check(progress.reading("Checking", data.rewind(), data.size()));
+      long keys = check(progress.reading("Checking", data.rewind(), data.size()), bindings);
       progress.step("Importing", Progress.Unit.KEYS, keys);
       var writer = new ImportWriter(client, terminal, progress, prefix.text(), keys);
       for (var entries = JsonReader.elements(data.rewind()); entries.hasNext(); ) {
         if (!(entries.next() instanceof JsonObject entry && isEntry(entry))) {
           throw new JsonError(EXPECTED); // the file was changed meanwhile
         }
-        writer.write(entry);
+        writer.write(entry, bindings.of(entry));
       }
       writer.flush();
       return ExitCode.OK;
@@ -79,13 +88,20 @@ public final class KvImport extends ClientCommand {
     }
   }
 
-  /// Accepts only the format of `consul kv export`, and returns the number of keys.
-  private static long check(InputStream data) {
+  /// Accepts only the format of `consul kv export`, and only checks that can be imported. Returns
+  /// the number of keys.
+  private long check(InputStream data, ImportedBindings bindings) {
     JsonReader.Elements entries = JsonReader.elements(data);
     boolean valid = entries.isArray();
     long keys = 0;
     for (; entries.hasNext(); keys++) {
-      valid &= entries.next() instanceof JsonObject entry && isEntry(entry);
+      if (!(entries.next() instanceof JsonObject entry && isEntry(entry))) {
+        valid = false;
+      } else if (bindings.of(entry) != null && !KvWrite.fitsInPath(prefix.text())) {
+        // Keys with checks are written by transactions, for which the agent cleans no path.
+        throw new CommandError(
+            "Error! -prefix must not start with a slash, or have a part that is empty, . or ..");
+      }
     }
     if (!valid) {
       throw new JsonError(EXPECTED);
@@ -97,7 +113,9 @@ public final class KvImport extends ClientCommand {
     Object value = entry.find("value");
     Object keyFlags = entry.find("flags");
     Object ttl = entry.find("ttl");
+    Object binding = entry.find("binding");
     return entry.find("key") instanceof String
+        && (binding == null || binding instanceof JsonObject)
         && (ttl == null || ttl instanceof String)
         && (value == null || value instanceof String)
         && (keyFlags == null || isUnsigned(keyFlags));

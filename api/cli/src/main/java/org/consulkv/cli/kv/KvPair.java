@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// @param flags unsigned
 /// @param session the id of the session that holds the lock; empty if there is none
 /// @param ttl empty if there is none, or the request did not ask for details
+/// @param health null if the key has no checks, or the request did not ask for details
 record KvPair(
     String key,
     String base64,
@@ -20,7 +21,8 @@ record KvPair(
     String session,
     long createIndex,
     long modifyIndex,
-    String ttl) {
+    String ttl,
+    @Nullable JsonObject health) {
 
   static final int NOT_FOUND = 404;
   private static final int OK = 200;
@@ -43,7 +45,8 @@ record KvPair(
         entry.text("Session"),
         entry.number("CreateIndex"),
         entry.number("ModifyIndex"),
-        entry.text("TTL"));
+        entry.text("TTL"),
+        entry.get("Health") instanceof JsonObject health ? health : null);
   }
 
   /// Accepts the statuses 200 and 404. As in Consul, the error for any other status does not

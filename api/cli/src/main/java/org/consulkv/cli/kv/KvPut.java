@@ -33,6 +33,7 @@ public final class KvPut extends ClientCommand {
       flags.string("ttl", "DURATION", "Deletes the key after this time unless it is renewed");
   private final Flag fence =
       flags.toggle("fence", "With -acquire, prints the lock's fencing number");
+  private final BindingFlags binding = new BindingFlags(flags);
 
   public KvPut() {
     super(RequestScope.NAMESPACE);
@@ -47,9 +48,13 @@ public final class KvPut extends ClientCommand {
         Give the value as DATA, or read it from a file with @FILE, or from standard
         input with -. Omit it for an empty value. Each write replaces the flags and the
         TTL of the key, so a write without -ttl makes the key permanent.
+
+        With -check, -http, -tcp, -grpc or -check-ttl, the key has a health: see "consul
+        kv bind". These options replace all its checks; a write without them keeps them.
         """,
         "consul kv put app/color blue",
         "consul kv put -ttl=30s workers/a idle",
+        "consul kv put -http=http://10.0.0.5:8080/ready backends/a 10.0.0.5:8080",
         "consul kv put -cas -modify-index=42 app/settings @settings.json");
   }
 
@@ -76,7 +81,7 @@ public final class KvPut extends ClientCommand {
     if ((acquire.isOn() || release.isOn()) && session.text().isEmpty()) {
       return terminal.fail("Error! Missing -session (required with -acquire and -release)");
     }
-    Request request = KvWrite.put(client, key, value, keyFlags.number());
+    Request request = binding.addTo(KvWrite.put(client, key, value, keyFlags.number()));
     if (ttl.isSet()) {
       request.param("ttl", ttl.text());
     }

@@ -2,6 +2,7 @@ package org.consulkv.cli.kv;
 
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
+import org.consulkv.cli.json.JsonObject;
 
 /// Formats entries of the key-value store. Values are printed unchanged or in Base64.
 final class KvText {
@@ -27,6 +28,12 @@ final class KvText {
     StringBuilder text = new StringBuilder(256);
     append(text, "CreateIndex", Long.toUnsignedString(pair.createIndex()));
     append(text, "Flags", Long.toUnsignedString(pair.flags()));
+    JsonObject health = pair.health();
+    if (health != null) {
+      append(text, "Health", health.text("Status"));
+      append(text, "HealthOutput", KvHealth.output(health));
+      append(text, "HealthSince", health.has("Since") ? health.text("Since") : "-");
+    }
     append(text, "Key", pair.key());
     append(text, "LockIndex", Long.toUnsignedString(pair.lockIndex()));
     append(text, "ModifyIndex", Long.toUnsignedString(pair.modifyIndex()));

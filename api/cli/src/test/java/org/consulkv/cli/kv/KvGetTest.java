@@ -30,7 +30,7 @@ class KvGetTest {
 
   @Test
   void printsAllFieldsWithTheFlagDetailed() {
-    agent.on("GET /v1/kv/foo", 200, FOO);
+    agent.on("GET /v1/kv/foo?details=", 200, FOO);
     assertThat(shell.run("kv", "get", "-detailed", "foo")).isZero();
     assertThat(shell.out())
         .isEqualTo(

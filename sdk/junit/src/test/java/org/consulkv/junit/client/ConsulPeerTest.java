@@ -16,6 +16,7 @@ import org.consulkv.client.ConsulClient;
 import org.consulkv.client.ConsulException;
 import org.consulkv.client.FencedLock;
 import org.consulkv.client.Kv;
+import org.consulkv.client.KvBinding;
 import org.consulkv.client.KvEntry;
 import org.consulkv.client.LoadBalancer;
 import org.consulkv.client.Locks;
@@ -136,6 +137,10 @@ class ConsulPeerTest {
         List.of(
             () -> kv.put("a", "2", Duration.ofMinutes(1)),
             () -> kv.renew("a"),
+            () -> kv.put("a", "2", KvBinding.check("serfHealth")),
+            () -> kv.transaction(put("a", "2").withBinding(KvBinding.NONE)),
+            () -> kv.heartbeat("a"),
+            () -> kv.passing().list("a"),
             () -> kv.transaction(put("a", "2").withTtl(Duration.ofMinutes(1))),
             () -> kv.transaction(checkFence("lock", 1), put("a", "2")),
             () -> kv.transaction(List.of(checkAbsent("b")), List.of(put("a", "2")), List.of()),

@@ -1,0 +1,86 @@
+package org.consulkv.cli.kv;
+
+import java.util.List;
+import java.util.stream.Stream;
+import org.consulkv.cli.client.Request;
+import org.consulkv.cli.command.CommandError;
+import org.consulkv.cli.flag.Flag;
+import org.consulkv.cli.flag.FlagSet;
+import org.consulkv.cli.json.JsonObject;
+
+/// The flags that give a key checks. They are sent as parameters of the same names, and the agent
+/// validates them.
+final class BindingFlags {
+  private final Flag named;
+  private final Flag deleteAfter;
+  private final List<Flag> ownValues;
+  private final List<Flag> switches;
+
+  BindingFlags(FlagSet flags) {
+    named = flags.list("check", "[NODE/]ID", "Binds the key to an existing check");
+    deleteAfter =
+        flags.string("delete-after", "DURATION", "Deletes the key after it was critical this long");
+    ownValues =
+        List.of(
+            flags.string("http", "URL", "Gives the key a check that requests this URL"),
+            flags.string("tcp", "HOST:PORT", "Gives the key a check that connects to this address"),
+            flags.string("grpc", "HOST:PORT", "Gives the key a check that uses gRPC's health call"),
+            flags.string(
+                "check-ttl", "DURATION", "Gives the key a check that needs a heartbeat this often"),
+            flags.string(
+                "interval",
+                "DURATION",
+                "Time between probes of -http, -tcp or -grpc; 10s if omitted"),
+            flags.string("timeout", "DURATION", "Time after which a probe fails"),
+            flags.string(
+                "expect-status", "CODES", "Statuses with which -http passes, as in 200,204"),
+            flags.string("expect-body", "REGEXP", "Pattern that the body of -http must match"),
+            flags.string("reject-body", "REGEXP", "Pattern that the body of -http must not match"),
+            flags.string(
+                "grace", "DURATION", "Time in which failures of a new check do not count"));
+    switches =
+        List.of(
+            flags.toggle("tls-skip-verify", "Accepts any certificate from the checked server"),
+            flags.toggle("grpc-use-tls", "Connects to -grpc with TLS"),
+            flags.toggle("no-checks", "Removes all checks from the key"));
+  }
+
+  boolean isSet() {
+    return named.isSet() || deleteAfter.isSet() || hasOthersThanNamed();
+  }
+
+  Request addTo(Request request) {
+    for (String check : named.all()) {
+      request.param(named.name(), check);
+    }
+    Stream.concat(ownValues.stream(), Stream.of(deleteAfter))
+        .filter(Flag::isSet)
+        .forEach(flag -> request.param(flag.name(), flag.text()));
+    switches.stream().filter(Flag::isOn).forEach(flag -> request.param(flag.name(), ""));
+    return request;
+  }
+
+  /// Returns the binding in JSON, with this definition as the key's own check.
+  JsonObject with(JsonObject definition) {
+    if (hasOthersThanNamed()) {
+      throw new CommandError(
+          "Error! -check-file can be combined only with -check and -delete-after");
+    }
+    JsonObject binding =
+        new JsonObject()
+            .put("Checks", named.all().stream().map(BindingFlags::reference).toList())
+            .put("Check", definition);
+    return deleteAfter.isSet() ? binding.put("DeleteAfter", deleteAfter.text()) : binding;
+  }
+
+  private boolean hasOthersThanNamed() {
+    return ownValues.stream().anyMatch(Flag::isSet) || switches.stream().anyMatch(Flag::isOn);
+  }
+
+  private static JsonObject reference(String check) {
+    int slash = check.indexOf('/');
+    return new JsonObject()
+        .put("Node", check.substring(0, Math.max(slash, 0)))
+        .put("CheckID", check.substring(slash + 1));
+  }
+}

@@ -1,0 +1,74 @@
+package org.consulkv.cli.kv;
+
+import java.util.List;
+import org.consulkv.cli.client.Client;
+import org.consulkv.cli.client.ClientError;
+import org.consulkv.cli.command.CommandError;
+import org.consulkv.cli.json.JsonObject;
+import org.jspecify.annotations.Nullable;
+
+/// Converts the field `binding` of an export to the binding to write. The agent that receives a
+/// key's own check runs it, and an address can mean something else there. So a check of another
+/// node needs the user's decision.
+///
+/// Threading: confined to one thread.
+final class ImportedBindings {
+  private static final String ADOPT = "adopt";
+  private static final String DROP = "drop";
+
+  private final Client client;
+  private final String foreignChecks;
+  private @Nullable String agentNode;
+
+  /// @param foreignChecks `adopt`, `drop`, or empty to refuse checks of other nodes
+  ImportedBindings(Client client, String foreignChecks) {
+    if (!List.of("", ADOPT, DROP).contains(foreignChecks)) {
+      throw new CommandError("Error! -foreign-checks must be adopt or drop");
+    }
+    this.client = client;
+    this.foreignChecks = foreignChecks;
+  }
+
+  /// @return null if the entry has no binding
+  /// @throws CommandError if its check belongs to another node, and the user has not decided
+  @Nullable JsonObject of(JsonObject entry) {
+    if (!(entry.find("binding") instanceof JsonObject exported)) {
+      return null;
+    }
+    String node = exported.text(ExportedBindings.OWN_NODE);
+    boolean foreign = !node.isEmpty() && !foreignChecks.equals(ADOPT) && !node.equals(agentNode());
+    if (foreign && !foreignChecks.equals(DROP)) {
+      throw new CommandError(
+          "Error! The check of %s belongs to the node %s, but this agent is %s. Use"
+                  .formatted(JsonObject.textOf(entry.find("key")), node, agentNode())
+              + " -foreign-checks=adopt to run such checks here, or -foreign-checks=drop");
+    }
+    JsonObject binding = new JsonObject();
+    if (foreign && exported.list("Checks").isEmpty()) {
+      return binding;
+    }
+    for (String field : exported.names()) {
+      if (!field.equals(ExportedBindings.OWN_NODE) && !(foreign && field.equals("Check"))) {
+        binding.put(field, exported.get(field));
+      }
+    }
+    return binding;
+  }
+
+  private String agentNode() {
+    if (agentNode == null) {
+      try {
+        agentNode =
+            client.get("/v1/agent/self").sendOk().json() instanceof JsonObject self
+                ? self.object("Config").text("NodeName")
+                : "";
+      } catch (ClientError e) {
+        throw new CommandError(
+            "Error! Failed to read the agent's node name, which -foreign-checks=adopt does not"
+                + " need: "
+                + e.text());
+      }
+    }
+    return agentNode;
+  }
+}

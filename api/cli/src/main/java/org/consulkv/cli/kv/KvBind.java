@@ -1,0 +1,82 @@
+package org.consulkv.cli.kv;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.consulkv.cli.client.Client;
+import org.consulkv.cli.client.PercentEncoding;
+import org.consulkv.cli.client.Request;
+import org.consulkv.cli.command.ClientCommand;
+import org.consulkv.cli.command.CommandError;
+import org.consulkv.cli.command.CommandHelp;
+import org.consulkv.cli.command.ExitCode;
+import org.consulkv.cli.command.InputFiles;
+import org.consulkv.cli.command.RequestScope;
+import org.consulkv.cli.command.Terminal;
+import org.consulkv.cli.flag.Flag;
+import org.consulkv.cli.json.JsonError;
+import org.consulkv.cli.json.JsonObject;
+import org.consulkv.cli.json.JsonReader;
+import org.consulkv.cli.json.JsonWriter;
+
+/// `consul kv bind`.
+public final class KvBind extends ClientCommand {
+  private final BindingFlags binding = new BindingFlags(flags);
+  private final Flag checkFile =
+      flags.string("check-file", "FILE", "Gives the key the check that this file defines in JSON");
+
+  public KvBind() {
+    super(RequestScope.NAMESPACE);
+  }
+
+  @Override
+  public CommandHelp describe() {
+    return new CommandHelp(
+        "consul kv bind [options] KEY",
+        "Gives an existing key health checks",
+        """
+        The options replace all checks of the key; its value and ModifyIndex stay. A key
+        can name existing checks, of the agent's node unless you give NODE. It can also
+        have one check of its own, which belongs to the agent that you call. FILE has
+        the fields of a request to /v1/agent/check/register.
+        """,
+        "consul kv bind -check=service:db config/db/primary",
+        "consul kv bind -tcp=10.0.0.5:8080 -delete-after=1h backends/a");
+  }
+
+  @Override
+  protected String failure() {
+    return "Error! Failed binding";
+  }
+
+  @Override
+  protected int run(List<String> arguments, Client client, Terminal terminal) {
+    String key = KeyArgument.required(arguments, false);
+    Request request = client.put("/v1/kv-health/" + PercentEncoding.key(key));
+    if (checkFile.isSet()) {
+      request.body(JsonWriter.compact(binding.with(definition())).getBytes(StandardCharsets.UTF_8));
+    } else if (binding.isSet()) {
+      binding.addTo(request);
+    } else {
+      return terminal.fail("Error! Missing -check, -http, -tcp, -grpc, -check-ttl or -check-file");
+    }
+    if (!KvWrite.send(request)) {
+      return terminal.fail("Error! No key exists at: " + key);
+    }
+    terminal.print("Success! Bound: " + key);
+    return ExitCode.OK;
+  }
+
+  private JsonObject definition() {
+    try {
+      if (JsonReader.read(InputFiles.read(checkFile.text())) instanceof JsonObject definition) {
+        return definition;
+      }
+      throw new JsonError("expected an object");
+    } catch (JsonError e) {
+      throw new CommandError("Error! Malformed check in " + checkFile.text() + ": " + e.text());
+    } catch (IOException e) {
+      throw new CommandError("Error! Failed to read file: " + e.getMessage());
+    }
+  }
+}

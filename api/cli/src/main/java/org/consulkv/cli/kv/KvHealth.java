@@ -1,0 +1,115 @@
+package org.consulkv.cli.kv;
+
+import java.time.Instant;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.consulkv.cli.client.Client;
+import org.consulkv.cli.client.PercentEncoding;
+import org.consulkv.cli.client.Request;
+import org.consulkv.cli.client.Response;
+import org.consulkv.cli.command.ClientCommand;
+import org.consulkv.cli.command.Columns;
+import org.consulkv.cli.command.CommandHelp;
+import org.consulkv.cli.command.RequestScope;
+import org.consulkv.cli.command.Terminal;
+import org.consulkv.cli.flag.Flag;
+import org.consulkv.cli.health.HealthText;
+import org.consulkv.cli.health.Severity;
+import org.consulkv.cli.json.JsonObject;
+import org.consulkv.cli.json.JsonWriter;
+import org.jspecify.annotations.Nullable;
+
+/// `consul kv health`.
+public final class KvHealth extends ClientCommand {
+  private final Flag format =
+      flags.string("format", "FORMAT", "Prints text (pretty) or JSON (json)").byDefault("pretty");
+
+  /// The worst status that was read so far.
+  private Severity worst = Severity.PASSING;
+
+  public KvHealth() {
+    super(RequestScope.NAMESPACE);
+  }
+
+  @Override
+  public CommandHelp describe() {
+    return new CommandHelp(
+        "consul kv health [options] [PREFIX]",
+        "Shows which keys are healthy, since when and why",
+        """
+        Lists all keys that start with PREFIX. A key without checks is passing. JSON
+        has each check that the token may read, with its output and last changes.
+
+        The exit status is 0 if all keys pass, 2 if the worst is a warning, 3 if one is
+        critical, and 1 for an error, such as a prefix without keys.
+        """,
+        "consul kv health backends/",
+        "consul kv health -format=json config/db/primary");
+  }
+
+  @Override
+  protected String failure() {
+    return "Error querying Consul agent";
+  }
+
+  @Override
+  protected int run(List<String> arguments, Client client, Terminal terminal) {
+    String prefix = KeyArgument.of(arguments);
+    if (!List.of("pretty", "json").contains(format.text())) {
+      return terminal.fail("Error! -format must be pretty or json");
+    }
+    try (Response response = list(client, prefix)) {
+      if (response.status() == KvPair.NOT_FOUND) {
+        return terminal.fail("Error! No key starts with: " + prefix);
+      }
+      Iterator<JsonObject> keys =
+          Stream.iterate(next(response), Objects::nonNull, _ -> next(response))
+              .map(health -> Objects.requireNonNull(health))
+              .iterator();
+      if (format.text().equals("json")) {
+        JsonWriter.print(keys, "    ", terminal::print);
+      } else {
+        terminal.print(table(keys));
+      }
+    }
+    return worst.exitCode();
+  }
+
+  /// Requests the health of all keys under a prefix. The status is 200 or 404.
+  static Response list(Client client, String prefix) {
+    Request request = client.get("/v1/kv-health/" + PercentEncoding.key(prefix));
+    return KvPair.orExplained(request.param("recurse", "").send()).downloaded();
+  }
+
+  /// The output of the first check that has the key's status, on one line.
+  static String output(JsonObject health) {
+    return health.objects("Checks").stream()
+        .filter(check -> Severity.of(check.text("Status")) == Severity.of(health.text("Status")))
+        .map(check -> HealthText.oneLine(check.text("Output")))
+        .findFirst()
+        .orElse(health.isTrue("Filtered") ? "(the token may not read the check)" : "");
+  }
+
+  private @Nullable JsonObject next(Response response) {
+    if (!(response.nextElement() instanceof JsonObject health)) {
+      return null;
+    }
+    worst = Collections.min(List.of(worst, Severity.of(health.text("Status"))));
+    return health;
+  }
+
+  private static String table(Iterator<JsonObject> keys) {
+    Instant now = Instant.now();
+    Columns table = new Columns().row("KEY", "STATUS", "SINCE", "OUTPUT");
+    keys.forEachRemaining(health ->
+        table.row(
+            health.text("Key"),
+            health.text("Status"),
+            HealthText.ago(health.text("Since"), now),
+            output(health)));
+    return table.toString();
+  }
+}

@@ -1,0 +1,44 @@
+package org.consulkv.cli.kv;
+
+import java.util.List;
+import org.consulkv.cli.client.Client;
+import org.consulkv.cli.client.PercentEncoding;
+import org.consulkv.cli.command.ClientCommand;
+import org.consulkv.cli.command.CommandHelp;
+import org.consulkv.cli.command.ExitCode;
+import org.consulkv.cli.command.RequestScope;
+import org.consulkv.cli.command.Terminal;
+
+/// `consul kv unbind`.
+public final class KvUnbind extends ClientCommand {
+  public KvUnbind() {
+    super(RequestScope.NAMESPACE);
+  }
+
+  @Override
+  public CommandHelp describe() {
+    return new CommandHelp(
+        "consul kv unbind [options] KEY",
+        "Removes the health checks of a key",
+        """
+        The key stays and counts as passing. Its own check stops; checks that it only
+        names continue.
+        """,
+        "consul kv unbind backends/a");
+  }
+
+  @Override
+  protected String failure() {
+    return "Error! Failed unbinding";
+  }
+
+  @Override
+  protected int run(List<String> arguments, Client client, Terminal terminal) {
+    String key = KeyArgument.required(arguments, false);
+    if (!KvWrite.send(client.delete("/v1/kv-health/" + PercentEncoding.key(key)))) {
+      return terminal.fail("Error! No key exists at: " + key);
+    }
+    terminal.print("Success! Unbound: " + key);
+    return ExitCode.OK;
+  }
+}

@@ -1,0 +1,163 @@
+package org.consulkv.cli.kv;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.consulkv.cli.CliRunner;
+import org.consulkv.cli.FakeAgent;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class KvHealthCommandsTest {
+  private static final String LIST = "GET /v1/kv/?details=&recurse=";
+  private static final String HEALTH = "GET /v1/kv-health/?recurse=";
+  private static final String NAMED = "'Checks':[{'Node':'n2','CheckID':'db'}]";
+  private static final String OWN = "'Check':{'TTL':'1m'}";
+  private static final String EXPORT =
+      "[{'key':'a','flags':0,'value':''},{'key':'b','flags':0,'value':'','binding':{%s,%s,"
+              .formatted(NAMED, OWN)
+          + "'CheckNode':'n1','DeleteAfter':'1h'}}]";
+
+  private final FakeAgent agent = new FakeAgent();
+  private final CliRunner shell = CliRunner.of(agent);
+
+  @AfterEach
+  void close() {
+    agent.close();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "put -check=a -check=n/b k v, PUT /v1/kv/k?check=a&check=n%2Fb",
+    "put -grpc=h -grpc-use-tls -tls-skip-verify=false k, PUT /v1/kv/k?grpc-use-tls=&grpc=h",
+    "put -no-checks k, PUT /v1/kv/k?no-checks=",
+    "bind -check-ttl=5s -delete-after=1h k, PUT /v1/kv-health/k?check-ttl=5s&delete-after=1h",
+    "unbind k, DELETE /v1/kv-health/k",
+    "heartbeat -note=x k, PUT /v1/kv-heartbeat/k?note=x&status=passing"
+  })
+  void sendsFlagsAsParameters(String command, String request) {
+    agent.on(request, 200, "true");
+    assertThat(run(command)).as(shell::err).isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"bind k", "import -foreign-checks=keep []", "health -format=xml"})
+  void refusesInvalidArgumentsWithoutARequest(String command) {
+    assertThat(run(command)).isEqualTo(1);
+    assertThat(agent.requests()).isEmpty();
+  }
+
+  @Test
+  void combinesACheckFromAFileOnlyWithNamedChecks(@TempDir Path folder) throws IOException {
+    String file = "-check-file=" + Files.writeString(folder.resolve("c"), json("{'TTL': '1m'}"));
+    agent.on("PUT /v1/kv-health/k", 200, "false");
+
+    assertThat(shell.run("kv", "bind", file, "-interval=1s", "k")).isEqualTo(1);
+    assertThat(shell.run("kv", "bind", file, "-check=n2/db", "k")).isEqualTo(1);
+    assertThat(shell.err()).endsWith("No key exists at: k\n");
+    assertThat(agent.requests())
+        .containsExactly(json("PUT /v1/kv-health/k {" + NAMED + "," + OWN + "}"));
+  }
+
+  @Test
+  void saysThatAKeyMayOnlyBeUnhealthy() {
+    assertThat(run("get -passing k")).isEqualTo(1);
+    assertThat(agent.requests()).containsExactly("GET /v1/kv/k?passing=");
+    assertThat(shell.err()).isEqualTo("Error! No passing key exists at: k\n");
+  }
+
+  @Test
+  void showsTheOutputThatExplainsTheStatusOnOneLine() {
+    respond(
+        HEALTH,
+        """
+        [{'Key':'a','Status':'passing'},
+         {'Key':'b','Status':'critical','Checks':[
+           {'Status':'passing','Output':'fine'},
+           {'Status':'critical','Output':'disk\\nfull'}]}]\
+        """);
+
+    assertThat(run("health")).isEqualTo(3);
+    assertThat(shell.out().lines().map(line -> line.replaceAll(" +", " ")))
+        .containsExactly("KEY STATUS SINCE OUTPUT", "a passing -", "b critical - disk full");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"passing, passing, 0", "warning, passing, 2", "critical, warning, 3"})
+  void exitsWithTheWorstStatus(String first, String second, int exit) {
+    respond(HEALTH, "[{'Status':'%s'},{'Status':'%s'}]".formatted(first, second));
+    assertThat(run("health -format=json")).isEqualTo(exit);
+    assertThat(shell.out()).contains(json("'Status': '" + first + "'"));
+  }
+
+  @Test
+  void aPrefixWithoutKeysIsNotHealthy() {
+    assertThat(run("health typo/")).isEqualTo(1);
+  }
+
+  @Test
+  void exportsNamedAndOwnChecksButNotInheritedOnes() {
+    String health =
+        """
+        'DeleteAfter':'1h','Checks':[{'Role':'named','Node':'n2','CheckID':'db'},
+          {'Role':'own','Node':'n1'%s},{'Role':'inherited','Node':'n1','CheckID':'serfHealth'}]\
+        """;
+    respond(LIST, "[{'Key':'a'},{'Key':'b','Health':{" + health.formatted("") + "}}]");
+    respond(
+        HEALTH, "[{'Key':'a'},{'Key':'b'," + health.formatted(",'Definition':{'TTL':'1m'}") + "}]");
+
+    assertThat(run("export")).isZero();
+    assertThat(shell.out()).isEqualToIgnoringWhitespace(json(EXPORT));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"'Filtered':true", "'Checks':[{'Role':'own','Node':'n1'}]"})
+  void doesNotExportAPartOfABinding(String health) {
+    respond(LIST, "[{'Key':'a','Health':{" + health + "}}]");
+    respond(HEALTH, "[{'Key':'a'," + health + "}]");
+
+    assertThat(run("export")).isEqualTo(1);
+    assertThat(shell.err()).contains("Permission denied for the checks of a", "-no-checks");
+    assertThat(run("export -no-checks")).isZero();
+    assertThat(shell.out()).doesNotContain("binding");
+  }
+
+  @Test
+  void importsNothingIfACheckBelongsToAnotherNode() {
+    respond("GET /v1/agent/self", "{'Config':{'NodeName':'n3'}}");
+
+    assertThat(run("import " + json(EXPORT))).isEqualTo(1);
+    assertThat(shell.err()).contains("The check of b belongs to the node n1, but this agent is n3");
+    assertThat(agent.requests()).containsExactly("GET /v1/agent/self");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"n1, '', true", "n1, drop, true", "n3, adopt, true", "n3, drop, false"})
+  void importsAKeyAndItsChecksInOneWrite(String node, String action, boolean keepsOwn) {
+    respond("GET /v1/agent/self", "{'Config':{'NodeName':'" + node + "'}}");
+    agent.on("PUT /v1/kv/a", 200, "true").on("PUT /v1/txn", 200, "{}");
+
+    assertThat(run("import -foreign-checks=" + action + " " + json(EXPORT))).isZero();
+    assertThat(agent.requests().getLast())
+        .contains(
+            json("'Binding':{" + NAMED + (keepsOwn ? "," + OWN : "") + ",'DeleteAfter':'1h'}"));
+  }
+
+  private int run(String command) {
+    return shell.run(("kv " + command).split(" ", -1));
+  }
+
+  private void respond(String request, String body) {
+    agent.on(request, 200, json(body));
+  }
+
+  private static String json(String text) {
+    return text.replace('\'', '"');
+  }
+}

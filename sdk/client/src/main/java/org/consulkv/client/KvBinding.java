@@ -1,0 +1,109 @@
+package org.consulkv.client;
+
+import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/// The checks that decide the health of a key: existing checks that it names, and at most one of
+/// its own, which belongs to the agent that the client calls. It is immutable.
+public final class KvBinding {
+  /// No checks. Such a key counts as passing.
+  public static final KvBinding NONE = new KvBinding(List.of(), Map.of(), "");
+
+  static final String FEATURE = "keys with health";
+
+  private final List<Map<String, String>> named;
+  private final Map<String, Object> own;
+  private final String deleteAfter;
+
+  private KvBinding(List<Map<String, String>> named, Map<String, Object> own, String deleteAfter) {
+    this.named = named;
+    this.own = own;
+    this.deleteAfter = deleteAfter;
+  }
+
+  /// Names a check of the agent's node.
+  public static KvBinding check(String id) {
+    return NONE.andCheck(id);
+  }
+
+  /// Names a check of any node.
+  public static KvBinding check(String node, String id) {
+    return NONE.andCheck(node, id);
+  }
+
+  /// A check of the key's own that requests a URL.
+  public static KvBinding http(URI url, Duration interval) {
+    return own(Map.of("HTTP", url.toString(), "Interval", format("interval", interval)));
+  }
+
+  /// A check of the key's own that connects to `host:port`.
+  public static KvBinding tcp(String address, Duration interval) {
+    return own(Map.of("TCP", address, "Interval", format("interval", interval)));
+  }
+
+  /// A check of the key's own that calls gRPC's health service at `host:port`.
+  public static KvBinding grpc(String address, Duration interval) {
+    return own(Map.of("GRPC", address, "Interval", format("interval", interval)));
+  }
+
+  /// A check of the key's own that fails unless it gets a [Kv#heartbeat(String)] this often.
+  public static KvBinding ttl(Duration ttl) {
+    return own(Map.of("TTL", format("ttl", ttl)));
+  }
+
+  /// Returns this binding with a further check of the agent's node.
+  public KvBinding andCheck(String id) {
+    return andCheck("", id);
+  }
+
+  /// Returns this binding with a further check of any node.
+  public KvBinding andCheck(String node, String id) {
+    List<Map<String, String>> more = new ArrayList<>(named);
+    more.add(Map.of("Node", node, "CheckID", Transport.requireText("the id", id)));
+    return new KvBinding(more, own, deleteAfter);
+  }
+
+  /// Returns this binding with a field of the own check's definition, named as in
+  /// `/v1/agent/check/register`: `with("ExpectStatus", List.of(200, 204))`.
+  ///
+  /// @param value a string, number, boolean or duration, or an immutable list or map
+  public KvBinding with(String field, Object value) {
+    if (own.isEmpty()) {
+      throw new IllegalStateException("only a check of the key's own has fields");
+    }
+    Map<String, Object> changed = new HashMap<>(own);
+    changed.put(field, value instanceof Duration duration ? format(field, duration) : value);
+    return new KvBinding(named, changed, deleteAfter);
+  }
+
+  /// Returns this binding with a time: the key is deleted after it was critical for this long.
+  public KvBinding deleteAfter(Duration time) {
+    return new KvBinding(named, own, format("time", time));
+  }
+
+  Map<String, Object> json() {
+    Map<String, Object> json = new HashMap<>();
+    if (!named.isEmpty()) {
+      json.put("Checks", named);
+    }
+    if (!own.isEmpty()) {
+      json.put("Check", own);
+    }
+    if (!deleteAfter.isEmpty()) {
+      json.put("DeleteAfter", deleteAfter);
+    }
+    return json;
+  }
+
+  private static KvBinding own(Map<String, Object> definition) {
+    return new KvBinding(List.of(), definition, "");
+  }
+
+  private static String format(String name, Duration duration) {
+    return Transport.format(Transport.requirePositive(name, duration));
+  }
+}

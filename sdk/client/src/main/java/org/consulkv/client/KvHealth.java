@@ -1,0 +1,74 @@
+package org.consulkv.client;
+
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/// The health of a key.
+///
+/// @param key the whole key
+/// @param status the worst status of its checks; passing if it has none
+/// @param since when it got this status, if that is known
+/// @param checks those of its checks that the token may read, and the checks of their nodes
+public record KvHealth(String key, Status status, Optional<Instant> since, List<Check> checks) {
+  /// The status of a key or a check.
+  public enum Status {
+    /// Healthy.
+    PASSING,
+    /// Degraded. [Kv#passing] omits such a key.
+    WARNING,
+    /// Failed or missing.
+    CRITICAL;
+
+    String text() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+
+    static Status of(Json json) {
+      return switch (json.get("Status").text()) {
+        case "passing" -> PASSING;
+        case "warning" -> WARNING;
+        default -> CRITICAL;
+      };
+    }
+  }
+
+  /// A check that counts for a key.
+  ///
+  /// @param node the node of the check
+  /// @param id empty for the key's own check
+  /// @param status critical also if the check is missing
+  /// @param output the explanation of the status
+  public record Check(String node, String id, Status status, String output) {}
+
+  /// Copies the list.
+  public KvHealth {
+    checks = List.copyOf(checks);
+  }
+
+  static KvHealth of(Json json) {
+    return new KvHealth(
+        json.get("Key").text(),
+        Status.of(json),
+        time(json.get("Since").text()),
+        json.get("Checks").list(KvHealth::check));
+  }
+
+  private static Check check(Json json) {
+    return new Check(
+        json.get("Node").text(),
+        json.get("CheckID").text(),
+        Status.of(json),
+        json.get("Output").text());
+  }
+
+  private static Optional<Instant> time(String text) {
+    try {
+      return text.isEmpty() ? Optional.empty() : Optional.of(Instant.parse(text));
+    } catch (DateTimeParseException e) {
+      throw ConsulException.malformed("a time is not in RFC 3339 format", e);
+    }
+  }
+}
