@@ -25,7 +25,10 @@ public enum HeapShare {
   SHARED_ANSWER(128, 8L << 20),
 
   /// Requests with `?cached`.
-  QUESTIONS_ASKED(64, 16L << 20),
+  QUESTIONS_ASKED(128, 16L << 20),
+
+  /// The names of the keys that were sent to streams of passing keys.
+  PASSING_SETS(128, 32L << 20),
 
   /// Long blocking queries.
   BLOCKING_QUERIES(32, Long.MAX_VALUE),

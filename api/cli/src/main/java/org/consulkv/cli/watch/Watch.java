@@ -35,8 +35,10 @@ public final class Watch extends ClientCommand {
           "Keeps only results that match, if the type's endpoint can filter");
   private final Flag key = flags.string("key", "KEY", "Key for the type key");
   private final Flag name = flags.string("name", "NAME", "Delivers only events with this name");
+  private final Flag passing =
+      flags.toggle("passing", "Delivers only keys or instances whose checks all pass");
   private final Flag passingOnly =
-      flags.string("passingonly", "BOOL", "If true, delivers only instances whose checks all pass");
+      flags.string("passingonly", "BOOL", "If true, the same as -passing");
   private final Flag prefix = flags.string("prefix", "PREFIX", "Prefix for the type keyprefix");
   private final Flag service =
       flags.string("service", "NAME", "Service for the types service, checks and connect_leaf");
@@ -67,11 +69,11 @@ public final class Watch extends ClientCommand {
 
         Each TYPE has its own options:
 
-          key            one key; needs -key
-          keyprefix      all keys under a prefix; needs -prefix; accepts -changes
+          key            one key; needs -key; accepts -passing
+          keyprefix      keys under a prefix; needs -prefix; accepts -passing, -changes
           nodes          the nodes in the catalog
           services       the names and tags of all services
-          service        instances; needs -service; accepts -tag and -passingonly
+          service        instances; needs -service; accepts -tag and -passing
           checks         health checks; accepts either -service or -state
           event          events from "consul event"; accepts -name
           agent_service  one instance on this agent; needs -service_id
@@ -79,7 +81,8 @@ public final class Watch extends ClientCommand {
           connect_leaf   the certificate of a service; needs -service
         """,
         "consul watch -type=key -key=app/color ./apply-color.sh",
-        "consul watch -type=keyprefix -prefix=app/ -changes");
+        "consul watch -type=keyprefix -prefix=app/ -changes",
+        "consul watch -type=keyprefix -prefix=backends/ -passing ./reload-proxy.sh");
   }
 
   @Override
@@ -130,14 +133,14 @@ public final class Watch extends ClientCommand {
       throw new CommandError(
           "Failed to parse passingonly flag: " + Quoting.go(text) + " must be true or false");
     }
-    return GoValues.isTrue(text);
+    return passing.isOn() || GoValues.isTrue(text);
   }
 
   private void refuseFlagsOfOtherTypes() {
     List<Flag> supported =
         switch (type.text()) {
-          case "key" -> List.of(key);
-          case "keyprefix" -> List.of(prefix);
+          case "key" -> List.of(key, passingOnly);
+          case "keyprefix" -> List.of(prefix, passingOnly);
           case "service" -> List.of(service, tag, passingOnly);
           case "checks" -> List.of(service, state);
           case "event" -> List.of(name);
@@ -150,6 +153,9 @@ public final class Watch extends ClientCommand {
       if (!flag.text().isEmpty() && !supported.contains(flag)) {
         invalid.add(flag.name());
       }
+    }
+    if (passing.isOn() && !supported.contains(passingOnly)) {
+      invalid.add(passing.name());
     }
     if (!invalid.isEmpty()) {
       throw new CommandError("Invalid parameters: [" + String.join(" ", invalid) + "]");

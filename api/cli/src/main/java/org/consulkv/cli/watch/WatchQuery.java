@@ -83,9 +83,9 @@ public final class WatchQuery {
       for (String tag : spec.tags()) {
         request.param("tag", tag);
       }
-      if (spec.passingOnly()) {
-        request.param("passing", "1");
-      }
+    }
+    if (spec.passingOnly() && (spec.type().equals("service") || isKeys())) {
+      request.param("passing", "1");
     }
     return spec.filter().isEmpty() ? request : request.param("filter", spec.filter());
   }
@@ -100,6 +100,10 @@ public final class WatchQuery {
     return !byHash() && !isEvents();
   }
 
+  private boolean isKeys() {
+    return spec.type().startsWith("key");
+  }
+
   private boolean byHash() {
     return spec.type().equals("agent_service");
   }
@@ -111,7 +115,7 @@ public final class WatchQuery {
 
   /// Returns the value for handlers, and closes the response.
   @Nullable Object value(Response response) {
-    boolean kv = spec.type().startsWith("key");
+    boolean kv = isKeys();
     if (kv && response.status() == NOT_FOUND) {
       response.close();
       return null;

@@ -83,6 +83,18 @@ class ChangeWatcherTest {
   }
 
   @Test
+  void asksForPassingKeysWithEitherFlag() {
+    agent.on("GET /v1/kv/w/?passing=1&recurse=", 404, "").on("GET /v1/kv/w?passing=1", 404, "");
+
+    assertThat(shell.run("watch", "-type=keyprefix", "-prefix=w/", "-passing")).isZero();
+    assertThat(agent.lastHead()).contains("passing=1");
+    assertThat(shell.run("watch", "-type=key", "-key=w", "-passingonly=true")).isZero();
+    assertThat(agent.lastHead()).contains("passing=1");
+    assertThat(shell.run("watch", "-type=nodes", "-passing")).isEqualTo(1);
+    assertThat(shell.err()).contains("Invalid parameters: [passing]");
+  }
+
+  @Test
   void refusesChangesOfOtherTypes() {
     assertThat(shell.run("watch", "-type=nodes", "-changes")).isEqualTo(1);
     assertThat(shell.err()).contains("-changes requires -type=keyprefix");

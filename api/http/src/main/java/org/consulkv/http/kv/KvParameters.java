@@ -42,7 +42,7 @@ public final class KvParameters {
   }
 
   /// Reads `?passing`, which is true without a value. The history has no health.
-  public static boolean passing(QueryString query) {
+  static boolean passing(QueryString query) {
     if (!query.has("passing")) {
       return false;
     }

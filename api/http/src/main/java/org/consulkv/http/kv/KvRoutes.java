@@ -79,7 +79,7 @@ public final class KvRoutes {
     if (query.isEmpty()) {
       reading.answer(call, options, new KvReads.Get(key), KvFormats.ENTRY);
     } else if (ChangeFeeds.isPoll(call)) {
-      changes.answer(call, options);
+      changes.answer(call, options, KvParameters.passing(query));
     } else if (query.has("keys") || query.has("recurse")) {
       list(call, options, key);
     } else if (query.has("details")) {

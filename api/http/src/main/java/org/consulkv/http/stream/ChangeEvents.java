@@ -4,15 +4,15 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
 import org.consulkv.server.json.Json;
 import org.consulkv.server.kv.ChangeId;
-import org.consulkv.server.kv.ChangeSet;
+import org.consulkv.server.kv.ChangeSequence;
 import org.consulkv.server.kv.KvJson;
 import org.consulkv.state.kv.KvChange;
 import org.consulkv.state.kv.KvEntry;
 
-/// Writes a [ChangeSet] as events: its changes, or else `reset`, all entries and `sync`.
-record ChangeEvents(ChangeSet set, EventFormat format) implements Json.Content {
+/// Writes a [ChangeSequence] as events: its changes, or else `reset`, all entries and `sync`.
+record ChangeEvents(ChangeSequence set, EventFormat format) implements Json.Content {
   /// The id of a reset and its entries: a client that resumes from it gets another reset.
-  private static final String INCOMPLETE = "0";
+  private static final String INCOMPLETE = ChangeId.INCOMPLETE.text();
 
   @Override
   public void write(JsonGenerator json) throws IOException {
@@ -20,13 +20,11 @@ record ChangeEvents(ChangeSet set, EventFormat format) implements Json.Content {
       writeReset(json);
       return;
     }
-    String scope = set.end().scope();
     for (KvChange change : set.changes().get()) {
-      int position = change.last() ? ChangeId.WHOLE_GROUP : change.position();
       format.write(
           json,
           change.entry() == null ? "delete" : "put",
-          new ChangeId(change.index(), position, scope).text(),
+          set.after(change).text(),
           fields -> writeFields(fields, change));
     }
   }

@@ -6,8 +6,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.consulkv.http.call.ApiCall;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
+import org.consulkv.ports.HeapShare;
 import org.consulkv.server.kv.ChangeId;
 import org.consulkv.server.kv.ChangeSet;
+import org.consulkv.server.kv.PassingChanges;
+import org.consulkv.server.kv.PassingSets;
+import org.consulkv.server.log.Consistency;
+import org.consulkv.state.kv.Key;
 
 /// Answers the polls of streams of changes on a server.
 ///
@@ -19,6 +24,8 @@ public final class ChangeFeeds {
 
   private final Map<FeedKey, ChangeFeed> feeds = new ConcurrentHashMap<>();
 
+  private final PassingSets passingSets = new PassingSets(HeapShare.PASSING_SETS.bytes());
+
   public ChangeFeeds(ReadHandler reading) {
     this.reading = reading;
   }
@@ -29,12 +36,25 @@ public final class ChangeFeeds {
   }
 
   /// Answers a poll, now or after the next change.
-  public void answer(ApiCall call, ReadOptions options) {
+  ///
+  /// @param passing whether the stream has only the keys whose checks pass
+  public void answer(ApiCall call, ReadOptions options, boolean passing) {
     call.api().routing().require(call);
     ChangeId after = ChangeId.parse(call.query().first(ChangePoll.AFTER), ChangePoll.AFTER);
-    long waitNanos = options.blocks() ? reading.waitNanos(options.maxWait()) : 0;
     // Even for a stale read, a server that is behind the client has to catch up first.
     boolean isBehind = after.index() > call.api().operations().index();
+    if (passing) {
+      reading.answer(
+          call,
+          new ReadOptions(
+              isBehind ? Consistency.DEFAULT : options.consistency(),
+              options.blocks() ? PassingChanges.UNCHANGED : 0,
+              options.maxWait()),
+          new PassingChanges(new Key(call.rest()), after.scope(), passingSets),
+          new PassingFormat(ChangePoll.formatOf(call)));
+      return;
+    }
+    long waitNanos = options.blocks() ? reading.waitNanos(options.maxWait()) : 0;
     reading.afterBarrier(
         call,
         isBehind ? ReadOptions.PLAIN : options,

@@ -36,7 +36,9 @@ final class ChangePoll implements PendingResponse, Waiter<Boolean> {
   static final String FORMAT = "stream-format";
 
   /// The position after the events of a response.
-  static final Response.HeaderName LAST_ID = Response.HeaderName.of("X-Consul-Stream-Position");
+  static final String LAST_ID_NAME = "X-Consul-Stream-Position";
+
+  static final Response.HeaderName LAST_ID = Response.HeaderName.of(LAST_ID_NAME);
 
   private final ChangeFeeds feeds;
 
@@ -66,14 +68,17 @@ final class ChangePoll implements PendingResponse, Waiter<Boolean> {
     this.isFirst = isFirst;
     caller = call.caller();
     prefix = new Key(call.rest());
-    format =
-        call.query().first(FORMAT).equals(EventFormat.SSE.name())
-            ? EventFormat.SSE
-            : EventFormat.NDJSON;
+    format = formatOf(call);
     localStream =
         call.exchange() instanceof PollExchange poll && poll.owner() instanceof ChangeStream stream
             ? stream
             : null;
+  }
+
+  static EventFormat formatOf(ApiCall poll) {
+    return poll.query().first(FORMAT).equals(EventFormat.SSE.name())
+        ? EventFormat.SSE
+        : EventFormat.NDJSON;
   }
 
   /// @param waitNanos how long to wait if nothing has changed; 0 to answer at once

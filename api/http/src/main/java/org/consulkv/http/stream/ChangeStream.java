@@ -43,6 +43,13 @@ final class ChangeStream extends EventStream {
         + call.query().rawWithout(REPLACED);
   }
 
+  /// A poll for passing keys reads the whole prefix, and the next one is another query, so the
+  /// pause of large blocking queries does not apply.
+  @Override
+  boolean pausesAfterChanges() {
+    return call.query().has("passing");
+  }
+
   @Override
   boolean isResult(Response reply) {
     return reply.status() == 200 || reply.status() == 404;

@@ -39,7 +39,8 @@ public abstract sealed class EventStream implements PendingResponse
 
   private static final Duration MIN_WAIT = Duration.ofSeconds(1);
 
-  /// Pause after a poll that failed, or returned early without progress.
+  /// Pause after a poll that failed, or returned early without progress; see also
+  /// [#pausesAfterChanges].
   private static final Duration RETRY_PAUSE = Duration.ofMillis(250);
 
   /// How long failed polls are repeated. After that, the client should try another agent.
@@ -108,6 +109,11 @@ public abstract sealed class EventStream implements PendingResponse
   /// Writes the events for a result, releases it, and arranges the next poll.
   abstract void deliver(Response reply);
 
+  /// Whether polls keep their minimum interval even if they make progress.
+  boolean pausesAfterChanges() {
+    return false;
+  }
+
   final void poll(boolean blocks) {
     if (!ended) {
       poll = new PollExchange(this, call.exchange());
@@ -120,7 +126,10 @@ public abstract sealed class EventStream implements PendingResponse
 
   /// Waits for the next change as soon as the client can take more events.
   final void proceed() {
-    long pauseNanos = position.equals(polledPosition) ? earliestRepeatNanos - System.nanoTime() : 0;
+    long pauseNanos =
+        position.equals(polledPosition) || pausesAfterChanges()
+            ? earliestRepeatNanos - System.nanoTime()
+            : 0;
     output().whenWritable(() -> pollAfter(pauseNanos, true));
   }
 

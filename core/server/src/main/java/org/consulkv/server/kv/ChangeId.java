@@ -13,9 +13,12 @@ import org.consulkv.state.kv.KvChange;
 ///
 /// @param position the last change of the group that the client has, or [#WHOLE_GROUP]
 /// @param scope a hash of the timeline and of the keys that the client could read; empty for the
-///   index of an ordinary read
+///   index of an ordinary read. For [PassingChanges], it also covers the keys that the client has
 public record ChangeId(long index, int position, String scope) {
   public static final int WHOLE_GROUP = -1;
+
+  /// The position of a client that has a part of a state. It gets a reset when it resumes.
+  public static final ChangeId INCOMPLETE = new ChangeId(0, WHOLE_GROUP, "");
 
   private static final Pattern SYNTAX =
       Pattern.compile("(\\d{1,20})(?:(?:\\.(\\d{1,9}))?-([0-9a-f]{16}))?");

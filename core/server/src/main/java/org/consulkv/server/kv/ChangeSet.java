@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// The changes that lead a stream to one state, as far as its caller may read them.
 ///
 /// Threading: immutable, so thread-safe.
-public final class ChangeSet {
+public final class ChangeSet implements ChangeSequence {
   /// Estimated length of an event without its key and value.
   private static final int EVENT_BYTES = 256;
 
@@ -39,17 +39,24 @@ public final class ChangeSet {
     return view;
   }
 
-  /// The changes; empty if they are not known, so that the client needs all [#entries].
+  @Override
   public Optional<List<KvChange>> changes() {
     return Optional.ofNullable(changes);
   }
 
-  /// The position after the changes.
+  @Override
+  public ChangeId after(KvChange change) {
+    int position = change.last() ? ChangeId.WHOLE_GROUP : change.position();
+    return new ChangeId(change.index(), position, view.scope());
+  }
+
+  @Override
   public ChangeId end() {
     return view.idAt(snapshot.index());
   }
 
-  /// The entries of the state. Each iteration reads them again, so that they need no memory.
+  /// Each iteration reads the entries again, so that they need no memory.
+  @Override
   public Iterable<KvEntry> entries() {
     return () ->
         Stream.generate(scan()::next)
@@ -76,7 +83,7 @@ public final class ChangeSet {
     return bytes > limitBytes;
   }
 
-  private static long bytesOf(Key key, @Nullable KvEntry entry) {
+  static long bytesOf(Key key, @Nullable KvEntry entry) {
     return (entry == null ? 0 : entry.value().length() * 4L / 3)
         + key.encoded().length()
         + EVENT_BYTES;
