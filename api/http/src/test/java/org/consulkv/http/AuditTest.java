@@ -92,6 +92,15 @@ class AuditTest {
   }
 
   @Test
+  void hidesThePasswordInTheUrlOfACheck() throws IOException {
+    try (RunningApi api = start("best-effort", false)) {
+      api.send(MANAGEMENT, "PUT", "/v1/kv/a?http=http://me:p@ss@host/a@b", "");
+    }
+    assertThat(events("Complete").getFirst().at("/request/query_params/http").asText())
+        .isEqualTo("http://<hidden>@host/a@b");
+  }
+
+  @Test
   void refusesARequestWhoseParametersCannotBeRecorded() throws IOException {
     try (RunningApi api = start("best-effort", false)) {
       api.send(MANAGEMENT, "DELETE", "/v1/kv/a?x=" + "x".repeat(20_000) + "&recurse", "");

@@ -9,6 +9,10 @@ import java.util.Arrays;
 import java.util.function.IntPredicate;
 import org.consulkv.http.listener.RawClient;
 import org.consulkv.http.listener.RawClient.Answer;
+import org.consulkv.state.kv.Binding;
+import org.consulkv.state.kv.BindingTables;
+import org.consulkv.state.kv.Key;
+import org.consulkv.state.radix.WatchSet;
 import org.consulkv.testkit.machine.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -35,6 +39,32 @@ class RequestForwarderTest {
       assertThat(answer.header("Content-Type")).isEqualTo("application/json");
     }
     assertThat(atLeader("a%20b")).isEqualTo("v");
+  }
+
+  @Test
+  void bindsAKeyToTheNodeOfTheAgentThatReceivedTheRequest() throws IOException {
+    try (RawClient client = agents.toClientAgent()) {
+      client.put("/v1/kv/a?dc=dc1&tcp=h:1&check=disk", "v").answer();
+    }
+    Binding binding =
+        agents
+            .leader
+            .store
+            .snapshot()
+            .first(BindingTables.ID, Key.of("a"), WatchSet.NONE)
+            .orElseThrow()
+            .binding();
+    assertThat(binding.checks()).containsExactly(new Binding.CheckRef("client", "disk"));
+    assertThat(binding.own()).extracting("node").isEqualTo("client");
+  }
+
+  @Test
+  void bindsAKeyOfAnotherDatacenterOnlyToChecksWithANode() throws IOException {
+    try (RawClient client = agents.toFollower()) {
+      assertThat(client.put("/v1/kv/a?dc=dc2&tcp=h:1", "v").answer().status()).isEqualTo(400);
+      assertThat(client.put("/v1/kv/a?dc=dc2&check=disk", "v").answer().status()).isEqualTo(400);
+      assertThat(client.put("/v1/kv/a?dc=dc2&check=n/disk", "v").answer().status()).isEqualTo(200);
+    }
   }
 
   @Test

@@ -20,7 +20,7 @@ public final class RowHasher {
 
   /// Hashes a row's encoded form. The result does not change when the row is read from a snapshot,
   /// nor in a release that adds fields as long as they are not used.
-  <T> long encoded(MessageCodec<T> codec, T row) {
+  public <T> long encoded(MessageCodec<T> codec, T row) {
     var out = new MessageWriter();
     codec.write(row, out);
     crc.reset();

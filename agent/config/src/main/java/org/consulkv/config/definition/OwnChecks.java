@@ -1,8 +1,11 @@
 package org.consulkv.config.definition;
 
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.checks.CheckDefinition;
@@ -11,6 +14,7 @@ import org.consulkv.server.json.JsonDecodeException;
 import org.consulkv.server.json.JsonMapping;
 import org.consulkv.server.json.JsonObject;
 import org.consulkv.server.json.JsonReader;
+import org.consulkv.server.json.JsonTypes;
 import org.consulkv.state.kv.Binding.OwnCheck;
 
 /// Converts between the definition of a check and the form in which a key stores its own check.
@@ -23,15 +27,23 @@ public final class OwnChecks {
   private static final Duration MAX_DURATION = Duration.ofDays(3650);
   private static final Pattern USER_INFO = Pattern.compile("(?<=://)[^/?#]*@");
 
-  /// Equal definitions have equal bytes, and a request may contain them as they are.
+  /// A request may contain the stored JSON as it is.
   private static final JsonMapping<CheckDefinition> STORED =
       CheckJson.REQUEST.without("ID", "Token", "ServiceID", "H2PingUseTLS");
+
+  /// Sorts the headers, so that equal definitions have equal bytes.
+  private static final JsonMapping<CheckDefinition> CANONICAL =
+      STORED.change(
+          "Header",
+          JsonTypes.TEXTS.map().<Map<String, List<String>>>as(TreeMap::new, header -> header));
 
   private OwnChecks() {}
 
   /// Returns why a key cannot have this check; empty if it can.
   public static Optional<String> fault(CheckDefinition definition) {
-    if (!TYPES.contains(definition.type()) || definition.hasSeveralProbes()) {
+    if (!TYPES.contains(definition.type())
+        || definition.hasSeveralProbes()
+        || !definition.dockerContainerId().isEmpty()) {
       return Optional.of(
           "a key's own check must have exactly one of HTTP, TCP, GRPC and TTL; register a check of"
               + " another type with the agent, and name it");
@@ -62,7 +74,7 @@ public final class OwnChecks {
         node,
         definition.type(),
         target(definition),
-        Bytes.owning(STORED.bytes(definition)),
+        Bytes.owning(CANONICAL.bytes(definition)),
         definition.type().equals("ttl") ? definition.ttl() : Duration.ZERO,
         definition.initialStatus().text());
   }

@@ -5,6 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import org.consulkv.server.access.Access;
 import org.consulkv.server.access.Denial;
 import org.consulkv.server.access.Permission;
+import org.consulkv.server.access.Resource;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
 import org.consulkv.server.operation.Action;
@@ -134,8 +135,10 @@ public final class KvWrites {
       implements OfKey<HistoryOutcome.Restored> {
     @Override
     public CompletableFuture<HistoryOutcome.Restored> run(Context context) {
+      // Which checks come back is known only when the command is applied.
+      boolean startsChecks = context.caller().authorizer().allows(Resource.NODE, Access.WRITE);
       return context
-          .propose(new HistoryCommand.Rollback(key, recurse, point))
+          .propose(new HistoryCommand.Rollback(key, recurse, point, startsChecks))
           .thenApply(outcome ->
               switch (outcome) {
                 case HistoryOutcome.Restored restored -> restored;

@@ -3,9 +3,15 @@ package org.consulkv.server.memory;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.time.Duration;
+import java.util.List;
+import org.consulkv.ports.Bytes;
 import org.consulkv.server.TestServer;
 import org.consulkv.server.error.ApiException;
+import org.consulkv.server.kv.KvWrites;
 import org.consulkv.server.membership.FakeClusterMembers;
+import org.consulkv.state.kv.Binding;
+import org.consulkv.state.kv.Key;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -41,6 +47,20 @@ class WritesToAFullServerTest {
     assertThatThrownBy(() -> one.put("another", VALUE)).hasCauseInstanceOf(ApiException.class);
 
     assertThat(one.store.snapshot().index()).isEqualTo(index);
+  }
+
+  @Test
+  void includeNewBindingsButNotTheirRemoval() {
+    var large =
+        new Binding(
+            List.of(),
+            new Binding.OwnCheck("n", "tcp", "h:1", Bytes.utf8(VALUE), Duration.ZERO, "critical"),
+            Duration.ZERO);
+    Key key = Key.of("key0");
+
+    assertThatThrownBy(() -> one.run(new KvWrites.Bind(key, large)).join())
+        .hasCauseInstanceOf(ApiException.class);
+    assertThat(one.run(new KvWrites.Bind(key, Binding.NONE)).join()).isTrue();
   }
 
   @Test

@@ -10,6 +10,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -31,11 +32,14 @@ import org.consulkv.state.catalog.CheckHistory;
 import org.consulkv.state.catalog.Service;
 import org.consulkv.state.configentry.ConfigTable;
 import org.consulkv.state.configentry.ConfigValue.Fields;
+import org.consulkv.state.kv.Binding;
+import org.consulkv.state.kv.ExtendedKvCommand;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.kv.KvQueries;
 import org.consulkv.state.radix.WatchSet;
 import org.consulkv.state.session.SessionTable;
+import org.consulkv.state.store.CommandCodec;
 import org.consulkv.state.store.Store;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -283,6 +287,19 @@ class ConsulFormatTest {
     assertThat(ConsulExport.omissions(store.snapshot()).omitted())
         .containsOnlyKeys("binding rules for policies: Consul 1.10 does not support them");
     assertThat(records(export())).noneMatch(record -> record.startsWith("ACLBindingRule"));
+  }
+
+  @Test
+  void savesAKeyWithoutItsChecksAndReportsThat() throws IOException {
+    restore(file(2, RecordBuilder.of("Key", "backend")));
+    var own = new Binding.OwnCheck("n", "tcp", "h:1", Bytes.EMPTY, Duration.ZERO, "critical");
+    var bind =
+        new ExtendedKvCommand.Bind(Key.of("backend"), new Binding(List.of(), own, Duration.ZERO));
+    store.apply(List.of(CommandCodec.encode(bind)));
+
+    assertThat(ConsulExport.omissions(store.snapshot()).omitted())
+        .containsOnlyKeys("checks of keys: the keys are saved, also those that are not passing");
+    assertThat(records(export())).anyMatch(record -> record.contains("backend"));
   }
 
   @Test

@@ -14,6 +14,7 @@ import org.consulkv.state.Stamp;
 import org.consulkv.state.StateView;
 import org.consulkv.state.Transaction;
 import org.consulkv.state.history.HistoryTables.Status;
+import org.consulkv.state.kv.BindingApply;
 import org.consulkv.state.kv.ExtendedKvCommand;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvApply;
@@ -111,7 +112,7 @@ public final class HistoryApply {
 
   private static Outcome rollback(Transaction txn, HistoryCommand.Rollback command) {
     List<KvCommand> deletions = new ArrayList<>();
-    List<ExtendedKvCommand> writes = new ArrayList<>();
+    List<ExtendedKvCommand.Write> writes = new ArrayList<>();
     try {
       long index = HistoryQueries.indexOf(txn, command.point());
       List<Key> keys =
@@ -126,14 +127,20 @@ public final class HistoryApply {
           writes.add(
               new ExtendedKvCommand.Write(
                   new KvCommand.Set(key, past.value(), past.flags()),
-                  HistoryQueries.replacedTtl(txn, key, index)));
+                  HistoryQueries.replacedTtl(txn, key, index),
+                  current == null ? HistoryQueries.deletedBinding(txn, key, index) : null));
         }
       }
     } catch (HistoryUnavailableException e) {
       return new HistoryOutcome.Unavailable(e.reason());
     }
     deletions.forEach(deletion -> KvApply.apply(txn, deletion));
-    writes.forEach(write -> KvApply.apply(txn, write));
+    for (ExtendedKvCommand.Write write : writes) {
+      KvApply.apply(txn, write);
+      if (write.binding() != null && !command.startsChecks()) {
+        BindingApply.suspend(txn, write.write().key());
+      }
+    }
     return new HistoryOutcome.Restored(writes.size(), deletions.size());
   }
 

@@ -14,6 +14,14 @@ public sealed interface HistoryCommand extends Command {
   /// Drops the former values of a key, also while history is disabled. The current one stays.
   record Purge(Key key) implements HistoryCommand {}
 
-  /// Gives a key, or all keys with a prefix, the values, flags and TTLs that they had.
-  record Rollback(Key key, boolean recurse, HistoryPoint point) implements HistoryCommand {}
+  /// Gives a key, or all keys with a prefix, the values, flags and TTLs that they had. A key that
+  /// is created again gets the checks with which it was deleted; the others keep theirs.
+  ///
+  /// @param startsChecks whether agents run the own checks of the keys that are created again
+  record Rollback(Key key, boolean recurse, HistoryPoint point, boolean startsChecks)
+      implements HistoryCommand {
+    public Rollback(Key key, boolean recurse, HistoryPoint point) {
+      this(key, recurse, point, false);
+    }
+  }
 }

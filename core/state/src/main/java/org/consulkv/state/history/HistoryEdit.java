@@ -7,11 +7,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import org.consulkv.ports.Bytes;
 import org.consulkv.state.Change;
 import org.consulkv.state.Stamp;
+import org.consulkv.state.Table;
 import org.consulkv.state.Transaction;
 import org.consulkv.state.history.HistoryUsage.Eviction;
+import org.consulkv.state.kv.Binding;
+import org.consulkv.state.kv.BindingTables;
 import org.consulkv.state.kv.ExpiryTables;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvApply;
@@ -34,7 +38,7 @@ final class HistoryEdit {
   /// A stamp may be this much older than the last one without indicating a jump of the clock.
   private static final long MAX_SKEW_MILLIS = 60_000;
 
-  /// More than the keys that one transaction can renew without changing them.
+  /// More than the keys that one transaction can renew or bind without changing them.
   private static final int MAX_RENEWALS = 65_536;
 
   private final Transaction txn;
@@ -54,6 +58,9 @@ final class HistoryEdit {
 
   /// The TTLs that the current command has replaced; null until they are needed.
   private @Nullable Map<Key, Long> replacedTtls;
+
+  /// The bindings that the current command has replaced; null until they are needed.
+  private @Nullable Map<Key, Binding> replacedBindings;
 
   HistoryEdit(Transaction txn, HistoryUsage usage, HistoryTables.Status status) {
     this.txn = txn;
@@ -92,6 +99,7 @@ final class HistoryEdit {
             stamp.author(),
             before,
             formerTtlNanos(key),
+            deletedBinding(key),
             deleted);
     txn.put(HistoryTables.CHANGES, change);
     bytes += change.bytes();
@@ -161,25 +169,46 @@ final class HistoryEdit {
       return 0;
     }
     if (replacedTtls == null) {
-      replacedTtls = readReplacedTtls();
+      replacedTtls =
+          readReplaced(
+              ExpiryTables.DEADLINES,
+              row -> row instanceof ExpiryTables.Deadline before ? before.ttlNanos() : 0L);
     }
     Long replaced = replacedTtls.get(key);
     return replaced != null ? replaced : KvQueries.details(txn, key).ttl().toNanos();
   }
 
-  /// Deadlines change in the same order as their keys, of which only the first are recorded.
-  private Map<Key, Long> readReplacedTtls() {
+  /// The checks of a key that the current command has deleted, even if it created the key again.
+  private @Nullable Binding deletedBinding(Key key) {
+    if (txn.lastIndex(BindingTables.BINDINGS) != txn.index()
+        || KvApply.entry(txn, key)
+            .filter(entry -> entry.createIndex() != txn.index())
+            .isPresent()) {
+      return null;
+    }
+    if (replacedBindings == null) {
+      replacedBindings =
+          readReplaced(
+              BindingTables.BINDINGS,
+              row ->
+                  row instanceof BindingTables.BoundKey before ? before.binding() : Binding.NONE);
+    }
+    Binding replaced = replacedBindings.getOrDefault(key, Binding.NONE);
+    return replaced.isEmpty() ? null : replaced;
+  }
+
+  /// Reads the rows that the current command has replaced in a table by key. They change in the
+  /// same order as their keys, of which only the first are recorded.
+  private <V> Map<Key, V> readReplaced(Table<?> table, Function<@Nullable Object, V> value) {
     long limit = retention.maxBytes() / UndoRecord.OVERHEAD_BYTES + MAX_RENEWALS;
-    Map<Key, Long> ttls = new HashMap<>();
-    for (Change change : txn.changesOfCommand(ExpiryTables.DEADLINES, _ -> true)) {
-      ttls.putIfAbsent(
-          new Key(change.key()),
-          change.before() instanceof ExpiryTables.Deadline before ? before.ttlNanos() : 0L);
-      if (ttls.size() > limit) {
+    Map<Key, V> replaced = new HashMap<>();
+    for (Change change : txn.changesOfCommand(table, _ -> true)) {
+      replaced.putIfAbsent(new Key(change.key()), value.apply(change.before()));
+      if (replaced.size() > limit) {
         break;
       }
     }
-    return ttls;
+    return replaced;
   }
 
   /// Widens the gap while no key is left under it, so that a deleted tree needs only one.

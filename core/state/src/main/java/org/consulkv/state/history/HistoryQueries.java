@@ -8,12 +8,14 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.consulkv.ports.Bytes;
 import org.consulkv.state.StateView;
 import org.consulkv.state.history.HistoryTables.Status;
 import org.consulkv.state.history.HistoryUnavailableException.Reason;
+import org.consulkv.state.kv.Binding;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvApply;
 import org.consulkv.state.kv.KvEntry;
@@ -135,6 +137,19 @@ public final class HistoryQueries {
       ttlNanos = change.ttlNanos();
     }
     return Duration.ofNanos(ttlNanos);
+  }
+
+  /// The checks with which the key that existed at this index was deleted.
+  static Binding deletedBinding(StateView view, Key key, long index) {
+    Binding binding = Binding.NONE;
+    for (UndoRecord change = newest(view, key, KvApply.entry(view, key).orElse(null));
+        change != null && change.index() > index;
+        change = previous(view, change)) {
+      if (change.deleted() || change.binding() != null) {
+        binding = Objects.requireNonNullElse(change.binding(), Binding.NONE);
+      }
+    }
+    return binding;
   }
 
   /// Returns an index at which the keys were as at this point.

@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Optional;
 import org.consulkv.ports.Bytes;
+import org.consulkv.state.HeapSize;
 import org.consulkv.state.Index;
 import org.consulkv.state.RowHasher;
 import org.consulkv.state.Table;
@@ -54,6 +55,7 @@ public final class HistoryTables {
           .withRowBytes(row ->
               256
                   + 3 * row.key().encoded().length()
+                  + (int) HeapSize.of(row.binding())
                   + (row.before() == null ? 0 : row.before().value().length()));
 
   static final Index<Status, Bytes> SINGLETON =
@@ -122,6 +124,9 @@ public final class HistoryTables {
   }
 
   private static long hashChange(UndoRecord row, RowHasher hasher) {
+    if (row.binding() != null) {
+      return hasher.encoded(HistoryCodec.UNDO_RECORD, row);
+    }
     long hash =
         row.before() == null
             ? hasher.hash(row.key().encoded(), Bytes.EMPTY)

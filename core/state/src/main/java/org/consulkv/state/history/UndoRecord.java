@@ -1,5 +1,7 @@
 package org.consulkv.state.history;
 
+import org.consulkv.state.HeapSize;
+import org.consulkv.state.kv.Binding;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvEntry;
 import org.jspecify.annotations.Nullable;
@@ -13,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// @param author the accessor of a token, or empty
 /// @param before null if the key did not exist
 /// @param ttlNanos the TTL that `before` had when it was replaced; 0 for none
+/// @param binding the checks that were deleted with `before`; null if it had none, or the key
+///   stayed
 /// @param deleted whether the key did not exist afterwards
 public record UndoRecord(
     Key key,
@@ -23,6 +27,7 @@ public record UndoRecord(
     String author,
     @Nullable KvEntry before,
     long ttlNanos,
+    @Nullable Binding binding,
     boolean deleted) {
   /// Upper bound for the objects of a record and its nodes in both trees and in [HistoryUsage].
   static final int OVERHEAD_BYTES = 640;
@@ -37,13 +42,13 @@ public record UndoRecord(
 
   UndoRecord withTime(long millis) {
     return new UndoRecord(
-        key, sequence, index, previousIndex, millis, author, before, ttlNanos, deleted);
+        key, sequence, index, previousIndex, millis, author, before, ttlNanos, binding, deleted);
   }
 
   /// The memory that counts against [HistoryRetention#maxBytes]. It decides what is dropped, so
   /// another formula needs a new state version.
   int bytes() {
-    return bytes(key, author, before);
+    return (int) HeapSize.of(binding) + bytes(key, author, before);
   }
 
   static int bytes(Key key, String author, @Nullable KvEntry before) {

@@ -7,6 +7,7 @@ import org.consulkv.base.digest.Sha256;
 import org.consulkv.state.Index;
 import org.consulkv.state.Transaction;
 import org.consulkv.state.catalog.CatalogTables.NodeScopedId;
+import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.StatusHistory;
 import org.consulkv.state.kv.Binding.OwnCheck;
 import org.consulkv.state.kv.BindingTables.BoundKey;
@@ -17,6 +18,10 @@ import org.jspecify.annotations.Nullable;
 /// Changes the checks of keys, and the results of their own checks.
 public final class BindingApply {
   private static final int ID_BYTES = 16;
+
+  private static final String SUSPENDED =
+      "The check does not run: the key was restored by a token without node:write on all nodes."
+          + " Bind the key again.";
 
   private BindingApply() {}
 
@@ -30,9 +35,9 @@ public final class BindingApply {
       return KvOutcome.DONE;
     }
     BoundKey old = txn.first(BindingTables.ID, key).orElse(null);
-    if (old == null || !old.binding().equals(binding)) {
+    if (old == null || old.isSuspended() || !old.binding().equals(binding)) {
       String ownId =
-          old != null && Objects.equals(old.binding().own(), binding.own())
+          old != null && !old.isSuspended() && Objects.equals(old.binding().own(), binding.own())
               ? old.ownId()
               : replaceOwn(txn, key, binding.own());
       txn.put(
@@ -51,6 +56,20 @@ public final class BindingApply {
     txn.put(BindingTables.STATUSES, new OwnStatus(key, history, false, txn.index()));
     byte[] hash = Sha256.of(Index.numberKey(txn.index()).concat(key.encoded()).shared());
     return HexFormat.of().formatHex(hash, 0, ID_BYTES);
+  }
+
+  /// Keeps the key's own check critical, and hides it from its agent.
+  public static void suspend(Transaction txn, Key key) {
+    BoundKey bound = txn.first(BindingTables.ID, key).orElse(null);
+    if (bound == null || bound.binding().own() == null) {
+      return;
+    }
+    StatusHistory history = StatusHistory.EMPTY.with(txn.timeMillis(), Check.CRITICAL, SUSPENDED);
+    txn.put(
+        BindingTables.BINDINGS,
+        new BoundKey(key, bound.binding(), "", bound.timeMillis(), txn.index()));
+    txn.put(BindingTables.STATUSES, new OwnStatus(key, history, false, txn.index()));
+    txn.put(BindingTables.OUTPUTS, new OwnOutput(key, SUSPENDED, txn.index()));
   }
 
   /// Stores results. Those of checks that were removed or replaced meanwhile are skipped.

@@ -12,11 +12,18 @@ public final class BindingTables {
   private BindingTables() {}
 
   /// @param ownId identifies this registration of the key's own check without revealing the key;
-  ///   empty if it has none
+  ///   empty if it has none, or the check is suspended
   /// @param timeMillis when the binding was written, since 1970; 0 if unknown
   public record BoundKey(Key key, Binding binding, String ownId, long timeMillis, long index) {
+    /// Whether the key has its own check, but nobody may run it until the key is bound again.
+    public boolean isSuspended() {
+      return binding.own() != null && ownId.isEmpty();
+    }
+
     private Optional<NodeScopedId> ownCheck() {
-      return Optional.ofNullable(binding.own()).map(own -> new NodeScopedId(own.node(), ownId));
+      return Optional.ofNullable(binding.own())
+          .filter(_ -> !isSuspended())
+          .map(own -> new NodeScopedId(own.node(), ownId));
     }
   }
 

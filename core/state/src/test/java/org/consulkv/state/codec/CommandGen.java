@@ -19,6 +19,7 @@ import org.consulkv.state.coordinate.CoordinateCommand;
 import org.consulkv.state.coordinate.NodeCoordinate;
 import org.consulkv.state.history.HistoryCommand;
 import org.consulkv.state.history.HistoryPoint;
+import org.consulkv.state.kv.Binding;
 import org.consulkv.state.kv.ExtendedKvCommand;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvCommand;
@@ -67,6 +68,26 @@ public final class CommandGen {
         () ->
             new HistoryCommand.Rollback(
                 kv.key(), gen.onceIn(2), new HistoryPoint(gen.onceIn(2), gen.number())),
+        () ->
+            new ExtendedKvCommand.Bind(
+                kv.key(),
+                new Binding(
+                    gen.list(3, () -> new Binding.CheckRef(text(gen), text(gen))),
+                    gen.onceIn(2)
+                        ? null
+                        : new Binding.OwnCheck(
+                            text(gen),
+                            "ttl",
+                            "",
+                            gen.bytes(50),
+                            Duration.ofMillis(gen.below(9)),
+                            text(gen)),
+                    Duration.ofMillis(gen.below(9)))),
+        () ->
+            new ExtendedKvCommand.Report(
+                text(gen),
+                gen.list(
+                    3, () -> new ExtendedKvCommand.CheckResult(text(gen), text(gen), text(gen)))),
         () -> new HistoryCommand.Purge(kv.key()),
         () -> AclGen.command(gen));
   }

@@ -277,7 +277,8 @@ class TxnApplyTest {
 
     assertThat(command.readOnly()).isEqualTo(verb.word().matches("(get|check).*"));
     assertThat(verb.isCheck()).isEqualTo(verb.word().startsWith("check"));
-    assertThat(verb.takesTtl()).isEqualTo(!verb.word().matches("(get|check|delete).*"));
+    assertThat(verb.takesTtl()).isEqualTo(!verb.word().matches("(get|check|delete|bind).*"));
+    assertThat(verb.takesBinding()).isEqualTo(!verb.word().matches("(get|check|delete|renew).*"));
     assertThat(command.startsTtl()).isEqualTo(verb == KvVerb.RENEW);
     assertThat(KvVerb.parse(verb.word())).contains(verb);
   }
