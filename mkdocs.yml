@@ -42,6 +42,7 @@ nav:
       - Key-value store: guides/kv.md
       - Status of checks: guides/check-status.md
       - Keys with health: guides/key-health.md
+      - Keys from files: guides/kv-sync.md
       - Streams: guides/streams.md
       - Locks: guides/locks.md
       - Java: guides/jvm.md

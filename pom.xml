@@ -78,6 +78,7 @@
     <ratis.version>3.3.0</ratis.version>
     <re2j.version>1.8</re2j.version>
     <slf4j.version>2.0.19</slf4j.version>
+    <snakeyaml-engine.version>2.10</snakeyaml-engine.version>
     <!-- Sources and Javadoc are built late, so that `mvn verify` skips them. Only the public libraries need Javadoc. -->
     <attachments.phase>install</attachments.phase>
     <maven.javadoc.skip>true</maven.javadoc.skip>
@@ -138,6 +139,11 @@
         <groupId>com.nimbusds</groupId>
         <artifactId>nimbus-jose-jwt</artifactId>
         <version>${nimbus.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.snakeyaml</groupId>
+        <artifactId>snakeyaml-engine</artifactId>
+        <version>${snakeyaml-engine.version}</version>
       </dependency>
       <dependency>
         <groupId>org.bouncycastle</groupId>

@@ -50,6 +50,7 @@ import org.consulkv.cli.kv.KvPurge;
 import org.consulkv.cli.kv.KvPut;
 import org.consulkv.cli.kv.KvRenew;
 import org.consulkv.cli.kv.KvRollback;
+import org.consulkv.cli.kv.KvSync;
 import org.consulkv.cli.kv.KvUnbind;
 import org.consulkv.cli.lock.Lock;
 import org.consulkv.cli.migrate.MigrateFollow;
@@ -154,6 +155,7 @@ final class CommandTable {
           "kv put",
           "kv renew",
           "kv rollback",
+          "kv sync",
           "kv unbind",
           "leave",
           "lock",
@@ -252,6 +254,7 @@ final class CommandTable {
       case "kv purge" -> new KvPurge();
       case "kv renew" -> new KvRenew();
       case "kv rollback" -> new KvRollback();
+      case "kv sync" -> new KvSync();
       case "kv unbind" -> new KvUnbind();
       case "leave" -> new Leave();
       case "members" -> new Members();

@@ -125,6 +125,12 @@ class ArchitectureTest {
         .check(CLASSES);
   }
 
+  /// Commands that read no YAML must not load it (ADR 0518).
+  @Test
+  void onlyYamlParserUsesSnakeYaml() {
+    onlyUsedBy("org\\.snakeyaml\\..*", "cli\\.directory\\.YamlParser");
+  }
+
   @Test
   void onlyDnsUsesDnsjava() {
     onlyIn("org.xbill..", "org.consulkv.dns..");

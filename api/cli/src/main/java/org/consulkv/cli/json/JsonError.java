@@ -4,8 +4,20 @@ package org.consulkv.cli.json;
 public final class JsonError extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
+  private final int line;
+
   public JsonError(String message) {
+    this(message, 0);
+  }
+
+  JsonError(String message, int line) {
     super(message, null, false, false);
+    this.line = line;
+  }
+
+  /// The line of the error, counted from 1; 0 if it concerns no single line.
+  public int line() {
+    return line;
   }
 
   /// The message, which is never null.

@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
+import org.consulkv.base.text.Quoting;
 import org.jspecify.annotations.Nullable;
 
 /// Parses JSON (RFC 8259) to String, [JsonNumber], Boolean, [JsonObject], list or null.
@@ -26,6 +27,8 @@ public final class JsonReader {
   private int limit;
   private int next;
   private int depth;
+  private int line = 1;
+  private boolean locating;
 
   private JsonReader(byte[] text, int limit, @Nullable InputStream rest) {
     this.text = text;
@@ -37,6 +40,20 @@ public final class JsonReader {
   public static @Nullable Object read(byte[] text) {
     JsonReader reader = new JsonReader(text, text.length, null);
     Object value = reader.value();
+    reader.requireEnd();
+    return value;
+  }
+
+  /// A value with the line on which it starts. Its fields or elements are located, too.
+  public record Located(int line, @Nullable Object value) {}
+
+  /// Reads a file that a person wrote: keeps the lines, and refuses duplicate names.
+  ///
+  /// @throws JsonError if the text is not exactly one JSON value
+  public static Located readLocated(byte[] text) {
+    JsonReader reader = new JsonReader(text, text.length, null);
+    reader.locating = true;
+    Located value = reader.located();
     reader.requireEnd();
     return value;
   }
@@ -109,6 +126,11 @@ public final class JsonReader {
     }
   }
 
+  private Located located() {
+    int _ = skipSpace();
+    return new Located(line, value());
+  }
+
   private @Nullable Object value() {
     return switch (skipSpace()) {
       case '{' -> object();
@@ -134,11 +156,14 @@ public final class JsonReader {
         throw unexpected("looking for beginning of object key string");
       }
       String name = string();
+      if (locating && object.has(name)) {
+        throw new JsonError("duplicate name " + Quoting.json(name), line);
+      }
       if (skipSpace() != ':') {
         throw unexpected("after object key");
       }
       next++;
-      object.put(name, value());
+      object.put(name, locating ? located() : value());
       int end = skipSpace();
       if (end == '}') {
         leave();
@@ -159,7 +184,7 @@ public final class JsonReader {
       return list;
     }
     while (true) {
-      list.add(value());
+      list.add(locating ? located() : value());
       int end = skipSpace();
       if (end == ']') {
         leave();
@@ -176,7 +201,7 @@ public final class JsonReader {
     next++;
     depth++;
     if (depth > DEEPEST) {
-      throw new JsonError("exceeded max depth");
+      throw new JsonError("exceeded max depth", line);
     }
   }
 
@@ -331,6 +356,7 @@ public final class JsonReader {
   private int skipSpace() {
     int c = peek();
     while (c == ' ' || c == '\n' || c == '\r' || c == '\t') {
+      line += c == '\n' ? 1 : 0;
       next++;
       c = peek();
     }
@@ -340,7 +366,7 @@ public final class JsonReader {
   private JsonError unexpected(String where) {
     int c = peek();
     if (c < 0) {
-      return new JsonError("unexpected end of JSON input");
+      return new JsonError("unexpected end of JSON input", line);
     }
     String shown =
         switch (c) {
@@ -350,6 +376,6 @@ public final class JsonReader {
           case '\r' -> "\\r";
           default -> String.valueOf((char) c);
         };
-    return new JsonError("invalid character '" + shown + "' " + where);
+    return new JsonError("invalid character '" + shown + "' " + where, line);
   }
 }

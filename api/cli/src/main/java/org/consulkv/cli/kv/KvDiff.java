@@ -106,7 +106,7 @@ public final class KvDiff extends ClientCommand {
       terminal.print(
           "flags " + Long.toUnsignedString(oldFlags) + " -> " + Long.toUnsignedString(newFlags));
     }
-    for (String line : LineDiff.of(lines(before), lines(after))) {
+    for (String line : LineDiff.ofValues(value(before), value(after))) {
       terminal.print(line);
     }
   }
@@ -115,14 +115,7 @@ public final class KvDiff extends ClientCommand {
     return key + (pair == null ? " (missing)" : "@" + pair.modifyIndex());
   }
 
-  /// The lines of a text; one line in Base64 for other values.
-  private static List<String> lines(@Nullable KvPair pair) {
-    if (pair == null || pair.base64().isEmpty()) {
-      return List.of();
-    }
-    byte[] value = pair.value();
-    String text = new String(value, UTF_8);
-    boolean binary = text.indexOf(0) >= 0 || !Arrays.equals(value, text.getBytes(UTF_8));
-    return binary ? List.of("base64:" + pair.base64()) : List.of(text.split("\n", -1));
+  private static byte[] value(@Nullable KvPair pair) {
+    return pair == null ? new byte[0] : pair.value();
   }
 }

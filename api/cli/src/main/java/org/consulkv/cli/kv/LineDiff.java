@@ -1,6 +1,10 @@
 package org.consulkv.cli.kv;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Base64;
 import java.util.List;
 
 /// Compares two texts by their longest common subsequence of lines.
@@ -24,6 +28,22 @@ final class LineDiff {
     }
     return edits(
         before.subList(head, before.size() - tail), after.subList(head, after.size() - tail));
+  }
+
+  /// Compares two values. One that is no text counts as one line in Base64.
+  static List<String> ofValues(byte[] before, byte[] after) {
+    return of(lines(before), lines(after));
+  }
+
+  private static List<String> lines(byte[] value) {
+    if (value.length == 0) {
+      return List.of();
+    }
+    String text = new String(value, UTF_8);
+    boolean binary = text.indexOf(0) >= 0 || !Arrays.equals(value, text.getBytes(UTF_8));
+    return binary
+        ? List.of("base64:" + Base64.getEncoder().encodeToString(value))
+        : List.of(text.split("\n", -1));
   }
 
   private static List<String> edits(List<String> before, List<String> after) {

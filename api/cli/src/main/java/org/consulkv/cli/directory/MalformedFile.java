@@ -1,0 +1,20 @@
+package org.consulkv.cli.directory;
+
+import org.consulkv.base.text.Quoting;
+
+/// An error at one line of a file that is expanded into keys.
+final class MalformedFile extends RuntimeException {
+  private static final long serialVersionUID = 1L;
+
+  MalformedFile(int line, String reason) {
+    super(line + ": " + reason, null, false, false);
+  }
+
+  static MalformedFile duplicate(int line, String name) {
+    return new MalformedFile(line, "duplicate name " + Quoting.json(name));
+  }
+
+  static MalformedFile tooDeep(int line) {
+    return new MalformedFile(line, "more than " + Node.MAX_DEPTH + " levels of nesting");
+  }
+}

@@ -1,0 +1,38 @@
+package org.consulkv.cli.directory;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.Optional;
+import org.consulkv.base.text.Quoting;
+
+/// Rules for names such as `db/host`, which are both a path in a directory and the rest of a key
+/// after a prefix.
+public final class RelativeNames {
+  private RelativeNames() {}
+
+  /// Returns why a name could be resolved to another one, as a path or in a URL; empty if it
+  /// cannot.
+  public static Optional<String> problem(String name) {
+    for (String part : name.split("/", -1)) {
+      if (part.isEmpty()) {
+        return Optional.of("has an empty part");
+      }
+      if (part.equals(".") || part.equals("..")) {
+        return Optional.of("has the part \"" + part + "\"");
+      }
+    }
+    if (name.chars().anyMatch(Character::isISOControl)) {
+      return Optional.of("has a control character");
+    }
+    return isUnicode(name) ? Optional.empty() : Optional.of("is not valid Unicode");
+  }
+
+  /// Quotes a name if it could otherwise control the terminal or forge a line.
+  public static String printable(String name) {
+    return name.chars().anyMatch(Character::isISOControl) ? Quoting.json(name) : name;
+  }
+
+  static boolean isUnicode(String text) {
+    return UTF_8.newEncoder().canEncode(text);
+  }
+}

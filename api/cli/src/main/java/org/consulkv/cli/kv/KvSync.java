@@ -1,0 +1,201 @@
+package org.consulkv.cli.kv;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.InvalidPathException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.consulkv.cli.client.Client;
+import org.consulkv.cli.command.ClientCommand;
+import org.consulkv.cli.command.CommandError;
+import org.consulkv.cli.command.CommandHelp;
+import org.consulkv.cli.command.ExitCode;
+import org.consulkv.cli.command.RequestScope;
+import org.consulkv.cli.command.Terminal;
+import org.consulkv.cli.directory.DirectoryReader;
+import org.consulkv.cli.directory.DirectoryUpdate;
+import org.consulkv.cli.directory.Exclusions;
+import org.consulkv.cli.directory.RelativeNames;
+import org.consulkv.cli.flag.Flag;
+
+/// `consul kv sync`.
+public final class KvSync extends ClientCommand {
+  private final Flag dryRun =
+      flags.toggle("dry-run", "Only prints the plan, and exits with 2 if it has changes");
+  private final Flag prune =
+      flags.toggle("prune", "Deletes keys that have no file; with -to-files, the reverse");
+  private final Flag expand =
+      flags.toggle("expand", "Writes a key for each value in JSON, YAML and properties files");
+  private final Flag message =
+      flags.string("message", "TEXT", "Reason for the change, which the history keeps");
+  private final Flag toFiles = flags.toggle("to-files", "Copies the keys to the directory");
+  private final Flag diff = flags.toggle("diff", "Prints the lines that differ, secrets included");
+  private final Flag hidden =
+      flags.toggle("hidden", "Includes names that start with a dot, except .git");
+  private final Flag exclude =
+      flags.list("exclude", "GLOB", "Ignores the files and keys with this name or relative path");
+  private final Flag index =
+      flags.string(
+          "index", "INDEX", "Writes only if no key has changed since this index of -dry-run");
+
+  public KvSync() {
+    super(RequestScope.NAMESPACE);
+  }
+
+  @Override
+  public CommandHelp describe() {
+    return new CommandHelp(
+        "consul kv sync [options] DIRECTORY PREFIX",
+        "Copies a directory to keys in one atomic change, or keys to a directory",
+        """
+        The file DIRECTORY/a/b becomes the key PREFIX/a/b. The command prints what it
+        will create, change and delete, and applies all of it at one index. If a file is
+        malformed, or a key under PREFIX changes meanwhile, it fails and writes nothing.
+
+        PREFIX is a folder; / stands for all keys. With -expand, the value of "host" in
+        db.yaml becomes the key PREFIX/db/host. With -to-files, each file is replaced
+        atomically, but not all of them at once.
+        """,
+        "consul kv sync -prune -expand -message=\"$COMMIT\" config app/",
+        "consul kv sync -prune -dry-run -diff config app/",
+        "consul kv sync -to-files backup app/");
+  }
+
+  @Override
+  protected String failure() {
+    return "Error! Failed syncing";
+  }
+
+  @Override
+  protected int run(List<String> arguments, Client client, Terminal terminal) {
+    if (arguments.size() != 2 || arguments.contains("")) {
+      return terminal.fail("Error! Expected DIRECTORY and PREFIX, after the options");
+    }
+    if (toFiles.isOn() && (expand.isOn() || message.isSet() || index.isSet())) {
+      return terminal.fail("Error! -to-files cannot be combined with -expand, -message or -index");
+    }
+    if (index.isSet() && (dryRun.isOn() || !index.text().matches("[1-9][0-9]*"))) {
+      return terminal.fail("Error! -index needs a positive number, and excludes -dry-run");
+    }
+    String prefix = folder(KeyArgument.of(arguments.subList(1, 2)));
+    var exclusions = new Exclusions(hidden.isOn(), exclude.all());
+    try {
+      Path directory = Path.of(arguments.getFirst());
+      return toFiles.isOn()
+          ? copyToFiles(read(client, prefix, terminal), directory, exclusions, terminal)
+          : copyToKeys(directory, exclusions, client, prefix, terminal);
+    } catch (IOException | UncheckedIOException | InvalidPathException e) {
+      return terminal.fail(failure() + ": " + e.getMessage() + reason(e));
+    }
+  }
+
+  private int copyToKeys(
+      Path directory, Exclusions exclusions, Client client, String prefix, Terminal terminal)
+      throws IOException {
+    Map<String, byte[]> files = DirectoryReader.source(directory, exclusions, expand.isOn());
+    SyncedPrefix keys = read(client, prefix, terminal);
+    SyncPlan plan = plan(files, keys.values(), exclusions);
+    print(plan, prefix, terminal);
+    if (plan.isEmpty() || dryRun.isOn()) {
+      return unapplied(plan, keys, terminal);
+    }
+    String expected = index.isSet() ? index.text() : keys.index();
+    long written = keys.apply(client, plan, expected, message.text());
+    return applied(plan, Long.toString(written), terminal);
+  }
+
+  private int copyToFiles(
+      SyncedPrefix keys, Path directory, Exclusions exclusions, Terminal terminal)
+      throws IOException {
+    Map<String, byte[]> included = new HashMap<>(keys.values());
+    included.keySet().removeIf(exclusions::contains);
+    SyncPlan plan = plan(included, DirectoryReader.target(directory, exclusions), exclusions);
+    var update = new DirectoryUpdate(directory, plan.writes(), plan.deletions());
+    print(plan, directory + "/", terminal);
+    if (plan.isEmpty() || dryRun.isOn()) {
+      return unapplied(plan, keys, terminal);
+    }
+    update.apply();
+    return applied(plan, keys.index(), terminal);
+  }
+
+  /// Ends the prefix with a slash, so that `app` does not include `apple`.
+  private static String folder(String prefix) {
+    if (prefix.isEmpty()) {
+      return prefix;
+    }
+    String name = prefix.endsWith("/") ? prefix.substring(0, prefix.length() - 1) : prefix;
+    Optional<String> problem = RelativeNames.problem(name);
+    if (problem.isPresent()) {
+      throw new CommandError("Error! PREFIX " + problem.get());
+    }
+    return name + "/";
+  }
+
+  private SyncedPrefix read(Client client, String prefix, Terminal terminal) {
+    SyncedPrefix keys = SyncedPrefix.read(client, prefix);
+    if (keys.filtered()) {
+      String problem = "The token may not read all keys under \"" + prefix + "\"";
+      if (prune.isOn()) {
+        throw new CommandError("Error! " + problem + ", which -prune needs");
+      }
+      terminal.error("Warning! " + problem);
+    }
+    return keys;
+  }
+
+  private SyncPlan plan(
+      Map<String, byte[]> source, Map<String, byte[]> target, Exclusions exclusions) {
+    SyncPlan plan = SyncPlan.of(source, target, exclusions::contains, prune.isOn());
+    if (source.isEmpty() && !plan.isEmpty() && !dryRun.isOn()) {
+      throw new CommandError(
+          "Error! "
+              + (toFiles.isOn() ? "PREFIX" : "DIRECTORY")
+              + " is empty, so -prune would delete everything. Nothing was changed.");
+    }
+    return plan;
+  }
+
+  private void print(SyncPlan plan, String folder, Terminal terminal) {
+    plan.print(folder, diff.isOn(), terminal);
+    if (plan.kept() > 0) {
+      String kind = toFiles.isOn() ? "Files without a key: " : "Keys without a file: ";
+      terminal.print(kind + plan.kept() + " (-prune deletes them)");
+    }
+  }
+
+  private static int unapplied(SyncPlan plan, SyncedPrefix keys, Terminal terminal) {
+    if (plan.isEmpty()) {
+      terminal.print("No changes at index " + keys.index());
+      return ExitCode.OK;
+    }
+    terminal.print(
+        "Plan at index "
+            + keys.index()
+            + ": "
+            + plan.counts("to create", "to change", "to delete"));
+    return ExitCode.NO_MATCH;
+  }
+
+  private static int applied(SyncPlan plan, String index, Terminal terminal) {
+    terminal.print(
+        "Success! Synced at index " + index + ": " + plan.counts("created", "changed", "deleted"));
+    return ExitCode.OK;
+  }
+
+  /// The messages of these exceptions consist of the path alone.
+  private static String reason(Exception error) {
+    return switch (error) {
+      case NoSuchFileException _ -> ": no such file or directory";
+      case AccessDeniedException _ -> ": permission denied";
+      case NotDirectoryException _ -> ": not a directory";
+      default -> "";
+    };
+  }
+}

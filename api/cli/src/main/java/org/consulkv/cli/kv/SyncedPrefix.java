@@ -1,0 +1,132 @@
+package org.consulkv.cli.kv;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.ByteArrayInputStream;
+import java.io.InputStream;
+import java.io.SequenceInputStream;
+import java.util.Base64;
+import java.util.Enumeration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.consulkv.cli.client.Client;
+import org.consulkv.cli.client.ClientError;
+import org.consulkv.cli.client.PercentEncoding;
+import org.consulkv.cli.client.Request;
+import org.consulkv.cli.client.Response;
+import org.consulkv.cli.command.CommandError;
+import org.consulkv.cli.directory.ValueBudget;
+import org.consulkv.cli.json.JsonObject;
+import org.consulkv.cli.json.JsonWriter;
+
+/// The keys of a folder at one index, by their names without the prefix.
+///
+/// @param prefix empty, or ends with a slash
+/// @param filtered whether there are keys that the token may not read
+record SyncedPrefix(
+    String prefix,
+    String index,
+    boolean filtered,
+    Map<String, byte[]> values,
+    Map<String, Long> flags) {
+
+  private static final int CONFLICT = 409;
+
+  /// Leaves out the empty keys that only mark a folder, because Git stores no empty directories.
+  static SyncedPrefix read(Client client, String prefix) {
+    Request request = client.get("/v1/kv/" + PercentEncoding.key(prefix)).param("recurse", "");
+    try (Response response = KvPair.orExplained(request.send())) {
+      String index = response.header("X-Consul-Index");
+      if (index.isEmpty()) {
+        throw new ClientError("the list of keys has no X-Consul-Index");
+      }
+      Map<String, byte[]> values = new HashMap<>();
+      var budget = new ValueBudget();
+      Map<String, Long> flags = new HashMap<>();
+      for (KvPair pair = KvPair.next(response); pair != null; pair = KvPair.next(response)) {
+        if (!pair.key().startsWith(prefix)) {
+          throw new ClientError("the list contains a key outside " + prefix);
+        }
+        if (!pair.key().endsWith("/") || !pair.base64().isEmpty()) {
+          String name = pair.key().substring(prefix.length());
+          byte[] value = pair.value();
+          budget.charge(prefix, name, value.length);
+          values.put(name, value);
+          flags.put(name, pair.flags());
+        }
+      }
+      boolean filtered = response.header("X-Consul-Results-Filtered-By-ACLs").equals("true");
+      return new SyncedPrefix(prefix, index, filtered, values, flags);
+    }
+  }
+
+  /// Applies all changes at one index, and returns it. Keys keep their flags.
+  ///
+  /// @throws CommandError if a key has changed since the expected index
+  long apply(Client client, SyncPlan plan, String expectedIndex, String message) {
+    Request request =
+        client.put("/v1/kv-sync/" + PercentEncoding.key(prefix)).param("cas", expectedIndex);
+    if (!message.isEmpty()) {
+      request.param("message", message);
+    }
+    try (Response response = withBody(request, plan).send()) {
+      if (response.status() == CONFLICT) {
+        throw new CommandError(
+            "Error! Keys under \""
+                + prefix
+                + "\" have changed since index "
+                + expectedIndex
+                + ". Nothing was written; make a new plan.");
+      }
+      if (response.status() != 200) {
+        throw response.unexpected();
+      }
+      if (!(response.json() instanceof JsonObject result)) {
+        throw new ClientError("the response is not a JSON object");
+      }
+      return result.number("Index");
+    }
+  }
+
+  /// Encodes one key at a time while it is sent, so that the body takes no memory.
+  @SuppressWarnings("JdkObsolete") // SequenceInputStream takes no Iterator.
+  private Request withBody(Request request, SyncPlan plan) {
+    List<String> names = List.copyOf(plan.writes().keySet());
+    long length = 0;
+    for (int i = 0; i <= names.size(); i++) {
+      length += part(plan, names, i).length;
+    }
+    var parts =
+        new Enumeration<InputStream>() {
+          private int next;
+
+          @Override
+          public boolean hasMoreElements() {
+            return next <= names.size();
+          }
+
+          @Override
+          public InputStream nextElement() {
+            return new ByteArrayInputStream(part(plan, names, next++));
+          }
+        };
+    return request.body(new SequenceInputStream(parts), length);
+  }
+
+  /// Returns the JSON of one written key or, after the last one, of the deletions.
+  private byte[] part(SyncPlan plan, List<String> names, int position) {
+    String start = position == 0 ? "{\"Set\":[" : "";
+    if (position == names.size()) {
+      String deleted = JsonWriter.compact(plan.deletions().stream().map(prefix::concat).toList());
+      return (start + "],\"Delete\":" + deleted + "}").getBytes(UTF_8);
+    }
+    String name = names.get(position);
+    JsonObject entry =
+        new JsonObject()
+            .put("Key", prefix + name)
+            .put("Value", Base64.getEncoder().encodeToString(plan.writes().get(name)))
+            .put("Flags", (long) flags.getOrDefault(name, 0L));
+    return ((position == 0 ? start : ",") + JsonWriter.compact(entry)).getBytes(UTF_8);
+  }
+}

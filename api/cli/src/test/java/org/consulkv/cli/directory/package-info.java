@@ -1,0 +1,4 @@
+@NullMarked
+package org.consulkv.cli.directory;
+
+import org.jspecify.annotations.NullMarked;

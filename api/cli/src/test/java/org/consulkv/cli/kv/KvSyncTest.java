@@ -1,0 +1,215 @@
+package org.consulkv.cli.kv;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.stream.Stream;
+import org.consulkv.cli.CliRunner;
+import org.consulkv.cli.FakeAgent;
+import org.consulkv.cli.json.JsonObject;
+import org.consulkv.cli.json.JsonWriter;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+class KvSyncTest {
+  private static final String LIST = "GET /v1/kv/app/?recurse=";
+  private static final String INDEX = "X-Consul-Index: 7";
+
+  private final FakeAgent agent = new FakeAgent();
+  private final CliRunner shell = CliRunner.of(agent);
+  private final Path parent;
+  private final Path root;
+
+  KvSyncTest(@TempDir Path parent) throws IOException {
+    this.parent = parent;
+    root = Files.createDirectory(parent.resolve("root"));
+  }
+
+  @AfterEach
+  void close() {
+    agent.close();
+  }
+
+  @Test
+  void sendsOnlyTheDifferenceInOneRequestAndKeepsFlags() throws IOException {
+    files("same=1", "changed=2", "d/new=3");
+    keys("same=1", "changed=1", "old=1", "d/=", ".hidden=1", "x.md=1");
+    agent.on("PUT /v1/kv-sync/app/?cas=7&message=a+b", 200, "{\"Index\":8}");
+    assertThat(sync("-prune", "-message=a b", "-exclude=*.md")).isZero();
+    assertThat(agent.requests())
+        .containsExactly(
+            LIST,
+            """
+            PUT /v1/kv-sync/app/?cas=7&message=a+b {"Set":[\
+            {"Key":"app/changed","Value":"Mg==","Flags":5},\
+            {"Key":"app/d/new","Value":"Mw==","Flags":0}],"Delete":["app/old"]}\
+            """);
+    assertThat(shell.out().lines())
+        .containsExactly(
+            "change app/changed",
+            "create app/d/new",
+            "delete app/old",
+            "Success! Synced at index 8: 1 created, 1 changed, 1 deleted");
+  }
+
+  @Test
+  void aDryRunReportsDriftInItsExitStatus() throws IOException {
+    files("a=1");
+    keys("a=1", "b=2");
+    assertThat(sync("-dry-run")).isZero();
+    assertThat(shell.out()).contains("Keys without a file: 1", "No changes at index 7");
+    assertThat(sync("-dry-run", "-prune", "-diff")).isEqualTo(2);
+    assertThat(shell.out().lines())
+        .containsExactly(
+            "delete app/b", "  -2", "Plan at index 7: 0 to create, 0 to change, 1 to delete");
+    assertThat(agent.requests()).containsOnly(LIST);
+  }
+
+  @Test
+  void failsIfTheKeysChangedAfterThePlan() throws IOException {
+    files("a=1");
+    agent.on(LIST, 404, "", INDEX).on("PUT /v1/kv-sync/app/?cas=7", 409, "changed");
+    agent.on("PUT /v1/kv-sync/app/?cas=6", 409, "changed");
+    assertThat(sync("-index=6")).isOne();
+    assertThat(shell.err()).contains("have changed since index 6");
+    assertThat(sync()).isOne();
+    assertThat(shell.err()).contains("have changed since index 7");
+  }
+
+  @Test
+  void sendsNothingIfAFileIsMalformedOrTheArgumentsAreWrong() throws IOException {
+    files("a=1", "b.json={");
+    assertThat(sync("-expand")).isOne();
+    assertThat(sync("-expand", "-to-files")).isOne();
+    assertThat(sync("-exclude=[")).isOne();
+    for (String prefix : List.of("", "a//b", "a/..", "//")) {
+      assertThat(shell.run("kv", "sync", root.toString(), prefix)).isOne();
+    }
+    assertThat(shell.run("kv", "sync", root + "/missing", "app")).isOne();
+    assertThat(shell.err()).contains("missing: no such file or directory");
+    assertThat(agent.requests()).isEmpty();
+  }
+
+  @Test
+  void doesNotPruneAfterAnEmptyOrIncompleteSource() throws IOException {
+    keys("a=1");
+    agent.on(LIST, 404, "", INDEX);
+    agent.on(LIST, 200, list("b=1"), INDEX, "X-Consul-Results-Filtered-By-Acls: true");
+    assertThat(sync("-prune")).isOne();
+    assertThat(shell.err()).contains("DIRECTORY is empty");
+    files("a=1");
+    assertThat(sync("-prune", "-to-files")).isOne();
+    assertThat(shell.err()).contains("PREFIX is empty");
+    assertThat(sync("-prune", "-to-files")).isOne();
+    assertThat(shell.err()).contains("may not read all keys");
+    assertThat(tree()).containsExactly("root/a=1");
+    assertThat(agent.requests()).containsOnly(LIST);
+  }
+
+  @Test
+  void copiesKeysToFilesAndExchangesFilesAndDirectories() throws IOException {
+    files("a=old", "a.tmp=1", "f=file", "d/e/x=1", "gone/x=1", ".git/config=git");
+    Files.setPosixFilePermissions(root.resolve("a"), PosixFilePermissions.fromString("rwx------"));
+    keys("a=new", "a.tmp=1", "f/x=2", "d=3", "folder/=", ".git/config=evil");
+    assertThat(sync("-to-files", "-prune", "-hidden", "-dry-run")).isEqualTo(2);
+    assertThat(root.resolve("a")).hasContent("old");
+    assertThat(sync("-to-files", "-prune", "-hidden")).isZero();
+    assertThat(tree())
+        .containsExactly(
+            "root/.git/config=git", "root/a.tmp=1", "root/a=new", "root/d=3", "root/f/x=2");
+    assertThat(root.toFile().list()).containsOnly(".git", "a", "a.tmp", "d", "f");
+    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(root.resolve("a"))))
+        .isEqualTo("rwx------");
+    assertThat(sync("-to-files", "-prune", "-dry-run")).isZero();
+  }
+
+  static Stream<String> keysThatCannotBeFiles() {
+    return Stream.of(
+        "../x",
+        "b/../../x",
+        "..",
+        "./x",
+        "/tmp/x",
+        "b//x",
+        "b/",
+        "",
+        "b\0",
+        "b\n",
+        "x".repeat(256),
+        ("y".repeat(200) + "/").repeat(30) + "y",
+        "a/x",
+        "file/x",
+        "directory");
+  }
+
+  @ParameterizedTest(name = "{index}")
+  @MethodSource("keysThatCannotBeFiles")
+  void writesNothingIfAKeyCannotBeAFileInTheDirectory(String name) throws IOException {
+    files("file=1", "directory/x=1");
+    keys("a=1", name + "=evil");
+    assertThat(sync("-to-files", "-exclude=*.md")).isOne();
+    assertThat(tree()).containsExactly("root/directory/x=1", "root/file=1");
+  }
+
+  @Test
+  void neverWritesThroughALink() throws IOException {
+    Files.createSymbolicLink(root.resolve("link"), parent);
+    keys("link/x=evil");
+    assertThat(sync("-to-files", "-prune")).isOne();
+    assertThat(shell.err()).contains("link: is a symbolic link");
+    assertThat(sync("-to-files", "-exclude=link")).isZero();
+    assertThat(tree()).isEmpty();
+  }
+
+  private int sync(String... options) {
+    List<String> words = new ArrayList<>(List.of("kv", "sync"));
+    words.addAll(List.of(options));
+    words.addAll(List.of(root.toString(), "app"));
+    return shell.run(words.toArray(String[]::new));
+  }
+
+  private void files(String... entries) throws IOException {
+    for (String entry : entries) {
+      String[] parts = entry.split("=", 2);
+      Files.createDirectories(root.resolve(parts[0]).resolve("..").normalize());
+      Files.writeString(root.resolve(parts[0]), parts[1]);
+    }
+  }
+
+  private void keys(String... entries) {
+    agent.on(LIST, 200, list(entries), INDEX);
+  }
+
+  private static String list(String... entries) {
+    return JsonWriter.compact(
+        Stream.of(entries)
+            .map(entry -> entry.split("=", 2))
+            .map(parts ->
+                new JsonObject()
+                    .put("Key", "app/" + parts[0])
+                    .put("Value", Base64.getEncoder().encodeToString(parts[1].getBytes(UTF_8)))
+                    .put("Flags", 5))
+            .toList());
+  }
+
+  /// Lists the files in the directory and next to it.
+  private List<String> tree() throws IOException {
+    List<String> entries = new ArrayList<>();
+    try (Stream<Path> files = Files.walk(parent)) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        entries.add(parent.relativize(file) + "=" + Files.readString(file));
+      }
+    }
+    return entries.stream().sorted().toList();
+  }
+}
