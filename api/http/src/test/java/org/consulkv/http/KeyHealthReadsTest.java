@@ -150,6 +150,19 @@ class KeyHealthReadsTest {
   }
 
   @Test
+  void hidesChecksInTheResultsOfAWrite() {
+    String txn = "[{\"KV\":{\"Verb\":\"set\",\"Key\":\"p/b\"}}]";
+    String writer = api.token("key \"p/b\" { policy = \"write\" }");
+
+    assertThat(api.send(writer, "PUT", "/v1/txn?details", txn).text())
+        .contains("warning")
+        .doesNotContain("slow");
+    assertThat(api.send(MANAGEMENT, "PUT", "/v1/txn?details", txn).text())
+        .contains("output of slow");
+    assertThat(api.send(MANAGEMENT, "PUT", "/v1/txn", txn).text()).doesNotContain("Health");
+  }
+
+  @Test
   void showsADefinitionOnlyToThoseWhoMayWriteItsNode() {
     String readsAll = "node_prefix \"\" {policy=\"read\"} service_prefix \"\" {policy=\"read\"}";
     assertThat(views(api.token(KEYS), "p/own")).noneMatch(view -> view.contains("target"));
