@@ -259,6 +259,7 @@ public final class HttpServer implements AutoCloseable {
             routing,
             config.datacenter(),
             config.maxValueBytes(),
+            agent.config().kv().txnMaxOps(),
             agent.metrics().sample(SampleMetric.TXN_READ))
         .addTo(routes, config.maxTxnBytes());
     new SessionRoutes(reading).addTo(routes);

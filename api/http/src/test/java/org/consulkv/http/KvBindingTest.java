@@ -250,6 +250,16 @@ class KvBindingTest {
   }
 
   @Test
+  void readsNoMoreBindingsThanATransactionMayHaveOperations() {
+    String valid = "{'KV':{'Verb':'bind','Key':'k','Binding':{}}},";
+
+    Answer answer =
+        put("/v1/txn", "[" + valid.repeat(200) + valid.replace("{}", "{'a':1}") + "{}]");
+
+    assertThat(answer.status()).isEqualTo(413);
+  }
+
+  @Test
   void refusesToDeleteKeysByTheirHealth() {
     assertThat(api.send(RunningApi.MANAGEMENT, "DELETE", "/v1/kv/?recurse&passing", "").status())
         .isEqualTo(400);

@@ -80,6 +80,7 @@ class RoutePermissionsTest {
   private static final Map<String, String> BODIES =
       Map.ofEntries(
           Map.entry("/v1/txn", "[{\"KV\":{\"Verb\":\"set\",\"Key\":\"a\",\"Value\":\"eA==\"}}]"),
+          Map.entry("/v1/kv-health/", "{}"),
           Map.entry("/v1/session/create", "{}"),
           Map.entry("/v1/connect/intentions", INTENTION),
           Map.entry("/v1/connect/intentions/", INTENTION),

@@ -42,6 +42,10 @@ public final class KvRoutes {
           "key:write",
           call -> KvPermissions.write(new Key(call.rest()), call.query().has("recurse")));
 
+  /// Denies a request before its body is parsed. The operation authorizes the checks.
+  private static final Guard BIND =
+      Guard.of("key:write", call -> KvPermissions.write(new Key(call.rest()), false));
+
   private final ReadHandler reading;
   private final ChangeFeeds changes;
 
@@ -61,7 +65,7 @@ public final class KvRoutes {
             routes
                 .at("/v1/kv-health/")
                 .onBlockingGet(READ, this::health)
-                .on("PUT", WRITE, KvRoutes::bind)
+                .on("PUT", BIND, KvRoutes::bind)
                 .on("DELETE", WRITE, KvRoutes::unbind),
             routes.at("/v1/kv-renew/").on("PUT", WRITE, KvRoutes::renew),
             routes.at("/v1/kv-history/").onBlockingGet(READ, this::history),

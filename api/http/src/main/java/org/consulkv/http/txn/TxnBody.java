@@ -33,6 +33,8 @@ import org.consulkv.state.txn.TxnOp;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the operations in the body of `PUT /v1/txn`.
+///
+/// Threading: confined to the thread of its request.
 final class TxnBody {
   private static final List<String> KINDS = List.of("KV", "Node", "Service", "Check");
   private static final List<String> KV_FIELDS =
@@ -42,8 +44,11 @@ final class TxnBody {
   private final ApiCall call;
   private final String datacenter;
   private final long maxValueBytes;
+  private final int maxOperations;
+  private int bindings;
 
-  TxnBody(ApiCall call, String datacenter, long maxValueBytes) {
+  TxnBody(ApiCall call, String datacenter, long maxValueBytes, int maxOperations) {
+    this.maxOperations = maxOperations;
     this.call = call;
     this.datacenter = datacenter;
     this.maxValueBytes = maxValueBytes;
@@ -186,6 +191,12 @@ final class TxnBody {
     }
     if (checks == null && verb.equals(Optional.of(KvVerb.BIND))) {
       throw ApiCall.badRequest("Missing Binding: the verb bind needs one; {} removes all checks");
+    }
+    // The number of operations is checked later, but a binding compiles patterns when it is read.
+    if (checks != null && ++bindings > maxOperations) {
+      throw new ApiException(
+          ErrorKind.TOO_LARGE,
+          "Transaction contains too many operations (more than " + maxOperations + ")");
     }
     Binding binding = checks == null ? null : BindingReader.fromJson(call, checks);
     // A missing key is reported before an unknown verb.

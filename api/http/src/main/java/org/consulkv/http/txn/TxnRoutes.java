@@ -26,6 +26,7 @@ public final class TxnRoutes {
   private final RequestRouting routing;
   private final String datacenter;
   private final long maxValueBytes;
+  private final int maxOperations;
   private final Sample readTime;
 
   public TxnRoutes(
@@ -33,6 +34,7 @@ public final class TxnRoutes {
       RequestRouting routing,
       String datacenter,
       long maxValueBytes,
+      int maxOperations,
       Sample readTime) {
     this.readTime = readTime;
     this.reading = reading;
@@ -40,6 +42,7 @@ public final class TxnRoutes {
     this.routing = routing;
     this.datacenter = datacenter;
     this.maxValueBytes = maxValueBytes;
+    this.maxOperations = maxOperations;
   }
 
   /// @param maxBodyBytes `limits.txn_max_req_len`
@@ -52,7 +55,8 @@ public final class TxnRoutes {
     TxnCommand transaction;
     try {
       transaction =
-          new TxnBody(call, datacenter, maxValueBytes).read(body, call.query().has("details"));
+          new TxnBody(call, datacenter, maxValueBytes, maxOperations)
+              .read(body, call.query().has("details"));
     } catch (JsonDecodeException e) {
       throw ApiCall.badRequest("Failed to parse body: " + e.getMessage());
     }

@@ -64,7 +64,8 @@ class RouteBoundsTest {
           "acl:write",
           "node_prefix:write service_prefix:write",
           "operator:write service_prefix:write",
-          "operator:write key_prefix:write");
+          "operator:write key_prefix:write",
+          "key_prefix:write node_prefix:write service_prefix:read");
 
   private static final List<String> SELECTORS =
       List.of("Key", "Node", "Node.Node", "Service", "Service.Service", "Name", "SourceName");
