@@ -21,8 +21,8 @@ record PassingFormat(EventFormat format) implements ResponseFormat<Difference> {
 
   @Override
   public byte[] headers(Difference difference) {
-    return "Content-Type: %s\r\n%s: %s\r\n"
-        .formatted(format.mediaType(), ChangePoll.LAST_ID_NAME, difference.end().text())
+    String position = ChangePoll.LAST_ID_NAME + ": " + difference.end().text();
+    return ("Content-Type: " + format.mediaType() + "\r\n" + position + "\r\n")
         .getBytes(ISO_8859_1);
   }
 
