@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 /// @param interval as defined; the actual interval is at least [#MIN_INTERVAL]
 /// @param timeout of one run; zero for the default of its type
 /// @param deregisterAfter zero to never deregister the service
+/// @param gracePeriod see [GracePeriod]; zero for none
+/// @param expectStatus this and the next three fields are the [HttpExpectations]
 /// @param failuresBeforeWarning zero for the value of `failuresBeforeCritical`
 /// @param shell has no effect, because `args` are executed as they are
 /// @param outputMaxSize zero for the agent's setting
@@ -34,6 +36,7 @@ public record CheckDefinition(
     Duration interval,
     Duration timeout,
     Duration deregisterAfter,
+    Duration gracePeriod,
     int successBeforePassing,
     int failuresBeforeWarning,
     int failuresBeforeCritical,
@@ -43,6 +46,10 @@ public record CheckDefinition(
     Map<String, List<String>> header,
     String body,
     boolean disableRedirects,
+    List<Integer> expectStatus,
+    String expectBody,
+    String rejectBody,
+    int certificateWarningDays,
     String tcp,
     boolean tcpUseTls,
     String udp,
@@ -68,6 +75,7 @@ public record CheckDefinition(
 
   public CheckDefinition {
     header = copyOf(header);
+    expectStatus = List.copyOf(expectStatus);
     args = List.copyOf(args);
   }
 
@@ -94,6 +102,7 @@ public record CheckDefinition(
         interval,
         Duration.ZERO,
         Duration.ZERO,
+        Duration.ZERO,
         0,
         0,
         0,
@@ -103,6 +112,10 @@ public record CheckDefinition(
         Map.of(),
         "",
         false,
+        List.of(),
+        "",
+        "",
+        0,
         tcp,
         false,
         "",
@@ -147,6 +160,7 @@ public record CheckDefinition(
         interval,
         timeout,
         deregisterAfter,
+        gracePeriod,
         successBeforePassing,
         failuresBeforeWarning,
         failuresBeforeCritical,
@@ -156,6 +170,10 @@ public record CheckDefinition(
         header,
         body,
         disableRedirects,
+        expectStatus,
+        expectBody,
+        rejectBody,
+        certificateWarningDays,
         tcp,
         tcpUseTls,
         udp,
@@ -179,7 +197,22 @@ public record CheckDefinition(
   public Optional<String> fault() {
     return FoldedName.problem("ID", id.isEmpty() ? name : id)
         .or(() -> FoldedName.problem("ServiceID", serviceId))
-        .or(this::scheduleFault);
+        .or(this::scheduleFault)
+        .or(this::graceFault)
+        .or(() -> expectations().fault(probe()));
+  }
+
+  private Optional<String> graceFault() {
+    if (gracePeriod.isNegative()) {
+      return Optional.of("GracePeriod cannot be negative");
+    }
+    return isAlias() && gracePeriod.isPositive()
+        ? Optional.of("GracePeriod cannot be set for Alias checks")
+        : Optional.empty();
+  }
+
+  private HttpExpectations expectations() {
+    return new HttpExpectations(expectStatus, expectBody, rejectBody, certificateWarningDays);
   }
 
   private Optional<String> scheduleFault() {
@@ -220,7 +253,7 @@ public record CheckDefinition(
       return new Probe.H2Ping(h2ping, h2pingUseTls, tls);
     } else if (!http.isEmpty()) {
       String url = proxyHttp.isEmpty() ? http : proxyHttp;
-      return new Probe.Http(url, method, header, body, disableRedirects, tls);
+      return new Probe.Http(url, method, header, body, disableRedirects, tls, expectations());
     } else if (!tcp.isEmpty()) {
       return new Probe.Tcp(tcp, tcpUseTls, tls);
     } else if (!udp.isEmpty()) {

@@ -13,4 +13,10 @@ public interface CheckListener {
   ///
   /// @param check the same object that was passed to [CheckRunners#start]
   void report(CheckDefinition check, CheckStatus status, String output);
+
+  /// Called in place of [#report] after a failure in the grace period. The check keeps its status.
+  /// A listener whose checks can start with another status than the initial one must override this.
+  default void reportInGracePeriod(CheckDefinition check, String output) {
+    report(check, check.initialStatus(), output);
+  }
 }

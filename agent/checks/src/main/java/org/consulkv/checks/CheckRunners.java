@@ -27,7 +27,7 @@ public final class CheckRunners implements AutoCloseable {
   private final AliasSource aliases;
   private final ResultReporter reporter;
   private final ProberFactory probers;
-  private final ConcurrentMap<FoldedName, RunningCheck> running = new ConcurrentHashMap<>();
+  private final ConcurrentMap<FoldedName, Started> running = new ConcurrentHashMap<>();
 
   /// @param tls read again for every connection
   public CheckRunners(
@@ -38,7 +38,14 @@ public final class CheckRunners implements AutoCloseable {
       AliasSource aliases,
       CheckListener listener,
       Supplier<CheckTls> tls) {
-    this(settings, clock, timers, randomSource, aliases, listener, new SystemProberFactory(tls));
+    this(
+        settings,
+        clock,
+        timers,
+        randomSource,
+        aliases,
+        listener,
+        new SystemProberFactory(tls, clock));
   }
 
   CheckRunners(
@@ -60,6 +67,9 @@ public final class CheckRunners implements AutoCloseable {
 
   /// Starts a check, and stops the one with the same id. The definition must be valid, see
   /// [CheckDefinition#fault]. Its initial status is not reported.
+  ///
+  /// An equal definition continues the grace period of the old one. Otherwise, a program that
+  /// repeats its registration would hide failures forever.
   public void start(CheckDefinition check) {
     start(check, PeriodicCheck.interval(check));
   }
@@ -72,19 +82,25 @@ public final class CheckRunners implements AutoCloseable {
           .addKeyValue("runs", check.type())
           .log("check defines several types, but only one runs; register one check for each");
     }
-    RunningCheck started = runner(check, within);
-    RunningCheck replaced = running.put(FoldedName.of(check.id()), started);
+    FoldedName id = FoldedName.of(check.id());
+    Started old = running.get(id);
+    GracePeriod grace =
+        old != null && old.check().equals(check)
+            ? old.grace()
+            : new GracePeriod(check.gracePeriod(), clock);
+    RunningCheck started = runner(check, grace, within);
+    Started replaced = running.put(id, new Started(check, grace, started));
     if (replaced != null) {
-      replaced.stop();
+      replaced.runner().stop();
     }
     started.start();
   }
 
   /// Stops a check. Does nothing if there is none with this id.
   public void stop(String checkId) {
-    RunningCheck removed = running.remove(FoldedName.of(checkId));
+    Started removed = running.remove(FoldedName.of(checkId));
     if (removed != null) {
-      removed.stop();
+      removed.runner().stop();
       reporter.forget(checkId);
     }
   }
@@ -93,7 +109,7 @@ public final class CheckRunners implements AutoCloseable {
   ///
   /// @return false if there is no TTL check with this id
   public boolean heartbeat(String checkId, CheckStatus status, String output) {
-    if (running.get(FoldedName.of(checkId)) instanceof TtlCheck check) {
+    if (running.get(FoldedName.of(checkId)) instanceof Started(_, _, TtlCheck check)) {
       check.heartbeat(status, output);
       return true;
     }
@@ -114,17 +130,18 @@ public final class CheckRunners implements AutoCloseable {
     probers.close();
   }
 
-  private RunningCheck runner(CheckDefinition check, Duration within) {
+  private RunningCheck runner(CheckDefinition check, GracePeriod grace, Duration within) {
     int outputLimit = outputLimit(check);
     return switch (check.probe()) {
-      case Probe.Ttl _ -> new TtlCheck(check, timers, reporter, outputLimit);
+      case Probe.Ttl _ -> new TtlCheck(check, grace, timers, reporter, outputLimit);
       case Probe.Alias alias -> new AliasCheck(check, alias, aliases, reporter, outputLimit);
       case Probe.Active probe -> {
         Prober prober = probers.prober(probe, check, outputLimit);
         long delayNanos =
             randomSource.below(Math.min(PeriodicCheck.interval(check).toNanos(), within.toNanos()));
         Duration firstDelay = Duration.ofNanos(delayNanos);
-        yield new PeriodicCheck(check, prober, clock, timers, reporter, outputLimit, firstDelay);
+        yield new PeriodicCheck(
+            check, grace, prober, clock, timers, reporter, outputLimit, firstDelay);
       }
     };
   }
@@ -133,6 +150,8 @@ public final class CheckRunners implements AutoCloseable {
     boolean isLower = check.outputMaxSize() > 0 && check.outputMaxSize() < settings.outputMaxSize();
     return isLower ? check.outputMaxSize() : settings.outputMaxSize();
   }
+
+  private record Started(CheckDefinition check, GracePeriod grace, RunningCheck runner) {}
 
   /// A check that was started.
   ///

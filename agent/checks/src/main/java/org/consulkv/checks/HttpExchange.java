@@ -63,7 +63,7 @@ final class HttpExchange extends ChannelInitializer<Channel> {
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-      end(context, new ProbeException("EOF", null));
+      end(context, response.status().isPresent() ? null : new ProbeException("EOF", null));
     }
 
     @Override
@@ -78,6 +78,7 @@ final class HttpExchange extends ChannelInitializer<Channel> {
       ended = true;
       var _ = context.close();
       if (cause == null || response.status().isPresent()) {
+        response.ended(cause == null);
         done.run();
       } else {
         failed.accept(cause);

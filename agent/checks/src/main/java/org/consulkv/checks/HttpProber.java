@@ -1,15 +1,22 @@
 package org.consulkv.checks;
 
+import io.netty.channel.Channel;
+import io.netty.handler.ssl.SslHandler;
+import java.security.cert.Certificate;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.consulkv.base.text.Ascii;
+import org.consulkv.ports.Clock;
 import org.jspecify.annotations.Nullable;
 
-/// Sends an HTTP request: 2xx is passing, 429 is a warning, anything else is critical. Only the
-/// status line determines the result; an error after it truncates the output. Each probe uses a new
-/// connection, because it tests whether new clients can connect.
+/// Sends an HTTP request, and compares the response with the [HttpExpectations]. Unless they
+/// include the body, an error after the status line only truncates the output. Each probe uses a
+/// new connection, because it tests whether new clients can connect.
 final class HttpProber implements Prober {
   private static final int MAX_REDIRECTS = 10;
   private static final Set<Integer> REDIRECTS = Set.of(301, 302, 303, 307, 308);
@@ -17,12 +24,16 @@ final class HttpProber implements Prober {
 
   private final ProbeNetwork network;
   private final Probe.Http probe;
+  private final HttpExpectations expected;
+  private final Clock clock;
   private final String method;
   private final int outputLimit;
 
-  HttpProber(ProbeNetwork network, Probe.Http probe, int outputLimit) {
+  HttpProber(ProbeNetwork network, Probe.Http probe, Clock clock, int outputLimit) {
     this.network = network;
     this.probe = probe;
+    this.clock = clock;
+    expected = probe.expectations();
     this.outputLimit = outputLimit;
     method = probe.method().isEmpty() ? "GET" : probe.method();
   }
@@ -49,20 +60,20 @@ final class HttpProber implements Prober {
         verb + " \"" + HttpTarget.withoutPassword(probe.url()) + "\": " + reason);
   }
 
-  private CheckResult evaluate(HttpResponseParser.Status status, String body) {
+  /// @param problem shown after the status line
+  private CheckResult result(
+      CheckStatus status, HttpResponseParser response, Optional<String> problem) {
     String output =
         "HTTP "
             + method
             + " "
             + HttpTarget.withoutPassword(probe.url())
             + ": "
-            + status.text()
+            + response.status().orElseThrow().text()
+            + problem.map(text -> " (" + text + ")").orElse("")
             + " Output: "
-            + body;
-    if (status.code() >= 200 && status.code() <= 299) {
-      return CheckResult.passing(output);
-    }
-    return status.code() == 429 ? CheckResult.warning(output) : CheckResult.critical(output);
+            + response.body();
+    return new CheckResult(status, output);
   }
 
   /// One probe: the request, and those for redirects.
@@ -74,7 +85,10 @@ final class HttpProber implements Prober {
     private int redirects;
     private boolean cancelled;
     private Running connection = Running.NONE;
+    private @Nullable BodySample sample; // null without patterns
+    private Running search = Running.NONE;
     private @Nullable HttpResponseParser response;
+    private Instant firstExpiry = Instant.MAX; // of all certificates, also those of redirects
 
     Attempt(FirstResult done) {
       this.done = done;
@@ -88,15 +102,17 @@ final class HttpProber implements Prober {
         origin = origin == null ? target : origin;
         isOrigin = origin.hostPort().equals(target.hostPort());
         response = parser;
+        if (expected.readsBody()) {
+          releaseSample();
+          sample = network.newSample();
+          parser.sampleInto(sample);
+        }
       }
-      Consumer<Throwable> failed = cause -> done.accept(failure(GoErrorMessages.text(cause)));
+      Consumer<Throwable> failed = cause -> end(failure(GoErrorMessages.text(cause)));
       HttpExchange exchange =
           new HttpExchange(
               HttpRequestWriter.request(probe, target, requestMethod, withBody, isOrigin),
-              target.tls()
-                  ? channel ->
-                      network.tls().handler(channel.alloc(), probe.tls(), target.hostPort(), false)
-                  : null,
+              target.tls() ? channel -> tlsHandler(channel, target) : null,
               parser,
               () -> completed(parser, target, requestMethod, withBody),
               failed);
@@ -109,7 +125,73 @@ final class HttpProber implements Prober {
           return;
         }
       }
-      attempt.cancel();
+      cancel();
+    }
+
+    private SslHandler tlsHandler(Channel channel, HttpTarget target) {
+      if (!expected.readsCertificates()) {
+        return network.tls().handler(channel.alloc(), probe.tls(), target.hostPort(), false);
+      }
+      SslHandler handler =
+          network.tls().handlerWithFullHandshake(channel.alloc(), probe.tls(), target.hostPort());
+      handler
+          .handshakeFuture()
+          .addListener(handshake -> {
+            if (handshake.isSuccess()) {
+              noteExpiry(handler.engine().getSession().getPeerCertificates());
+            }
+          });
+      return handler;
+    }
+
+    private synchronized void noteExpiry(Certificate[] chain) {
+      for (Certificate certificate : chain) {
+        Instant expiry = ((X509Certificate) certificate).getNotAfter().toInstant();
+        firstExpiry = expiry.isBefore(firstExpiry) ? expiry : firstExpiry;
+      }
+    }
+
+    /// The result of the final response.
+    ///
+    /// @param bodyProblem asked only if the check has patterns and the code passes
+    private CheckResult evaluate(
+        HttpResponseParser answer, Supplier<Optional<String>> bodyProblem) {
+      CheckStatus status = expected.statusOf(answer.status().orElseThrow().code());
+      if (status != CheckStatus.PASSING) {
+        return result(status, answer, expected.statusProblem());
+      }
+      Optional<String> problem = expected.readsBody() ? bodyProblem.get() : Optional.empty();
+      if (problem.isPresent()) {
+        return result(CheckStatus.CRITICAL, answer, problem);
+      }
+      synchronized (this) {
+        problem = expected.certificateProblem(firstExpiry, clock.now());
+      }
+      return result(problem.isEmpty() ? CheckStatus.PASSING : CheckStatus.WARNING, answer, problem);
+    }
+
+    private void finish(HttpResponseParser answer) {
+      BodySample body;
+      synchronized (this) {
+        body = sample;
+        if (body != null && !cancelled) {
+          search = network.search(() -> end(evaluate(answer, () -> expected.bodyProblem(body))));
+        }
+      }
+      if (body == null) {
+        end(evaluate(answer, Optional::empty));
+      }
+    }
+
+    private void end(CheckResult result) {
+      releaseSample();
+      done.accept(result);
+    }
+
+    private synchronized void releaseSample() {
+      if (sample != null) {
+        sample.release();
+      }
     }
 
     private void completed(
@@ -117,9 +199,9 @@ final class HttpProber implements Prober {
       HttpResponseParser.Status status = answer.status().orElseThrow();
       Optional<String> location = redirect(answer);
       if (location.isEmpty()) {
-        done.accept(evaluate(status, answer.body()));
+        finish(answer);
       } else if (++redirects >= MAX_REDIRECTS) {
-        done.accept(failure("stopped after " + MAX_REDIRECTS + " redirects"));
+        end(failure("stopped after " + MAX_REDIRECTS + " redirects"));
       } else {
         follow(target, location.get(), status.code(), requestMethod, withBody);
       }
@@ -134,20 +216,25 @@ final class HttpProber implements Prober {
             keepMethod || requestMethod.equals("HEAD") ? requestMethod : "GET",
             withBody && keepMethod);
       } catch (IllegalArgumentException e) {
-        done.accept(failure(String.valueOf(e.getMessage())));
+        end(failure(String.valueOf(e.getMessage())));
       }
     }
 
-    /// The target of a redirect; empty if the response is the final one.
+    /// The target of a redirect; empty if the response is the final one, as one with an expected
+    /// code is.
     private Optional<String> redirect(HttpResponseParser answer) {
       boolean isRedirect =
           !probe.disableRedirects()
-              && answer.status().filter(it -> REDIRECTS.contains(it.code())).isPresent();
+              && answer
+                  .status()
+                  .filter(it ->
+                      REDIRECTS.contains(it.code()) && !expected.statuses().contains(it.code()))
+                  .isPresent();
       return isRedirect ? answer.location() : Optional.empty();
     }
 
     /// If the service has sent its status, that is the result, even if the rest of the response is
-    /// late.
+    /// late. A check with patterns fails.
     @Override
     public CheckResult timedOut(CheckResult withoutOutput) {
       HttpResponseParser current;
@@ -157,7 +244,10 @@ final class HttpProber implements Prober {
       if (current == null || redirect(current).isPresent()) {
         return withoutOutput;
       }
-      return current.status().map(status -> evaluate(status, current.body())).orElse(withoutOutput);
+      return current
+          .status()
+          .map(_ -> evaluate(current, () -> Optional.of("timed out before the body was searched")))
+          .orElse(withoutOutput);
     }
 
     @Override
@@ -165,6 +255,8 @@ final class HttpProber implements Prober {
       Running current;
       synchronized (this) {
         cancelled = true;
+        search.cancel();
+        releaseSample();
         current = connection;
       }
       current.cancel();

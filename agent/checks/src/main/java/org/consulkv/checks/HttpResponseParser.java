@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.consulkv.base.text.Ascii;
+import org.jspecify.annotations.Nullable;
 
 /// Parses the response to a health check. The status line must be valid; any error after it only
 /// shortens the body, because a check tests whether a service answers and not whether the answer is
@@ -16,6 +17,8 @@ import org.consulkv.base.text.Ascii;
 final class HttpResponseParser {
   private static final Pattern STATUS_LINE =
       Pattern.compile("HTTP/\\d\\.\\d +(\\d{3})(?: .*)?", Pattern.DOTALL);
+  private static final Pattern COMPRESSION =
+      Pattern.compile("\\b(gzip|deflate|br|zstd|compress)\\b");
 
   /// Limit for the length of a line; the rest is ignored. Thousands of probes can be open at once.
   private static final int LINE_LIMIT_BYTES = 8 << 10;
@@ -41,6 +44,9 @@ final class HttpResponseParser {
   private Expecting expecting = Expecting.STATUS;
   private Optional<Status> status = Optional.empty();
   private Optional<String> location = Optional.empty();
+  private @Nullable BodySample sample;
+  private boolean compressed;
+  private boolean endsWithConnection;
   private boolean chunked;
   private long left = Long.MAX_VALUE; // bytes of the body, or of a chunk
 
@@ -48,6 +54,27 @@ final class HttpResponseParser {
   HttpResponseParser(boolean bodiless, OutputBuffer body) {
     this.bodiless = bodiless;
     this.body = body;
+  }
+
+  /// Also writes the body to a sample, and ends the response when that is full. Must be called
+  /// before [#read].
+  synchronized void sampleInto(BodySample target) {
+    sample = target;
+  }
+
+  /// Notes in the sample if the body has ended early.
+  ///
+  /// @param cleanly false if an error of the connection ended the response
+  synchronized void ended(boolean cleanly) {
+    if (expecting != Expecting.NOTHING && !(endsWithConnection && cleanly)) {
+      cutSample("is incomplete");
+    }
+  }
+
+  private void cutSample(String reason) {
+    if (sample != null) {
+      sample.cut(reason);
+    }
   }
 
   /// Parses the next bytes.
@@ -84,9 +111,15 @@ final class HttpResponseParser {
 
   private void readBody(ByteBuf in) {
     int length = (int) Math.min(left, in.readableBytes());
-    body.write(in.readSlice(length));
+    ByteBuf part = in.readSlice(length);
+    body.write(part);
     left -= length;
-    if (left == 0) {
+    if (compressed) {
+      cutSample("is compressed");
+    }
+    if (sample != null && !sample.write(part)) {
+      expecting = Expecting.NOTHING;
+    } else if (left == 0) {
       expecting = chunked ? Expecting.CHUNK_END : Expecting.NOTHING;
     }
   }
@@ -135,6 +168,7 @@ final class HttpResponseParser {
       case "location" -> location = location.or(() -> Optional.of(utf8(value)));
       case "transfer-encoding" -> chunked |= Ascii.lower(value).endsWith("chunked");
       case "content-length" -> left = number(value, 10).orElse(left);
+      case "content-encoding" -> compressed |= COMPRESSION.matcher(Ascii.lower(value)).find();
       default -> {}
     }
   }
@@ -153,13 +187,18 @@ final class HttpResponseParser {
     if (chunked) {
       return Expecting.CHUNK_SIZE;
     }
+    endsWithConnection = left == Long.MAX_VALUE;
     return left == 0 ? Expecting.NOTHING : Expecting.BODY;
   }
 
   private void parseChunkSize(String text) {
     int extension = text.indexOf(';');
     String size = extension < 0 ? text : text.substring(0, extension);
-    left = number(size.strip(), 16).orElse(0L); // an invalid size ends the body
+    Optional<Long> bytes = number(size.strip(), 16);
+    if (bytes.isEmpty()) {
+      cutSample("is incomplete");
+    }
+    left = bytes.orElse(0L); // an invalid size ends the body
     expecting = left == 0 ? Expecting.NOTHING : Expecting.CHUNK;
   }
 

@@ -17,6 +17,7 @@ final class PeriodicCheck implements RunningCheck {
   private static final int DESCRIPTION_BYTES = 1024;
 
   private final CheckDefinition check;
+  private final GracePeriod grace;
   private final Prober prober;
   private final Clock clock;
   private final Timers timers;
@@ -36,6 +37,7 @@ final class PeriodicCheck implements RunningCheck {
   /// @param firstDelay time until the first run
   PeriodicCheck(
       CheckDefinition check,
+      GracePeriod grace,
       Prober prober,
       Clock clock,
       Timers timers,
@@ -43,6 +45,7 @@ final class PeriodicCheck implements RunningCheck {
       int outputLimit,
       Duration firstDelay) {
     this.check = check;
+    this.grace = grace;
     this.prober = prober;
     this.clock = clock;
     this.timers = timers;
@@ -129,12 +132,16 @@ final class PeriodicCheck implements RunningCheck {
   }
 
   private void report(CheckResult result) {
-    Optional<CheckStatus> status;
-    synchronized (lock) {
-      status = thresholds.on(result.status());
-    }
-    if (status.isPresent()) {
-      reporter.report(check, status.get(), OutputBuffer.head(result.output(), outputLimit));
+    String output = OutputBuffer.head(result.output(), outputLimit);
+    if (result.status() == CheckStatus.CRITICAL && grace.remaining().isPositive()) {
+      reporter.reportInGracePeriod(check, output);
+    } else {
+      grace.end();
+      Optional<CheckStatus> status;
+      synchronized (lock) {
+        status = thresholds.on(result.status());
+      }
+      status.ifPresent(it -> reporter.report(check, it, output));
     }
     synchronized (lock) {
       dueNanos = Math.max(dueNanos + intervalNanos, clock.nanos());

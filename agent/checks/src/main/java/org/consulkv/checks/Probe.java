@@ -19,7 +19,7 @@ public sealed interface Probe {
     }
   }
 
-  /// An HTTP request: 2xx is passing, 429 is a warning, anything else is critical.
+  /// An HTTP request, whose response is compared with the expectations.
   ///
   /// @param method empty for GET
   record Http(
@@ -28,7 +28,8 @@ public sealed interface Probe {
       Map<String, List<String>> header,
       String body,
       boolean disableRedirects,
-      Tls tls)
+      Tls tls,
+      HttpExpectations expectations)
       implements Active {
     public Http {
       header = CheckDefinition.copyOf(header);

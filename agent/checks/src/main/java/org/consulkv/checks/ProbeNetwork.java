@@ -19,13 +19,20 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.nio.file.Path;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/// Network access for probes: one event loop, and threads for name lookups.
+/// Network access for probes: one event loop, threads for name lookups, and one that searches
+/// bodies.
 ///
 /// Threading: thread-safe.
 final class ProbeNetwork implements AutoCloseable {
+  private static final int SAMPLES_LIMIT_BYTES = 16 << 20;
+
+  private final Semaphore sampleBytes = new Semaphore(SAMPLES_LIMIT_BYTES);
   private final boolean epoll = Epoll.isAvailable();
   private final EventLoopGroup loop =
       new MultiThreadIoEventLoopGroup(
@@ -33,6 +40,15 @@ final class ProbeNetwork implements AutoCloseable {
           new DefaultThreadFactory("checks", true),
           epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
   private final HostResolver hostResolver = new HostResolver();
+  private final ThreadPoolExecutor searches =
+      new ThreadPoolExecutor(
+          1,
+          1,
+          0,
+          TimeUnit.SECONDS,
+          new LinkedBlockingQueue<>(),
+          new DefaultThreadFactory("check-patterns", true),
+          new ThreadPoolExecutor.DiscardPolicy());
   private final TlsContexts tls;
 
   ProbeNetwork(Supplier<CheckTls> sharedTls) {
@@ -45,6 +61,18 @@ final class ProbeNetwork implements AutoCloseable {
 
   TlsContexts tls() {
     return tls;
+  }
+
+  /// The caller must release the sample.
+  BodySample newSample() {
+    return new BodySample(sampleBytes);
+  }
+
+  /// Searches a body outside the event loop, where it would delay all other probes. Cancelling
+  /// removes a search that has not started, so that at most one per check is waiting.
+  Prober.Running search(Runnable task) {
+    searches.execute(task);
+    return () -> searches.remove(task);
   }
 
   /// For TCP connections, without a connect timeout.
@@ -75,6 +103,7 @@ final class ProbeNetwork implements AutoCloseable {
   @Override
   public void close() {
     var _ = loop.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+    searches.shutdownNow();
     hostResolver.close();
   }
 }

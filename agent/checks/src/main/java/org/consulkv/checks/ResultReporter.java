@@ -33,6 +33,11 @@ final class ResultReporter {
     listener.report(check, status, discardOutput ? "" : output);
   }
 
+  void reportInGracePeriod(CheckDefinition check, String output) {
+    listener.reportInGracePeriod(
+        check, discardOutput ? "" : "Ignored in the grace period: " + output);
+  }
+
   /// Removes the last status of a check that has stopped.
   void forget(String checkId) {
     lastStatuses.remove(FoldedName.of(checkId));

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.consulkv.base.time.Durations;
 import org.consulkv.checks.Prober.ProberFactory;
+import org.consulkv.ports.Clock;
 import org.jspecify.annotations.Nullable;
 
 /// Creates the probers that access the network and start processes. Shared resources are created
@@ -14,20 +15,22 @@ import org.jspecify.annotations.Nullable;
 /// Threading: guarded by its own lock.
 final class SystemProberFactory implements ProberFactory {
   private final Supplier<CheckTls> tls;
+  private final Clock clock;
   private static final String DOCKER_SOCKET = "/var/run/docker.sock";
   private static final String UNIX_SCHEME = "unix://";
 
   private @Nullable ProbeNetwork network;
   private @Nullable CommandRunner commands;
 
-  SystemProberFactory(Supplier<CheckTls> tls) {
+  SystemProberFactory(Supplier<CheckTls> tls, Clock clock) {
     this.tls = tls;
+    this.clock = clock;
   }
 
   @Override
   public synchronized Prober prober(Probe.Active probe, CheckDefinition check, int outputLimit) {
     return switch (probe) {
-      case Probe.Http http -> new HttpProber(network(), http, outputLimit);
+      case Probe.Http http -> new HttpProber(network(), http, clock, outputLimit);
       case Probe.Tcp tcp -> new TcpProber(network(), tcp);
       case Probe.Udp udp -> new UdpProber(network(), udp.target(), udpWait(check));
       case Probe.Grpc grpc -> new GrpcProber(network(), grpc);

@@ -33,11 +33,22 @@ final class TlsContexts {
   /// @param target the server, whose name the certificate must have unless the probe names another
   /// @param http2 whether to offer HTTP/2
   SslHandler handler(ByteBufAllocator allocator, Probe.Tls tls, HostPort target, boolean http2) {
+    return handler(allocator, tls, target.host(), target.port(), http2);
+  }
+
+  /// Creates a handler that resumes no session, because a resumed session has the certificates of
+  /// an earlier connection. The JDK caches only sessions whose port it knows.
+  SslHandler handlerWithFullHandshake(ByteBufAllocator allocator, Probe.Tls tls, HostPort target) {
+    return handler(allocator, tls, target.host(), -1, false);
+  }
+
+  private SslHandler handler(
+      ByteBufAllocator allocator, Probe.Tls tls, String host, int port, boolean http2) {
     Kind kind = new Kind(tls.skipVerify(), http2, shared.get());
     contexts.keySet().removeIf(cached -> !cached.shared().equals(kind.shared()));
     SslContext context = contexts.computeIfAbsent(kind, TlsContexts::create);
-    String name = tls.serverName().isEmpty() ? target.host() : tls.serverName();
-    SslHandler handler = context.newHandler(allocator, name, target.port());
+    String name = tls.serverName().isEmpty() ? host : tls.serverName();
+    SslHandler handler = context.newHandler(allocator, name, port);
     handler.setHandshakeTimeoutMillis(0); // the check's own timeout ends it
     return handler;
   }

@@ -1,17 +1,22 @@
 package org.consulkv.checks;
 
+import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.List;
 import java.util.Queue;
 import org.consulkv.checks.CheckRunners.RunningCheck;
 import org.consulkv.ports.Timers;
 import org.jspecify.annotations.Nullable;
 
-/// Becomes critical if its status is not updated within the TTL.
+/// Becomes critical if its status is not updated within the TTL. The first update may also take as
+/// long as the grace period.
 ///
 /// Threading: guarded by its own lock, which is not held during calls of the listener. Results are
 /// queued in order and reported by one thread at a time.
 final class TtlCheck implements RunningCheck {
   private final CheckDefinition check;
+  private final GracePeriod grace;
   private final Timers timers;
   private final ResultReporter reporter;
   private final int outputLimit;
@@ -24,8 +29,14 @@ final class TtlCheck implements RunningCheck {
   private long period; // incremented whenever the TTL restarts
   private Timers.@Nullable Scheduled expiry;
 
-  TtlCheck(CheckDefinition check, Timers timers, ResultReporter reporter, int outputLimit) {
+  TtlCheck(
+      CheckDefinition check,
+      GracePeriod grace,
+      Timers timers,
+      ResultReporter reporter,
+      int outputLimit) {
     this.check = check;
+    this.grace = grace;
     this.timers = timers;
     this.reporter = reporter;
     this.outputLimit = outputLimit;
@@ -54,6 +65,7 @@ final class TtlCheck implements RunningCheck {
   void heartbeat(CheckStatus status, String output) {
     String cut = OutputBuffer.head(output, outputLimit);
     synchronized (lock) {
+      grace.end();
       lastOutput = cut;
       addResult(new CheckResult(status, cut));
       restartTtl();
@@ -83,7 +95,8 @@ final class TtlCheck implements RunningCheck {
       expiry.cancel();
     }
     long started = ++period;
-    expiry = timers.after(check.ttl(), () -> expire(started));
+    Duration wait = Collections.max(List.of(check.ttl(), grace.remaining()));
+    expiry = timers.after(wait, () -> expire(started));
   }
 
   private void addResult(CheckResult result) {

@@ -28,6 +28,11 @@ final class CheckDefinitionBuilder {
   private Map<String, List<String>> header = Map.of();
   private String body = "";
   private boolean disableRedirects;
+  private Duration gracePeriod = Duration.ZERO;
+  private List<Integer> expectStatus = List.of();
+  private String expectBody = "";
+  private String rejectBody = "";
+  private int certificateWarningDays;
   private String tcp = "";
   private boolean tcpUseTls;
   private String udp = "";
@@ -67,6 +72,11 @@ final class CheckDefinitionBuilder {
     header = from.header();
     body = from.body();
     disableRedirects = from.disableRedirects();
+    gracePeriod = from.gracePeriod();
+    expectStatus = from.expectStatus();
+    expectBody = from.expectBody();
+    rejectBody = from.rejectBody();
+    certificateWarningDays = from.certificateWarningDays();
     tcp = from.tcp();
     tcpUseTls = from.tcpUseTls();
     udp = from.udp();
@@ -158,6 +168,31 @@ final class CheckDefinitionBuilder {
     return this;
   }
 
+  CheckDefinitionBuilder gracePeriod(Duration value) {
+    gracePeriod = value;
+    return this;
+  }
+
+  CheckDefinitionBuilder expectStatus(List<Integer> value) {
+    expectStatus = value;
+    return this;
+  }
+
+  CheckDefinitionBuilder expectBody(String value) {
+    expectBody = value;
+    return this;
+  }
+
+  CheckDefinitionBuilder rejectBody(String value) {
+    rejectBody = value;
+    return this;
+  }
+
+  CheckDefinitionBuilder certificateWarningDays(int value) {
+    certificateWarningDays = value;
+    return this;
+  }
+
   CheckDefinitionBuilder tcp(String value) {
     tcp = value;
     return this;
@@ -241,6 +276,7 @@ final class CheckDefinitionBuilder {
         interval,
         timeout,
         deregisterAfter,
+        gracePeriod,
         successBeforePassing,
         failuresBeforeWarning,
         failuresBeforeCritical,
@@ -250,6 +286,10 @@ final class CheckDefinitionBuilder {
         header,
         body,
         disableRedirects,
+        expectStatus,
+        expectBody,
+        rejectBody,
+        certificateWarningDays,
         tcp,
         tcpUseTls,
         udp,

@@ -10,6 +10,8 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -126,6 +128,92 @@ class HttpProberTest {
         () -> running.timedOut(nothing).equals(expected),
         () -> "half a body: " + running.timedOut(nothing));
     assertThat(result).isNotDone();
+    running.cancel();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"401,PASSING", "302,PASSING", "200,CRITICAL", "429,CRITICAL"})
+  void passesOnlyWithAnExpectedCodeAndDoesNotFollowIt(int code, CheckStatus status) {
+    String url = serve(true, "HTTP/1.1 " + code + " X\nLocation: http://127.0.0.1:1/\n\n");
+    CheckResult result =
+        probes.result(
+            new CheckDefinitionBuilder().http(url).expectStatus(List.of(302, 401)).build());
+    assertThat(result.status()).isEqualTo(status);
+    assertThat(result.output().contains("(expected status 302, 401)"))
+        .isEqualTo(status == CheckStatus.CRITICAL);
+  }
+
+  /// `~` is the end of a line, and `FILL` is as long as the limit.
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "200 OK~~all up|u.$|down|PASSING|200 OK Output: all up",
+        "200 OK~~größe|^gr..e$|''|PASSING|größe",
+        "200 OK~Transfer-Encoding: chunked~~1~u~1~p~0~~|up|down|PASSING|Output: up",
+        "200 OK~~up ~down|up|down|CRITICAL|(body matches `down`)",
+        "200 OK~~starting|up|''|CRITICAL|(body does not match `up`)",
+        "204 No Content~~|up|''|CRITICAL|(body does not match `up`)",
+        "204 No Content~~|''|down|PASSING|204",
+        "500 Error~~up|up|''|CRITICAL|500 Error Output: up",
+        "429 Busy~~down|''|down|WARNING|429 Busy Output: down",
+        "200 OK~~FILL|''|down|PASSING|200 OK Output",
+        "200 OK~~upFILL|up|''|PASSING|200 OK Output",
+        "200 OK~~FILLup|up|''|CRITICAL|(body is longer than 256 KiB, and does not match `up`)",
+        "200 OK~~FILLdown|''|down|CRITICAL|(body is longer than 256 KiB, and may match `down`)",
+        "200 OK~Content-Length: 9~~up|up|''|PASSING|Output: up",
+        "200 OK~Content-Length: 9~~up|''|down|CRITICAL|(body is incomplete, and may",
+        "200 OK~Transfer-Encoding: chunked~~2~up~|''|down|CRITICAL|(body is incomplete",
+        "200 OK~Transfer-Encoding: chunked~~2~up~x~|''|down|CRITICAL|(body is incomplete",
+        "200 OK~X: y|''|down|CRITICAL|(body is incomplete",
+        "200 OK~Content-Encoding: gzip~~xyz|''|down|CRITICAL|(body is compressed",
+      })
+  void searchesTheBody(
+      String response, String expect, String reject, CheckStatus status, String output) {
+    String url =
+        serve(
+            true,
+            "HTTP/1.1 "
+                + response.replace("~", "\n").replace("FILL", "x".repeat(BodySample.LIMIT_BYTES)));
+    CheckResult result =
+        probes.result(
+            new CheckDefinitionBuilder().http(url).expectBody(expect).rejectBody(reject).build());
+    assertThat(result.output()).contains(output);
+    assertThat(result.status()).isEqualTo(status);
+  }
+
+  @Test
+  void searchesOnlyTheBodyOfTheLastRedirect() {
+    String url = serve(true, "HTTP/1.1 302 Found\nLocation: /b\n\ndown", "HTTP/1.1 200 OK\n\nup");
+    CheckDefinition check = new CheckDefinitionBuilder().http(url).rejectBody("down").build();
+    assertThat(probes.result(check).status()).isEqualTo(CheckStatus.PASSING);
+  }
+
+  @Test
+  void returnsTheMemoryOfEachBody() {
+    String response = "HTTP/1.1 200 OK\n\ndown" + "x".repeat(BodySample.LIMIT_BYTES - 4);
+    int count = 70; // more than fit into the shared memory
+    String url = serve(true, Collections.nCopies(count, response).toArray(String[]::new));
+    Prober prober =
+        probes.prober(
+            new CheckDefinitionBuilder().http(url).expectBody("^down").rejectBody("up").build());
+    for (int i = 0; i < count; i++) {
+      assertThat(SingleProbe.result(prober).status()).isEqualTo(CheckStatus.PASSING);
+    }
+  }
+
+  @Test
+  void failsIfABodyWithAPatternTimesOut() {
+    String url = serve(false, "HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nhalf");
+    Prober prober =
+        probes.prober(new CheckDefinitionBuilder().http(url).rejectBody("down").build());
+    Prober.Running running = prober.start(_ -> {});
+    CheckResult nothing = prober.timedOut(Duration.ofSeconds(1));
+    Await.until(
+        Duration.ofSeconds(20),
+        () -> running.timedOut(nothing).output().endsWith("half"),
+        () -> "half a body");
+    assertThat(running.timedOut(nothing).status()).isEqualTo(CheckStatus.CRITICAL);
     running.cancel();
   }
 

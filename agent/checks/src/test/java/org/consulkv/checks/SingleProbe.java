@@ -1,12 +1,32 @@
 package org.consulkv.checks;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.consulkv.ports.Clock;
 
 /// Runs a real probe once.
 final class SingleProbe implements AutoCloseable {
-  private final SystemProberFactory probers = new SystemProberFactory(() -> CheckTls.SYSTEM);
+  private volatile Instant now = Instant.EPOCH;
+  private final Clock clock =
+      new Clock() {
+        @Override
+        public Instant now() {
+          return now;
+        }
+
+        @Override
+        public long nanos() {
+          return 0;
+        }
+      };
+  private final SystemProberFactory probers = new SystemProberFactory(() -> CheckTls.SYSTEM, clock);
+
+  /// Sets the time with which certificates are compared.
+  void setNow(Instant instant) {
+    now = instant;
+  }
 
   /// Returns the result of a check's probe.
   CheckResult result(CheckDefinition check) {

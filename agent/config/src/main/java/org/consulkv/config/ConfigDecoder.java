@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
 import org.consulkv.base.config.KeySchema;
 import org.consulkv.base.config.KeySpec;
 import org.consulkv.base.config.KeySpec.Kind;
@@ -103,7 +104,8 @@ final class ConfigDecoder {
           case FLOAT -> number(path, node);
           case STRING -> text(path, node);
           case DURATION -> duration(path, node);
-          case STRINGS -> texts(path, node);
+          case STRINGS -> list(path, "a list of strings", node, this::text);
+          case INTS -> list(path, "a list of whole numbers", node, this::whole);
           case MAP -> map(path, node);
           case BLOCKS -> blocks(path, spec, node);
           case NAMED_BLOCKS -> namedBlocks(path, spec, node);
@@ -207,14 +209,18 @@ final class ConfigDecoder {
     }
   }
 
-  private Optional<List<String>> texts(String path, SyntaxNode node) {
+  private <T> Optional<List<T>> list(
+      String path,
+      String wanted,
+      SyntaxNode node,
+      BiFunction<String, SyntaxNode, Optional<T>> element) {
     if (!(node instanceof SyntaxNode.Items(var items, _))) {
-      notACollection(path, "a list of strings", node);
+      notACollection(path, wanted, node);
       return Optional.empty();
     }
-    List<String> all = new ArrayList<>();
+    List<T> all = new ArrayList<>();
     for (int i = 0; i < items.size(); i++) {
-      text(path + "[" + i + "]", items.get(i)).ifPresent(all::add);
+      element.apply(path + "[" + i + "]", items.get(i)).ifPresent(all::add);
     }
     return Optional.of(all);
   }

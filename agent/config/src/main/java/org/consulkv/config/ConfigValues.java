@@ -200,7 +200,7 @@ final class ConfigValues {
       case FLOAT -> text == null ? 0.0 : Double.parseDouble(text);
       case STRING -> text == null ? "" : text;
       case DURATION -> text == null ? Duration.ZERO : GoDuration.parse(text);
-      case STRINGS, LIST, BLOCKS -> List.of();
+      case STRINGS, INTS, LIST, BLOCKS -> List.of();
       case MAP, ANY, BLOCK, NAMED_BLOCKS -> Map.of();
     };
   }

@@ -46,7 +46,8 @@ final class Settings {
   private static Setting merged(Setting earlier, Setting later) {
     Object value =
         switch (later.spec().kind()) {
-          case STRINGS, LIST, BLOCKS -> joined((List<?>) earlier.value(), (List<?>) later.value());
+          case STRINGS, INTS, LIST, BLOCKS ->
+              joined((List<?>) earlier.value(), (List<?>) later.value());
           case MAP, NAMED_BLOCKS -> union((Map<?, ?>) earlier.value(), (Map<?, ?>) later.value());
           default -> later.value();
         };

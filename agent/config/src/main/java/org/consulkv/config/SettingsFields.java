@@ -72,7 +72,17 @@ final class SettingsFields implements FieldSource {
 
   @Override
   public int int32(String name) {
-    long value = integer(name);
+    return narrow(name, integer(name));
+  }
+
+  @Override
+  public List<Integer> int32s(String name) {
+    return values.get(key(name)) instanceof List<?> list
+        ? list.stream().map(number -> narrow(name, (Long) number)).toList()
+        : List.of();
+  }
+
+  private int narrow(String name, long value) {
     if (value != (int) value) {
       throw new ConfigException(key(name) + " cannot be " + value + ". It is out of range");
     }

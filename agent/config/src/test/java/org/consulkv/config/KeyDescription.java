@@ -75,7 +75,7 @@ record KeyDescription(String path, KeySpec spec, @Nullable KeyDescription parent
       case INT, FLOAT -> "0";
       case STRING -> "\"\"";
       case DURATION -> "\"0s\"";
-      case STRINGS, LIST, BLOCKS -> "[]";
+      case STRINGS, INTS, LIST, BLOCKS -> "[]";
       case MAP, ANY, BLOCK, NAMED_BLOCKS -> "{}";
     };
   }

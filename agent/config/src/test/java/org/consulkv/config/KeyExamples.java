@@ -141,6 +141,7 @@ final class KeyExamples {
       case FLOAT -> "1.5";
       case STRING -> "\"text\"";
       case DURATION -> "\"3h\"";
+      case INTS -> "[200]";
       case STRINGS -> "[\"text\"]";
       case MAP -> "{ name = \"text\" }";
       case ANY -> "{}";

@@ -99,7 +99,7 @@ final class LocalServices implements AutoCloseable {
                     dependencies.timers()),
                 listener,
                 node.tls()::checks);
-    CheckRunners runners = newRunners.apply(state::report);
+    CheckRunners runners = newRunners.apply(state);
     Registrations registrations =
         new Registrations(
             state,

@@ -5,6 +5,7 @@ import static org.consulkv.server.json.FieldOption.OMIT_EMPTY;
 import static org.consulkv.server.json.FieldOption.alias;
 import static org.consulkv.server.json.FieldOption.orElse;
 import static org.consulkv.server.json.FieldOption.readBy;
+import static org.consulkv.server.json.JsonTypes.INT32;
 import static org.consulkv.server.json.JsonTypes.TEXT;
 
 import java.time.Duration;
@@ -46,6 +47,7 @@ public final class CheckJson {
               "deregisterAfter",
               LOOSE,
               alias("deregister_critical_service_after"))
+          .field("GracePeriod", alias("grace_period"))
           .field("SuccessBeforePassing")
           .field("FailuresBeforeWarning")
           .field("FailuresBeforeCritical")
@@ -55,6 +57,10 @@ public final class CheckJson {
           .field("Header")
           .field("Body")
           .field("DisableRedirects")
+          .field("ExpectStatus", INT32.list(), alias("expect_status"))
+          .field("ExpectBody", alias("expect_body"))
+          .field("RejectBody", alias("reject_body"))
+          .field("CertificateWarningDays", alias("certificate_warning_days"))
           .field("TCP")
           .field("TCPUseTLS")
           .field("UDP")

@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.checks.CheckDefinition;
+import org.consulkv.checks.CheckListener;
 import org.consulkv.checks.CheckSettings.Origin;
 import org.consulkv.checks.CheckStatus;
 import org.consulkv.node.acl.AgentTokens;
@@ -23,13 +24,14 @@ import org.consulkv.node.local.SyncPlan.SyncStep;
 import org.consulkv.ports.Clock;
 import org.consulkv.server.catalog.CatalogView;
 import org.consulkv.state.catalog.Node;
+import org.jspecify.annotations.Nullable;
 
 /// The services and checks of this agent in memory, and which of them differ from the catalog. As
 /// there, ids are compared by their [FoldedName].
 ///
 /// Threading: guarded by its own lock, which is not held while listeners run. [#check] reads
 /// without it.
-public final class LocalState {
+public final class LocalState implements CheckListener {
   private volatile Node node;
   private final Clock clock;
   private final DeferredOutputs deferrals;
@@ -170,6 +172,13 @@ public final class LocalState {
     checksOf
         .computeIfAbsent(check.serviceId(), _ -> new TreeSet<>(FoldedName.ORDER))
         .add(check.id());
+    CheckDefinition definition = check.definition();
+    if (definition != null
+        && definition.gracePeriod().isPositive()
+        && (old == null || !definition.equals(old.definition()))) {
+      // The time until the deregistration starts when the grace period ends.
+      criticalSinceNanos.put(check.id(), clock.nanos() + definition.gracePeriod().toNanos());
+    }
     updateCriticalSince(check);
     if (old == null || !old.check().equals(check.check()) || !old.token().equals(check.token())) {
       unsynced.add(new OfCheck(check.id()));
@@ -233,8 +242,19 @@ public final class LocalState {
 
   /// Updates the result of a check. A new status is written to the catalog at once, new output
   /// alone after a delay. The result of a replaced definition is ignored.
-  @SuppressWarnings("ReferenceEquality") // an equal definition registered anew is another one
+  @Override
   public void report(CheckDefinition definition, CheckStatus status, String output) {
+    update(definition, status, output);
+  }
+
+  @Override
+  public void reportInGracePeriod(CheckDefinition definition, String output) {
+    update(definition, null, output);
+  }
+
+  /// @param status null to keep the status
+  @SuppressWarnings("ReferenceEquality") // an equal definition registered anew is another one
+  private void update(CheckDefinition definition, @Nullable CheckStatus status, String output) {
     String id = definition.id();
     String serviceId;
     boolean deferred;
@@ -243,11 +263,12 @@ public final class LocalState {
       if (old == null || old.definition() != definition) {
         return;
       }
-      boolean sameStatus = old.check().status().equals(status.text());
+      String newStatus = status == null ? old.check().status() : status.text();
+      boolean sameStatus = old.check().status().equals(newStatus);
       if (sameStatus && old.check().output().equals(output)) {
         return;
       }
-      LocalCheck check = old.with(status.text(), output);
+      LocalCheck check = old.with(newStatus, output);
       checks.put(id, check);
       updateCriticalSince(check);
       serviceId = check.serviceId();

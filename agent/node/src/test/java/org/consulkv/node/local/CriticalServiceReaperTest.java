@@ -46,6 +46,29 @@ class CriticalServiceReaperTest {
   }
 
   @Test
+  void startsTheTimeAfterTheGracePeriodAndOnlyOnce() {
+    String slow = WEB.replace("\"TTL\"", "\"GracePeriod\":\"5m\",\"TTL\"");
+    for (int minute = 0; minute < 6; minute++) {
+      agent.service(slow);
+      agent.time.advance(ofSeconds(60));
+      assertThat(agent.catalogIds()).contains("web");
+    }
+    agent.time.advance(ofSeconds(31));
+    assertThat(agent.catalogIds()).isEmpty();
+  }
+
+  @Test
+  void isNotStartedByAFailureInTheGracePeriod() {
+    agent.result("service:web", CheckStatus.PASSING, "");
+    var definition = agent.state.check("service:web").map(LocalCheck::definition).orElseThrow();
+    agent.state.reportInGracePeriod(definition, "refused");
+    agent.time.advance(Duration.ofMinutes(10));
+    var check = agent.state.check("service:web").orElseThrow().check();
+    assertThat(check.status()).isEqualTo("passing");
+    assertThat(check.output()).isEqualTo("refused");
+  }
+
+  @Test
   void retriesIfTheFileOfTheServiceCannotBeDeleted(@TempDir Path directory) throws IOException {
     var saving = new SimulatedAgent(1, Duration.ofMinutes(5), Optional.of(directory)).started();
     saving.service(WEB);

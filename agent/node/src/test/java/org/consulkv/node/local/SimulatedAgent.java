@@ -83,7 +83,7 @@ public final class SimulatedAgent {
                 Optional.empty(),
                 () -> "",
                 time),
-            state::report,
+            state,
             () -> CheckTls.SYSTEM);
     registrations =
         new Registrations(

@@ -121,7 +121,7 @@ final class SimulatedProcess implements ClusterMembers {
             timers,
             cluster.randomSource,
             new LocalAliasSource(state, (_, _, _) -> () -> {}, Optional.empty(), () -> "", timers),
-            state::report,
+            state,
             () -> CheckTls.SYSTEM);
     registrations =
         new Registrations(

@@ -38,7 +38,7 @@ public final class AgentCommand extends Command {
       case DURATION -> flags.declare(flag.name(), FlagKind.OPTIONAL_DURATION, shown, flag.help());
       case STRING -> flags.string(flag.name(), flag.placeholder(), flag.help()).byDefault(shown);
       case STRINGS, MAP -> flags.list(flag.name(), flag.placeholder(), flag.help());
-      case FLOAT, ANY, LIST, BLOCK, BLOCKS, NAMED_BLOCKS ->
+      case FLOAT, ANY, INTS, LIST, BLOCK, BLOCKS, NAMED_BLOCKS ->
           throw new IllegalStateException("-" + flag.name() + " has a type that no flag can have");
     };
   }

@@ -83,6 +83,7 @@ public record KeySpec(
     STRING,
     DURATION,
     STRINGS,
+    INTS,
     MAP,
     ANY,
     LIST,

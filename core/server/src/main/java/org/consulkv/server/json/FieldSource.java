@@ -48,6 +48,11 @@ public interface FieldSource {
     return (int) integer(name);
   }
 
+  /// A list of signed 32-bit numbers; empty if missing.
+  default List<Integer> int32s(String name) throws JsonDecodeException {
+    throw new JsonDecodeException(name + " cannot be a list of whole numbers here");
+  }
+
   /// An unsigned 64-bit number.
   default long unsigned(String name) throws JsonDecodeException {
     return integer(name);

@@ -147,6 +147,25 @@ public final class JsonObject implements FieldSource {
     return (int) number;
   }
 
+  @Override
+  public List<Integer> int32s(String name) throws JsonDecodeException {
+    List<Integer> numbers = new ArrayList<>();
+    JsonNode node = value(name);
+    if (node == null) {
+      return numbers;
+    }
+    if (!node.isArray()) {
+      throw mismatch(node, name, "a list of whole numbers");
+    }
+    for (JsonNode element : node) {
+      if (!element.isIntegralNumber() || !element.canConvertToInt()) {
+        throw mismatch(element, name, "a list of whole numbers");
+      }
+      numbers.add(element.intValue());
+    }
+    return numbers;
+  }
+
   /// Bytes encoded in base64 with padding; line breaks are ignored.
   @Override
   public Bytes bytes(String name) throws JsonDecodeException {

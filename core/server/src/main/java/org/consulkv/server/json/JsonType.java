@@ -91,6 +91,8 @@ public sealed interface JsonType<V>
         }
       } else if (element instanceof Converted<?, E> converted) {
         return converted.readList(in, name);
+      } else if (element.equals(JsonTypes.INT32)) {
+        list.addAll((List<E>) in.int32s(name));
       } else if (element.equals(JsonTypes.NUMBER)) {
         list.addAll((List<E>) in.numbers(name));
       } else if (!element.equals(JsonTypes.TEXT)) {

@@ -55,6 +55,19 @@ public final class SyntaxFields implements FieldSource {
     return find(name) instanceof SyntaxNode.Numeric number ? number.whole() : 0;
   }
 
+  @Override
+  public List<Integer> int32s(String name) {
+    List<Integer> numbers = new ArrayList<>();
+    if (find(name) instanceof SyntaxNode.Items(var items, _)) {
+      for (SyntaxNode item : items) {
+        if (item instanceof SyntaxNode.Numeric number) {
+          numbers.add((int) number.whole());
+        }
+      }
+    }
+    return numbers;
+  }
+
   /// A duration in Go's format or in nanoseconds.
   @Override
   public Duration duration(String name) {

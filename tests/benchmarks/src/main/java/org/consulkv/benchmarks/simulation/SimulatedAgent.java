@@ -94,7 +94,7 @@ final class SimulatedAgent {
             timers,
             network.random,
             new LocalAliasSource(state, (_, _, _) -> () -> {}, Optional.empty(), () -> "", timers),
-            state::report,
+            state,
             () -> CheckTls.SYSTEM);
     registrations =
         new Registrations(

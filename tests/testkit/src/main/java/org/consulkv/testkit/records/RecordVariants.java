@@ -179,6 +179,7 @@ public final class RecordVariants {
                 Map.entry(String.class, "text" + number),
                 Map.entry(boolean.class, number == 1),
                 Map.entry(int.class, number),
+                Map.entry(Integer.class, number),
                 Map.entry(long.class, (long) number),
                 Map.entry(double.class, (double) number),
                 Map.entry(Double.class, (double) number),
