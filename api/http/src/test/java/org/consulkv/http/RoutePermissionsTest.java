@@ -81,6 +81,7 @@ class RoutePermissionsTest {
       Map.ofEntries(
           Map.entry("/v1/txn", "[{\"KV\":{\"Verb\":\"set\",\"Key\":\"a\",\"Value\":\"eA==\"}}]"),
           Map.entry("/v1/kv-health/", "{}"),
+          Map.entry("/v1/kv-sync/", "{\"Set\":[{\"Key\":\"x\",\"Value\":\"eA==\"}]}"),
           Map.entry("/v1/session/create", "{}"),
           Map.entry("/v1/connect/intentions", INTENTION),
           Map.entry("/v1/connect/intentions/", INTENTION),

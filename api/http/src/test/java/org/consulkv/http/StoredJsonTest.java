@@ -49,6 +49,8 @@ import org.consulkv.state.kv.ExpiryTables;
 import org.consulkv.state.kv.FenceTable;
 import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.kv.KvTable;
+import org.consulkv.state.kv.ReapedFolders;
+import org.consulkv.state.kv.SyncTable;
 import org.consulkv.state.query.PreparedQuery;
 import org.consulkv.state.query.QueryTable;
 import org.consulkv.state.restore.CopyGuard;
@@ -77,6 +79,8 @@ class StoredJsonTest {
           HistoryTables.STATUS,
           KvTable.REAPED,
           KvTable.TOMBSTONES,
+          ReapedFolders.TABLE,
+          SyncTable.TABLE,
           UploadTable.TABLE,
           // They are shown as details and versions of keys.
           ExpiryTables.DEADLINES,

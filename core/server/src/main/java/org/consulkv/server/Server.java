@@ -30,6 +30,7 @@ import org.consulkv.server.coordinate.CoordinateBatcher;
 import org.consulkv.server.error.LogErrors;
 import org.consulkv.server.kv.KvMaintenance;
 import org.consulkv.server.kv.LockDelays;
+import org.consulkv.server.kv.SyncProposer;
 import org.consulkv.server.kv.TombstoneReaper;
 import org.consulkv.server.log.CommandProposer;
 import org.consulkv.server.log.CommandStamper;
@@ -215,13 +216,15 @@ public final class Server implements AutoCloseable {
             context.membership(),
             context.pool(),
             autopilot::keepOut);
+    var syncs = new SyncProposer(randomSource);
     duties =
         new LeaderDuties(
             upgrade,
             aclMaintenance,
             aclReplicator,
             sessions,
-            new KvMaintenance(writes, store::snapshot, clock, timers, config.limits().history()),
+            new KvMaintenance(
+                writes, store::snapshot, clock, timers, syncs, config.limits().history()),
             reconciler,
             autopilotConfig,
             autopilot);
@@ -230,6 +233,7 @@ public final class Server implements AutoCloseable {
     components.install(Store.class, store);
     components.install(Timelines.class, new Timelines(cluster));
     components.install(LockDelays.class, lockDelays);
+    components.install(SyncProposer.class, syncs);
     components.install(Sessions.class, sessions);
     components.install(Transactions.class, transactions);
 

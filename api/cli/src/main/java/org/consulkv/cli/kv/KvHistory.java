@@ -43,7 +43,7 @@ public final class KvHistory extends ClientCommand {
         and the start of the value. To get a whole value, pass its index to
         "consul kv get -at". With -recurse, a line also has the key, and whether it
         was created, updated or deleted. The servers need kv_history, which -dev
-        enables.
+        enables. Changes of "consul kv sync" also show its message.
         """,
         "consul kv history -limit=10 app/color",
         "consul kv history -recurse app/");

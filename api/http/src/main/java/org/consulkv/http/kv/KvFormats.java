@@ -57,7 +57,9 @@ final class KvFormats {
   }
 
   private static long versionBytes(HistoryQueries.Version version) {
-    return 160 + (version.entry() == null ? 0 : entryBytes(version.entry()));
+    return 160
+        + version.message().length()
+        + (version.entry() == null ? 0 : entryBytes(version.entry()));
   }
 
   static long keyBytes(Key key) {

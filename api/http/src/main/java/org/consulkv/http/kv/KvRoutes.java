@@ -56,6 +56,7 @@ public final class KvRoutes {
 
   /// @param maxValueBytes `limits.kv_max_value_size`
   public void addTo(Routes routes, long maxValueBytes) {
+    new KvSyncRoutes(maxValueBytes).addTo(routes);
     List.of(
             routes
                 .preferred("/v1/kv/")
@@ -251,7 +252,7 @@ public final class KvRoutes {
   }
 
   /// Refuses parameters of other requests from which a client could expect another effect.
-  private static void refuseUnsupported(QueryString query, String... names) {
+  static void refuseUnsupported(QueryString query, String... names) {
     for (String name : names) {
       if (query.has(name)) {
         throw ApiCall.badRequest("This request does not support the parameter " + name);

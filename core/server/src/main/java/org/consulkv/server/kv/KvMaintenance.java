@@ -18,14 +18,16 @@ import org.consulkv.state.history.HistoryRetention;
 import org.consulkv.state.history.HistoryTables;
 import org.consulkv.state.kv.ExtendedKvCommand;
 import org.consulkv.state.kv.KvQueries;
+import org.consulkv.state.kv.SyncCommand;
+import org.consulkv.state.kv.SyncTable;
 import org.consulkv.state.radix.WatchSet;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The leader's periodic work on keys: logs the elapsed time and deletes expired keys, stores the
-/// settings of the history, and drops old changes. One timer serves all keys, and none runs while
-/// there are neither expiring keys nor a history.
+/// settings of the history, drops old changes, and removes the parts of an abandoned sync. One
+/// timer serves all keys, and none runs while there are no expiring keys, history or staged parts.
 ///
 /// Threading: [#start] and [#stop] are guarded by this object's lock.
 public final class KvMaintenance {
@@ -45,6 +47,7 @@ public final class KvMaintenance {
   private final Clock clock;
   private final RetentionClock retentionClock;
   private final Timers timers;
+  private final SyncProposer syncs;
   private final Optional<HistoryRetention> configured;
   private @Nullable Term term;
 
@@ -54,12 +57,14 @@ public final class KvMaintenance {
       Supplier<Snapshot> state,
       Clock clock,
       Timers timers,
+      SyncProposer syncs,
       Optional<HistoryRetention> configured) {
     this.writes = writes;
     this.state = state;
     this.clock = clock;
     retentionClock = new RetentionClock(clock);
     this.timers = timers;
+    this.syncs = syncs;
     this.configured = configured;
   }
 
@@ -117,7 +122,13 @@ public final class KvMaintenance {
       }
       Optional<HistoryCommand> history = historyCommand(snapshot);
       history.ifPresent(command -> proposed.add(writes.proposeAsLeader(command)));
-      if (proposed.isEmpty() && HistoryQueries.status(snapshot, watches).isEmpty()) {
+      Optional<Long> staged = SyncTable.upload(snapshot, watches);
+      if (staged.isPresent() && !syncs.isRunning(staged.get())) {
+        proposed.add(writes.proposeAsLeader(new SyncCommand.Discard(staged.get())));
+      }
+      if (proposed.isEmpty()
+          && staged.isEmpty()
+          && HistoryQueries.status(snapshot, watches).isEmpty()) {
         cancelWait = watches.onChange(() -> runAfter(Duration.ZERO))::cancel;
         return;
       }

@@ -16,6 +16,7 @@ import org.consulkv.state.kv.Binding;
 import org.consulkv.state.kv.ExtendedKvCommand;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvCommand;
+import org.consulkv.state.kv.SyncCommand;
 import org.consulkv.state.radix.WatchSet;
 import org.consulkv.state.restore.RestoreCommand;
 import org.consulkv.state.txn.TxnCommand;
@@ -54,6 +55,8 @@ public final class CommandSize {
           case CatalogCommand.Register register ->
               HeapSize.of(command)
                   + copied(state, register.service().stream().toList(), register.checks());
+          case SyncCommand.Stage stage -> SyncCommand.Edit.bytes(stage.edits());
+          case SyncCommand.Commit commit -> SyncCommand.Edit.bytes(commit.edits());
           case TxnCommand txn -> of(txn.operations(), state);
           default -> HeapSize.of(command);
         };

@@ -1,5 +1,6 @@
 package org.consulkv.server.memory;
 
+import java.util.List;
 import org.consulkv.state.Command;
 import org.consulkv.state.acl.AclCommand;
 import org.consulkv.state.catalog.CatalogCommand;
@@ -9,6 +10,7 @@ import org.consulkv.state.history.HistoryCommand;
 import org.consulkv.state.kv.Binding;
 import org.consulkv.state.kv.ExtendedKvCommand;
 import org.consulkv.state.kv.KvCommand;
+import org.consulkv.state.kv.SyncCommand;
 import org.consulkv.state.query.QueryCommand;
 import org.consulkv.state.restore.RestoreCommand;
 import org.consulkv.state.session.SessionCommand;
@@ -36,6 +38,8 @@ enum MemoryDemand {
       case HistoryCommand.Rollback _ -> DATA;
       case TxnCommand txn ->
           txn.operations().stream().map(MemoryDemand::of).reduce(NONE, MemoryDemand::larger);
+      case SyncCommand.Stage stage -> onlyDeletes(stage.edits()) ? UPKEEP : DATA;
+      case SyncCommand.Commit commit -> onlyDeletes(commit.edits()) ? NONE : DATA;
       case RestoreCommand.Begin _ -> NONE;
       case RestoreCommand _ -> DATA;
       case ConfigCommand.Set _, ConfigCommand.CompareAndSet _, AclCommand.Create _ -> DATA;
@@ -99,6 +103,10 @@ enum MemoryDemand {
       case SET, CAS -> UPKEEP;
       case GET, DELETE, DELETE_CAS -> NONE;
     };
+  }
+
+  private static boolean onlyDeletes(List<SyncCommand.Edit> edits) {
+    return edits.stream().allMatch(SyncCommand.Edit::deletes);
   }
 
   private static MemoryDemand larger(MemoryDemand one, MemoryDemand other) {

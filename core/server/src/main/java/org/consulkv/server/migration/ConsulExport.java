@@ -33,6 +33,8 @@ import org.consulkv.state.kv.ExpiryTables;
 import org.consulkv.state.kv.FenceTable;
 import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.kv.KvTable;
+import org.consulkv.state.kv.ReapedFolders;
+import org.consulkv.state.kv.SyncTable;
 import org.consulkv.state.query.QueryTable;
 import org.consulkv.state.radix.TreeScan;
 import org.consulkv.state.radix.WatchSet;
@@ -56,6 +58,8 @@ public final class ConsulExport {
           CatalogTables.SERVICE_CHANGES,
           CheckHistory.TABLE,
           KvTable.REAPED,
+          ReapedFolders.TABLE,
+          SyncTable.TABLE,
           UploadTable.TABLE,
           CopyGuard.TABLE,
           BindingTables.STATUSES,

@@ -148,6 +148,7 @@ class KvMaintenanceTest {
             node.store::snapshot,
             node.time,
             node.time,
+            new SyncProposer(new SeededRandomSource(1)),
             Optional.of(retention));
     maintenance.start();
     maintenance.stop();

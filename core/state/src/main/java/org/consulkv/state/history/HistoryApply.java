@@ -38,7 +38,7 @@ public final class HistoryApply {
   }
 
   /// Records what the current command did to keys. Called after every command.
-  public static void record(Transaction txn, HistoryUsage usage, Stamp stamp) {
+  public static void record(Transaction txn, HistoryUsage usage, Stamp stamp, String message) {
     if (txn.lastIndex(HistoryTables.STATUS) == 0 || txn.lastIndex(KvTable.TABLE) != txn.index()) {
       return;
     }
@@ -63,10 +63,10 @@ public final class HistoryApply {
       KvEntry after = KvApply.entry(txn, new Key(change.key())).orElse(null);
       if (after == null) {
         if (before != null) {
-          edit.add(before.key(), before, true, stamp);
+          edit.add(before.key(), before, true, stamp, message);
         }
       } else if (after.createIndex() != txn.index() || created.add(after.key())) {
-        edit.add(after.key(), before, false, stamp);
+        edit.add(after.key(), before, false, stamp, message);
       }
     }
     edit.finish();

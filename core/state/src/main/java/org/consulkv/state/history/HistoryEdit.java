@@ -76,7 +76,7 @@ final class HistoryEdit {
 
   /// Records what the current command did to a key. Call it once for each key. A command records no
   /// more than the history can hold, which bounds its memory.
-  void add(Key key, @Nullable KvEntry before, boolean deleted, Stamp stamp) {
+  void add(Key key, @Nullable KvEntry before, boolean deleted, Stamp stamp, String message) {
     advanceTime(stamp);
     UndoRecord newest = HistoryQueries.newest(txn, key, before);
     if (addedBytes > retention.maxBytes()) {
@@ -97,6 +97,7 @@ final class HistoryEdit {
             previousIndex,
             lastMillis,
             stamp.author(),
+            message,
             before,
             formerTtlNanos(key),
             deletedBinding(key),

@@ -33,7 +33,8 @@ public final class HistoryQueries {
   ///
   /// @param timeMillis 0 if the change that wrote it is not retained
   /// @param entry null for a deletion
-  public record Version(long index, long timeMillis, String author, @Nullable KvEntry entry) {}
+  public record Version(
+      long index, long timeMillis, String author, String message, @Nullable KvEntry entry) {}
 
   /// A version in a list of several keys.
   ///
@@ -71,7 +72,7 @@ public final class HistoryQueries {
       entry = change.before();
     }
     if (entry != null && versions.size() < limit) {
-      versions.add(new Version(entry.modifyIndex(), 0, "", entry));
+      versions.add(new Version(entry.modifyIndex(), 0, "", "", entry));
     }
     return versions;
   }
@@ -105,7 +106,8 @@ public final class HistoryQueries {
   }
 
   private static Version version(UndoRecord change, @Nullable KvEntry after) {
-    return new Version(change.index(), change.timeMillis(), change.author(), after);
+    return new Version(
+        change.index(), change.timeMillis(), change.author(), change.message(), after);
   }
 
   /// The key as it was after the command with this index.

@@ -56,6 +56,7 @@ public final class HistoryTables {
               256
                   + 3 * row.key().encoded().length()
                   + (int) HeapSize.of(row.binding())
+                  + row.message().length()
                   + (row.before() == null ? 0 : row.before().value().length()));
 
   static final Index<Status, Bytes> SINGLETON =
@@ -137,6 +138,7 @@ public final class HistoryTables {
     hash = RowHasher.mix(hash, row.timeMillis());
     hash = RowHasher.mix(hash, row.ttlNanos());
     hash = RowHasher.mix(hash, row.deleted() ? 1 : 0);
+    hash = RowHasher.mix(hash, row.message().hashCode());
     return RowHasher.mix(hash, row.author().hashCode());
   }
 

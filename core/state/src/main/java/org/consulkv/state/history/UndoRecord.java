@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// @param previousIndex the index since which the key had the value `before`; 0 if it was missing
 ///   since the start of the history or since a [Gap]
 /// @param author the accessor of a token, or empty
+/// @param message the reason that the writer gave, or empty
 /// @param before null if the key did not exist
 /// @param ttlNanos the TTL that `before` had when it was replaced; 0 for none
 /// @param binding the checks that were deleted with `before`; null if it had none, or the key
@@ -25,6 +26,7 @@ public record UndoRecord(
     long previousIndex,
     long timeMillis,
     String author,
+    String message,
     @Nullable KvEntry before,
     long ttlNanos,
     @Nullable Binding binding,
@@ -42,13 +44,23 @@ public record UndoRecord(
 
   UndoRecord withTime(long millis) {
     return new UndoRecord(
-        key, sequence, index, previousIndex, millis, author, before, ttlNanos, binding, deleted);
+        key,
+        sequence,
+        index,
+        previousIndex,
+        millis,
+        author,
+        message,
+        before,
+        ttlNanos,
+        binding,
+        deleted);
   }
 
   /// The memory that counts against [HistoryRetention#maxBytes]. It decides what is dropped, so
   /// another formula needs a new state version.
   int bytes() {
-    return (int) HeapSize.of(binding) + bytes(key, author, before);
+    return (int) HeapSize.of(binding) + bytes(key, author, before) + 2 * message.length();
   }
 
   static int bytes(Key key, String author, @Nullable KvEntry before) {

@@ -231,7 +231,10 @@ public final class KvApply {
       reaped.add(t);
       upTo = t.index();
     }
-    reaped.forEach(tombstone -> txn.remove(KvTable.TOMBSTONES, tombstone));
+    for (Tombstone tombstone : reaped) {
+      txn.remove(KvTable.TOMBSTONES, tombstone);
+      ReapedFolders.add(txn, tombstone);
+    }
     if (upTo > 0) {
       txn.put(KvTable.REAPED, new Reaped(upTo));
     }

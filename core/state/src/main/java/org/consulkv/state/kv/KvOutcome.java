@@ -11,6 +11,9 @@ public sealed interface KvOutcome extends Outcome {
   /// Like [Done], with the fencing number of the lock.
   record Acquired(long fence) implements KvOutcome {}
 
+  /// A sync was applied at this index, and changed so many keys.
+  record Synced(long index, int written, int deleted) implements KvOutcome {}
+
   /// Nothing changed. The API answers `false`.
   record Refused(Reason reason) implements KvOutcome {}
 

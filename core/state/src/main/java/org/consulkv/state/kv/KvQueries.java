@@ -136,7 +136,7 @@ public final class KvQueries {
       view.watchSurroundings(KvTable.ID, prefix.encoded(), watches);
       return view.lastIndex(KvTable.TABLE);
     }
-    long reaped = KvTable.reapedUpTo(view.first(KvTable.SINGLETON, Bytes.EMPTY, WatchSet.NONE));
+    long reaped = KvTable.reapedUpTo(view);
     return Math.max(Math.max(greatest, deleted), reaped);
   }
 

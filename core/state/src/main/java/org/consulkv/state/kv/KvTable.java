@@ -1,10 +1,11 @@
 package org.consulkv.state.kv;
 
-import java.util.Optional;
 import org.consulkv.ports.Bytes;
 import org.consulkv.state.Index;
 import org.consulkv.state.RowHasher;
+import org.consulkv.state.StateView;
 import org.consulkv.state.Table;
+import org.consulkv.state.radix.WatchSet;
 import org.consulkv.state.session.SessionId;
 
 /// The key-value table and the tombstones of deleted keys.
@@ -59,8 +60,8 @@ public final class KvTable {
     return 2 * keyLength;
   }
 
-  static long reapedUpTo(Optional<Reaped> reaped) {
-    return reaped.map(Reaped::upToIndex).orElse(0L);
+  static long reapedUpTo(StateView view) {
+    return view.first(SINGLETON, Bytes.EMPTY, WatchSet.NONE).map(Reaped::upToIndex).orElse(0L);
   }
 
   /// Hashes an entry without copying its value.

@@ -25,6 +25,8 @@ import org.consulkv.state.history.HistoryUsage;
 import org.consulkv.state.kv.ExtendedKvCommand;
 import org.consulkv.state.kv.KvApply;
 import org.consulkv.state.kv.KvCommand;
+import org.consulkv.state.kv.SyncApply;
+import org.consulkv.state.kv.SyncCommand;
 import org.consulkv.state.query.QueryApply;
 import org.consulkv.state.query.QueryCommand;
 import org.consulkv.state.restore.RestoreApply;
@@ -41,6 +43,7 @@ final class CommandDispatcher {
     return switch (command) {
       case KvCommand kv -> KvApply.apply(txn, kv);
       case ExtendedKvCommand kv -> KvApply.apply(txn, kv);
+      case SyncCommand sync -> SyncApply.apply(txn, sync);
       case HistoryCommand history -> HistoryApply.apply(txn, usage, history);
       case SessionCommand session -> SessionApply.apply(txn, session);
       case CatalogCommand catalog -> CatalogApply.apply(txn, catalog);

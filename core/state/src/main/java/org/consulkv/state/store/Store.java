@@ -27,6 +27,7 @@ import org.consulkv.state.kv.ChangeLog;
 import org.consulkv.state.kv.ExpiryApply;
 import org.consulkv.state.kv.ExpiryTables;
 import org.consulkv.state.kv.KvTable;
+import org.consulkv.state.kv.SyncCommand;
 import org.consulkv.state.radix.WatchSet;
 import org.consulkv.state.restore.CopyGuard;
 import org.consulkv.state.restore.RestoreOutcome;
@@ -189,7 +190,8 @@ public final class Store implements StateMachine<Outcome> {
     if (outcome instanceof RestoreOutcome.Restored) {
       historyUsage.clear();
     }
-    HistoryApply.record(txn, historyUsage, stamp);
+    String message = command instanceof SyncCommand.Commit commit ? commit.message() : "";
+    HistoryApply.record(txn, historyUsage, stamp, message);
     return outcome;
   }
 

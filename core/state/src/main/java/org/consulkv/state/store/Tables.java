@@ -16,6 +16,8 @@ import org.consulkv.state.kv.BindingTables;
 import org.consulkv.state.kv.ExpiryTables;
 import org.consulkv.state.kv.FenceTable;
 import org.consulkv.state.kv.KvTable;
+import org.consulkv.state.kv.ReapedFolders;
+import org.consulkv.state.kv.SyncTable;
 import org.consulkv.state.query.QueryTable;
 import org.consulkv.state.restore.CopyGuard;
 import org.consulkv.state.restore.UploadTable;
@@ -57,7 +59,9 @@ public final class Tables {
               CheckHistory.TABLE,
               BindingTables.BINDINGS,
               BindingTables.STATUSES,
-              BindingTables.OUTPUTS));
+              BindingTables.OUTPUTS,
+              SyncTable.TABLE,
+              ReapedFolders.TABLE));
 
   private Tables() {}
 }

@@ -1,0 +1,52 @@
+package org.consulkv.http.kv;
+
+import java.util.OptionalLong;
+import org.consulkv.http.call.ApiCall;
+import org.consulkv.http.call.Guard;
+import org.consulkv.http.call.Route;
+import org.consulkv.http.call.Routes;
+import org.consulkv.http.request.QueryString;
+import org.consulkv.server.json.JsonMapping;
+import org.consulkv.server.kv.KvSync;
+import org.consulkv.state.kv.Key;
+import org.consulkv.state.kv.KvOutcome;
+
+/// `/v1/kv-sync/:prefix`. The body is streamed, so agents that forward it do not hold it.
+///
+/// @param maxValueBytes `limits.kv_max_value_size`
+record KvSyncRoutes(long maxValueBytes) {
+  private static final JsonMapping<KvOutcome.Synced> SYNCED =
+      JsonMapping.of(KvOutcome.Synced.class).field("Index").field("Written").field("Deleted");
+
+  void addTo(Routes routes) {
+    routes
+        .at("/v1/kv-sync/")
+        .on("PUT", Guard.of("key:write", _ -> KvSync.ANY_KEY), this::sync)
+        .with(Route.Trait.STREAMS_BODY, Route.Trait.REFUSES_NAMESPACES);
+  }
+
+  private static OptionalLong cas(QueryString query) {
+    try {
+      return query.has("cas")
+          ? OptionalLong.of(Long.parseUnsignedLong(query.first("cas")))
+          : OptionalLong.empty();
+    } catch (NumberFormatException _) {
+      throw ApiCall.badRequest("cas must be the X-Consul-Index of a list of the prefix");
+    }
+  }
+
+  private void sync(ApiCall call) {
+    QueryString query = call.query();
+    KvRoutes.refuseUnsupported(query, "ttl", "flags", "acquire", "release");
+    OptionalLong cas = cas(query);
+    call.api().routing().require(call);
+    call.respond(
+        new KvSync(
+            new Key(call.rest()),
+            cas,
+            query.first("message"),
+            call.exchange().bodyStream(),
+            maxValueBytes),
+        SYNCED);
+  }
+}

@@ -1,0 +1,66 @@
+package org.consulkv.state.kv;
+
+import java.util.List;
+import org.consulkv.ports.Bytes;
+import org.consulkv.state.Command;
+
+/// The steps of a sync, which changes many keys at one index. Edits that do not fit into the
+/// [Commit] are first stored in the [SyncTable], where no query sees them.
+public sealed interface SyncCommand extends Command {
+  /// Writes or deletes one key.
+  record Edit(Key key, boolean deletes, Bytes value, long flags) {
+    /// Upper bound for the objects of an edit, or of the entry or tombstone that it leads to.
+    private static final int OVERHEAD_BYTES = 256;
+
+    public static Edit set(Key key, Bytes value, long flags) {
+      return new Edit(key, false, value, flags);
+    }
+
+    public static Edit delete(Key key) {
+      return new Edit(key, true, Bytes.EMPTY, 0);
+    }
+
+    /// The memory that it needs while it is staged, and at most afterwards.
+    public int bytes() {
+      return OVERHEAD_BYTES + 2 * key.encoded().length() + value.length();
+    }
+
+    public static int bytes(List<Edit> edits) {
+      return edits.stream().mapToInt(Edit::bytes).sum();
+    }
+  }
+
+  /// Stores a part. The first part removes those of any other sync.
+  ///
+  /// @param upload a number that the proposer chose; identifies the sync in the other steps
+  /// @param sequence the position of the part, from 0
+  record Stage(long upload, long sequence, List<Edit> edits) implements SyncCommand {
+    public Stage {
+      edits = List.copyOf(edits);
+    }
+  }
+
+  /// Applies the staged edits and its own, or none. The outcome is [KvOutcome.Synced],
+  /// [KvOutcome.Refused] if the prefix has changed, or a failure if a part is missing.
+  ///
+  /// @param parts the number of staged parts
+  /// @param compares whether the prefix must be unchanged since `expectedIndex`
+  /// @param expectedIndex the index of a list of the prefix; 0 expects that it has no keys
+  /// @param message for the history; may be empty
+  record Commit(
+      long upload,
+      long parts,
+      List<Edit> edits,
+      Key prefix,
+      boolean compares,
+      long expectedIndex,
+      String message)
+      implements SyncCommand {
+    public Commit {
+      edits = List.copyOf(edits);
+    }
+  }
+
+  /// Removes the parts of a sync that will not be committed.
+  record Discard(long upload) implements SyncCommand {}
+}
