@@ -3,6 +3,7 @@ package org.consulkv.checks;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.consulkv.base.text.FoldedName;
+import org.consulkv.ports.GraceOutput;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,8 +35,7 @@ final class ResultReporter {
   }
 
   void reportInGracePeriod(CheckDefinition check, String output) {
-    listener.reportInGracePeriod(
-        check, discardOutput ? "" : "Ignored in the grace period: " + output);
+    listener.reportInGracePeriod(check, GraceOutput.of(discardOutput ? "" : output));
   }
 
   /// Removes the last status of a check that has stopped.

@@ -33,6 +33,8 @@ final class ServerMetrics implements ServerObserver {
         tokenMisses.add(1);
         yield timer(tokenTime);
       }
+      case EXPIRE_KEY_CHECK -> () -> metrics.counter(CounterMetric.KV_CHECKS_EXPIRED).add(1);
+      case DELETE_CRITICAL_KEY -> () -> metrics.counter(CounterMetric.KV_CRITICAL_DELETED).add(1);
       case RESTORE -> () -> metrics.counter(CounterMetric.RAFT_RESTORE).add(1);
     };
   }

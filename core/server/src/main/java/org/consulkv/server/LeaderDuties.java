@@ -5,6 +5,7 @@ import org.consulkv.server.acl.AclMaintenance;
 import org.consulkv.server.acl.AclReplicator;
 import org.consulkv.server.autopilot.Autopilot;
 import org.consulkv.server.autopilot.AutopilotConfigStore;
+import org.consulkv.server.keycheck.KeyCheckMaintenance;
 import org.consulkv.server.kv.KvMaintenance;
 import org.consulkv.server.log.StateUpgrade;
 import org.consulkv.server.membership.Reconciler;
@@ -23,6 +24,7 @@ final class LeaderDuties implements LeadershipListener {
   private final AclReplicator replicator;
   private final Sessions sessions;
   private final KvMaintenance kv;
+  private final KeyCheckMaintenance keyChecks;
   private final Reconciler reconciler;
   private final AutopilotConfigStore autopilotConfig;
   private final Autopilot autopilot;
@@ -33,6 +35,7 @@ final class LeaderDuties implements LeadershipListener {
       AclReplicator replicator,
       Sessions sessions,
       KvMaintenance kv,
+      KeyCheckMaintenance keyChecks,
       Reconciler reconciler,
       AutopilotConfigStore autopilotConfig,
       Autopilot autopilot) {
@@ -41,6 +44,7 @@ final class LeaderDuties implements LeadershipListener {
     this.replicator = replicator;
     this.sessions = sessions;
     this.kv = kv;
+    this.keyChecks = keyChecks;
     this.reconciler = reconciler;
     this.autopilotConfig = autopilotConfig;
     this.autopilot = autopilot;
@@ -55,6 +59,7 @@ final class LeaderDuties implements LeadershipListener {
       replicator.start();
       sessions.start();
       kv.start();
+      keyChecks.start();
       reconciler.start();
       autopilotConfig.start();
       autopilot.start();
@@ -68,6 +73,7 @@ final class LeaderDuties implements LeadershipListener {
     autopilot.stop();
     autopilotConfig.stop();
     reconciler.stop();
+    keyChecks.stop();
     kv.stop();
     sessions.stop();
     replicator.stop();

@@ -28,6 +28,7 @@ import org.consulkv.server.call.ServerTokens;
 import org.consulkv.server.catalog.FailureTimes;
 import org.consulkv.server.coordinate.CoordinateBatcher;
 import org.consulkv.server.error.LogErrors;
+import org.consulkv.server.keycheck.KeyCheckMaintenance;
 import org.consulkv.server.kv.KvMaintenance;
 import org.consulkv.server.kv.LockDelays;
 import org.consulkv.server.kv.SyncProposer;
@@ -217,6 +218,8 @@ public final class Server implements AutoCloseable {
             context.pool(),
             autopilot::keepOut);
     var syncs = new SyncProposer(randomSource);
+    var keyChecks =
+        new KeyCheckMaintenance(writes, store::snapshot, clock, timers, context.observer());
     duties =
         new LeaderDuties(
             upgrade,
@@ -225,6 +228,7 @@ public final class Server implements AutoCloseable {
             sessions,
             new KvMaintenance(
                 writes, store::snapshot, clock, timers, syncs, config.limits().history()),
+            keyChecks,
             reconciler,
             autopilotConfig,
             autopilot);
@@ -234,6 +238,7 @@ public final class Server implements AutoCloseable {
     components.install(Timelines.class, new Timelines(cluster));
     components.install(LockDelays.class, lockDelays);
     components.install(SyncProposer.class, syncs);
+    components.install(KeyCheckMaintenance.class, keyChecks);
     components.install(Sessions.class, sessions);
     components.install(Transactions.class, transactions);
 

@@ -58,8 +58,9 @@ public final class OwnChecks {
       return Optional.of("OutputMaxSize must be at most " + MAX_OUTPUT_BYTES);
     }
     if (definition.ttl().compareTo(MAX_DURATION) > 0
-        || definition.interval().compareTo(MAX_DURATION) > 0) {
-      return Optional.of("TTL and Interval must be at most 87600h");
+        || definition.interval().compareTo(MAX_DURATION) > 0
+        || definition.gracePeriod().compareTo(MAX_DURATION) > 0) {
+      return Optional.of("TTL, Interval and GracePeriod must be at most 87600h");
     }
     if (STORED.bytes(definition).length > MAX_DEFINITION_BYTES) {
       return Optional.of("the definition is longer than " + MAX_DEFINITION_BYTES + " bytes");
@@ -76,7 +77,8 @@ public final class OwnChecks {
         target(definition),
         Bytes.owning(CANONICAL.bytes(definition)),
         definition.type().equals("ttl") ? definition.ttl() : Duration.ZERO,
-        definition.initialStatus().text());
+        definition.initialStatus().text(),
+        definition.gracePeriod());
   }
 
   /// Returns the definition, without an id.

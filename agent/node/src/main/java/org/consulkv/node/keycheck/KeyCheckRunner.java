@@ -56,7 +56,7 @@ public final class KeyCheckRunner implements AutoCloseable {
     this.node = node;
     deferrals = new DeferredOutputs(timers, randomSource, updateInterval);
     results = new ResultQueue(client, timers, randomSource, deferrals);
-    runners = newRunners.apply(this::report);
+    runners = newRunners.apply(new Listener());
     watch = new AssignmentWatch(client, timers, randomSource, this::assign);
   }
 
@@ -91,7 +91,10 @@ public final class KeyCheckRunner implements AutoCloseable {
     try {
       definition = definition(check);
     } catch (IllegalArgumentException e) {
-      add(check.id(), CheckStatus.CRITICAL, "The agent cannot run this check: " + e.getMessage());
+      add(
+          check.id(),
+          CheckStatus.CRITICAL.text(),
+          "The agent cannot run this check: " + e.getMessage());
       return;
     }
     running.put(definition.id(), definition);
@@ -118,18 +121,30 @@ public final class KeyCheckRunner implements AutoCloseable {
   }
 
   @SuppressWarnings("ReferenceEquality") // a result may be that of an earlier start of this check
-  private synchronized void report(CheckDefinition check, CheckStatus status, String output) {
+  private synchronized void received(CheckDefinition check, String status, String output) {
     if (running.get(check.id()) == check) {
       add(check.id().substring(ID_PREFIX.length()), status, output);
     }
   }
 
-  private void add(String id, CheckStatus status, String output) {
+  private void add(String id, String status, String output) {
     int length = Math.min(output.length(), KeyCheckOperations.MAX_OUTPUT_LENGTH);
     if (length > 0 && Character.isHighSurrogate(output.charAt(length - 1))) {
       length--;
     }
-    results.add(new CheckResult(id, status.text(), output.substring(0, length)));
+    results.add(new CheckResult(id, status, output.substring(0, length)));
+  }
+
+  private final class Listener implements CheckListener {
+    @Override
+    public void report(CheckDefinition check, CheckStatus status, String output) {
+      received(check, status.text(), output);
+    }
+
+    @Override
+    public void reportInGracePeriod(CheckDefinition check, String output) {
+      received(check, "", output);
+    }
   }
 
   @Override

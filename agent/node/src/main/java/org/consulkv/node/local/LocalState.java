@@ -22,6 +22,7 @@ import org.consulkv.node.local.CatalogItem.OfNode;
 import org.consulkv.node.local.CatalogItem.OfService;
 import org.consulkv.node.local.SyncPlan.SyncStep;
 import org.consulkv.ports.Clock;
+import org.consulkv.ports.GraceOutput;
 import org.consulkv.server.catalog.CatalogView;
 import org.consulkv.state.catalog.Node;
 import org.jspecify.annotations.Nullable;
@@ -272,7 +273,9 @@ public final class LocalState implements CheckListener {
       checks.put(id, check);
       updateCriticalSince(check);
       serviceId = check.serviceId();
-      deferred = sameStatus && deferrals.defer(id, () -> outputDue(id));
+      // Servers delete no key because of a check in its grace period, so they must know of it.
+      boolean sameGrace = GraceOutput.matches(old.check().output()) == GraceOutput.matches(output);
+      deferred = sameStatus && sameGrace && deferrals.defer(id, () -> outputDue(id));
       if (!deferred) {
         deferrals.cancel(id);
         unsynced.add(new OfCheck(id));

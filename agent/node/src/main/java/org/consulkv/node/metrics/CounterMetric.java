@@ -212,6 +212,14 @@ public enum CounterMetric implements Metric {
       "dns.stale_queries",
       "questions",
       "DNS answers of this server more than 5 s after its last contact with the leader."),
+  KV_CHECKS_EXPIRED(
+      "kv.checks.expired",
+      "checks",
+      "TTL checks of keys that the leader made critical. Not in Consul."),
+  KV_CRITICAL_DELETED(
+      "kv.critical_deleted",
+      "keys",
+      "Keys that the leader deleted after their DeleteAfter. Not in Consul."),
   MEMBERLIST_DEGRADED_PROBE(
       "memberlist.degraded.probe",
       "probes",

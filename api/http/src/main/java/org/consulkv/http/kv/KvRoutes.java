@@ -16,6 +16,7 @@ import org.consulkv.http.stream.ChangeFeeds;
 import org.consulkv.ports.Bytes;
 import org.consulkv.server.json.JsonObject;
 import org.consulkv.server.json.JsonReader;
+import org.consulkv.server.keycheck.KeyCheckOperations;
 import org.consulkv.server.kv.KvListPage;
 import org.consulkv.server.kv.KvPage;
 import org.consulkv.server.kv.KvPermissions;
@@ -68,6 +69,7 @@ public final class KvRoutes {
                 .onBlockingGet(READ, this::health)
                 .on("PUT", BIND, KvRoutes::bind)
                 .on("DELETE", WRITE, KvRoutes::unbind),
+            routes.at("/v1/kv-heartbeat/").on("PUT", WRITE, KvRoutes::heartbeat),
             routes.at("/v1/kv-renew/").on("PUT", WRITE, KvRoutes::renew),
             routes.at("/v1/kv-history/").onBlockingGet(READ, this::history),
             routes.at("/v1/kv-rollback/").on("PUT", ROLLBACK, KvRoutes::rollback),
@@ -210,6 +212,16 @@ public final class KvRoutes {
 
   private static void refuseBinding(QueryString query) {
     refuseUnsupported(query, BindingReader.PARAMETERS.toArray(String[]::new));
+  }
+
+  private static void heartbeat(ApiCall call) {
+    QueryString query = call.query();
+    refuseBinding(query);
+    refuseUnsupported(query, "cas", "acquire", "release", "recurse", "ttl");
+    String status = query.value("status").orElse("passing");
+    call.run(
+        new KeyCheckOperations.Heartbeat(new Key(call.rest()), status, query.first("note")),
+        _ -> call.json(json -> json.writeBoolean(true)));
   }
 
   private static void renew(ApiCall call) {

@@ -2,6 +2,7 @@ package org.consulkv.server.keycheck;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.server.access.Permission;
@@ -9,6 +10,7 @@ import org.consulkv.server.access.ResultFilter;
 import org.consulkv.server.catalog.AgentPermissions;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
+import org.consulkv.server.kv.KvPermissions;
 import org.consulkv.server.log.CommandProposer;
 import org.consulkv.server.operation.Action;
 import org.consulkv.server.operation.Context;
@@ -111,7 +113,12 @@ public final class KeyCheckOperations {
   public record Report(String node, List<CheckResult> results) implements Action<Void> {
     @Override
     public void validate() {
-      results.forEach(result -> requireValid(result.status(), result.output()));
+      for (CheckResult result : results) {
+        if (!result.status().isEmpty()) {
+          requireStatus(result.status());
+        }
+        requireShort(result.output());
+      }
     }
 
     @Override
@@ -151,6 +158,42 @@ public final class KeyCheckOperations {
     }
   }
 
+  /// Sets the status of a key's TTL check, and restarts its TTL. It runs on the leader.
+  public record Heartbeat(Key key, String status, String note) implements Action<Void> {
+    @Override
+    public void validate() {
+      KvPermissions.requireName(key);
+      requireStatus(status);
+      requireShort(note);
+    }
+
+    @Override
+    public Permission permission(Context context) {
+      return KvPermissions.write(key, false);
+    }
+
+    @Override
+    public boolean needsCurrentState(Context context) {
+      return true;
+    }
+
+    @Override
+    public CompletableFuture<Void> run(Context context) {
+      BoundKey bound =
+          context
+              .snapshot()
+              .first(BindingTables.ID, key, WatchSet.NONE)
+              .filter(BoundKey::hasTtlCheck)
+              .orElseThrow(() ->
+                  new ApiException(
+                      ErrorKind.NOT_FOUND, "The key does not exist or has no TTL check"));
+      return context
+          .component(KeyCheckMaintenance.class)
+          .heartbeat(bound, Objects.requireNonNull(bound.binding().own()), status, note)
+          .thenAccept(_ -> {});
+    }
+  }
+
   private static boolean isProbed(BoundKey row) {
     OwnCheck own = row.binding().own();
     return own != null && own.ttl().isZero();
@@ -158,7 +201,7 @@ public final class KeyCheckOperations {
 
   /// Whether the key's own check has reported this result last.
   static boolean isStored(Snapshot state, Key key, CheckResult result) {
-    return hasReported(state, key, result.status())
+    return (result.status().isEmpty() || hasReported(state, key, result.status()))
         && state
             .first(BindingTables.OUTPUT_ID, key, WatchSet.NONE)
             .map(BindingTables.OwnOutput::output)
@@ -173,11 +216,14 @@ public final class KeyCheckOperations {
         .isPresent();
   }
 
-  private static void requireValid(String status, String output) {
+  private static void requireStatus(String status) {
     if (!STATUSES.contains(status)) {
       throw new ApiException(
           ErrorKind.BAD_REQUEST, "Invalid status: must be passing, warning or critical");
     }
+  }
+
+  private static void requireShort(String output) {
     if (output.length() > MAX_OUTPUT_LENGTH) {
       throw new ApiException(
           ErrorKind.BAD_REQUEST,

@@ -71,7 +71,7 @@ public final class KvPermissions {
     return ResultFilter.whileReading(caller -> caller.allows(Resource.KEY, Access.READ));
   }
 
-  static void requireName(Key key) {
+  public static void requireName(Key key) {
     if (key.encoded().isEmpty()) {
       throw new ApiException(ErrorKind.BAD_REQUEST, "Missing key name");
     }

@@ -19,6 +19,10 @@ public interface ServerObserver {
     /// The write for one member.
     RECONCILE_MEMBER,
     EXPIRE_SESSION,
+    /// A TTL check of a key became critical. Reported afterwards.
+    EXPIRE_KEY_CHECK,
+    /// A key was deleted after its `DeleteAfter`. Reported afterwards.
+    DELETE_CRITICAL_KEY,
     /// Computing the permissions of a token that is not cached.
     RESOLVE_TOKEN,
     /// Restoring an uploaded snapshot. Its end is only reported if it succeeds.

@@ -27,13 +27,26 @@ public record Binding(List<CheckRef> checks, @Nullable OwnCheck own, Duration de
   /// @param definition the JSON of the agent's definition of a check; servers only store it
   /// @param ttl zero unless the type is `ttl`
   /// @param initialStatus the status before the first result
+  /// @param gracePeriod that of the definition; zero for none
   public record OwnCheck(
       String node,
       String type,
       String target,
       Bytes definition,
       Duration ttl,
-      String initialStatus) {}
+      String initialStatus,
+      Duration gracePeriod) {
+    /// A check without a grace period.
+    public OwnCheck(
+        String node,
+        String type,
+        String target,
+        Bytes definition,
+        Duration ttl,
+        String initialStatus) {
+      this(node, type, target, definition, ttl, initialStatus, Duration.ZERO);
+    }
+  }
 
   public Binding {
     checks = List.copyOf(checks);

@@ -82,6 +82,15 @@ public final class BindingApply {
   }
 
   private static void store(Transaction txn, Key key, String status, String output) {
+    if (!status.isEmpty()) {
+      storeStatus(txn, key, status, output);
+    }
+    if (!txn.first(BindingTables.OUTPUT_ID, key).map(OwnOutput::output).orElse("").equals(output)) {
+      txn.put(BindingTables.OUTPUTS, new OwnOutput(key, output, txn.index()));
+    }
+  }
+
+  private static void storeStatus(Transaction txn, Key key, String status, String output) {
     Optional<OwnStatus> old = txn.first(BindingTables.STATUS_ID, key);
     StatusHistory history = old.map(OwnStatus::history).orElse(StatusHistory.EMPTY);
     if (history.differsFrom(status)) {
@@ -89,9 +98,6 @@ public final class BindingApply {
       txn.put(BindingTables.STATUSES, new OwnStatus(key, history, true, txn.index()));
     } else if (old.filter(OwnStatus::reported).isEmpty()) {
       txn.put(BindingTables.STATUSES, new OwnStatus(key, history, true, txn.index()));
-    }
-    if (!txn.first(BindingTables.OUTPUT_ID, key).map(OwnOutput::output).orElse("").equals(output)) {
-      txn.put(BindingTables.OUTPUTS, new OwnOutput(key, output, txn.index()));
     }
   }
 

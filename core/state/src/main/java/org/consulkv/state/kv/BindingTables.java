@@ -20,6 +20,16 @@ public final class BindingTables {
       return binding.own() != null && ownId.isEmpty();
     }
 
+    /// Whether the key's own check waits for heartbeats.
+    public boolean hasTtlCheck() {
+      Binding.OwnCheck own = binding.own();
+      return own != null && own.ttl().isPositive() && !ownId.isEmpty();
+    }
+
+    private Optional<Key> timedKey() {
+      return Optional.of(key).filter(_ -> hasTtlCheck() || !binding.deleteAfter().isZero());
+    }
+
     private Optional<NodeScopedId> ownCheck() {
       return Optional.ofNullable(binding.own())
           .filter(_ -> !isSuspended())
@@ -41,8 +51,12 @@ public final class BindingTables {
   public static final Index<BoundKey, NodeScopedId> OWN_CHECK =
       Index.sparseUnique("own-check", BoundKey::ownCheck, at -> Index.nameKey(at.node(), at.id()));
 
+  /// The keys for which the leader measures a time: those with a TTL check or `deleteAfter`.
+  public static final Index<BoundKey, Key> TIMED =
+      Index.sparseUnique("timed", BoundKey::timedKey, Key::encoded);
+
   public static final Table<BoundKey> BINDINGS =
-      Table.of(29, KvCodec.BOUND_KEY, BoundKey::index, ID, OWN_CHECK);
+      Table.of(29, KvCodec.BOUND_KEY, BoundKey::index, ID, OWN_CHECK, TIMED);
 
   public static final Index<OwnStatus, Key> STATUS_ID =
       Index.unique("id", OwnStatus::key, Key::encoded);

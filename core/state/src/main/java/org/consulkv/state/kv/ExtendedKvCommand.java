@@ -30,6 +30,7 @@ public sealed interface ExtendedKvCommand extends Command {
   }
 
   /// @param ownId see [BindingTables.BoundKey#ownId]
+  /// @param status empty to change only the output, as in a grace period
   record CheckResult(String ownId, String status, String output) {}
 
   /// Restarts the TTL of a key without changing its entry.

@@ -27,6 +27,7 @@ import org.consulkv.state.codec.TextPool;
 import org.consulkv.state.configentry.ConfigEntryCodec;
 import org.consulkv.state.connect.ServiceCaCodec;
 import org.consulkv.state.coordinate.CoordinateCodec;
+import org.consulkv.state.health.KeyHealthCodec;
 import org.consulkv.state.history.HistoryCodec;
 import org.consulkv.state.kv.KvCodec;
 import org.consulkv.state.query.QueryCodec;
@@ -48,6 +49,7 @@ public final class CommandCodec {
       Stream.of(
               LogCodec.COMMANDS,
               KvCodec.COMMANDS,
+              KeyHealthCodec.COMMANDS,
               HistoryCodec.COMMANDS,
               SessionCodec.COMMANDS,
               CatalogCodec.COMMANDS,

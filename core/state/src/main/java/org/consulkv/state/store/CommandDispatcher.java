@@ -19,6 +19,8 @@ import org.consulkv.state.connect.ServiceCaApply;
 import org.consulkv.state.connect.ServiceCaCommand;
 import org.consulkv.state.coordinate.CoordinateApply;
 import org.consulkv.state.coordinate.CoordinateCommand;
+import org.consulkv.state.health.KeyHealthApply;
+import org.consulkv.state.health.KeyHealthCommand;
 import org.consulkv.state.history.HistoryApply;
 import org.consulkv.state.history.HistoryCommand;
 import org.consulkv.state.history.HistoryUsage;
@@ -44,6 +46,7 @@ final class CommandDispatcher {
       case KvCommand kv -> KvApply.apply(txn, kv);
       case ExtendedKvCommand kv -> KvApply.apply(txn, kv);
       case SyncCommand sync -> SyncApply.apply(txn, sync);
+      case KeyHealthCommand health -> KeyHealthApply.apply(txn, health);
       case HistoryCommand history -> HistoryApply.apply(txn, usage, history);
       case SessionCommand session -> SessionApply.apply(txn, session);
       case CatalogCommand catalog -> CatalogApply.apply(txn, catalog);

@@ -1,0 +1,273 @@
+package org.consulkv.server.keycheck;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.consulkv.base.time.Durations;
+import org.consulkv.ports.Clock;
+import org.consulkv.ports.Timers;
+import org.consulkv.server.error.LogErrors;
+import org.consulkv.server.log.CommandProposer;
+import org.consulkv.server.settings.ServerObserver;
+import org.consulkv.state.Outcome;
+import org.consulkv.state.Snapshot;
+import org.consulkv.state.catalog.CatalogTables;
+import org.consulkv.state.health.KeyFailure;
+import org.consulkv.state.health.KeyHealthApply;
+import org.consulkv.state.health.KeyHealthCommand;
+import org.consulkv.state.health.KeyHealthReader;
+import org.consulkv.state.kv.Binding.OwnCheck;
+import org.consulkv.state.kv.BindingTables;
+import org.consulkv.state.kv.BindingTables.BoundKey;
+import org.consulkv.state.radix.TreeScan;
+import org.consulkv.state.radix.Watch;
+import org.consulkv.state.radix.WatchSet;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The leader's work on keys with health: makes TTL checks critical, and deletes keys that have
+/// been critical for their `DeleteAfter`. Both are measured with the monotonic clock, and start
+/// again on a new leader.
+///
+/// A round visits the keys that have such a time, and no others. It runs after a change of health
+/// and at the next deadline, and never while there are no such keys.
+///
+/// Threading: [#start] and [#stop] are called one at a time; [#heartbeat] by any thread.
+public final class KeyCheckMaintenance {
+  private static final Logger LOG = LoggerFactory.getLogger(KeyCheckMaintenance.class);
+
+  /// The keys of one step of a round. It bounds the time of a task, and the size of its commands.
+  private static final int STEP_KEYS = 200;
+
+  private static final int STEP_KEY_BYTES = 256 * 1024;
+
+  /// The pause after a round grows with its keys, which bounds the share of a core that it takes.
+  private static final Duration PAUSE_PER_KEY = Duration.ofNanos(50_000);
+
+  private static final Duration MIN_PAUSE = Duration.ofMillis(100);
+
+  private final CommandProposer writes;
+  private final Supplier<Snapshot> state;
+  private final Clock clock;
+  private final Timers timers;
+  private final ServerObserver observer;
+  private volatile @Nullable Term term;
+
+  public KeyCheckMaintenance(
+      CommandProposer writes,
+      Supplier<Snapshot> state,
+      Clock clock,
+      Timers timers,
+      ServerObserver observer) {
+    this.writes = writes;
+    this.state = state;
+    this.clock = clock;
+    this.timers = timers;
+    this.observer = observer;
+  }
+
+  /// Starts when this server becomes the leader.
+  public void start() {
+    stop();
+    Term started = new Term();
+    term = started;
+    new Round(started).step();
+  }
+
+  public void stop() {
+    Term ended = term;
+    term = null;
+    if (ended != null) {
+      ended.stopped = true;
+      ended.cancelWait.run();
+    }
+  }
+
+  /// As [HeartbeatTimers#heartbeat]. Between two leaders no deadline is kept, because the next one
+  /// grants a full TTL.
+  CompletableFuture<?> heartbeat(BoundKey bound, OwnCheck own, String status, String output) {
+    return Objects.requireNonNullElseGet(term, Term::new)
+        .heartbeats
+        .heartbeat(bound, own, status, output);
+  }
+
+  /// The state of one leadership.
+  ///
+  /// Threading: one step of one round runs at a time, on any thread.
+  private final class Term {
+    private final HeartbeatTimers heartbeats = new HeartbeatTimers(writes, state, clock, observer);
+
+    /// When each of the failures that the last round found was first seen.
+    private volatile Map<KeyFailure, Long> firstSeenNanos = Map.of();
+
+    private volatile boolean failing;
+    private volatile boolean stopped;
+    private volatile Runnable cancelWait = () -> {};
+
+    void after(Duration delay, Runnable task) {
+      if (!stopped) {
+        timers.after(delay, task);
+      }
+    }
+
+    /// Starts the next round after a change or at the deadline, whichever is first.
+    void await(WatchSet watches, OptionalLong dueNanos) {
+      if (stopped) {
+        return;
+      }
+      var woken = new CompletableFuture<Void>();
+      cancelWait = () -> woken.complete(null);
+      Watch watch = watches.onChange(cancelWait);
+      Timers.Scheduled timer =
+          dueNanos.isPresent()
+              ? timers.after(
+                  Duration.ofNanos(dueNanos.getAsLong() - clock.nanos()),
+                  () -> woken.complete(null))
+              : () -> {};
+      var _ =
+          woken.thenRun(() -> {
+            watch.cancel();
+            timer.cancel();
+            after(Duration.ZERO, () -> new Round(this).step());
+          });
+    }
+  }
+
+  /// One visit of all timed keys in a snapshot.
+  ///
+  /// Threading: as [Term].
+  private final class Round {
+    private final Term term;
+    private final Snapshot snapshot = state.get();
+    private final WatchSet watches = new WatchSet();
+    private final TreeScan<BoundKey> rows = snapshot.everything(BindingTables.TIMED, watches);
+    private final KeyHealthReader reader = KeyHealthReader.of(snapshot, WatchSet.NONE);
+    private final Map<KeyFailure, Long> firstSeenNanos = new HashMap<>();
+    private OptionalLong dueNanos = OptionalLong.empty();
+    private int keys;
+    private boolean deletes;
+    private boolean failed;
+
+    Round(Term term) {
+      this.term = term;
+    }
+
+    void step() {
+      if (term.stopped) {
+        return;
+      }
+      List<BoundKey> batch = nextKeys();
+      if (batch.isEmpty()) {
+        end();
+        return;
+      }
+      keys += batch.size();
+      List<BoundKey> withTtl = batch.stream().filter(BoundKey::hasTtlCheck).toList();
+      var _ =
+          CompletableFuture.allOf(term.heartbeats.expire(withTtl, this::dueAt), deleteFailed(batch))
+              .whenComplete((_, failure) -> {
+                if (failure != null) {
+                  failed(failure);
+                }
+                term.after(Duration.ZERO, this::step);
+              });
+    }
+
+    private List<BoundKey> nextKeys() {
+      List<BoundKey> batch = new ArrayList<>();
+      long bytes = 0;
+      while (batch.size() < STEP_KEYS && bytes < STEP_KEY_BYTES) {
+        BoundKey bound = rows.next();
+        if (bound == null) {
+          break;
+        }
+        batch.add(bound);
+        bytes += bound.key().encoded().length();
+      }
+      return batch;
+    }
+
+    private CompletableFuture<?> deleteFailed(List<BoundKey> batch) {
+      List<KeyFailure> due = new ArrayList<>();
+      for (BoundKey bound : batch) {
+        if (!bound.binding().deleteAfter().isZero()) {
+          deletes = true;
+          dueFailure(bound).ifPresent(due::add);
+        }
+      }
+      return due.isEmpty()
+          ? CompletableFuture.completedFuture(null)
+          : writes
+              .proposeAsLeader(new KeyHealthCommand.DeleteFailed(due))
+              .thenAccept(this::deleted);
+    }
+
+    private Optional<KeyFailure> dueFailure(BoundKey bound) {
+      long nowNanos = clock.nanos();
+      KeyFailure due = null;
+      for (KeyFailure failure : KeyFailure.of(snapshot, bound, reader.health(bound))) {
+        long sinceNanos = term.firstSeenNanos.getOrDefault(failure, nowNanos);
+        firstSeenNanos.put(failure, sinceNanos);
+        long endNanos = sinceNanos + failure.limit(bound.binding()).toNanos();
+        if (endNanos - nowNanos <= 0) {
+          due = failure;
+        } else {
+          dueAt(endNanos);
+        }
+      }
+      return Optional.ofNullable(due);
+    }
+
+    private void deleted(Outcome outcome) {
+      if (outcome instanceof KeyHealthApply.Deleted(int count) && count > 0) {
+        LOG.atInfo().addKeyValue("keys", count).log("deleted keys that were critical for too long");
+        for (int i = 0; i < count; i++) {
+          observer.started(ServerObserver.Operation.DELETE_CRITICAL_KEY).run();
+        }
+      }
+    }
+
+    private void dueAt(long nanos) {
+      if (dueNanos.isEmpty() || nanos - dueNanos.getAsLong() < 0) {
+        dueNanos = OptionalLong.of(nanos);
+      }
+    }
+
+    private void failed(Throwable failure) {
+      if (!failed && !term.failing && !term.stopped) {
+        LOG.atWarn()
+            .addKeyValue("error", LogErrors.translate(failure).getMessage())
+            .log("failed to expire checks of keys or to delete critical keys, will retry");
+      }
+      failed = true;
+      dueAt(clock.nanos());
+    }
+
+    private void end() {
+      term.firstSeenNanos = firstSeenNanos;
+      term.failing = failed;
+      term.heartbeats.removeUnused();
+      if (keys == 0) {
+        term.await(watches, dueNanos);
+        return;
+      }
+      var _ = snapshot.everything(BindingTables.STATUS_ID, watches);
+      if (deletes) {
+        var _ = snapshot.everything(BindingTables.OUTPUT_ID, watches);
+        var _ = snapshot.everything(CatalogTables.CHECK_ID, watches);
+        var _ = snapshot.everything(CatalogTables.NODE_NAME, watches);
+      }
+      Duration pause = Collections.max(List.of(MIN_PAUSE, Durations.multiply(PAUSE_PER_KEY, keys)));
+      term.after(pause, () -> term.await(watches, dueNanos));
+    }
+  }
+}

@@ -1,0 +1,108 @@
+package org.consulkv.server.keycheck;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.consulkv.state.catalog.Check.CRITICAL;
+import static org.consulkv.state.catalog.Check.PASSING;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.consulkv.ports.Bytes;
+import org.consulkv.ports.GraceOutput;
+import org.consulkv.server.access.Caller;
+import org.consulkv.state.Indexed;
+import org.consulkv.state.kv.Binding.OwnCheck;
+import org.consulkv.state.kv.ExtendedKvCommand.CheckResult;
+import org.junit.jupiter.api.Test;
+
+class KeyCheckOperationsTest {
+  private static final Duration MINUTE = Duration.ofMinutes(1);
+
+  private final BoundKeys keys = new BoundKeys();
+
+  private CompletableFuture<AssignmentPage> await(long digest, String from) {
+    var read = new KeyCheckOperations.Assigned(BoundKeys.NODE, digest, from);
+    return keys.node
+        .server
+        .calls()
+        .await(Caller.SYSTEM, read, keys.index(), MINUTE, Runnable::run)
+        .thenApply(Indexed::value);
+  }
+
+  @Test
+  void anAgentIsWokenOnlyByChangesOfTheChecksThatItRuns() {
+    CompletableFuture<AssignmentPage> first = await(0, "");
+    keys.put("elsewhere", new OwnCheck("n2", "tcp", "", Bytes.EMPTY, Duration.ZERO, CRITICAL));
+    keys.put("ttl", BoundKeys.ttl(MINUTE, Duration.ZERO));
+    assertThat(first).isNotDone();
+
+    keys.put("a", BoundKeys.tcp("{}"));
+    var check = new Assignment(keys.bound("a").ownId(), "tcp", Bytes.utf8("{}"));
+    assertThat(first).isCompletedWithValue(new AssignmentPage(true, List.of(check), ""));
+
+    CompletableFuture<AssignmentPage> second = await(check.digest(), "");
+    keys.report("a", PASSING, "ok");
+    keys.node.put("a", "another value");
+    assertThat(second).isNotDone();
+
+    keys.node.delete("a");
+    assertThat(second).isCompletedWithValue(new AssignmentPage(true, List.of(), ""));
+  }
+
+  @Test
+  void listsManyChecksInPages() {
+    for (int i = 0; i < 100; i++) {
+      keys.put("k" + i, BoundKeys.tcp("x".repeat(8_000)));
+    }
+
+    AssignmentPage first = await(0, "").join();
+    AssignmentPage second = await(0, first.next()).join();
+
+    List<Assignment> all =
+        Stream.concat(first.checks().stream(), second.checks().stream()).toList();
+    assertThat(second.checks()).isNotEmpty();
+    assertThat(second.next()).isEmpty();
+    assertThat(all).hasSize(100).doesNotHaveDuplicates();
+    assertThat(await(all.stream().mapToLong(Assignment::digest).sum(), "")).isNotDone();
+  }
+
+  @Test
+  void logsNoResultThatIsRepeatedOrNotTheAgentsToGive() {
+    keys.put("a", BoundKeys.tcp("{}"));
+    keys.put("ttl", BoundKeys.ttl(MINUTE, Duration.ZERO));
+    keys.report("a", PASSING, "ok");
+    long index = keys.index();
+
+    keys.report("a", PASSING, "ok");
+    keys.report("ttl", PASSING, "forged");
+    var foreign = new CheckResult(keys.bound("a").ownId(), CRITICAL, "forged");
+    keys.node.run(new KeyCheckOperations.Report("n2", List.of(foreign))).join();
+
+    assertThat(keys.index()).isEqualTo(index);
+    assertThat(keys.health("a").status()).isEqualTo(PASSING);
+  }
+
+  @Test
+  void aResultInTheGracePeriodKeepsTheStatus() {
+    keys.put("a", BoundKeys.tcp("{}"));
+    keys.report("a", PASSING, "ok");
+
+    keys.report("a", "", GraceOutput.of("refused"));
+
+    assertThat(keys.health("a").status()).isEqualTo(PASSING);
+  }
+
+  @Test
+  void aHeartbeatNeedsATtlCheckAndAKnownStatus() {
+    keys.put("probed", BoundKeys.tcp("{}"));
+    keys.put("ttl", BoundKeys.ttl(MINUTE, Duration.ZERO));
+
+    assertThatThrownBy(() -> keys.heartbeat("probed", PASSING))
+        .hasMessageContaining("no TTL check");
+    assertThatThrownBy(() -> keys.heartbeat("absent", PASSING))
+        .hasMessageContaining("no TTL check");
+    assertThatThrownBy(() -> keys.heartbeat("ttl", "fine")).hasMessageContaining("Invalid status");
+  }
+}

@@ -1,0 +1,118 @@
+package org.consulkv.state.health;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import org.consulkv.ports.GraceOutput;
+import org.consulkv.state.StateView;
+import org.consulkv.state.catalog.CatalogTables;
+import org.consulkv.state.catalog.CatalogTables.NodeScopedId;
+import org.consulkv.state.catalog.Check;
+import org.consulkv.state.catalog.StatusHistory;
+import org.consulkv.state.health.KeyHealth.CheckState;
+import org.consulkv.state.health.KeyHealth.Role;
+import org.consulkv.state.kv.Binding;
+import org.consulkv.state.kv.BindingTables;
+import org.consulkv.state.kv.BindingTables.BoundKey;
+import org.consulkv.state.kv.Key;
+import org.consulkv.state.radix.WatchSet;
+
+/// One uninterrupted period in which a check makes a key critical. Any change of the binding or of
+/// the check's status ends it: the failures before and after are not equal.
+///
+/// @param bindingIndex the index at which the key was bound
+/// @param checkId empty for the key's own check, and for a missing node
+/// @param changeCount see [StatusHistory#count]
+/// @param sinceMillis see [StatusHistory#sinceMillis]
+/// @param reported whether the check has itself reported the failure. False for what a restart of
+///   an agent also causes: a missing check or node, a failed agent, a check without a result.
+public record KeyFailure(
+    Key key,
+    long bindingIndex,
+    String node,
+    String checkId,
+    long changeCount,
+    long sinceMillis,
+    boolean reported) {
+  /// The least time after which a failure that no check has reported deletes a key.
+  public static final Duration MIN_UNREPORTED = Duration.ofMinutes(5);
+
+  /// Returns the failures that may delete the key. There are none during maintenance, in which
+  /// checks are expected to fail.
+  public static List<KeyFailure> of(StateView view, BoundKey bound, KeyHealth health) {
+    if (health.deleteAfter().isZero()
+        || health.checks().stream().anyMatch(KeyFailure::isMaintenance)) {
+      return List.of();
+    }
+    List<KeyFailure> failures = new ArrayList<>();
+    for (CheckState check : health.checks()) {
+      if (check.status().equals(Check.CRITICAL)) {
+        Optional<Boolean> reported =
+            check.role() == Role.OWN ? ofOwn(view, bound, check) : ofCatalog(view, check);
+        reported.ifPresent(it -> failures.add(of(bound, check, it)));
+      }
+    }
+    return failures;
+  }
+
+  private static KeyFailure of(BoundKey bound, CheckState check, boolean reported) {
+    StatusHistory history = check.history();
+    return new KeyFailure(
+        bound.key(),
+        bound.index(),
+        check.node(),
+        check.id(),
+        history.count(),
+        history.sinceMillis(),
+        reported);
+  }
+
+  private static boolean isMaintenance(CheckState check) {
+    return !check.missing()
+        && (check.id().equals(Check.NODE_MAINTENANCE)
+            || check.id().startsWith(Check.SERVICE_MAINTENANCE));
+  }
+
+  /// Returns whether the failure was reported; empty if it does not count.
+  private static Optional<Boolean> ofOwn(StateView view, BoundKey bound, CheckState check) {
+    boolean inGrace =
+        view.first(BindingTables.OUTPUT_ID, bound.key(), WatchSet.NONE)
+            .filter(row -> GraceOutput.matches(row.output()))
+            .isPresent();
+    boolean suspended = bound.ownId().isEmpty();
+    return inGrace || suspended ? Optional.empty() : Optional.of(!check.missing());
+  }
+
+  /// As [#ofOwn].
+  private static Optional<Boolean> ofCatalog(StateView view, CheckState state) {
+    var id = new NodeScopedId(state.node(), state.id());
+    Check check = view.first(CatalogTables.CHECK_ID, id, WatchSet.NONE).orElse(null);
+    if (check == null || check.id().equals(Check.SERF_HEALTH)) {
+      return Optional.of(false);
+    }
+    if (GraceOutput.matches(check.output())) {
+      return Optional.empty();
+    }
+    if (!check.output().isEmpty() || check.type().isEmpty()) {
+      return Optional.of(true); // checks without a type are written by other programs
+    }
+    // An agent registers its checks as critical and without output, also after a restart. A TTL
+    // check keeps its status then. Before its first heartbeat it may be in a grace period, and it
+    // has an output once it expires.
+    return check.type().equals("ttl")
+        ? Optional.of(true).filter(_ -> state.history().count() > 1)
+        : Optional.of(false);
+  }
+
+  /// The time after which this failure deletes a key with this binding.
+  public Duration limit(Binding binding) {
+    if (reported) {
+      return binding.deleteAfter();
+    }
+    Binding.OwnCheck own = binding.own();
+    Duration grace = own == null ? Duration.ZERO : own.gracePeriod();
+    return Collections.max(List.of(binding.deleteAfter(), MIN_UNREPORTED.plus(grace)));
+  }
+}
