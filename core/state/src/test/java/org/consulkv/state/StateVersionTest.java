@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.util.List;
+import org.consulkv.ports.Bytes;
 import org.consulkv.ports.Invariant;
+import org.consulkv.state.store.CommandCodec;
 import org.consulkv.state.store.Store;
 import org.consulkv.testkit.release.NextRelease;
 import org.junit.jupiter.api.Test;
@@ -54,5 +57,13 @@ class StateVersionTest {
     first.restore(second.image());
 
     assertThat(first.store.snapshot().version()).isEqualTo(2);
+  }
+
+  /// All commands of a leader have a stamp while the history is enabled.
+  @Test
+  void raisesTheVersionWithAStampedCommand() {
+    Bytes command = CommandCodec.encode(new Command.RaiseVersion(1), new Stamp(1, "", null));
+
+    assertThat(new Store().apply(List.of(command))).containsExactly(new Outcome.VersionRaised());
   }
 }

@@ -171,16 +171,16 @@ public final class Store implements StateMachine<Outcome> {
   }
 
   private Outcome apply(Transaction txn, Command command) {
-    if (command instanceof Command.RaiseVersion raise) {
-      txn.raiseVersion(raise.version());
-      return new Outcome.VersionRaised();
-    }
     return command instanceof Command.Stamped stamped
         ? apply(txn, stamped.command(), stamped.stamp())
         : apply(txn, command, Stamp.NONE);
   }
 
   private Outcome apply(Transaction txn, Command command, Stamp stamp) {
+    if (command instanceof Command.RaiseVersion raise) {
+      txn.raiseVersion(raise.version());
+      return new Outcome.VersionRaised();
+    }
     txn.beginCommand(stamp);
     Stamp.ClockReading clock = stamp.clock();
     if (clock != null) {
