@@ -226,7 +226,7 @@ public final class HttpServer implements AutoCloseable {
         .gauge(
             GaugeMetric.RPC_QUERIES_BLOCKING,
             () -> operations.map(OperationExecutor::waiting).orElse(0));
-    var kv = new KvRoutes(reading);
+    var kv = new KvRoutes(reading, agent.server().map(Server::clock).orElseGet(SystemClock::new));
     Supplier<Routes> kvAndStatus =
         () -> {
           Routes routes = new Routes();

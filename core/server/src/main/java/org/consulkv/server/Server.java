@@ -79,6 +79,7 @@ public final class Server implements AutoCloseable {
   private final MemoryGuard memory;
   private final CommandProposer writes;
   private final BlockingQueries blockingQueries;
+  private final Clock clock;
   private final Components components = new Components();
   private final OperationExecutor operations;
   private final ServerTokens tokens;
@@ -129,6 +130,7 @@ public final class Server implements AutoCloseable {
     blockingQueries =
         new BlockingQueries(
             store::snapshot, timers, QueryEvaluator.newWorkers(), config.limits().parked());
+    this.clock = clock;
     operations = new OperationExecutor(reads, blockingQueries, components);
     coordinates = new CoordinateBatcher(writes.automatic(), timers);
     transactions =
@@ -467,5 +469,9 @@ public final class Server implements AutoCloseable {
                 reap(upToIndex); // a command removes a limited number
               }
             });
+  }
+
+  public Clock clock() {
+    return clock;
   }
 }

@@ -10,6 +10,7 @@ import org.consulkv.base.text.Quoting;
 import org.consulkv.http.call.ApiCall;
 import org.consulkv.http.request.QueryString;
 import org.consulkv.ports.Bytes;
+import org.consulkv.ports.Clock;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.filter.Filter;
 import org.consulkv.server.kv.FilteredEntry;
@@ -57,7 +58,7 @@ public final class KvParameters {
 
   /// @param reports as [KvListOptions#reports]
   static KvListOptions listOptions(
-      Key prefix, QueryString query, Optional<Bytes> separator, boolean reports) {
+      Key prefix, QueryString query, Optional<Bytes> separator, boolean reports, Clock clock) {
     refuseConflict(query, "count", "limit");
     refuseConflict(query, "details", "keys");
     refuseConflict(query, "details", "at");
@@ -88,7 +89,7 @@ public final class KvParameters {
         separator.orElse(Bytes.utf8("/")),
         filter,
         cursor,
-        query.has("at") ? point(query) : null);
+        query.has("at") ? point(query, clock) : null);
   }
 
   static void refuseConflict(QueryString query, String... exclusive) {
@@ -121,7 +122,7 @@ public final class KvParameters {
   }
 
   /// Reads `?at`. An age counts back from now, so the point is fixed while a query blocks.
-  static HistoryPoint point(QueryString query) {
+  static HistoryPoint point(QueryString query, Clock clock) {
     String text = single(query, "at");
     if (text.equals("now")) {
       return HistoryPoint.NOW;
@@ -131,7 +132,7 @@ public final class KvParameters {
       return HistoryPoint.ofIndex(index < 0 ? Long.MAX_VALUE : index);
     }
     if (!text.startsWith("-") && (text.endsWith("s") || text.endsWith("m") || text.endsWith("h"))) {
-      return HistoryPoint.ofTime(Instant.now().minus(age(text)).toEpochMilli());
+      return HistoryPoint.ofTime(clock.now().minus(age(text)).toEpochMilli());
     }
     try {
       // The plus sign of an offset arrives as a space unless the client escapes it.

@@ -14,6 +14,7 @@ import org.consulkv.http.read.ReadOptions;
 import org.consulkv.http.request.QueryString;
 import org.consulkv.http.stream.ChangeFeeds;
 import org.consulkv.ports.Bytes;
+import org.consulkv.ports.Clock;
 import org.consulkv.server.json.JsonObject;
 import org.consulkv.server.json.JsonReader;
 import org.consulkv.server.keycheck.KeyCheckOperations;
@@ -48,9 +49,12 @@ public final class KvRoutes {
       Guard.of("key:write", call -> KvPermissions.write(new Key(call.rest()), false));
 
   private final ReadHandler reading;
+  private final Clock clock;
   private final ChangeFeeds changes;
 
-  public KvRoutes(ReadHandler reading) {
+  /// @param clock the one that dates changes, for ages such as `at=5m`
+  public KvRoutes(ReadHandler reading, Clock clock) {
+    this.clock = clock;
     changes = new ChangeFeeds(reading);
     this.reading = reading;
   }
@@ -72,7 +76,7 @@ public final class KvRoutes {
             routes.at("/v1/kv-heartbeat/").on("PUT", WRITE, KvRoutes::heartbeat),
             routes.at("/v1/kv-renew/").on("PUT", WRITE, KvRoutes::renew),
             routes.at("/v1/kv-history/").onBlockingGet(READ, this::history),
-            routes.at("/v1/kv-rollback/").on("PUT", ROLLBACK, KvRoutes::rollback),
+            routes.at("/v1/kv-rollback/").on("PUT", ROLLBACK, this::rollback),
             routes
                 .at("/v1/kv-purge/")
                 .on("PUT", Guard.byOperation("key:write and operator:write"), KvRoutes::purge))
@@ -107,7 +111,7 @@ public final class KvRoutes {
           call,
           options,
           query.has("at")
-              ? new KvReads.GetPast(key, KvParameters.point(query))
+              ? new KvReads.GetPast(key, KvParameters.point(query, clock))
               : new KvReads.Get(key),
           query.has("raw") ? KvFormats.RAW : KvFormats.ENTRY);
     }
@@ -117,7 +121,8 @@ public final class KvRoutes {
     QueryString query = call.query();
     boolean hasPrefix = !prefix.encoded().isEmpty();
     if (KvParameters.hasListOptions(query)) {
-      var page = new KvListPage(KvParameters.listOptions(prefix, query, separator(query), false));
+      var page =
+          new KvListPage(KvParameters.listOptions(prefix, query, separator(query), false, clock));
       reading.answer(call, options, page, new KvFormats.Page(hasPrefix));
     } else if (query.has("keys")) {
       var keys = new KvReads.Keys(prefix, separator(query));
@@ -133,7 +138,7 @@ public final class KvRoutes {
     refuseUnsupported(query, "at", "keys", "raw");
     Read<KvPage> read;
     if (query.has("recurse")) {
-      read = new KvListPage(KvParameters.listOptions(key, query, separator(query), true));
+      read = new KvListPage(KvParameters.listOptions(key, query, separator(query), true, clock));
     } else {
       refuseUnsupported(query, "filter", "limit", "cursor", "count", "depth");
       read = new KvReads.GetHealth(key, KvParameters.passing(query));
@@ -241,14 +246,14 @@ public final class KvRoutes {
     }
   }
 
-  private static void rollback(ApiCall call) {
+  private void rollback(ApiCall call) {
     boolean recurse = call.query().has("recurse");
     Key key = recurse ? new Key(call.rest()) : required(call);
     refuseUnsupported(
         call.query(), "cas", "filter", "depth", "limit", "cursor", "count", "passing");
     refuseBinding(call.query());
     call.run(
-        new KvWrites.Rollback(key, recurse, KvParameters.point(call.query())),
+        new KvWrites.Rollback(key, recurse, KvParameters.point(call.query(), clock)),
         restored ->
             call.json(json -> {
               json.writeStartObject();

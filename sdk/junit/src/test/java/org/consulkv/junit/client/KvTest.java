@@ -65,6 +65,18 @@ class KvTest {
   }
 
   @Test
+  void anAgeFollowsTheClockOfTheServers(TestConsul consul) {
+    Kv kv = consul.client().kv();
+    kv.put("a", "old");
+    consul.advance(Duration.ofHours(1));
+    kv.put("a", "new");
+    consul.advance(Duration.ofHours(1));
+
+    assertThat(kv.history().get("a", Duration.ofMinutes(90)).map(KvEntry::text)).contains("old");
+    assertThat(kv.history().get("a", Duration.ofMinutes(30)).map(KvEntry::text)).contains("new");
+  }
+
+  @Test
   void aTransactionAppliesAllOrNothing(ConsulClient client) {
     Kv kv = client.kv();
     assertThat(
