@@ -24,6 +24,7 @@ import org.consulkv.node.local.SyncPlan.SyncStep;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.GraceOutput;
 import org.consulkv.server.catalog.CatalogView;
+import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Node;
 import org.jspecify.annotations.Nullable;
 
@@ -275,7 +276,10 @@ public final class LocalState implements CheckListener {
       serviceId = check.serviceId();
       // Servers delete no key because of a check in its grace period, so they must know of it.
       boolean sameGrace = GraceOutput.matches(old.check().output()) == GraceOutput.matches(output);
-      deferred = sameStatus && sameGrace && deferrals.defer(id, () -> outputDue(id));
+      // A check starts as critical without output, so its first failure is no change of status.
+      boolean firstReason = old.check().output().isEmpty() && !newStatus.equals(Check.PASSING);
+      deferred =
+          sameStatus && sameGrace && !firstReason && deferrals.defer(id, () -> outputDue(id));
       if (!deferred) {
         deferrals.cancel(id);
         unsynced.add(new OfCheck(id));

@@ -154,6 +154,14 @@ class AntiEntropyTest {
   }
 
   @Test
+  void writesTheFirstOutputOfAFailingCheckAtOnce() {
+    agent.check("{\"ID\":\"disk\",\"Name\":\"disk\",\"TTL\":\"9h\"}");
+    agent.result("disk", CheckStatus.CRITICAL, "first");
+    agent.result("disk", CheckStatus.CRITICAL, "second");
+    assertThat(agent.catalogCheck("disk").output()).isEqualTo("first");
+  }
+
+  @Test
   void writesDeferredOutputWithTheNextStatus() {
     agent.check("{\"ID\":\"disk\",\"Name\":\"disk\",\"TTL\":\"9h\"}");
     agent.result("disk", CheckStatus.PASSING, "first");
