@@ -34,7 +34,7 @@ class KvDocumentationTest {
           + " \"$@\"\n";
 
   @ParameterizedTest
-  @ValueSource(strings = {"kv.md", "key-health.md"})
+  @ValueSource(strings = {"kv.md", "kv-sync.md", "key-health.md"})
   void examplesPrintWhatThePageSays(String name, @TempDir Path folder) throws Exception {
     String page = withFreePorts(Files.readString(findPage(name)));
     var script = new StringBuilder();

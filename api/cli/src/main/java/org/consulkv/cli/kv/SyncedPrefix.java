@@ -6,6 +6,7 @@ import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.io.SequenceInputStream;
 import java.util.Base64;
+import java.util.Comparator;
 import java.util.Enumeration;
 import java.util.HashMap;
 import java.util.List;
@@ -32,6 +33,7 @@ record SyncedPrefix(
     Map<String, Long> flags) {
 
   private static final int CONFLICT = 409;
+  private static final int TOO_LARGE = 413;
 
   /// Leaves out the empty keys that only mark a folder, because Git stores no empty directories.
   static SyncedPrefix read(Client client, String prefix) {
@@ -79,6 +81,9 @@ record SyncedPrefix(
                 + expectedIndex
                 + ". Nothing was written; make a new plan.");
       }
+      if (response.status() == TOO_LARGE) {
+        throw new ClientError(response.unexpected().text() + largestValue(plan));
+      }
       if (response.status() != 200) {
         throw response.unexpected();
       }
@@ -87,6 +92,20 @@ record SyncedPrefix(
       }
       return result.number("Index");
     }
+  }
+
+  /// The server may stop reading before it knows the key whose value is too large.
+  private String largestValue(SyncPlan plan) {
+    return plan.writes().entrySet().stream()
+        .max(Comparator.comparingInt(write -> write.getValue().length))
+        .map(write ->
+            "; the largest value is "
+                + prefix
+                + write.getKey()
+                + " with "
+                + write.getValue().length
+                + " bytes")
+        .orElse("");
   }
 
   /// Encodes one key at a time while it is sent, so that the body takes no memory.

@@ -87,6 +87,14 @@ class KvSyncTest {
   }
 
   @Test
+  void namesTheLargestValueIfTheRequestIsTooLarge() throws IOException {
+    files("a=1", "b=123", "c=12");
+    agent.on(LIST, 404, "", INDEX).on("PUT /v1/kv-sync/app/?cas=7", 413, "too large");
+    assertThat(sync()).isOne();
+    assertThat(shell.err()).contains("too large", "app/b with 3 bytes");
+  }
+
+  @Test
   void sendsNothingIfAFileIsMalformedOrTheArgumentsAreWrong() throws IOException {
     files("a=1", "b.json={");
     assertThat(sync("-expand")).isOne();
