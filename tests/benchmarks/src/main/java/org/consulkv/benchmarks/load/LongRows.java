@@ -21,6 +21,10 @@ final class LongRows {
     rows.put(
         "fleet",
         FleetEvents.of(Integer.getInteger("agents", 1_000), Integer.getInteger("slowdown", 1)));
+    int checked = Integer.getInteger("keys", 10_000);
+    rows.put("10000-keys-one-check", new KeysOfOneCheck(checked));
+    rows.put(
+        "10000-keys-own-checks", new ManyChecks(checked, true, duration(Duration.ofSeconds(30))));
     int watchers = Integer.getInteger("watchers", 100_000);
     rows.put("100000-queries-h2", new MultiplexedWatchers(watchers, false));
     rows.put("100000-streams-h2", new MultiplexedWatchers(watchers, true));

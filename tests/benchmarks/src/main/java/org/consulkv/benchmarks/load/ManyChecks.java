@@ -10,14 +10,21 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
+import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicLong;
 import org.consulkv.benchmarks.load.Workload.Measurement;
 
 /// HTTP checks on one agent with an interval of 10 s and unchanged results.
-record ManyChecks(int checks) implements Workload {
+///
+/// @param ofKeys whether each is the own check of a key, instead of a check of the node
+/// @param window the time for settling, and for measuring
+record ManyChecks(int checks, boolean ofKeys, Duration window) implements Workload {
   private static final int INTERVAL_SECONDS = 10;
-  private static final long WINDOW_NANOS = 3L * INTERVAL_SECONDS * 1_000_000_000L;
+
+  ManyChecks(int checks) {
+    this(checks, false, Duration.ofSeconds(3 * INTERVAL_SECONDS));
+  }
 
   @Override
   public Measurement run(Setting setting) throws IOException {
@@ -26,25 +33,20 @@ record ManyChecks(int checks) implements Workload {
       Client.awaitOk(server, Requests.put("bench/first").with(0));
       try (Client client = Client.connect(server.http())) {
         for (int i = 0; i < checks; i++) {
-          String body =
-              String.format(
-                  Locale.ROOT,
-                  "{\"ID\":\"c%1$d\",\"Name\":\"c%1$d\",\"HTTP\":\"http://127.0.0.1:%2$d/%1$d\","
-                      + "\"Interval\":\"%3$ds\",\"Timeout\":\"5s\"}",
-                  i,
-                  target.port(),
-                  INTERVAL_SECONDS);
-          client.sendOk(Requests.withBody("/v1/agent/check/register", body).with(0));
+          client.sendOk(registration(i, target.port()));
         }
       }
-      target.serve(WINDOW_NANOS); // until all checks have run and are in the catalog
+      target.serve(window.toNanos()); // until all checks have run and are in the catalog
       long before = target.requests.get();
       double cpu = server.cpuSeconds();
       long start = System.nanoTime();
-      target.serve(WINDOW_NANOS);
+      target.serve(window.toNanos());
       double seconds = (System.nanoTime() - start) / 1e9;
       double share = (server.cpuSeconds() - cpu) / seconds;
       double rate = (target.requests.get() - before) / seconds;
+      if (ofKeys) {
+        requireAllPassing(server);
+      }
       return Measurement.of(
           share,
           "%,.0f checks per s of %,d wanted | %.1f %% of a core | %.0f MB resident",
@@ -52,6 +54,32 @@ record ManyChecks(int checks) implements Workload {
           checks / INTERVAL_SECONDS,
           share * 100,
           server.residentBytes() / 1e6);
+    }
+  }
+
+  private ByteBuffer registration(int number, int port) {
+    String check =
+        String.format(
+            Locale.ROOT,
+            "{\"ID\":\"c%1$d\",\"Name\":\"c%1$d\",\"HTTP\":\"http://127.0.0.1:%2$d/%1$d\","
+                + "\"Interval\":\"%3$ds\",\"Timeout\":\"5s\"}",
+            number,
+            port,
+            INTERVAL_SECONDS);
+    if (!ofKeys) {
+      return Requests.withBody("/v1/agent/check/register", check).with(0);
+    }
+    String set = "\"Verb\":\"set\",\"Key\":\"bench/checked/" + number + "\"";
+    String body = "[{\"KV\":{" + set + ",\"Binding\":{\"Check\":" + check + "}}}]";
+    return Requests.withBody("/v1/txn", body).with(0);
+  }
+
+  private static void requireAllPassing(ServerProcess server) throws IOException {
+    try (Client client = Client.connect(server.http())) {
+      String others = "/v1/kv/bench/checked/?keys&limit=1&filter=Health.Status+!%3D+passing";
+      if (client.ask(Requests.get(others)) != 404) {
+        throw new IOException("not all keys are passing");
+      }
     }
   }
 
