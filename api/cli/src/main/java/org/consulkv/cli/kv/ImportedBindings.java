@@ -39,8 +39,13 @@ final class ImportedBindings {
     boolean foreign = !node.isEmpty() && !foreignChecks.equals(ADOPT) && !node.equals(agentNode());
     if (foreign && !foreignChecks.equals(DROP)) {
       throw new CommandError(
-          "Error! The check of %s belongs to the node %s, but this agent is %s. Use"
-                  .formatted(JsonObject.textOf(entry.find("key")), node, agentNode())
+          "Error! The check of "
+              + JsonObject.textOf(entry.find("key"))
+              + " belongs to the node "
+              + node
+              + ", but this agent is "
+              + agentNode()
+              + ". Use"
               + " -foreign-checks=adopt to run such checks here, or -foreign-checks=drop");
     }
     JsonObject binding = new JsonObject();
