@@ -40,6 +40,7 @@ nav:
   - Guides:
       - Tutorial: guides/tutorial.md
       - Key-value store: guides/kv.md
+      - Options of checks: guides/check-options.md
       - Status of checks: guides/check-status.md
       - Keys with health: guides/key-health.md
       - Keys from files: guides/kv-sync.md

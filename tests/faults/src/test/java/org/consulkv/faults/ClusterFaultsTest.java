@@ -72,7 +72,8 @@ class ClusterFaultsTest {
 
   private void runWithFaults(TestScale.FaultSequence sequence, Cluster cluster, List<Node> agents) {
     try (Load load = Load.startWithHistoryOn(agents, CLIENTS, scale.seed());
-        WatchedKeys watched = WatchedKeys.start(agents, WATCHERS, scale.seed())) {
+        WatchedKeys watched = WatchedKeys.start(agents, WATCHERS, scale.seed());
+        CheckedKeys checked = CheckedKeys.start(agents, scale.seed())) {
       RandomDelays delays = new RandomDelays(scale.seed());
       for (Fault fault : sequence.faults()) {
         delays.pause(Duration.ofMillis(500), Duration.ofMillis(1_500));
@@ -88,9 +89,10 @@ class ClusterFaultsTest {
       watched.awaitWrites(100);
       load.stop();
       load.check();
-      Replicas.assertAgree(cluster.nodes());
       watched.assertAllSeeTheLast();
       assertThat(watched.violations()).isEmpty();
+      checked.assertAllSeeThePassingKeys();
+      Replicas.assertAgree(cluster.nodes());
     }
   }
 

@@ -76,9 +76,14 @@ public final class Kv {
   /// @param what a key, or a prefix if it ends in a slash
   /// @param index of the previous answer, or 0
   public Outcome<ReadResult> await(String what, long index, Duration wait) {
+    return await(what, "", index, wait);
+  }
+
+  /// @param parameters further ones, such as `&passing`
+  public Outcome<ReadResult> await(String what, String parameters, long index, Duration wait) {
     String path =
-        "/v1/kv/%s?index=%d&wait=%dms%s"
-            .formatted(what, index, wait.toMillis(), what.endsWith("/") ? "&recurse" : "");
+        "/v1/kv/%s?index=%d&wait=%dms%s%s"
+            .formatted(what, index, wait.toMillis(), what.endsWith("/") ? "&recurse" : "", parameters);
     // The API adds up to a sixteenth to the wait time.
     return found(client.get(path, wait.plus(wait.dividedBy(16)).plus(RESPONSE_TIMEOUT)));
   }
@@ -89,6 +94,28 @@ public final class Kv {
 
   public Outcome<Boolean> put(String key, String value, Duration ttl) {
     return decided(client.put("/v1/kv/" + key + "?ttl=" + ttl.toMillis() + "ms", value));
+  }
+
+  /// Sets a key and replaces its checks.
+  ///
+  /// @param binding in JSON
+  public Outcome<Boolean> putBound(String key, String value, String binding) {
+    return outcome(client.put("/v1/txn", KvJson.boundSet(key, value, binding)), _ -> true);
+  }
+
+  public Outcome<Boolean> heartbeat(String key, boolean passing) {
+    return decided(client.put("/v1/kv-heartbeat/" + key + "?status=" + (passing ? "passing" : "critical"), ""));
+  }
+
+  /// Sets and deletes keys under a prefix at once.
+  ///
+  /// @param index of the list of the prefix
+  /// @return the index of the change; empty if the prefix has changed since that list
+  public Outcome<Optional<Long>> sync(String prefix, long index, Map<String, String> values, List<String> deleted) {
+    Answer answer = client.put("/v1/kv-sync/" + prefix + "?cas=" + index, KvJson.sync(values, deleted));
+    return answer instanceof Reply reply && reply.status() == 409
+        ? new Outcome.Done<>(Optional.empty())
+        : outcome(answer, reply -> Optional.of(Long.valueOf(KvJson.field(reply.body(), "Index"))));
   }
 
   public Outcome<Boolean> renew(String key) {

@@ -76,7 +76,7 @@ public final class Load implements AutoCloseable {
     return load;
   }
 
-  /// Like [#startOn], and also with expiring keys and reads of the history, which must be
+  /// Like [#startOn], and also with expiring keys, atomic syncs and reads of the history, which must be
   /// configured.
   public static Load startWithHistoryOn(List<? extends Endpoint> nodes, int clients, long seed) {
     Await.until(
@@ -89,7 +89,7 @@ public final class Load implements AutoCloseable {
         nodes,
         clients,
         seed,
-        List.of(new KeyVersions(), new PurgedKeys()),
+        List.of(new KeyVersions(), new PurgedKeys(), new SyncedTree()),
         name -> List.of(new ExpiringKeys(name)));
   }
 

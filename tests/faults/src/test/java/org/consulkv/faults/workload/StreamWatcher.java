@@ -30,6 +30,7 @@ final class StreamWatcher implements Runnable {
 
   private final List<? extends Endpoint> targets;
   private final String prefix;
+  private final String parameters;
   private final Observations observations;
   private final AtomicBoolean watching;
   private final Random random;
@@ -41,14 +42,17 @@ final class StreamWatcher implements Runnable {
 
   private int nextPosition;
 
+  /// @param parameters further ones, such as `&passing`
   StreamWatcher(
       List<? extends Endpoint> targets,
       String prefix,
+      String parameters,
       Observations observations,
       AtomicBoolean watching,
       long seed) {
     this.targets = targets;
     this.prefix = prefix;
+    this.parameters = parameters;
     this.observations = observations;
     this.watching = watching;
     random = new Random(seed);
@@ -70,7 +74,7 @@ final class StreamWatcher implements Runnable {
     while (watching.get()) {
       Endpoint target = targets.get(random.nextInt(targets.size()));
       // The wait is longer than any test, so that no heartbeat hides a missed notification.
-      String path = "/v1/kv/" + prefix + "?recurse&wait=10m&index=" + lastId;
+      String path = "/v1/kv/" + prefix + "?recurse&wait=10m&index=" + lastId + parameters;
       try (var lines =
           new BufferedReader(new InputStreamReader(target.client().stream(path), UTF_8))) {
         String line;

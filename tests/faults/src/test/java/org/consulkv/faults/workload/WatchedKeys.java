@@ -56,7 +56,7 @@ public final class WatchedKeys implements AutoCloseable {
     for (String prefix : STREAMED) {
       var stream =
           new StreamWatcher(
-              watched.targets, prefix, watched.observations, watched.watching, random.nextLong());
+              watched.targets, prefix, "", watched.observations, watched.watching, random.nextLong());
       watched.streams.add(stream);
       watched.watcherThreads.add(Thread.ofVirtual().name("stream " + prefix).start(stream));
     }
@@ -141,7 +141,7 @@ public final class WatchedKeys implements AutoCloseable {
     }
   }
 
-  private static void join(List<Thread> threads) {
+  static void join(List<Thread> threads) {
     for (Thread thread : threads) {
       try {
         thread.join();

@@ -23,12 +23,19 @@ public final class Watcher {
 
   private final Endpoint target;
   private final String what;
+  private final String parameters;
   private final Observations observations;
   private final AtomicBoolean watching;
   private volatile Map<String, String> seen = Map.of();
 
   /// @param what a key, or a prefix if it ends in a slash
   public Watcher(Endpoint target, String what, Observations observations, AtomicBoolean watching) {
+    this(target, what, "", observations, watching);
+  }
+
+  /// @param parameters further ones, such as `&passing`
+  Watcher(Endpoint target, String what, String parameters, Observations observations, AtomicBoolean watching) {
+    this.parameters = parameters;
     this.target = target;
     this.what = what;
     this.observations = observations;
@@ -53,7 +60,7 @@ public final class Watcher {
     Kv kv = new Kv(target.client());
     long index = 0;
     while (watching.get()) {
-      switch (kv.await(what, index, WAIT)) {
+      switch (kv.await(what, parameters, index, WAIT)) {
         case Outcome.Done<ReadResult>(ReadResult found) -> {
           if (found.index() < index) {
             observations.violation(
