@@ -15,6 +15,7 @@ import org.consulkv.faults.cluster.WriteAvailability;
 import org.consulkv.faults.node.Node;
 import org.consulkv.faults.node.NodeSettings;
 import org.consulkv.faults.node.RandomDelays;
+import org.consulkv.faults.workload.CheckedKeys;
 import org.consulkv.faults.workload.Load;
 import org.consulkv.faults.workload.WatchedKeys;
 import org.consulkv.testkit.tier.FaultTier;

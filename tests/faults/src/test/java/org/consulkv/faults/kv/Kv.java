@@ -83,7 +83,8 @@ public final class Kv {
   public Outcome<ReadResult> await(String what, String parameters, long index, Duration wait) {
     String path =
         "/v1/kv/%s?index=%d&wait=%dms%s%s"
-            .formatted(what, index, wait.toMillis(), what.endsWith("/") ? "&recurse" : "", parameters);
+            .formatted(
+                what, index, wait.toMillis(), what.endsWith("/") ? "&recurse" : "", parameters);
     // The API adds up to a sixteenth to the wait time.
     return found(client.get(path, wait.plus(wait.dividedBy(16)).plus(RESPONSE_TIMEOUT)));
   }
@@ -104,15 +105,19 @@ public final class Kv {
   }
 
   public Outcome<Boolean> heartbeat(String key, boolean passing) {
-    return decided(client.put("/v1/kv-heartbeat/" + key + "?status=" + (passing ? "passing" : "critical"), ""));
+    return decided(
+        client.put(
+            "/v1/kv-heartbeat/" + key + "?status=" + (passing ? "passing" : "critical"), ""));
   }
 
   /// Sets and deletes keys under a prefix at once.
   ///
   /// @param index of the list of the prefix
   /// @return the index of the change; empty if the prefix has changed since that list
-  public Outcome<Optional<Long>> sync(String prefix, long index, Map<String, String> values, List<String> deleted) {
-    Answer answer = client.put("/v1/kv-sync/" + prefix + "?cas=" + index, KvJson.sync(values, deleted));
+  public Outcome<Optional<Long>> sync(
+      String prefix, long index, Map<String, String> values, List<String> deleted) {
+    Answer answer =
+        client.put("/v1/kv-sync/" + prefix + "?cas=" + index, KvJson.sync(values, deleted));
     return answer instanceof Reply reply && reply.status() == 409
         ? new Outcome.Done<>(Optional.empty())
         : outcome(answer, reply -> Optional.of(Long.valueOf(KvJson.field(reply.body(), "Index"))));

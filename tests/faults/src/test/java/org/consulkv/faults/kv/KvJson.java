@@ -49,14 +49,17 @@ public final class KvJson {
 
   static String boundSet(String key, String value, String binding) {
     ArrayNode operations = MAPPER.createArrayNode();
-    operation(operations, "set", key).put("Value", value.getBytes(UTF_8)).set("Binding", tree(binding));
+    operation(operations, "set", key)
+        .put("Value", value.getBytes(UTF_8))
+        .set("Binding", tree(binding));
     return operations.toString();
   }
 
   static String sync(Map<String, String> values, List<String> deleted) {
     ObjectNode body = MAPPER.createObjectNode();
     ArrayNode set = body.putArray("Set");
-    values.forEach((key, value) -> set.addObject().put("Key", key).put("Value", value.getBytes(UTF_8)));
+    values.forEach(
+        (key, value) -> set.addObject().put("Key", key).put("Value", value.getBytes(UTF_8)));
     deleted.forEach(body.putArray("Delete")::add);
     return body.toString();
   }

@@ -58,8 +58,10 @@ public final class CheckedKeys implements AutoCloseable {
   /// Starts a writer, a blocking query and a stream for each agent.
   public static CheckedKeys start(List<Node> agents, long seed) {
     CheckedKeys keys = new CheckedKeys(agents);
-    String service = """
-        {"Name": "checked", "Check": {"TTL": "24h"}}""";
+    String service =
+        """
+        {"Name": "checked", "Check": {"TTL": "24h"}}\
+        """;
     agents.forEach(agent -> requireOk(agent.client().put("/v1/agent/service/register", service)));
     Random seeds = new Random(seed);
     for (int i = 0; i < agents.size(); i++) {
@@ -72,7 +74,8 @@ public final class CheckedKeys implements AutoCloseable {
     var watcher = new Watcher(agents.get(agent), PREFIX, PASSING, observations, watching);
     views.put("watcher " + agent, watcher::seen);
     watchers.add(watcher.start());
-    var stream = new StreamWatcher(agents, PREFIX, PASSING, observations, watching, random.nextLong());
+    var stream =
+        new StreamWatcher(agents, PREFIX, PASSING, observations, watching, random.nextLong());
     views.put("stream " + agent, stream::seen);
     watchers.add(Thread.ofVirtual().name("stream " + PREFIX).start(stream));
     writers.add(Thread.ofVirtual().name("bind " + agent).start(() -> write(agent, random)));
@@ -100,19 +103,32 @@ public final class CheckedKeys implements AutoCloseable {
 
   private static String binding(Kind kind, Node target) {
     return switch (kind) {
-      case NAMED -> """
-          {"Checks": [{"Node": "%s", "CheckID": "service:checked"}]}""".formatted(target.settings().name());
-      case PROBED -> """
-          {"Check": {"HTTP": "http://%s:%d%s", "Interval": "1s", "Header": {"X-Consul-Token": ["%s"]}}}"""
-          .formatted(target.settings().host().address(), target.settings().ports().http(), SERVICE_HEALTH, target.settings().token());
-      case HEARTBEAT -> """
-          {"Check": {"TTL": "24h", "Status": "passing"}}""";
+      case NAMED ->
+          """
+          {"Checks": [{"Node": "%s", "CheckID": "service:checked"}]}\
+          """
+              .formatted(target.settings().name());
+      case PROBED ->
+          """
+          {"Check": {"HTTP": "http://%s:%d%s", "Interval": "1s", "Header": {"X-Consul-Token": ["%s"]}}}\
+          """
+              .formatted(
+                  target.settings().host().address(),
+                  target.settings().ports().http(),
+                  SERVICE_HEALTH,
+                  target.settings().token());
+      case HEARTBEAT ->
+          """
+          {"Check": {"TTL": "24h", "Status": "passing"}}\
+          """;
       case UNCHECKED -> "{}";
     };
   }
 
   private static Answer setStatus(Node agent, boolean passing) {
-    return agent.client().put("/v1/agent/check/" + (passing ? "pass" : "fail") + "/service:checked", "");
+    return agent
+        .client()
+        .put("/v1/agent/check/" + (passing ? "pass" : "fail") + "/service:checked", "");
   }
 
   private static void requireOk(Answer answer) {
@@ -128,7 +144,9 @@ public final class CheckedKeys implements AutoCloseable {
     WatchedKeys.join(writers);
     assertThat(observations.violations()).isEmpty();
     List<Boolean> passing =
-        agents.stream().map(agent -> agent.client().get(SERVICE_HEALTH).reply().status() == 200).toList();
+        agents.stream()
+            .map(agent -> agent.client().get(SERVICE_HEALTH).reply().status() == 200)
+            .toList();
     awaitViews(passing, true);
 
     List<Boolean> inverted = passing.stream().map(passes -> !passes).toList();
@@ -136,11 +154,12 @@ public final class CheckedKeys implements AutoCloseable {
       requireOk(setStatus(agents.get(i), inverted.get(i)));
     }
     Kv kv = new Kv(agents.getLast().client());
-    held().forEach((key, value) -> {
-      if (value.startsWith(Kind.HEARTBEAT.name())) {
-        assertThat(kv.heartbeat(key, false).get()).isTrue();
-      }
-    });
+    held()
+        .forEach((key, value) -> {
+          if (value.startsWith(Kind.HEARTBEAT.name())) {
+            assertThat(kv.heartbeat(key, false).get()).isTrue();
+          }
+        });
     awaitViews(inverted, false);
     assertThat(observations.violations()).isEmpty();
   }
@@ -158,7 +177,9 @@ public final class CheckedKeys implements AutoCloseable {
         Await.until(
             TIMEOUT,
             () -> view.get().equals(expected.get()),
-            () -> "%s of the passing keys sees %s, not %s".formatted(name, expected.get(), view.get())));
+            () ->
+                "%s of the passing keys sees %s, not %s"
+                    .formatted(name, expected.get(), view.get())));
   }
 
   private static boolean passes(String value, List<Boolean> services, boolean heartbeats) {

@@ -76,8 +76,8 @@ public final class Load implements AutoCloseable {
     return load;
   }
 
-  /// Like [#startOn], and also with expiring keys, atomic syncs and reads of the history, which must be
-  /// configured.
+  /// Like [#startOn], and also with expiring keys, atomic syncs and reads of the history, which
+  /// must be configured.
   public static Load startWithHistoryOn(List<? extends Endpoint> nodes, int clients, long seed) {
     Await.until(
         Duration.ofSeconds(60),

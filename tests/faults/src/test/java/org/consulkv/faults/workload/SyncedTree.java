@@ -54,7 +54,8 @@ final class SyncedTree implements Workload {
     String value = staged ? version + Observations.PADDING : version;
     Map<String, String> values = new TreeMap<>();
     keys(version).forEach(key -> values.put(key, value));
-    List<String> deleted = found.entries().stream().map(Entry::key).filter(key -> !values.containsKey(key)).toList();
+    List<String> deleted =
+        found.entries().stream().map(Entry::key).filter(key -> !values.containsKey(key)).toList();
     caller
         .record(new Kv(caller.client()).sync(PREFIX, found.index(), values, deleted))
         .done()
@@ -81,7 +82,10 @@ final class SyncedTree implements Workload {
           seen.add(version);
           boolean whole =
               found.entries().stream().map(Entry::key).toList().equals(keys(version))
-                  && found.entries().stream().allMatch(it -> it.modifyIndex() == first.modifyIndex() && it.value().equals(first.value()));
+                  && found.entries().stream()
+                      .allMatch(it ->
+                          it.modifyIndex() == first.modifyIndex()
+                              && it.value().equals(first.value()));
           if (!whole) {
             observations.violation("synced together, but seen as %s", found.entries());
           }
@@ -94,15 +98,23 @@ final class SyncedTree implements Workload {
 
   private static List<String> keys(String version) {
     String[] parts = version.split(" ", 3);
-    return IntStream.range(Integer.parseInt(parts[0]), Integer.parseInt(parts[1])).mapToObj(number -> PREFIX + number).sorted().toList();
+    return IntStream.range(Integer.parseInt(parts[0]), Integer.parseInt(parts[1]))
+        .mapToObj(number -> PREFIX + number)
+        .sorted()
+        .toList();
   }
 
   @Override
   public void check(Client client, Observations observations) {
-    checkRead(new Kv(client).list(PREFIX, ReadConsistency.DEFAULT).get(), acknowledgedIndex.get(), observations);
+    checkRead(
+        new Kv(client).list(PREFIX, ReadConsistency.DEFAULT).get(),
+        acknowledgedIndex.get(),
+        observations);
     if (replacedIndexes.isEmpty()) {
       observations.violation("no sync succeeded");
     }
-    seen.stream().filter(refused::contains).forEach(version -> observations.violation("the refused sync %s was read", version));
+    seen.stream()
+        .filter(refused::contains)
+        .forEach(version -> observations.violation("the refused sync %s was read", version));
   }
 }

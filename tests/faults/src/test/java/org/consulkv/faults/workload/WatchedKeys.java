@@ -56,7 +56,12 @@ public final class WatchedKeys implements AutoCloseable {
     for (String prefix : STREAMED) {
       var stream =
           new StreamWatcher(
-              watched.targets, prefix, "", watched.observations, watched.watching, random.nextLong());
+              watched.targets,
+              prefix,
+              "",
+              watched.observations,
+              watched.watching,
+              random.nextLong());
       watched.streams.add(stream);
       watched.watcherThreads.add(Thread.ofVirtual().name("stream " + prefix).start(stream));
     }

@@ -34,7 +34,12 @@ public final class Watcher {
   }
 
   /// @param parameters further ones, such as `&passing`
-  Watcher(Endpoint target, String what, String parameters, Observations observations, AtomicBoolean watching) {
+  Watcher(
+      Endpoint target,
+      String what,
+      String parameters,
+      Observations observations,
+      AtomicBoolean watching) {
     this.parameters = parameters;
     this.target = target;
     this.what = what;
