@@ -30,10 +30,13 @@ final class AssignmentWatch implements AutoCloseable {
   /// The pause after a failure doubles up to the maximum.
   private static final Duration MAX_RETRY_PAUSE = Duration.ofSeconds(10);
 
+  /// A digest that is answered at once.
+  private static final long UNKNOWN = -1;
+
   private final KeyCheckClient client;
   private final Timers timers;
   private final RandomSource randomSource;
-  private final Consumer<List<Assignment>> listener;
+  private final Listener listener;
 
   private long digest;
   private Duration retryPause = PAUSE;
@@ -41,12 +44,20 @@ final class AssignmentWatch implements AutoCloseable {
   private @Nullable Scheduled timer;
   private @Nullable CompletableFuture<?> pending;
 
-  /// @param listener receives all checks after each change
+  /// Receives all checks after each change, page by page, so that they need not fit into memory.
+  interface Listener {
+    /// @param first whether a new list starts; the previous one may have remained incomplete
+    void page(List<Assignment> checks, boolean first);
+
+    /// Called after the last page. Returns whether it needs the same list again.
+    boolean complete();
+  }
+
   AssignmentWatch(
       KeyCheckClient client,
       Timers timers,
       RandomSource randomSource,
-      Consumer<List<Assignment>> listener) {
+      Listener listener) {
     this.client = client;
     this.timers = timers;
     this.randomSource = randomSource;
@@ -60,10 +71,11 @@ final class AssignmentWatch implements AutoCloseable {
   }
 
   private void queryAfter(Duration pause) {
-    timer = timers.after(pause, () -> query("", new ArrayList<>(), 1));
+    timer = timers.after(pause, () -> query("", 0, 1));
   }
 
-  private void query(String from, List<Assignment> checks, int pages) {
+  /// @param sum the digest of the pages before this one
+  private void query(String from, long sum, int pages) {
     CompletableFuture<AssignmentPage> answer = client.awaitAssigned(digest(), from);
     if (!track(answer)) {
       answer.cancel(false);
@@ -75,11 +87,9 @@ final class AssignmentWatch implements AutoCloseable {
             failed(failure);
             return;
           }
-          checks.addAll(page.checks());
-          if (page.next().isEmpty()) {
-            received(page.changed(), checks, pages);
-          } else {
-            query(page.next(), checks, pages + 1);
+          long total = sum + page.checks().stream().mapToLong(Assignment::digest).sum();
+          if (received(page, total, pages)) {
+            query(page.next(), total, pages + 1);
           }
         });
   }
@@ -93,17 +103,23 @@ final class AssignmentWatch implements AutoCloseable {
     return !closed;
   }
 
-  /// The digest is that of what was received, so a change between two pages ends the next wait.
-  private synchronized void received(boolean changed, List<Assignment> checks, int pages) {
+  /// Returns whether to ask for the next page. The digest is that of what was received, so a change
+  /// between two pages ends the next wait.
+  private synchronized boolean received(AssignmentPage page, long sum, int pages) {
     if (closed) {
-      return;
+      return false;
+    }
+    if (page.changed()) {
+      digest = UNKNOWN;
+      listener.page(page.checks(), pages == 1);
+      if (!page.next().isEmpty()) {
+        return true;
+      }
+      digest = listener.complete() ? UNKNOWN : sum;
     }
     retryPause = PAUSE;
-    if (changed) {
-      digest = checks.stream().mapToLong(Assignment::digest).sum();
-      listener.accept(checks);
-    }
     queryAfter(Durations.multiply(PAUSE, pages));
+    return false;
   }
 
   /// Anti-entropy fails for the same reasons, and warns of them.

@@ -21,6 +21,8 @@ import org.consulkv.server.keycheck.Assignment;
 import org.consulkv.server.keycheck.KeyCheckOperations;
 import org.consulkv.state.kv.Binding;
 import org.consulkv.state.kv.ExtendedKvCommand.CheckResult;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Runs the own checks of keys that belong to this agent's node. Nothing is saved: after a restart
 /// the agent gets them from the servers, and they keep their stored status until their first
@@ -28,36 +30,62 @@ import org.consulkv.state.kv.ExtendedKvCommand.CheckResult;
 ///
 /// Threading: guarded by its own lock.
 public final class KeyCheckRunner implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger("agent");
+
   /// New checks start within this time for each check of the agent, and within their interval. So a
   /// few have their first result at once, and thousands spread their load.
   private static final Duration SPREAD = Duration.ofMillis(10);
 
   private static final String ID_PREFIX = "key-check:";
 
+  /// The usual memory of a running probe with its connection, its output and a short definition.
+  private static final int CHECK_BYTES = 12 << 10;
+
+  private static final int SHORT_DEFINITION_BYTES = 256;
+
+  /// A parsed definition is this many times as large as its JSON if it has many short headers.
+  private static final int DEFINITION_FACTOR = 16;
+
+  private static final String NO_MEMORY =
+      "too many keys have their checks on it; remove some, or give it a larger heap (-Xmx)";
+
   private final String node;
+  private final long limitBytes;
   private final AssignmentWatch watch;
   private final DeferredOutputs deferrals;
   private final ResultQueue results;
   private final CheckRunners runners;
   private final Map<String, Assignment> assigned = new HashMap<>();
 
+  /// The ids of the checks that did not fit. Each takes far less memory than one that runs.
+  private final Set<String> refused = new HashSet<>();
+
+  /// The ids of those assigned and refused checks that the current list has named so far.
+  private final Set<String> listed = new HashSet<>();
+
+  private long usedBytes;
+  private boolean overflowed;
+
   /// By the id of the definition.
   private final Map<String, CheckDefinition> running = new HashMap<>();
 
   /// @param newRunners creates runners that only this object uses
   /// @param updateInterval `check_update_interval`
+  /// @param limitBytes the memory for checks; those that do not fit are critical
   public KeyCheckRunner(
       String node,
       KeyCheckClient client,
       Function<CheckListener, CheckRunners> newRunners,
       Duration updateInterval,
+      long limitBytes,
       Timers timers,
       RandomSource randomSource) {
     this.node = node;
+    this.limitBytes = limitBytes;
     deferrals = new DeferredOutputs(timers, randomSource, updateInterval);
     results = new ResultQueue(client, timers, randomSource, deferrals);
     runners = newRunners.apply(new Listener());
-    watch = new AssignmentWatch(client, timers, randomSource, this::assign);
+    watch = new AssignmentWatch(client, timers, randomSource, new Assignments());
   }
 
   public void start() {
@@ -75,15 +103,56 @@ public final class KeyCheckRunner implements AutoCloseable {
     runners.discardOutput(discardOutput);
   }
 
-  private synchronized void assign(List<Assignment> checks) {
-    Set<Assignment> wanted = new HashSet<>(checks);
-    assigned.values().stream().filter(old -> !wanted.contains(old)).toList().forEach(this::stop);
-    Duration spread = Durations.multiply(SPREAD, checks.size());
+  private synchronized void assign(List<Assignment> checks, boolean first) {
+    if (first) {
+      listed.clear();
+    }
+    Duration spread = Durations.multiply(SPREAD, assigned.size() + checks.size());
     for (Assignment check : checks) {
-      if (assigned.put(check.id(), check) == null) {
-        start(check, spread);
+      Assignment old = assigned.get(check.id());
+      if (old != null && !old.equals(check)) {
+        stop(old);
+      }
+      if (check.equals(old) || admit(check, spread)) {
+        listed.add(check.id());
       }
     }
+  }
+
+  /// Starts or refuses a new check. Returns false if there is no room even to report the refusal.
+  private boolean admit(Assignment check, Duration spread) {
+    if (usedBytes + bytes(check) <= limitBytes) {
+      refused.remove(check.id());
+      assigned.put(check.id(), check);
+      usedBytes += bytes(check);
+      start(check, spread);
+      return true;
+    }
+    if (!overflowed) {
+      LOG.atWarn()
+          .addKeyValue("running", running.size())
+          .log("no memory for further checks of keys; remove some, or give the agent a larger heap");
+      overflowed = true;
+    }
+    if (refused.size() < 4 * limitBytes / CHECK_BYTES && refused.add(check.id())) {
+      cannotRun(check, NO_MEMORY);
+    }
+    return refused.contains(check.id());
+  }
+
+  private static long bytes(Assignment check) {
+    return CHECK_BYTES + (long) DEFINITION_FACTOR * Math.max(0, check.definition().length() - SHORT_DEFINITION_BYTES);
+  }
+
+  /// Returns whether this has made room for refused checks.
+  private synchronized boolean stopUnlisted() {
+    List<Assignment> removed =
+        assigned.values().stream().filter(check -> !listed.contains(check.id())).toList();
+    removed.forEach(this::stop);
+    refused.stream().filter(id -> !listed.contains(id)).forEach(results::remove);
+    refused.retainAll(listed);
+    overflowed &= !refused.isEmpty();
+    return !removed.isEmpty() && !refused.isEmpty();
   }
 
   private void start(Assignment check, Duration spread) {
@@ -91,14 +160,15 @@ public final class KeyCheckRunner implements AutoCloseable {
     try {
       definition = definition(check);
     } catch (IllegalArgumentException e) {
-      add(
-          check.id(),
-          CheckStatus.CRITICAL.text(),
-          "The agent cannot run this check: " + e.getMessage());
+      cannotRun(check, String.valueOf(e.getMessage()));
       return;
     }
     running.put(definition.id(), definition);
     runners.start(definition, spread);
+  }
+
+  private void cannotRun(Assignment check, String reason) {
+    add(check.id(), CheckStatus.CRITICAL.text(), "The agent cannot run this check: " + reason);
   }
 
   /// A restored snapshot may contain any definition, so [OwnChecks] validates it again.
@@ -115,6 +185,7 @@ public final class KeyCheckRunner implements AutoCloseable {
 
   private void stop(Assignment check) {
     assigned.remove(check.id());
+    usedBytes -= bytes(check);
     running.remove(ID_PREFIX + check.id());
     runners.stop(ID_PREFIX + check.id());
     results.remove(check.id());
@@ -135,6 +206,18 @@ public final class KeyCheckRunner implements AutoCloseable {
     results.add(new CheckResult(id, status, output.substring(0, length)));
   }
 
+  private final class Assignments implements AssignmentWatch.Listener {
+    @Override
+    public void page(List<Assignment> checks, boolean first) {
+      assign(checks, first);
+    }
+
+    @Override
+    public boolean complete() {
+      return stopUnlisted();
+    }
+  }
+
   private final class Listener implements CheckListener {
     @Override
     public void report(CheckDefinition check, CheckStatus status, String output) {
@@ -150,7 +233,10 @@ public final class KeyCheckRunner implements AutoCloseable {
   @Override
   public void close() {
     watch.close();
-    assign(List.of());
+    synchronized (this) {
+ listed.clear();
+ stopUnlisted();
+}
     results.close();
     runners.close();
   }

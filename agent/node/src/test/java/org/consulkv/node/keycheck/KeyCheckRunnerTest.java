@@ -39,6 +39,7 @@ class KeyCheckRunnerTest {
                     throw new AssertionError("no probe runs");
                   }),
           Duration.ZERO,
+ 30 << 10,
           time,
           random);
 
@@ -87,6 +88,31 @@ class KeyCheckRunnerTest {
     client.query.complete(new AssignmentPage(true, List.of(), ""));
     time.advance(Duration.ofMinutes(5));
     assertThat(client.reported()).hasSize(1);
+  }
+
+  @Test
+  void refusesNewChecksThatDoNotFitAndAsksForThemAgainWhenThereIsRoom() {
+    client.query.complete(new AssignmentPage(true, List.of(broken("b"), broken("c")), ""));
+    time.advance(ofSeconds(1));
+    client.reports.clear();
+
+    client.query.complete(new AssignmentPage(true, List.of(tcp("a"), broken("b"), broken("c")), ""));
+    time.advance(ofSeconds(1));
+    assertThat(client.reported())
+        .singleElement()
+        .matches(result -> result.ownId().equals("a") && result.output().contains("larger heap"));
+
+    var remaining = new AssignmentPage(true, List.of(tcp("a"), broken("b")), "");
+    client.query.complete(remaining);
+    time.advance(ofSeconds(1));
+    assertThat(client.digest).isNotEqualTo(tcp("a").digest() + broken("b").digest());
+    client.query.complete(remaining);
+    assertThat(runner.size()).isOne();
+  }
+
+  /// A check that takes memory and never probes.
+  private static Assignment broken(String id) {
+    return new Assignment(id, "tcp", Bytes.utf8("{}"));
   }
 
   @Test
