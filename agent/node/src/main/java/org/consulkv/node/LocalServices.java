@@ -141,7 +141,7 @@ final class LocalServices implements AutoCloseable {
             node.keyChecks(),
             newRunners,
             config.checks().updateInterval(),
- Runtime.getRuntime().maxMemory() / 8,
+            Runtime.getRuntime().maxMemory() / 8,
             dependencies.timers(),
             dependencies.randomSource());
     afterTokensExist(dependencies, virtual).execute(keyChecks::start);

@@ -1,11 +1,9 @@
 package org.consulkv.node.keycheck;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import org.consulkv.base.time.Durations;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.RandomSource;
@@ -54,10 +52,7 @@ final class AssignmentWatch implements AutoCloseable {
   }
 
   AssignmentWatch(
-      KeyCheckClient client,
-      Timers timers,
-      RandomSource randomSource,
-      Listener listener) {
+      KeyCheckClient client, Timers timers, RandomSource randomSource, Listener listener) {
     this.client = client;
     this.timers = timers;
     this.randomSource = randomSource;

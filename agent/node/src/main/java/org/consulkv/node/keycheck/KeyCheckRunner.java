@@ -131,7 +131,8 @@ public final class KeyCheckRunner implements AutoCloseable {
     if (!overflowed) {
       LOG.atWarn()
           .addKeyValue("running", running.size())
-          .log("no memory for further checks of keys; remove some, or give the agent a larger heap");
+          .log(
+              "no memory for further checks of keys; remove some, or give the agent a larger heap");
       overflowed = true;
     }
     if (refused.size() < 4 * limitBytes / CHECK_BYTES && refused.add(check.id())) {
@@ -141,7 +142,9 @@ public final class KeyCheckRunner implements AutoCloseable {
   }
 
   private static long bytes(Assignment check) {
-    return CHECK_BYTES + (long) DEFINITION_FACTOR * Math.max(0, check.definition().length() - SHORT_DEFINITION_BYTES);
+    return CHECK_BYTES
+        + (long) DEFINITION_FACTOR
+            * Math.max(0, check.definition().length() - SHORT_DEFINITION_BYTES);
   }
 
   /// Returns whether this has made room for refused checks.
@@ -234,9 +237,9 @@ public final class KeyCheckRunner implements AutoCloseable {
   public void close() {
     watch.close();
     synchronized (this) {
- listed.clear();
- stopUnlisted();
-}
+      listed.clear();
+      stopUnlisted();
+    }
     results.close();
     runners.close();
   }

@@ -39,7 +39,7 @@ class KeyCheckRunnerTest {
                     throw new AssertionError("no probe runs");
                   }),
           Duration.ZERO,
- 30 << 10,
+          30 << 10,
           time,
           random);
 
@@ -96,7 +96,8 @@ class KeyCheckRunnerTest {
     time.advance(ofSeconds(1));
     client.reports.clear();
 
-    client.query.complete(new AssignmentPage(true, List.of(tcp("a"), broken("b"), broken("c")), ""));
+    client.query.complete(
+        new AssignmentPage(true, List.of(tcp("a"), broken("b"), broken("c")), ""));
     time.advance(ofSeconds(1));
     assertThat(client.reported())
         .singleElement()

@@ -68,6 +68,7 @@ final class Examples {
           "{\"Action\":\"allow\"}");
     }
     server.put("/v1/kv/expiring?ttl=24h", "");
+    server.put("/v1/kv/beating?check-ttl=24h", "");
     server.put(
         "/v1/config", "{\"Kind\":\"service-defaults\",\"Name\":\"http\",\"Protocol\":\"http\"}");
     server.put(
