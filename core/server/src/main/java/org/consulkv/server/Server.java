@@ -25,7 +25,6 @@ import org.consulkv.server.blocking.QueryEvaluator;
 import org.consulkv.server.ca.CertificateAuthority;
 import org.consulkv.server.call.CallExecutor;
 import org.consulkv.server.call.ServerTokens;
-import org.consulkv.server.catalog.FailureTimes;
 import org.consulkv.server.coordinate.CoordinateBatcher;
 import org.consulkv.server.error.LogErrors;
 import org.consulkv.server.keycheck.KeyCheckMaintenance;
@@ -180,13 +179,10 @@ public final class Server implements AutoCloseable {
             config.datacenter(),
             context.observer());
     var endedSessions = new EndedSessions(sessions::ended, lockDelays::start);
-    var failureTimes = new FailureTimes(clock);
-    store.observeRestores(failureTimes::reset);
     var pinnedRows = new PinnedRows(OutputBudget.PROCESS);
     store.observeTrees(pinnedRows::removed);
     store.observe(change -> {
       pinnedRows.changed(change);
-      failureTimes.changed(change);
       endedSessions.changed(change);
       reconciler.changed(change);
     });
@@ -244,7 +240,6 @@ public final class Server implements AutoCloseable {
     components.install(Sessions.class, sessions);
     components.install(Transactions.class, transactions);
 
-    components.install(FailureTimes.class, failureTimes);
     components.install(CoordinateBatcher.class, coordinates);
 
     components.install(AclSettings.class, config.acl());

@@ -1,8 +1,10 @@
 package org.consulkv.server.overview;
 
+import static org.consulkv.server.json.FieldOption.OMIT_NULL;
 import static org.consulkv.server.json.JsonTypes.INT32;
 import static org.consulkv.server.json.JsonTypes.TEXT;
 import static org.consulkv.server.json.JsonTypes.TEXTS;
+import static org.consulkv.server.json.JsonTypes.TIME;
 
 import java.util.ArrayList;
 import java.util.Collection;
@@ -16,12 +18,13 @@ import org.consulkv.base.text.Excerpts;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.server.access.Authorizer;
 import org.consulkv.server.catalog.CatalogPermissions;
-import org.consulkv.server.catalog.FailureTimes;
+import org.consulkv.server.catalog.StatusHistoryJson;
 import org.consulkv.server.json.JsonMapping;
 import org.consulkv.server.json.JsonType;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.Check;
+import org.consulkv.state.catalog.CheckHistory;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
 import org.consulkv.state.radix.WatchSet;
@@ -73,8 +76,7 @@ public final class HealthSummary {
           .field("ServiceName", "check.serviceName")
           .field("Notes", "check.notes", EXCERPT)
           .field("Output", "check.output", EXCERPT)
-          .field("Since", "since.time")
-          .field("SinceExact", "since.exact");
+          .computed("Since", TIME, it -> StatusHistoryJson.time(it.sinceMillis()), OMIT_NULL);
 
   public static final JsonMapping<HealthSummary> JSON =
       JsonMapping.of(HealthSummary.class)
@@ -86,7 +88,7 @@ public final class HealthSummary {
   private final Map<String, ServiceRow> services = new LinkedHashMap<>();
   private final List<Failure> failing = new ArrayList<>();
 
-  private record Failure(Check check, FailureTimes.Since since) {}
+  private record Failure(Check check, long sinceMillis) {}
 
   private static final class NodeRow {
     final Node node;
@@ -121,7 +123,7 @@ public final class HealthSummary {
     }
   }
 
-  HealthSummary(Snapshot state, Authorizer caller, FailureTimes times) {
+  HealthSummary(Snapshot state, Authorizer caller) {
     state
         .everything(CatalogTables.NODE_NAME, WatchSet.NONE)
         .forEach(node -> {
@@ -133,9 +135,9 @@ public final class HealthSummary {
     state
         .everything(CatalogTables.CHECK_ID, WatchSet.NONE)
         .forEach(check -> {
-          if (FailureTimes.isFailing(check) && CatalogPermissions.mayRead(caller, check)) {
+          if (!check.status().equals(Check.PASSING) && CatalogPermissions.mayRead(caller, check)) {
             state.visit(ROW_WEIGHT);
-            add(check, times.since(check));
+            add(check, CheckHistory.of(state, check).sinceMillis());
           }
         });
     state
@@ -147,13 +149,13 @@ public final class HealthSummary {
         });
   }
 
-  private void add(Check check, FailureTimes.Since since) {
+  private void add(Check check, long sinceMillis) {
     NodeRow node = nodes.get(FoldedName.fold(check.node()));
     if (node != null) {
       node.failures
           .computeIfAbsent(FoldedName.fold(check.serviceId()), _ -> new ArrayList<>())
           .add(failing.size());
-      failing.add(new Failure(check, since));
+      failing.add(new Failure(check, sinceMillis));
     }
   }
 

@@ -8,7 +8,6 @@ import org.consulkv.server.access.Permission;
 import org.consulkv.server.access.Resource;
 import org.consulkv.server.access.ResultFilter;
 import org.consulkv.server.catalog.CatalogRead;
-import org.consulkv.server.catalog.FailureTimes;
 import org.consulkv.server.catalog.ReadableResults;
 import org.consulkv.server.filter.Filter;
 import org.consulkv.server.intention.Intention;
@@ -121,9 +120,8 @@ public final class OverviewReads {
       if (context.isRestricted()) {
         context.reportHidden();
       }
-      FailureTimes times = context.component(FailureTimes.class);
       return new Indexed<>(
-          index(context), new HealthSummary(context.snapshot(), context.authorizer(), times));
+          index(context), new HealthSummary(context.snapshot(), context.authorizer()));
     }
 
     @Override

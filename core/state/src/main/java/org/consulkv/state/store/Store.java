@@ -56,7 +56,6 @@ public final class Store implements StateMachine<Outcome> {
 
   private volatile Consumer<Change> observer = _ -> {};
   private volatile Consumer<RemovedTree<?>> treeObserver = _ -> {};
-  private volatile Runnable restoreObserver = () -> {};
   private volatile Consumer<ExpiryTables.LoggedClock> clockObserver = _ -> {};
 
   public Store() {
@@ -129,11 +128,6 @@ public final class Store implements StateMachine<Outcome> {
   /// on the apply thread, just before the removal becomes visible.
   public void observeTrees(Consumer<RemovedTree<?>> action) {
     treeObserver = action;
-  }
-
-  /// Sets the action that runs on the apply thread when a snapshot replaces the whole state.
-  public void observeRestores(Runnable action) {
-    restoreObserver = action;
   }
 
   /// Sets the action that runs on the apply thread when the clock of expiring keys has a new
@@ -215,7 +209,6 @@ public final class Store implements StateMachine<Outcome> {
   private void notifyObservers(Transaction txn, Snapshot next, List<RemovedTree<?>> large) {
     if (txn.replaced()) {
       changes.restart(next.index());
-      restoreObserver.run();
     }
     if (next.lastIndex(ExpiryTables.CLOCK) != snapshot().lastIndex(ExpiryTables.CLOCK)) {
       ExpiryTables.clock(next).ifPresent(clockObserver);

@@ -30,13 +30,10 @@ class StoreTest {
     long start = driver.index();
     TestStore leader = new TestStore();
     leader.put("a", "1");
-    AtomicInteger restores = new AtomicInteger();
-    driver.store.observeRestores(restores::incrementAndGet);
 
     driver.restore(leader.image());
 
     assertThat(driver.store.changes().since(start)).isEmpty();
-    assertThat(restores).hasValue(1);
   }
 
   @Test

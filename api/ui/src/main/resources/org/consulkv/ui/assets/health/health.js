@@ -71,7 +71,7 @@ export function tally(items) {
 }
 
 /** @param {Failure} failure */
-export const failingFor = ({ Since, SinceExact }) => html`${SinceExact ? "" : "at least "}${elapsed(Since)}`;
+export const failingFor = ({ Since }) => (Since ? elapsed(Since) : html`an unknown time`);
 
 /** @param {Check} check */
 export function output(check) {

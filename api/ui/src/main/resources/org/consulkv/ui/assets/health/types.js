@@ -14,7 +14,7 @@
  * @property {string} [ServiceID]
  */
 
-/** @typedef {Check & { Since: string, SinceExact: boolean }} Failure */
+/** @typedef {Check & { Since?: string }} Failure */
 /** @typedef {{ Name: string, Status: Status, Failures: Failure[] }} Row */
 /** @typedef {Row & { Address: string, Instances: number }} NodeRow */
 /** @typedef {{ Passing: number, Warning: number, Critical: number }} InstanceCounts */
