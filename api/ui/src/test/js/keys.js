@@ -95,6 +95,21 @@ export function keyTests() {
     assert.deepEqual(await ttls("again/"), expected);
   });
 
+  browserTest("refuses to copy or export a key without its checks", async (page) => {
+    await agent.put("kv/checked/a?check-ttl=1h", "");
+    for (const [path, action, values] of [
+      ["kv/checked/a/edit", "Rename", { "New path": "unchecked/a" }],
+      ["kv/checked/", "Copy", { "New path": "unchecked" }],
+      ["kv/checked/", "Export", {}],
+    ]) {
+      await visit(page, path);
+      await press(page, action);
+      await submit(page, action, values);
+      await see(page, "The key checked/a has health checks.");
+      await press(page.getByRole("dialog"), "Cancel");
+    }
+  });
+
   browserTest("does not overwrite a change that has not reached the page yet", async (page, test) => {
     await agent.put("kv/race", "old");
     proxy.holdsUpdates = true;

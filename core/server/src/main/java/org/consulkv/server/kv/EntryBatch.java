@@ -16,6 +16,7 @@ import org.consulkv.server.operation.Read;
 import org.consulkv.server.operation.ReadContext;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
+import org.consulkv.state.kv.BindingTables;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.kv.KvQueries;
@@ -31,7 +32,7 @@ public record EntryBatch(Key prefix, Key after) implements Read<List<EntryBatch.
   private static final int MAX_ENTRIES = 2000;
   private static final long MAX_BYTES = 2L << 20;
 
-  public record Row(KvEntry entry, Duration ttl) {
+  public record Row(KvEntry entry, Duration ttl, boolean hasChecks) {
     /// The flags are a string, because the numbers of JavaScript have only 53 bits.
     public static final JsonMapping<Row> JSON =
         JsonMapping.of(Row.class)
@@ -40,7 +41,8 @@ public record EntryBatch(Key prefix, Key after) implements Read<List<EntryBatch.
             .computed("Flags", TEXT, row -> Long.toUnsignedString(row.entry.flags()))
             .field("ModifyIndex", "entry.modifyIndex")
             .computed("Locked", FLAG, row -> row.entry.session().isPresent())
-            .field("TTL", OMIT_EMPTY);
+            .field("TTL", OMIT_EMPTY)
+            .field("HasChecks", OMIT_EMPTY);
   }
 
   @Override
@@ -69,7 +71,8 @@ public record EntryBatch(Key prefix, Key after) implements Read<List<EntryBatch.
         break;
       }
       bytes += entry.value().length();
-      rows.add(new Row(entry, KvQueries.details(state, entry.key()).ttl()));
+      boolean hasChecks = state.first(BindingTables.ID, entry.key(), WatchSet.NONE).isPresent();
+      rows.add(new Row(entry, KvQueries.details(state, entry.key()).ttl(), hasChecks));
     }
     return state.indexed(KvQueries.watch(state, context.watches(), prefix), rows);
   }

@@ -31,8 +31,10 @@ class HealthSummaryTest {
     Store store = new Store();
     Node node = new Node("", "n", "10.0.0.1", "", null, null, 0, 0);
     var register =
-        new Register(node, false, Optional.empty(), List.of(Check.of("n", "c", "c", Check.CRITICAL)));
-    store.apply(List.of(CommandCodec.encode(new Command.Stamped(register, new Stamp(millis, "", null)))));
+        new Register(
+            node, false, Optional.empty(), List.of(Check.of("n", "c", "c", Check.CRITICAL)));
+    store.apply(
+        List.of(CommandCodec.encode(new Command.Stamped(register, new Stamp(millis, "", null)))));
     var summary = new HealthSummary(store.snapshot(), Authorizer.UNRESTRICTED);
     return new String(HealthSummary.JSON.bytes(summary), UTF_8);
   }

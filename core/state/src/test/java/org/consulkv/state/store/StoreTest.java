@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.consulkv.state.TestStore;
 import org.consulkv.state.history.HistoryCommand;
 import org.consulkv.state.kv.Key;

@@ -3,7 +3,8 @@ import { ApiError, fetchJson, rule, write } from "../core/api.js";
 import { encodePath } from "../core/router.js";
 import { decodeBase64, parseWithFlags, stringifyWithFlags } from "./keys.js";
 
-/** @typedef {{ Key: string, Value: string, Flags: string, TTL?: string, ModifyIndex: number, Locked: boolean }} Entry */
+/** @typedef {{ TTL?: string, HasChecks?: boolean }} Details */
+/** @typedef {Details & { Key: string, Value: string, Flags: string, ModifyIndex: number, Locked: boolean }} Entry */
 /** @typedef {{ Verb: string, Key: string, Value?: string, Flags?: string, TTL?: string, Index?: number }} Operation */
 /** @typedef {{ signal: AbortSignal, advance: (keys: number) => void }} Progress */
 
@@ -30,16 +31,17 @@ export async function* entriesBelow(prefix, signal) {
 }
 
 /**
- * Reads the TTL that a key has now. Renewals change it without waking watchers, so a page may show an older one.
+ * Reads the details that a key has now. Renewals change its TTL without waking watchers, so a page may show an old one.
  * @param {string} key
- * @returns {Promise<string | undefined>}
+ * @returns {Promise<Details>}
  */
-export async function currentTtl(key) {
+export async function currentDetails(key) {
   try {
     const request = { path: `kv/${encodePath(key)}`, params: { details: "" }, needs: rule("key", key, "read") };
-    return (await fetchJson(request))[0].TTL;
+    const { TTL, Health } = (await fetchJson(request))[0];
+    return { TTL, HasChecks: Health !== undefined };
   } catch (error) {
-    if (error instanceof ApiError && error.status === 404) return undefined; // compare-and-set reports the deletion
+    if (error instanceof ApiError && error.status === 404) return {}; // compare-and-set reports the deletion
     throw error;
   }
 }
@@ -114,13 +116,23 @@ function requireUnlocked(entries) {
 }
 
 /**
- * Throws if a lock or an existing key would stop the transfer of a folder halfway. Changes nothing.
+ * Throws if a key has checks, because a copy without them would count as passing.
+ * @param {{ Key: string, HasChecks?: boolean }[]} entries
+ */
+function requireNoChecks(entries) {
+  const bound = entries.find((entry) => entry.HasChecks);
+  if (bound) throw new Error(`The key ${bound.Key} has health checks. Use consul kv export and import to keep them.`);
+}
+
+/**
+ * Throws if a lock, a check or an existing key would stop the transfer of a folder halfway. Changes nothing.
  * @param {{ from: string, to: string, move: boolean }} how
  * @param {Progress} progress
  */
 export async function checkTransfer({ from, to, move }, progress) {
   for await (const entries of entriesBelow(from, progress.signal)) {
     if (move) requireUnlocked(entries);
+    requireNoChecks(entries);
     const targets = entries.map(({ Key }) => to + Key.slice(from.length));
     await requireAbsent(targets, progress);
   }
@@ -134,6 +146,7 @@ export async function checkTransfer({ from, to, move }, progress) {
  */
 export async function transfer(entries, { from, to, move }, progress) {
   if (move) requireUnlocked(entries);
+  requireNoChecks(entries);
   const steps = entries.map(({ Key, Value, Flags, TTL, ModifyIndex }) => {
     const create = { Verb: "cas", Key: to + Key.slice(from.length), Value, Flags, TTL, Index: 0 };
     return move ? [create, { Verb: "delete-cas", Key, Index: ModifyIndex }] : [create];
@@ -150,6 +163,7 @@ export async function exportFolder(prefix, progress) {
   /** @type {Blob[]} */
   const parts = [];
   for await (const batch of entriesBelow(prefix, progress.signal)) {
+    requireNoChecks(batch);
     const lines = batch.map(({ Key, Flags, Value, TTL }) =>
       stringifyWithFlags({ key: Key, flags: Flags, value: Value, ttl: TTL }),
     );
@@ -178,6 +192,7 @@ export async function importFile(text, { prefix, replace }, checking, writing) {
       throw new Error(`${where}: "flags" must be an unsigned 64-bit number.`);
     const TTL = item.ttl ?? undefined;
     if (TTL !== undefined && !isDuration(TTL)) throw new Error(`${where}: "ttl" must be a duration such as 30s.`);
+    requireNoChecks([{ Key: key, HasChecks: Object.keys(item.binding ?? {}).length > 0 }]);
     const Key = prefix + key;
     if (!replace && keys.has(Key)) throw new Error(`${where} repeats the key ${key}.`);
     keys.add(Key);

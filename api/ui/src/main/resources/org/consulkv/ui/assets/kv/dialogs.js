@@ -4,7 +4,7 @@ import { download, openDialog } from "../components/dialog.js";
 import { urlOf } from "../core/api.js";
 import { count } from "../core/format.js";
 import { encodePath, leaveTo, link, route } from "../core/router.js";
-import { checkTransfer, currentTtl, entriesBelow, exportFolder, importFile, transact, transfer } from "./bulk.js";
+import { checkTransfer, currentDetails, entriesBelow, exportFolder, importFile, transact, transfer } from "./bulk.js";
 import { asFolder, baseName, keyLink, parentOf } from "./keys.js";
 
 /** @import { Entry } from "./bulk.js" */
@@ -75,7 +75,7 @@ export function openTransfer(source, action) {
         throw new Error("Neither folder may contain the other.");
       if (isFolder) await checkTransfer({ from, to, move }, progressIn(dialog, "Checked"));
       const progress = progressIn(dialog, move ? "Renamed" : "Copied");
-      const batches = isFolder ? entriesBelow(from, dialog.signal) : [[{ ...source, TTL: await currentTtl(from) }]];
+      const batches = isFolder ? entriesBelow(from, dialog.signal) : [[{ ...source, ...(await currentDetails(from)) }]];
       for await (const batch of batches) {
         await transfer(batch, { from, to, move }, progress);
       }

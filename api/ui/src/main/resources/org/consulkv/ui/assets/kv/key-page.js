@@ -9,7 +9,7 @@ import { Debounced } from "../core/debounced.js";
 import { bytes } from "../core/format.js";
 import { encodePath, link } from "../core/router.js";
 import { View } from "../core/view.js";
-import { currentTtl } from "./bulk.js";
+import { currentDetails } from "./bulk.js";
 import { openDelete, openTransfer } from "./dialogs.js";
 import { diff } from "./diff.js";
 import { baseName, breadcrumbs, decodeBase64, displayName, parseWithFlags } from "./keys.js";
@@ -206,7 +206,11 @@ export default class KeyPage extends View {
   async #compareAndSet(text, seen) {
     const saved = await write({
       path: this.#apiPath,
-      params: { cas: seen?.ModifyIndex ?? 0, flags: seen?.Flags, ttl: seen ? await currentTtl(this.#key) : undefined },
+      params: {
+        cas: seen?.ModifyIndex ?? 0,
+        flags: seen?.Flags,
+        ttl: seen ? (await currentDetails(this.#key)).TTL : undefined,
+      },
       body: seen?.hasCrLf ? text.replaceAll("\n", "\r\n") : text,
       needs: rule("key", this.#key, "write"),
     });
