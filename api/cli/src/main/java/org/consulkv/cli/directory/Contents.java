@@ -1,7 +1,7 @@
 package org.consulkv.cli.directory;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.consulkv.cli.directory.RelativeNames.printable;
+import static org.consulkv.base.text.Quoting.printable;
 
 import java.io.IOException;
 import java.nio.file.Files;

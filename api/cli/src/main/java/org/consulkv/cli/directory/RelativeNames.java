@@ -27,11 +27,6 @@ public final class RelativeNames {
     return isUnicode(name) ? Optional.empty() : Optional.of("is not valid Unicode");
   }
 
-  /// Quotes a name if it could otherwise control the terminal or forge a line.
-  public static String printable(String name) {
-    return name.chars().anyMatch(Character::isISOControl) ? Quoting.json(name) : name;
-  }
-
   static boolean isUnicode(String text) {
     return UTF_8.newEncoder().canEncode(text);
   }

@@ -106,7 +106,7 @@ public final class KvHealth extends ClientCommand {
     Columns table = new Columns().row("KEY", "STATUS", "SINCE", "OUTPUT");
     keys.forEachRemaining(health ->
         table.row(
-            health.text("Key"),
+            Quoting.printable(health.text("Key")),
             health.text("Status"),
             HealthText.ago(health.text("Since"), now),
             output(health)));

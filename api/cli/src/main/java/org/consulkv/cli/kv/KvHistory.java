@@ -90,8 +90,7 @@ public final class KvHistory extends ClientCommand {
     if (column.equals("Value")) {
       return version.isTrue("Deleted") ? "(deleted)" : preview(version.object("KV").text("Value"));
     }
-    String text = version.text(column);
-    return text.chars().anyMatch(Character::isISOControl) ? Quoting.go(text) : orDash(text);
+    return orDash(Quoting.printable(version.text(column)));
   }
 
   private static String orDash(String text) {

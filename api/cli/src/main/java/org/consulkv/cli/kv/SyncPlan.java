@@ -51,7 +51,7 @@ record SyncPlan(
     for (String name : names) {
       String verb =
           deletions.contains(name) ? "delete" : before.containsKey(name) ? "change" : "create";
-      terminal.print(verb + " " + RelativeNames.printable(folder + name));
+      terminal.print(verb + " " + Quoting.printable(folder + name));
       if (values) {
         byte[] none = {};
         LineDiff.ofValues(before.getOrDefault(name, none), writes.getOrDefault(name, none))

@@ -97,6 +97,13 @@ class KvHealthCommandsTest {
   }
 
   @Test
+  void aKeyCannotForgeALineOfTheTable() {
+    respond(HEALTH, "[{'Key':'a\\nb','Status':'critical'}]");
+    assertThat(run("health")).isEqualTo(3);
+    assertThat(shell.out()).hasLineCount(2).contains("\"a\\nb\"");
+  }
+
+  @Test
   void aPrefixWithoutKeysIsNotHealthy() {
     assertThat(run("health typo/")).isEqualTo(1);
   }

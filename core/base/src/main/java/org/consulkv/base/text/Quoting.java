@@ -16,6 +16,11 @@ public final class Quoting {
     return quote(text, true);
   }
 
+  /// Quotes a text only if it could otherwise control a terminal or forge a line.
+  public static String printable(String text) {
+    return text.chars().anyMatch(Character::isISOControl) ? go(text) : text;
+  }
+
   private static String quote(String text, boolean json) {
     StringBuilder out = new StringBuilder(text.length() + 2).append('"');
     for (int i = 0; i < text.length(); i++) {
