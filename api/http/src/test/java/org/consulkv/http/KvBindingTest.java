@@ -225,7 +225,7 @@ class KvBindingTest {
         "{'Check':{'TCP':'h:1','ServiceID':'db'}}",
         "{'Check':{'TCP':'h:1','Token':'t'}}",
         "{'Check':{'TCP':'h:1','Status':'fine'}}",
-        "{'Check':{'TCP':'h:1','OutputMaxSize':100000}}",
+        "{'Check':{'TCP':'h:1','OutputMaxSize':6145}}",
         "{'Check':{'HTTP':'http://h','Body':'" + "x".repeat(9_000) + "'}}",
         "{'Checks':[{'Node':'n2'}]}",
         "{'Checks':[{'CheckID':'a\\u0000'}]}",

@@ -23,7 +23,6 @@ public final class OwnChecks {
   private static final Set<String> TYPES = Set.of("http", "tcp", "grpc", "ttl");
 
   private static final int MAX_DEFINITION_BYTES = 8192;
-  private static final int MAX_OUTPUT_BYTES = 65_536;
   private static final Duration MAX_DURATION = Duration.ofDays(3650);
   private static final Pattern USER_INFO = Pattern.compile("(?<=://)[^/?#]*@");
 
@@ -54,8 +53,8 @@ public final class OwnChecks {
       return Optional.of(
           "a key's own check has no ServiceID, Token or DeregisterCriticalServiceAfter");
     }
-    if (definition.outputMaxSize() > MAX_OUTPUT_BYTES) {
-      return Optional.of("OutputMaxSize must be at most " + MAX_OUTPUT_BYTES);
+    if (definition.outputMaxSize() > KeyCheckOperations.MAX_OUTPUT_LENGTH) {
+      return Optional.of("OutputMaxSize must be at most " + KeyCheckOperations.MAX_OUTPUT_LENGTH);
     }
     if (definition.ttl().compareTo(MAX_DURATION) > 0
         || definition.interval().compareTo(MAX_DURATION) > 0

@@ -77,7 +77,7 @@ public final class BindingReader {
     }
     if (query.has("no-checks")) {
       KvParameters.refuseConflict(query, PARAMETERS.toArray(String[]::new));
-      return flag(query, "no-checks") ? Binding.NONE : null;
+      return KvParameters.flag(query, "no-checks") ? Binding.NONE : null;
     }
     List<CheckRef> checks = new ArrayList<>();
     for (String text : query.all("check")) {
@@ -172,7 +172,7 @@ public final class BindingReader {
       switch (option.kind()) {
         case TEXT -> fields.put(option.field(), text(query, name));
         case DURATION -> fields.put(option.field(), GoDuration.format(duration(query, name)));
-        case FLAG -> fields.put(option.field(), flag(query, name));
+        case FLAG -> fields.put(option.field(), KvParameters.flag(query, name));
         case NUMBERS -> addStatusCodes(query, name, fields.putArray(option.field()));
       }
     }
@@ -189,15 +189,6 @@ public final class BindingReader {
 
   private static Duration duration(QueryString query, String name) {
     return KvParameters.ttl(name, KvParameters.single(query, name));
-  }
-
-  private static boolean flag(QueryString query, String name) {
-    String text = KvParameters.single(query, name);
-    return switch (text) {
-      case "", "true", "1" -> true;
-      case "false", "0" -> false;
-      default -> throw KvParameters.invalid(name, text, "true or false");
-    };
   }
 
   private static void addStatusCodes(QueryString query, String name, ArrayNode codes) {

@@ -48,11 +48,16 @@ public final class KvParameters {
       return false;
     }
     refuseConflict(query, "passing", "at");
-    String text = single(query, "passing");
+    return flag(query, "passing");
+  }
+
+  /// Reads a parameter that is present. It is true without a value.
+  static boolean flag(QueryString query, String name) {
+    String text = single(query, name);
     try {
-      return text.isEmpty() || GoNumberParser.bool("passing", text);
+      return text.isEmpty() || GoNumberParser.bool(name, text);
     } catch (ApiException e) {
-      throw invalid("passing", text, "true or false");
+      throw invalid(name, text, "true or false");
     }
   }
 

@@ -215,7 +215,7 @@ public final class KvRoutes {
     answer(call, new KvWrites.Bind(new Key(call.rest()), Binding.NONE));
   }
 
-  private static void refuseBinding(QueryString query) {
+  static void refuseBinding(QueryString query) {
     refuseUnsupported(query, BindingReader.PARAMETERS.toArray(String[]::new));
   }
 
@@ -236,7 +236,7 @@ public final class KvRoutes {
   }
 
   private void history(ApiCall call) {
-    refuseUnsupported(call.query(), "at", "filter", "depth", "cursor", "count");
+    refuseUnsupported(call.query(), "at", "filter", "depth", "cursor", "count", "passing");
     int limit = KvParameters.positive(call.query(), "limit", Integer.MAX_VALUE);
     Key key = new Key(call.rest());
     if (call.query().has("recurse")) {

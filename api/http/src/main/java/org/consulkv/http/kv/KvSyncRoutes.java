@@ -37,7 +37,8 @@ record KvSyncRoutes(long maxValueBytes) {
 
   private void sync(ApiCall call) {
     QueryString query = call.query();
-    KvRoutes.refuseUnsupported(query, "ttl", "flags", "acquire", "release");
+    KvRoutes.refuseUnsupported(query, "ttl", "flags", "acquire", "release", "passing");
+    KvRoutes.refuseBinding(query);
     OptionalLong cas = cas(query);
     call.api().routing().require(call);
     call.respond(
