@@ -64,7 +64,7 @@ public record KvHealth(String key, Status status, Optional<Instant> since, List<
         json.get("Output").text());
   }
 
-  private static Optional<Instant> time(String text) {
+  static Optional<Instant> time(String text) {
     try {
       return text.isEmpty() ? Optional.empty() : Optional.of(Instant.parse(text));
     } catch (DateTimeParseException e) {

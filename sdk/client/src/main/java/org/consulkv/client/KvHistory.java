@@ -57,7 +57,7 @@ public final class KvHistory {
     return new Change(
         json.get("Key").text(),
         json.get("Index").number(),
-        json.get("Time").text().isEmpty() ? Instant.EPOCH : Instant.parse(json.get("Time").text()),
+        KvHealth.time(json.get("Time").text()).orElse(Instant.EPOCH),
         json.get("AccessorID").text(),
         json.get("Message").text(),
         json.get("Change").text().equals("created"),
