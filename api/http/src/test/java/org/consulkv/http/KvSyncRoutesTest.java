@@ -37,7 +37,10 @@ class KvSyncRoutesTest {
           .containsIgnoringWhitespaces("\"Message\":\"commit 1\"", "\"Flags\":7");
       assertThat(api.send(MANAGEMENT, "GET", "/v1/kv-history/p/?recurse&limit=1", "").text())
           .containsIgnoringWhitespaces("\"Message\":\"commit 1\"");
-      for (String query : new String[] {"cas=", "cas=x", "ttl=1s", "check=db", "no-checks", "message=" + "m".repeat(1025)}) {
+      for (String query :
+          new String[] {
+            "cas=", "cas=x", "ttl=1s", "check=db", "no-checks", "message=" + "m".repeat(1025)
+          }) {
         assertThat(api.send(MANAGEMENT, "PUT", "/v1/kv-sync/p/?" + query, BODY).status())
             .isEqualTo(400);
       }

@@ -15,6 +15,7 @@ import org.consulkv.server.json.JsonMapping;
 import org.consulkv.server.json.JsonObject;
 import org.consulkv.server.json.JsonReader;
 import org.consulkv.server.json.JsonTypes;
+import org.consulkv.server.keycheck.KeyCheckOperations;
 import org.consulkv.state.kv.Binding.OwnCheck;
 
 /// Converts between the definition of a check and the form in which a key stores its own check.

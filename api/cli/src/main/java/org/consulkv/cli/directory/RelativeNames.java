@@ -3,7 +3,6 @@ package org.consulkv.cli.directory;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.Optional;
-import org.consulkv.base.text.Quoting;
 
 /// Rules for names such as `db/host`, which are both a path in a directory and the rest of a key
 /// after a prefix.

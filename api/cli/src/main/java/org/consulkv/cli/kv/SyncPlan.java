@@ -7,8 +7,8 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.command.Terminal;
-import org.consulkv.cli.directory.RelativeNames;
 
 /// The changes that make a target equal to a source. Either may be files or keys.
 ///
