@@ -85,13 +85,28 @@ public final class KvHealth extends ClientCommand {
     return KvPair.orExplained(request.param("recurse", "").send()).downloaded();
   }
 
-  /// The output of the first check that has the key's status, on one line.
+  /// Describes the first check that has the key's status, on one line. An inherited check can only
+  /// explain a failure.
   static String output(JsonObject health) {
+    Severity status = Severity.of(health.text("Status"));
     return health.objects("Checks").stream()
-        .filter(check -> Severity.of(check.text("Status")) == Severity.of(health.text("Status")))
-        .map(check -> HealthText.oneLine(check.text("Output")))
+        .filter(check -> Severity.of(check.text("Status")) == status)
+        .filter(check -> status != Severity.PASSING || !check.text("Role").equals("inherited"))
+        .map(check -> HealthText.oneLine(withName(check)))
         .findFirst()
         .orElse(health.isTrue("Filtered") ? "(the token may not read the check)" : "");
+  }
+
+  /// The output, after `NODE/ID` unless it is that of the key's own check.
+  private static String withName(JsonObject check) {
+    String output = check.text("Output");
+    if (check.text("Role").equals("own")) {
+      return output;
+    }
+    String id = check.text("CheckID");
+    return check.text("Node")
+        + (id.isEmpty() ? "" : "/" + id)
+        + (output.isBlank() ? "" : ": " + output);
   }
 
   private @Nullable JsonObject next(Response response) {

@@ -79,13 +79,33 @@ class KvHealthCommandsTest {
         """
         [{'Key':'a','Status':'passing'},
          {'Key':'b','Status':'critical','Checks':[
-           {'Status':'passing','Output':'fine'},
-           {'Status':'critical','Output':'disk\\nfull'}]}]\
+           {'Role':'named','Status':'passing','Output':'fine'},
+           {'Role':'own','Status':'critical','Output':'disk\\nfull'}]}]\
         """);
 
     assertThat(run("health")).isEqualTo(3);
     assertThat(shell.out().lines().map(line -> line.replaceAll(" +", " ")))
         .containsExactly("KEY STATUS SINCE OUTPUT", "a passing -", "b critical - disk full");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "named, critical, disk, full, n2/disk: full",
+    "named, passing, disk, '', n2/disk",
+    "inherited, critical, _node_maintenance, '', n2/_node_maintenance",
+    "inherited, critical, '', missing, n2: missing",
+    "inherited, passing, serfHealth, alive, (the token may not read the check)"
+  })
+  void namesTheCheckThatExplainsTheStatus(
+      String role, String status, String id, String output, String expected) {
+    String check =
+        "{'Role':'%s','Status':'%s','Node':'n2','CheckID':'%s','Output':'%s'}"
+            .formatted(role, status, id, output);
+    respond(
+        HEALTH, "[{'Key':'a','Status':'%s','Filtered':true,'Checks':[%s]}]".formatted(status, check));
+
+    var _ = run("health");
+    assertThat(shell.out()).endsWith("  " + expected + "\n");
   }
 
   @ParameterizedTest
