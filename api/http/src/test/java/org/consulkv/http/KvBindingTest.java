@@ -299,6 +299,14 @@ class KvBindingTest {
   }
 
   @Test
+  void tellsAWriterOfTheKeyWhichPermissionIsMissing() {
+    String token = api.token(KEYS);
+
+    assertThat(put(token, "/v1/kv/k?tcp=h:1", "").text()).contains("needs node:write");
+    assertThat(put(token, "/v1/kv/k?check=n2/disk", "").text()).contains("needs node:read");
+  }
+
+  @Test
   void deniesAMissingCheckLikeAnUnreadableOne() {
     String token = api.token(KEYS + "node \"n2\" { policy = \"read\" }");
 

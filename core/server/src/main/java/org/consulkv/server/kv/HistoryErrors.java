@@ -18,7 +18,8 @@ public final class HistoryErrors {
       case NOT_RETAINED ->
           new ApiException(
               ErrorKind.GONE,
-              "The history does not reach back that far: changes were dropped or purged");
+              "The history does not reach back that far: it began later, or changes were dropped"
+ + " or purged");
     };
   }
 }
