@@ -100,7 +100,7 @@ public final class OwnChecks {
   }
 
   /// The target is shown to more callers than the definition, so it has no password.
-  private static String target(CheckDefinition definition) {
+  public static String target(CheckDefinition definition) {
     return USER_INFO.matcher(definition.http()).replaceFirst("")
         + definition.tcp()
         + definition.grpc();

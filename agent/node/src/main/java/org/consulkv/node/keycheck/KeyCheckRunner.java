@@ -66,7 +66,7 @@ public final class KeyCheckRunner implements AutoCloseable {
   private long usedBytes;
   private boolean overflowed;
 
-  /// By the id of the definition.
+  /// By the id of the assignment, which is also the name of the definition.
   private final Map<String, CheckDefinition> running = new HashMap<>();
 
   /// @param newRunners creates runners that only this object uses
@@ -166,7 +166,7 @@ public final class KeyCheckRunner implements AutoCloseable {
       cannotRun(check, String.valueOf(e.getMessage()));
       return;
     }
-    running.put(definition.id(), definition);
+    running.put(check.id(), definition);
     runners.start(definition, spread);
   }
 
@@ -175,29 +175,34 @@ public final class KeyCheckRunner implements AutoCloseable {
   }
 
   /// A restored snapshot may contain any definition, so [OwnChecks] validates it again.
-  private CheckDefinition definition(Assignment check) {
-    String id = ID_PREFIX + check.id();
+  ///
+  /// The id appears in the log. The agent does not know the key, so the id has the target instead,
+  /// without a query, which may have secrets.
+  CheckDefinition definition(Assignment check) {
     CheckDefinition definition =
         OwnChecks.definition(
             new Binding.OwnCheck(node, check.type(), "", check.definition(), Duration.ZERO, ""));
     if (definition.probe() instanceof Probe.Ttl) {
       throw new IllegalArgumentException("it has no target");
     }
-    return definition.withIdentity(id, id, "");
+    String target = OwnChecks.target(definition).split("\\?", 2)[0];
+    return definition.withIdentity(ID_PREFIX + check.id() + ":" + target, check.id(), "");
   }
 
   private void stop(Assignment check) {
     assigned.remove(check.id());
     usedBytes -= bytes(check);
-    running.remove(ID_PREFIX + check.id());
-    runners.stop(ID_PREFIX + check.id());
+    CheckDefinition definition = running.remove(check.id());
+    if (definition != null) {
+      runners.stop(definition.id());
+    }
     results.remove(check.id());
   }
 
   @SuppressWarnings("ReferenceEquality") // a result may be that of an earlier start of this check
   private synchronized void received(CheckDefinition check, String status, String output) {
-    if (running.get(check.id()) == check) {
-      add(check.id().substring(ID_PREFIX.length()), status, output);
+    if (running.get(check.name()) == check) {
+      add(check.name(), status, output);
     }
   }
 

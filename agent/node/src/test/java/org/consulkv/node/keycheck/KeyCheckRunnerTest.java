@@ -111,6 +111,14 @@ class KeyCheckRunnerTest {
     assertThat(runner.size()).isOne();
   }
 
+  @Test
+  void identifiesACheckInTheLogByItsTargetWithoutSecrets() {
+    String json = "{\"HTTP\":\"http://user:secret@h:1/ready?token=secret\",\"Interval\":\"1s\"}";
+
+    assertThat(runner.definition(new Assignment("a", "http", Bytes.utf8(json))).id())
+        .isEqualTo("key-check:a:http://h:1/ready");
+  }
+
   /// A check that takes memory and never probes.
   private static Assignment broken(String id) {
     return new Assignment(id, "tcp", Bytes.utf8("{}"));

@@ -102,7 +102,8 @@ class KvHealthCommandsTest {
         "{'Role':'%s','Status':'%s','Node':'n2','CheckID':'%s','Output':'%s'}"
             .formatted(role, status, id, output);
     respond(
-        HEALTH, "[{'Key':'a','Status':'%s','Filtered':true,'Checks':[%s]}]".formatted(status, check));
+        HEALTH,
+        "[{'Key':'a','Status':'%s','Filtered':true,'Checks':[%s]}]".formatted(status, check));
 
     var _ = run("health");
     assertThat(shell.out()).endsWith("  " + expected + "\n");

@@ -19,7 +19,7 @@ public final class HistoryErrors {
           new ApiException(
               ErrorKind.GONE,
               "The history does not reach back that far: it began later, or changes were dropped"
- + " or purged");
+                  + " or purged");
     };
   }
 }
