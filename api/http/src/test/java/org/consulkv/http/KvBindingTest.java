@@ -330,4 +330,37 @@ class KvBindingTest {
     put(rollback, "");
     assertThat(bound().map(BoundKey::isSuspended)).contains(false);
   }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"/v1/kv/k", "/v1/kv-health/k", "/v1/txn"})
+  void aNameRevealsNoLaterCheckOfAServiceThatTheCallerMayNotRead(String route) {
+    String token =
+        api.token(
+            KEYS + "node \"n3\" { policy = \"read\" } service \"mine\" { policy = \"read\" }");
+    registerPassingCheckOf("mine");
+    if (route.equals("/v1/txn")) {
+      put(token, route, transaction("bind", "{'Checks':[{'Node':'n3','CheckID':'c'}]}"));
+    } else {
+      put(token, route + "?check=n3/c", "");
+    }
+    put("/v1/kv/any?check=n3/c", "");
+    assertThat(api.send(token, "GET", "/v1/kv/k?passing", "").status()).isEqualTo(200);
+
+    registerPassingCheckOf("secret");
+    assertThat(api.send(token, "GET", "/v1/kv/k?passing", "").status()).isEqualTo(404);
+    assertThat(api.send(token, "GET", "/v1/kv-health/k", "").text())
+        .contains("not in the catalog")
+        .doesNotContain("secret", "Filtered");
+    assertThat(api.send(token, "GET", "/v1/kv/any?passing", "").status()).isEqualTo(200);
+
+    registerPassingCheckOf("MINE");
+    assertThat(api.send(token, "GET", "/v1/kv/k?passing", "").status()).isEqualTo(200);
+  }
+
+  private void registerPassingCheckOf(String service) {
+    String body =
+        "{'Node':'n3','Address':'10.0.0.3','Service':{'ID':'s','Service':'NAME'},'Check':"
+            + "{'CheckID':'c','Name':'c','ServiceID':'s','Status':'passing','Output':'NAME'}}";
+    assertThat(put("/v1/catalog/register", body.replace("NAME", service)).status()).isEqualTo(200);
+  }
 }

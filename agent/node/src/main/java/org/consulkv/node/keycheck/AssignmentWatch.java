@@ -37,6 +37,7 @@ final class AssignmentWatch implements AutoCloseable {
   private final Listener listener;
 
   private long digest;
+  private long restoreIndex = 1;
   private Duration retryPause = PAUSE;
   private boolean closed;
   private @Nullable Scheduled timer;
@@ -49,6 +50,9 @@ final class AssignmentWatch implements AutoCloseable {
 
     /// Called after the last page. Returns whether it needs the same list again.
     boolean complete();
+
+    /// Called when a restore has replaced the results that the servers had.
+    void restored();
   }
 
   AssignmentWatch(
@@ -103,6 +107,10 @@ final class AssignmentWatch implements AutoCloseable {
   private synchronized boolean received(AssignmentPage page, long sum, int pages) {
     if (closed) {
       return false;
+    }
+    if (page.restoreIndex() != restoreIndex) {
+      restoreIndex = page.restoreIndex();
+      listener.restored();
     }
     if (page.changed()) {
       digest = UNKNOWN;

@@ -19,6 +19,7 @@ import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
 import org.consulkv.server.keycheck.Assignment;
 import org.consulkv.server.keycheck.KeyCheckOperations;
+import org.consulkv.state.health.KeyFailure;
 import org.consulkv.state.kv.Binding;
 import org.consulkv.state.kv.ExtendedKvCommand.CheckResult;
 import org.slf4j.Logger;
@@ -171,7 +172,7 @@ public final class KeyCheckRunner implements AutoCloseable {
   }
 
   private void cannotRun(Assignment check, String reason) {
-    add(check.id(), CheckStatus.CRITICAL.text(), "The agent cannot run this check: " + reason);
+    add(check.id(), CheckStatus.CRITICAL.text(), KeyFailure.CANNOT_RUN + reason);
   }
 
   /// A restored snapshot may contain any definition, so [OwnChecks] validates it again.
@@ -223,6 +224,11 @@ public final class KeyCheckRunner implements AutoCloseable {
     @Override
     public boolean complete() {
       return stopUnlisted();
+    }
+
+    @Override
+    public void restored() {
+      results.sendAll();
     }
   }
 

@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Sends the results of checks to the servers in batches, one at a time. A new status is sent at
-/// once, and new output alone is deferred. All results are repeated periodically, because a restore
-/// or a late report may have replaced them; servers log only those that differ.
+/// once, and new output alone is deferred. All results are repeated periodically, because a late
+/// report may have replaced them; servers log only those that differ.
 ///
 /// Threading: guarded by its own lock, which is not held during calls of the client.
 final class ResultQueue implements AutoCloseable {
@@ -94,6 +94,11 @@ final class ResultQueue implements AutoCloseable {
 
   private synchronized void repeat() {
     repetition = null;
+    sendAll();
+  }
+
+  /// Sends all results again.
+  synchronized void sendAll() {
     unsent.addAll(published.keySet());
     schedule(DELAY);
   }

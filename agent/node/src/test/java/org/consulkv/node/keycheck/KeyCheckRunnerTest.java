@@ -133,4 +133,17 @@ class KeyCheckRunnerTest {
     runner.close();
     assertThat(client.query).isCancelled();
   }
+
+  @Test
+  void repeatsItsResultsAtOnceAfterARestore() {
+    client.query.complete(new AssignmentPage(true, List.of(broken("a")), ""));
+    time.advance(ofSeconds(1));
+    client.query.complete(new AssignmentPage(false, List.of(), ""));
+    time.advance(ofSeconds(1));
+    assertThat(client.reported()).hasSize(1);
+
+    client.query.complete(new AssignmentPage(false, List.of(), "", 7));
+    time.advance(ofSeconds(1));
+    assertThat(client.reported()).hasSize(2);
+  }
 }

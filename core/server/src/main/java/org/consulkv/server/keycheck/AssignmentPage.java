@@ -6,8 +6,13 @@ import java.util.List;
 ///
 /// @param changed false if the agent already runs exactly the right ones; none are listed then
 /// @param next the id at which the next page starts; empty if this is the last
-public record AssignmentPage(boolean changed, List<Assignment> checks, String next) {
-  static final AssignmentPage UNCHANGED = new AssignmentPage(false, List.of(), "");
+/// @param restoreIndex that of the state. A restore replaces the stored results of the checks.
+public record AssignmentPage(
+    boolean changed, List<Assignment> checks, String next, long restoreIndex) {
+  /// A page of a state that was never restored.
+  public AssignmentPage(boolean changed, List<Assignment> checks, String next) {
+    this(changed, checks, next, 1);
+  }
 
   public AssignmentPage {
     checks = List.copyOf(checks);

@@ -71,7 +71,7 @@ final class HeartbeatTimers {
     Deadline deadline = deadline(bound, own);
     deadline.dueNanos = clock.nanos() + own.ttl().toNanos();
     var result = new CheckResult(bound.ownId(), status, output);
-    if (!deadline.isSettled() || !KeyCheckOperations.isStored(state.get(), bound.key(), result)) {
+    if (!deadline.isSettled() || !KeyCheckOperations.isStored(state.get(), bound, result)) {
       deadline.lastReport =
           writes.propose(new ExtendedKvCommand.Report(own.node(), List.of(result)));
     }

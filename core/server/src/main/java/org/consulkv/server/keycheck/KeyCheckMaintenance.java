@@ -3,6 +3,7 @@ package org.consulkv.server.keycheck;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -11,6 +12,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import org.consulkv.base.time.Durations;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.Timers;
@@ -49,6 +51,9 @@ public final class KeyCheckMaintenance {
   private static final int STEP_KEYS = 200;
 
   private static final int STEP_KEY_BYTES = 256 * 1024;
+
+  /// The failures of one key that are timed: those that end first. It bounds the memory for a key.
+  private static final int TIMED_FAILURES = 4;
 
   /// The pause after a round grows with its keys, which bounds the share of a core that it takes.
   private static final Duration PAUSE_PER_KEY = Duration.ofNanos(50_000);
@@ -213,15 +218,22 @@ public final class KeyCheckMaintenance {
 
     private Optional<KeyFailure> dueFailure(BoundKey bound) {
       long nowNanos = clock.nanos();
+      ToLongFunction<KeyFailure> sinceNanos = it -> term.firstSeenNanos.getOrDefault(it, nowNanos);
+      ToLongFunction<KeyFailure> leftNanos =
+          it -> sinceNanos.applyAsLong(it) - nowNanos + it.limit(bound.binding()).toNanos();
+      List<KeyFailure> failures =
+          KeyFailure.of(snapshot, bound, reader.health(bound)).stream()
+              .sorted(Comparator.comparingLong(leftNanos))
+              .limit(TIMED_FAILURES)
+              .toList();
       KeyFailure due = null;
-      for (KeyFailure failure : KeyFailure.of(snapshot, bound, reader.health(bound))) {
-        long sinceNanos = term.firstSeenNanos.getOrDefault(failure, nowNanos);
-        firstSeenNanos.put(failure, sinceNanos);
-        long endNanos = sinceNanos + failure.limit(bound.binding()).toNanos();
-        if (endNanos - nowNanos <= 0) {
+      for (KeyFailure failure : failures) {
+        firstSeenNanos.put(failure, sinceNanos.applyAsLong(failure));
+        long left = leftNanos.applyAsLong(failure);
+        if (left <= 0) {
           due = failure;
         } else {
-          dueAt(endNanos);
+          dueAt(nowNanos + left);
         }
       }
       return Optional.ofNullable(due);

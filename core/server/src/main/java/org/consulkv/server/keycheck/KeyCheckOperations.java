@@ -66,8 +66,8 @@ public final class KeyCheckOperations {
     public Indexed<AssignmentPage> evaluate(ReadContext context) {
       Snapshot state = context.snapshot();
       return from.isEmpty() && currentDigest(context) == digest
-          ? state.indexed(0, AssignmentPage.UNCHANGED)
-          : state.indexed(state.index() + 1, page(scan(context)));
+          ? state.indexed(0, new AssignmentPage(false, List.of(), "", state.restoreIndex()))
+          : state.indexed(state.index() + 1, page(scan(context), state.restoreIndex()));
     }
 
     private long currentDigest(ReadContext context) {
@@ -79,7 +79,7 @@ public final class KeyCheckOperations {
       return sum;
     }
 
-    private AssignmentPage page(TreeScan<BoundKey> rows) {
+    private AssignmentPage page(TreeScan<BoundKey> rows, long restoreIndex) {
       rows.skipTo(Index.nameKey(node, from));
       List<Assignment> checks = new ArrayList<>();
       long bytes = 0;
@@ -88,7 +88,7 @@ public final class KeyCheckOperations {
         checks.add(check);
         bytes += BYTES_PER_CHECK + check.definition().length();
       }
-      return new AssignmentPage(true, checks, check == null ? "" : check.id());
+      return new AssignmentPage(true, checks, check == null ? "" : check.id(), restoreIndex);
     }
 
     private TreeScan<BoundKey> scan(ReadContext context) {
@@ -153,7 +153,7 @@ public final class KeyCheckOperations {
     private boolean isChange(Snapshot state, CheckResult result) {
       return state
           .first(BindingTables.OWN_CHECK, new NodeScopedId(node, result.ownId()), WatchSet.NONE)
-          .filter(row -> isProbed(row) && !isStored(state, row.key(), result))
+          .filter(row -> isProbed(row) && !isStored(state, row, result))
           .isPresent();
     }
   }
@@ -200,8 +200,9 @@ public final class KeyCheckOperations {
   }
 
   /// Whether the key's own check has reported this result last.
-  static boolean isStored(Snapshot state, Key key, CheckResult result) {
-    return (result.status().isEmpty() || hasReported(state, key, result.status()))
+  static boolean isStored(Snapshot state, BoundKey bound, CheckResult result) {
+    Key key = bound.key();
+    return hasReported(state, key, result.statusFor(bound))
         && state
             .first(BindingTables.OUTPUT_ID, key, WatchSet.NONE)
             .map(BindingTables.OwnOutput::output)

@@ -2,7 +2,9 @@ package org.consulkv.server.kv;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.consulkv.server.access.Access;
+import org.consulkv.server.access.Authorizer;
 import org.consulkv.server.access.Denial;
 import org.consulkv.server.access.Permission;
 import org.consulkv.server.access.Resource;
@@ -14,6 +16,7 @@ import org.consulkv.server.settings.AclSettings;
 import org.consulkv.state.StateView;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.CatalogTables.NodeScopedId;
+import org.consulkv.state.catalog.Check;
 import org.consulkv.state.kv.Binding;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.radix.WatchSet;
@@ -58,17 +61,39 @@ public final class KvPermissions {
   /// cases, so that it does not reveal whether the check exists.
   private static Permission readServiceOf(StateView state, Binding.CheckRef ref) {
     Permission ofCheck =
-        state
-            .first(CatalogTables.CHECK_ID, new NodeScopedId(ref.node(), ref.id()), WatchSet.NONE)
-            .map(check ->
-                check.serviceName().isEmpty()
+        serviceOf(state, ref)
+            .map(name ->
+                name.isEmpty()
                     ? Permission.NONE
-                    : Permission.of(Resource.SERVICE, Access.READ, check.serviceName()))
+                    : Permission.of(Resource.SERVICE, Access.READ, name))
             .orElse(Permission.of(Resource.SERVICE, Access.READ));
     return ofCheck.deniedWith(
         Denial.PHRASE
             + ": naming a check needs service:read on its service, or on all services if the check"
             + " is not in the catalog");
+  }
+
+  /// Returns the binding to store. An ID may later be registered for another service, so a caller
+  /// that may not read all services gets the status only while the check has its present one.
+  public static Binding confined(Authorizer caller, StateView state, Binding binding) {
+    if (caller.allows(Resource.SERVICE, Access.READ)) {
+      return binding;
+    }
+    List<Binding.CheckRef> checks = new ArrayList<>();
+    for (Binding.CheckRef ref : binding.checks()) {
+      String service =
+          serviceOf(state, ref)
+              .filter(name -> caller.allows(Resource.SERVICE, Access.READ, name))
+              .orElse("");
+      checks.add(new Binding.CheckRef(ref.node(), ref.id(), service));
+    }
+    return new Binding(checks, binding.own(), binding.deleteAfter());
+  }
+
+  private static Optional<String> serviceOf(StateView state, Binding.CheckRef ref) {
+    return state
+        .first(CatalogTables.CHECK_ID, new NodeScopedId(ref.node(), ref.id()), WatchSet.NONE)
+        .map(Check::serviceName);
   }
 
   /// For a read that skips unreadable keys itself.

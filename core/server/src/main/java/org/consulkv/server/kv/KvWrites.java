@@ -82,8 +82,9 @@ public final class KvWrites {
         return CompletableFuture.completedFuture(new KvOutcome.Refused(KvOutcome.Reason.LOCK_HELD));
       }
       boolean isPlain = ttl.isZero() && !reportsFence && binding == null;
+      Binding stored = binding == null ? null : confined(context, binding);
       return context
-          .propose(isPlain ? write : new ExtendedKvCommand.Write(write, ttl, binding))
+          .propose(isPlain ? write : new ExtendedKvCommand.Write(write, ttl, stored))
           .thenApply(KvWrites::checked);
     }
   }
@@ -97,7 +98,7 @@ public final class KvWrites {
 
     @Override
     public CompletableFuture<Boolean> run(Context context) {
-      return done(context, new ExtendedKvCommand.Bind(key, binding));
+      return done(context, new ExtendedKvCommand.Bind(key, confined(context, binding)));
     }
   }
 
@@ -168,6 +169,10 @@ public final class KvWrites {
           .log("purging the former values of a key");
       return context.propose(new HistoryCommand.Purge(key)).thenApply(_ -> true);
     }
+  }
+
+  private static Binding confined(Context context, Binding binding) {
+    return KvPermissions.confined(context.caller().authorizer(), context.snapshot(), binding);
   }
 
   private static CompletableFuture<Boolean> done(Context context, Command command) {

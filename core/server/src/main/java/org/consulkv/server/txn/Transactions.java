@@ -66,7 +66,7 @@ public final class Transactions {
     List<Failure> denied = permissions.denied(transaction);
     List<Failure> refused = denied.isEmpty() ? refused(transaction) : denied;
     return refused.isEmpty()
-        ? writes.propose(transaction, author, permissions.owners())
+        ? writes.propose(permissions.confined(transaction), author, permissions.owners())
         : CompletableFuture.completedFuture(new TxnOutcome.RolledBack(refused));
   }
 

@@ -69,6 +69,20 @@ final class TxnPermissions {
     };
   }
 
+  /// Applies [KvPermissions#confined] to all bindings.
+  TxnCommand confined(TxnCommand transaction) {
+    List<TxnOp> operations = transaction.operations().stream().map(this::confined).toList();
+    return new TxnCommand(operations, transaction.branches(), transaction.details());
+  }
+
+  private TxnOp confined(TxnOp operation) {
+    if (!(operation instanceof TxnOp.KvOp kv)) {
+      return operation;
+    }
+    Binding binding = kv.binding();
+    return binding == null ? kv : kv.withBinding(KvPermissions.confined(caller, state, binding));
+  }
+
   private boolean mayBind(@Nullable Binding binding) {
     return binding == null || KvPermissions.bind(state, binding).isGrantedBy(caller);
   }

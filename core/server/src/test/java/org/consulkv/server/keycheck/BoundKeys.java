@@ -1,11 +1,14 @@
 package org.consulkv.server.keycheck;
 
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.consulkv.ports.Bytes;
 import org.consulkv.server.TestServer;
 import org.consulkv.state.Command;
+import org.consulkv.state.StateImage;
 import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Node;
@@ -19,6 +22,7 @@ import org.consulkv.state.kv.ExtendedKvCommand.CheckResult;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvCommand;
 import org.consulkv.state.radix.WatchSet;
+import org.consulkv.state.restore.RestoreCommand;
 
 /// A server with the node `n`, and ways to bind keys to its checks.
 final class BoundKeys {
@@ -97,5 +101,13 @@ final class BoundKeys {
 
   long index() {
     return node.store.snapshot().index();
+  }
+
+  void saveAndRestore() throws IOException {
+    var image = new ByteArrayOutputStream();
+    StateImage.write(node.store.snapshot(), image);
+    propose(new RestoreCommand.Begin(1));
+    propose(new RestoreCommand.Chunk(1, 0, Bytes.owning(image.toByteArray())));
+    propose(new RestoreCommand.Commit(1, 1));
   }
 }

@@ -8,6 +8,7 @@ import static org.consulkv.state.catalog.Check.CRITICAL;
 import static org.consulkv.state.catalog.Check.PASSING;
 import static org.consulkv.state.catalog.Check.WARNING;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import org.consulkv.ports.GraceOutput;
@@ -21,6 +22,7 @@ import org.consulkv.state.kv.Binding;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class KeyCheckMaintenanceTest {
   private static final Duration TTL = ofSeconds(10);
@@ -105,7 +107,7 @@ class KeyCheckMaintenanceTest {
   @ParameterizedTest
   @CsvSource({
     "web,        http, refused, 30",
-    "web,        http, '',      300",
+    "web,        http, '',      86400",
     "web,        ttl,  '',      30",
     "web,        '',   '',      30"
   })
@@ -227,5 +229,57 @@ class KeyCheckMaintenanceTest {
 
     assertThat(node.store.keys()).isZero();
     assertThat(keys.index() - index).isEqualTo(5);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aRestoredFailureWaitsUntilTheAgentCouldCorrectIt(boolean own) throws IOException {
+    if (own) {
+      keys.put("a", new Binding(List.of(), BoundKeys.tcp("{}"), DELETE_AFTER));
+      keys.report("a", CRITICAL, "refused");
+    } else {
+      keys.check("web", "http", CRITICAL, "refused");
+      putNamed("a", "web");
+    }
+    node.time.advance(ofSeconds(1));
+
+    keys.saveAndRestore();
+
+    assertDeletedAfter(KeyFailure.MIN_UNREPORTED);
+  }
+
+  @Test
+  void aKeyInheritsOnlyTheChecksThatDecideItsHealth() {
+    for (int i = 0; i < 100; i++) {
+      keys.check("c" + i, "http", PASSING, "ok");
+    }
+    putNamed("a", "c0");
+    node.time.advance(ofSeconds(1));
+    keys.check("z", "http", PASSING, "ok");
+    assertThat(keys.health("a").checks()).hasSizeLessThan(20).anyMatch(it -> it.id().equals("z"));
+
+    keys.check("z", "http", WARNING, "slow");
+    assertThat(keys.health("a").status()).isEqualTo(WARNING);
+
+    for (int i = 0; i < 100; i++) {
+      keys.check("c" + i, "http", CRITICAL, "refused");
+    }
+    node.time.advance(ofSeconds(1));
+    keys.check(Check.NODE_MAINTENANCE, "maintenance", CRITICAL, "upgrade");
+    node.time.advance(ofHours(1));
+    assertThat(keys.health("a").checks()).hasSizeLessThan(20);
+
+    keys.propose(new CatalogCommand.Deregister(BoundKeys.NODE, "", Check.NODE_MAINTENANCE));
+    assertDeletedAfter(DELETE_AFTER);
+  }
+
+  @Test
+  void aCheckThatItsAgentCannotRunDeletesNothing() {
+    keys.put("a", new Binding(List.of(), BoundKeys.tcp("{}"), DELETE_AFTER));
+    keys.report("a", CRITICAL, KeyFailure.CANNOT_RUN + "no memory");
+    node.time.advance(ofHours(1));
+    keys.report("a", CRITICAL, "refused");
+
+    assertDeletedAfter(DELETE_AFTER);
   }
 }

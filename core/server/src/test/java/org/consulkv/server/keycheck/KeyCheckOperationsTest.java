@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.consulkv.state.catalog.Check.CRITICAL;
 import static org.consulkv.state.catalog.Check.PASSING;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -85,13 +86,16 @@ class KeyCheckOperationsTest {
   }
 
   @Test
-  void aResultInTheGracePeriodKeepsTheStatus() {
+  void aFailureInTheGracePeriodAfterARestartGivesTheInitialStatus() {
     keys.put("a", BoundKeys.tcp("{}"));
     keys.report("a", PASSING, "ok");
 
     keys.report("a", "", GraceOutput.of("refused"));
+    long index = keys.index();
+    keys.report("a", "", GraceOutput.of("refused"));
 
-    assertThat(keys.health("a").status()).isEqualTo(PASSING);
+    assertThat(keys.health("a").status()).isEqualTo(CRITICAL);
+    assertThat(keys.index()).isEqualTo(index);
   }
 
   @Test
@@ -104,5 +108,17 @@ class KeyCheckOperationsTest {
     assertThatThrownBy(() -> keys.heartbeat("absent", PASSING))
         .hasMessageContaining("no TTL check");
     assertThatThrownBy(() -> keys.heartbeat("ttl", "fine")).hasMessageContaining("Invalid status");
+  }
+
+  @Test
+  void aRestoreEndsTheWaitOfAnAgentWhoseChecksStayTheSame() throws IOException {
+    keys.put("a", BoundKeys.tcp("{}"));
+    AssignmentPage before = await(0, "").join();
+    CompletableFuture<AssignmentPage> after = await(before.checks().getFirst().digest(), "");
+
+    keys.saveAndRestore();
+
+    assertThat(after)
+        .isCompletedWithValueMatching(page -> page.restoreIndex() > before.restoreIndex());
   }
 }

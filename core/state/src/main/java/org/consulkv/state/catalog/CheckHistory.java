@@ -1,6 +1,7 @@
 package org.consulkv.state.catalog;
 
 import java.util.Optional;
+import org.consulkv.ports.Bytes;
 import org.consulkv.state.Index;
 import org.consulkv.state.StateView;
 import org.consulkv.state.Table;
@@ -20,15 +21,30 @@ public record CheckHistory(
           row -> new NodeScopedId(row.node(), row.id()),
           at -> Index.nameKey(at.node(), at.id()));
 
-  /// The checks of a node itself.
-  public static final Index<CheckHistory, String> OF_NODE =
+  /// The checks of a node itself: its maintenance mode, and then the worst first. Among failing
+  /// ones the oldest change is first, and among passing ones the latest.
+  public static final Index<CheckHistory, CheckHistory> OF_NODE =
       Index.sparse(
           "node",
-          row -> Optional.of(row.node()).filter(_ -> row.serviceId().isEmpty()),
-          Index::nameKey);
+          row -> Optional.of(row).filter(_ -> row.serviceId().isEmpty()),
+          CheckHistory::rankKey);
 
   public static final Table<CheckHistory> TABLE =
       Table.of(28, CatalogCodec.CHECK_HISTORY, CheckHistory::index, ID, OF_NODE);
+
+  private Bytes rankKey() {
+    int severity =
+        switch (history.status()) {
+          case Check.PASSING -> 3;
+          case Check.WARNING -> 2;
+          default -> 1;
+        };
+    long since = history.sinceMillis();
+    return Index.nameKey(node, id.equals(Check.NODE_MAINTENANCE) ? "0" : Integer.toString(severity))
+        .concat(
+            Index.numberKey(
+                history.status().equals(Check.PASSING) ? Long.MAX_VALUE - since : since));
+  }
 
   /// The row of a check whose earlier changes are unknown.
   public static CheckHistory undated(Check check) {

@@ -120,6 +120,7 @@ public final class HealthQuery {
   private CheckReport catalogCheck(CheckState state) {
     String missing = "The " + (state.id().isEmpty() ? "node" : "check") + " is not in the catalog";
     return view.first(CatalogTables.CHECK_ID, new NodeScopedId(state.node(), state.id()), watches)
+        .filter(_ -> !state.missing())
         .map(check ->
             new CheckReport(
                 state, check.serviceName(), check.type(), "", Bytes.EMPTY, check.output()))

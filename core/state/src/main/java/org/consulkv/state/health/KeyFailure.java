@@ -26,8 +26,8 @@ import org.consulkv.state.radix.WatchSet;
 /// @param checkId empty for the key's own check, and for a missing node
 /// @param changeCount see [StatusHistory#count]
 /// @param sinceMillis see [StatusHistory#sinceMillis]
-/// @param reported whether the check has itself reported the failure. False for what a restart of
-///   an agent also causes: a missing check or node, a failed agent, a check without a result.
+/// @param minimum the least time after which it deletes a key; zero if the check has itself
+///   reported it, and longer for what a restart or a restore also causes
 public record KeyFailure(
     Key key,
     long bindingIndex,
@@ -35,9 +35,16 @@ public record KeyFailure(
     String checkId,
     long changeCount,
     long sinceMillis,
-    boolean reported) {
+    Duration minimum) {
   /// The least time after which a failure that no check has reported deletes a key.
   public static final Duration MIN_UNREPORTED = Duration.ofMinutes(5);
+
+  /// Starts the output of an own check that its agent refuses. It says nothing about the target.
+  public static final String CANNOT_RUN = "The agent cannot run this check: ";
+
+  /// The least time for a named check without output. After a restart of its agent, its first probe
+  /// may take a whole interval, which the catalog does not always know.
+  private static final Duration MIN_WITHOUT_OUTPUT = Duration.ofDays(1);
 
   /// Returns the failures that may delete the key. There are none during maintenance, in which
   /// checks are expected to fail.
@@ -49,15 +56,15 @@ public record KeyFailure(
     List<KeyFailure> failures = new ArrayList<>();
     for (CheckState check : health.checks()) {
       if (check.status().equals(Check.CRITICAL)) {
-        Optional<Boolean> reported =
+        Optional<Duration> minimum =
             check.role() == Role.OWN ? ofOwn(view, bound, check) : ofCatalog(view, check);
-        reported.ifPresent(it -> failures.add(of(bound, check, it)));
+        minimum.ifPresent(it -> failures.add(of(bound, check, it)));
       }
     }
     return failures;
   }
 
-  private static KeyFailure of(BoundKey bound, CheckState check, boolean reported) {
+  private static KeyFailure of(BoundKey bound, CheckState check, Duration minimum) {
     StatusHistory history = check.history();
     return new KeyFailure(
         bound.key(),
@@ -66,7 +73,7 @@ public record KeyFailure(
         check.id(),
         history.count(),
         history.sinceMillis(),
-        reported);
+        minimum);
   }
 
   private static boolean isMaintenance(CheckState check) {
@@ -75,44 +82,54 @@ public record KeyFailure(
             || check.id().startsWith(Check.SERVICE_MAINTENANCE));
   }
 
-  /// Returns whether the failure was reported; empty if it does not count.
-  private static Optional<Boolean> ofOwn(StateView view, BoundKey bound, CheckState check) {
-    boolean inGrace =
+  /// Returns the [#minimum]; empty if the failure does not count.
+  private static Optional<Duration> ofOwn(StateView view, BoundKey bound, CheckState check) {
+    boolean excused =
         view.first(BindingTables.OUTPUT_ID, bound.key(), WatchSet.NONE)
-            .filter(row -> GraceOutput.matches(row.output()))
+            .filter(row -> GraceOutput.matches(row.output()) || row.output().startsWith(CANNOT_RUN))
             .isPresent();
     boolean suspended = bound.ownId().isEmpty();
-    return inGrace || suspended ? Optional.empty() : Optional.of(!check.missing());
+    if (excused || suspended) {
+      return Optional.empty();
+    }
+    return view.first(BindingTables.STATUS_ID, bound.key(), WatchSet.NONE)
+        .map(row -> check.missing() ? MIN_UNREPORTED : reportedAt(view, row.index()));
   }
 
   /// As [#ofOwn].
-  private static Optional<Boolean> ofCatalog(StateView view, CheckState state) {
+  private static Optional<Duration> ofCatalog(StateView view, CheckState state) {
     var id = new NodeScopedId(state.node(), state.id());
     Check check = view.first(CatalogTables.CHECK_ID, id, WatchSet.NONE).orElse(null);
-    if (check == null || check.id().equals(Check.SERF_HEALTH)) {
-      return Optional.of(false);
+    if (check == null || state.missing() || check.id().equals(Check.SERF_HEALTH)) {
+      return Optional.of(MIN_UNREPORTED);
     }
     if (GraceOutput.matches(check.output())) {
       return Optional.empty();
     }
+    Optional<Duration> reported = Optional.of(reportedAt(view, check.modifyIndex()));
     if (!check.output().isEmpty() || check.type().isEmpty()) {
-      return Optional.of(true); // checks without a type are written by other programs
+      return reported; // checks without a type are written by other programs
     }
     // An agent registers its checks as critical and without output, also after a restart. A TTL
     // check keeps its status then. Before its first heartbeat it may be in a grace period, and it
     // has an output once it expires.
     return check.type().equals("ttl")
-        ? Optional.of(true).filter(_ -> state.history().count() > 1)
-        : Optional.of(false);
+        ? reported.filter(_ -> state.history().count() > 1)
+        : Optional.of(MIN_WITHOUT_OUTPUT);
+  }
+
+  /// A restored result may be outdated, and its agent needs time to correct it.
+  private static Duration reportedAt(StateView view, long index) {
+    return index < view.restoreIndex() ? MIN_UNREPORTED : Duration.ZERO;
   }
 
   /// The time after which this failure deletes a key with this binding.
   public Duration limit(Binding binding) {
-    if (reported) {
+    if (minimum.isZero()) {
       return binding.deleteAfter();
     }
     Binding.OwnCheck own = binding.own();
     Duration grace = own == null ? Duration.ZERO : own.gracePeriod();
-    return Collections.max(List.of(binding.deleteAfter(), MIN_UNREPORTED.plus(grace)));
+    return Collections.max(List.of(binding.deleteAfter(), minimum.plus(grace)));
   }
 }

@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.consulkv.base.text.FoldedName;
+import org.consulkv.state.Index;
 import org.consulkv.state.StateView;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.CatalogTables.NodeScopedId;
@@ -21,6 +23,7 @@ import org.consulkv.state.kv.Binding.CheckRef;
 import org.consulkv.state.kv.BindingTables;
 import org.consulkv.state.kv.BindingTables.BoundKey;
 import org.consulkv.state.kv.Key;
+import org.consulkv.state.radix.TreeScan;
 import org.consulkv.state.radix.WatchSet;
 
 /// Computes the health of keys for one query, and watches everything that could change it. A check
@@ -28,6 +31,10 @@ import org.consulkv.state.radix.WatchSet;
 ///
 /// Threading: confined to one thread.
 public final class KeyHealthReader {
+  /// The checks of one node that a key inherits. The first ones of [CheckHistory#OF_NODE] decide
+  /// its health, and all of them would cost the product of keys and checks.
+  private static final int MAX_INHERITED = 16;
+
   private final StateView view;
   private final WatchSet watches;
 
@@ -93,7 +100,7 @@ public final class KeyHealthReader {
 
   private List<CheckState> readNamed(CheckRef ref) {
     List<CheckState> checks = new ArrayList<>(ofNode(ref.node()));
-    Optional<CheckHistory> found = find(ref.node(), ref.id());
+    Optional<CheckHistory> found = find(ref.node(), ref.id()).filter(_ -> hasAllowedService(ref));
     checks.add(
         found.map(row -> state(Role.NAMED, row)).orElse(missing(Role.NAMED, ref.node(), ref.id())));
     found
@@ -101,6 +108,16 @@ public final class KeyHealthReader {
         .flatMap(row -> find(ref.node(), Check.SERVICE_MAINTENANCE + row.serviceId()))
         .ifPresent(row -> checks.add(state(Role.INHERITED, row)));
     return checks;
+  }
+
+  /// The check is not watched: its history starts again if its service changes.
+  private boolean hasAllowedService(CheckRef ref) {
+    String allowed = ref.onlyService();
+    return allowed == null
+        || view.first(CatalogTables.CHECK_ID, new NodeScopedId(ref.node(), ref.id()), WatchSet.NONE)
+            .map(Check::serviceName)
+            .filter(service -> service.isEmpty() || FoldedName.same(service, allowed))
+            .isPresent();
   }
 
   private Optional<CheckHistory> find(String node, String id) {
@@ -115,9 +132,13 @@ public final class KeyHealthReader {
     if (view.first(CatalogTables.NODE_NAME, node, watches).isEmpty()) {
       return List.of(missing(Role.INHERITED, node, ""));
     }
-    return view.all(CheckHistory.OF_NODE, node, watches).toList().stream()
-        .map(row -> state(Role.INHERITED, row))
-        .toList();
+    TreeScan<CheckHistory> rows = view.prefix(CheckHistory.OF_NODE, Index.nameKey(node), watches);
+    List<CheckState> checks = new ArrayList<>();
+    for (var row = rows.next(); row != null && checks.size() < MAX_INHERITED; row = rows.next()) {
+      checks.add(state(Role.INHERITED, row));
+    }
+    checks.sort(Comparator.comparing(CheckState::id, FoldedName.ORDER));
+    return checks;
   }
 
   private static CheckState state(Role role, CheckHistory row) {

@@ -17,7 +17,14 @@ public record Binding(List<CheckRef> checks, @Nullable OwnCheck own, Duration de
   public static final int MAX_CHECKS = 16;
 
   /// Names a check of a node or of a service.
-  public record CheckRef(String node, String id) {}
+  ///
+  /// @param onlyService null if the check may belong to any service. Otherwise a check of another
+  ///   service counts as missing, because the caller that named it might not be allowed to read it.
+  public record CheckRef(String node, String id, @Nullable String onlyService) {
+    public CheckRef(String node, String id) {
+      this(node, id, null);
+    }
+  }
 
   /// A check that exists only for its key, and is not in the catalog.
   ///

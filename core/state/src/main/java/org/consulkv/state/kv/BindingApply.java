@@ -76,15 +76,13 @@ public final class BindingApply {
   static KvOutcome report(Transaction txn, ExtendedKvCommand.Report report) {
     for (ExtendedKvCommand.CheckResult result : report.results()) {
       txn.first(BindingTables.OWN_CHECK, new NodeScopedId(report.node(), result.ownId()))
-          .ifPresent(bound -> store(txn, bound.key(), result.status(), result.output()));
+          .ifPresent(bound -> store(txn, bound.key(), result.statusFor(bound), result.output()));
     }
     return KvOutcome.DONE;
   }
 
   private static void store(Transaction txn, Key key, String status, String output) {
-    if (!status.isEmpty()) {
-      storeStatus(txn, key, status, output);
-    }
+    storeStatus(txn, key, status, output);
     if (!txn.first(BindingTables.OUTPUT_ID, key).map(OwnOutput::output).orElse("").equals(output)) {
       txn.put(BindingTables.OUTPUTS, new OwnOutput(key, output, txn.index()));
     }

@@ -30,8 +30,15 @@ public sealed interface ExtendedKvCommand extends Command {
   }
 
   /// @param ownId see [BindingTables.BoundKey#ownId]
-  /// @param status empty to change only the output, as in a grace period
-  record CheckResult(String ownId, String status, String output) {}
+  /// @param status empty for a failure in the grace period
+  record CheckResult(String ownId, String status, String output) {
+    /// The status to store. A grace period starts again with the agent, and a key that passed
+    /// before must not stay passing while its probes fail.
+    public String statusFor(BindingTables.BoundKey bound) {
+      Binding.OwnCheck own = bound.binding().own();
+      return status.isEmpty() && own != null ? own.initialStatus() : status;
+    }
+  }
 
   /// Restarts the TTL of a key without changing its entry.
   ///

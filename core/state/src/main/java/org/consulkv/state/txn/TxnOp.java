@@ -40,6 +40,10 @@ public sealed interface TxnOp {
       this(verb, key, value, flags, index, session, Duration.ZERO);
     }
 
+    public KvOp withBinding(Binding other) {
+      return new KvOp(verb, key, value, flags, index, session, ttl, other);
+    }
+
     boolean startsTtl() {
       return verb == KvVerb.RENEW || !ttl.isZero();
     }

@@ -72,7 +72,11 @@ public final class CommandGen {
             new ExtendedKvCommand.Bind(
                 kv.key(),
                 new Binding(
-                    gen.list(3, () -> new Binding.CheckRef(text(gen), text(gen))),
+                    gen.list(
+                        3,
+                        () ->
+                            new Binding.CheckRef(
+                                text(gen), text(gen), gen.onceIn(2) ? null : text(gen))),
                     gen.onceIn(2)
                         ? null
                         : new Binding.OwnCheck(
