@@ -52,7 +52,9 @@ class BoundedApplyTest {
 
     driver.register("n", checks(100, ""));
 
-    assertThat(changes.get()).isEqualTo(200);
+    assertThat(changes.get())
+        .as("a row for each check, its history, and each service")
+        .isEqualTo(300);
   }
 
   @Test

@@ -15,10 +15,14 @@ import org.junit.jupiter.api.Test;
 /// Equal reads share one evaluation and one encoded response. A read that is compared by identity
 /// still gives correct answers, so no other test would notice that each client costs an evaluation.
 class SharedReadsTest {
-  private static final Map<String, String> NOT_SHARED =
+  private static final Map<String, String> EXCEPTIONS =
       Map.of(
-          "CatalogLookup", "DNS never waits, and has a cache of its own",
-          "Changes", "each secondary datacenter sends another digest");
+          "CatalogLookup",
+          "DNS never waits, and has a cache of its own",
+          "Changes",
+          "each secondary datacenter sends another digest",
+          "PassingChanges",
+          "is shared nevertheless: all requests to an agent use one PassingSets");
 
   @Test
   void readsAreComparedByValue() {
@@ -32,7 +36,7 @@ class SharedReadsTest {
         .filteredOn(read -> !hasValueEquality(read, new HashSet<>()))
         .map(JavaClass::getSimpleName)
         .as("reads that are no records, or have a component without equals")
-        .containsExactlyInAnyOrderElementsOf(NOT_SHARED.keySet());
+        .containsExactlyInAnyOrderElementsOf(EXCEPTIONS.keySet());
   }
 
   private static boolean hasValueEquality(JavaClass type, Set<JavaClass> seen) {
