@@ -357,6 +357,20 @@ class KvBindingTest {
     assertThat(api.send(token, "GET", "/v1/kv/k?passing", "").status()).isEqualTo(200);
   }
 
+  @Test
+  void showsTheNameOfAMissingCheckOnlyToThoseWhoMayReadAllServices() {
+    String nodes = KEYS + "node_prefix \"\" { policy = \"read\" }\n";
+    String services = nodes + "service_prefix \"\" { policy = \"read\" }";
+    put("/v1/kv/k?check=n2/service:secret", "v");
+
+    for (String target : List.of("/v1/kv-health/k", "/v1/kv/k?details")) {
+      assertThat(api.send(api.token(nodes), "GET", target, "").text())
+          .contains("Filtered")
+          .doesNotContain("secret");
+      assertThat(api.send(api.token(services), "GET", target, "").text()).contains("secret");
+    }
+  }
+
   private void registerPassingCheckOf(String service) {
     String body =
         "{'Node':'n3','Address':'10.0.0.3','Service':{'ID':'s','Service':'NAME'},'Check':"

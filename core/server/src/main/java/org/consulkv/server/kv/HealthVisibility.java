@@ -9,6 +9,7 @@ import org.consulkv.server.access.ResultFilter;
 import org.consulkv.server.catalog.CatalogPermissions;
 import org.consulkv.state.health.HealthReport;
 import org.consulkv.state.health.HealthReport.CheckReport;
+import org.jspecify.annotations.Nullable;
 
 /// Decides how much of a key's health a caller sees who may read the key. Status and time are
 /// always shown. A check needs the permissions of the health endpoints, and the definition of the
@@ -40,7 +41,7 @@ public enum HealthVisibility {
     boolean filtered = false;
     for (CheckReport check : report.checks()) {
       String node = check.state().node();
-      if (!CatalogPermissions.mayReadCheck(caller, node, check.service())) {
+      if (!mayRead(caller, node, check.service())) {
         filtered = true;
       } else if (check.definition().isEmpty()) {
         shown.add(check);
@@ -52,5 +53,12 @@ public enum HealthVisibility {
     }
     return new HealthReport(
         report.status(), report.sinceMillis(), report.deleteAfter(), shown, filtered);
+  }
+
+  private static boolean mayRead(Authorizer caller, String node, @Nullable String service) {
+    return service == null
+        ? caller.allows(Resource.SERVICE, Access.READ)
+            && CatalogPermissions.mayReadCheck(caller, node, "")
+        : CatalogPermissions.mayReadCheck(caller, node, service);
   }
 }

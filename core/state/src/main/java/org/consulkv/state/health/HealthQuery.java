@@ -11,6 +11,7 @@ import org.consulkv.state.catalog.CatalogTables.NodeScopedId;
 import org.consulkv.state.health.HealthReport.CheckReport;
 import org.consulkv.state.health.KeyHealth.CheckState;
 import org.consulkv.state.health.KeyHealth.Role;
+import org.consulkv.state.kv.Binding;
 import org.consulkv.state.kv.Binding.OwnCheck;
 import org.consulkv.state.kv.BindingTables;
 import org.consulkv.state.kv.BindingTables.BoundKey;
@@ -104,7 +105,9 @@ public final class HealthQuery {
             .map(check ->
                 own != null && check.role() == Role.OWN
                     ? ownCheck(bound.key(), own, check)
-                    : catalogChecks.computeIfAbsent(check, this::catalogCheck))
+                    : check.missing()
+                        ? missing(bound.binding(), check)
+                        : catalogChecks.computeIfAbsent(check, this::catalogCheck))
             .toList();
     return HealthReport.of(health, checks);
   }
@@ -118,12 +121,24 @@ public final class HealthQuery {
   }
 
   private CheckReport catalogCheck(CheckState state) {
-    String missing = "The " + (state.id().isEmpty() ? "node" : "check") + " is not in the catalog";
-    return view.first(CatalogTables.CHECK_ID, new NodeScopedId(state.node(), state.id()), watches)
-        .filter(_ -> !state.missing())
+    var id = new NodeScopedId(state.node(), state.id());
+    return view.first(CatalogTables.CHECK_ID, id, watches)
         .map(check ->
             new CheckReport(
                 state, check.serviceName(), check.type(), "", Bytes.EMPTY, check.output()))
-        .orElseGet(() -> new CheckReport(state, "", "", "", Bytes.EMPTY, missing));
+        .orElseGet(() -> missing(Binding.NONE, state));
+  }
+
+  /// The ID of a missing check usually names its service, so it is as secret as the check.
+  private static CheckReport missing(Binding binding, CheckState state) {
+    boolean isNode = state.id().isEmpty();
+    String service = isNode ? "" : null;
+    for (Binding.CheckRef ref : binding.checks()) {
+      if (ref.node().equals(state.node()) && ref.id().equals(state.id())) {
+        service = ref.onlyService();
+      }
+    }
+    String output = "The " + (isNode ? "node" : "check") + " is not in the catalog";
+    return new CheckReport(state, service, "", "", Bytes.EMPTY, output);
   }
 }

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import org.consulkv.ports.Bytes;
 import org.consulkv.state.health.KeyHealth.CheckState;
+import org.jspecify.annotations.Nullable;
 
 /// The health of a key with the outputs of its checks, for display.
 ///
@@ -18,12 +19,13 @@ public record HealthReport(
   /// A key without checks.
   public static final HealthReport UNCHECKED = of(KeyHealth.UNCHECKED, List.of());
 
-  /// @param service the name of the service that it checks; empty if there is none
+  /// @param service the name of the service that it checks; empty if there is none, and null for a
+  ///   missing check that may belong to any
   /// @param target empty unless it is the key's own check
   /// @param definition JSON; empty unless it is the key's own check
   public record CheckReport(
       CheckState state,
-      String service,
+      @Nullable String service,
       String type,
       String target,
       Bytes definition,
