@@ -61,19 +61,13 @@ final class CheckApply {
   /// not see the former outputs.
   private static void recordStatus(Transaction txn, @Nullable Check old, Check check) {
     boolean continues = old != null && FoldedName.same(old.serviceName(), check.serviceName());
-    if (old != null
-        && continues
-        && old.status().equals(check.status())
-        && old.serviceId().equals(check.serviceId())) {
-      return;
-    }
     StatusHistory history = continues ? CheckHistory.of(txn, check) : StatusHistory.EMPTY;
-    if (history.differsFrom(check.status())) {
-      history = history.with(txn.timeMillis(), check.status(), check.output());
+    StatusHistory updated = history.after(txn.timeMillis(), check.status(), check.output());
+    if (old == null || !updated.equals(history) || !old.serviceId().equals(check.serviceId())) {
+      txn.put(
+          CheckHistory.TABLE,
+          new CheckHistory(check.node(), check.id(), check.serviceId(), updated, txn.index()));
     }
-    txn.put(
-        CheckHistory.TABLE,
-        new CheckHistory(check.node(), check.id(), check.serviceId(), history, txn.index()));
   }
 
   private static Optional<CheckHistory> historyOf(Transaction txn, Check check) {

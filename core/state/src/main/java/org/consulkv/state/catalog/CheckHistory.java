@@ -9,7 +9,8 @@ import org.consulkv.state.catalog.CatalogTables.NodeScopedId;
 import org.consulkv.state.radix.WatchSet;
 
 /// The changes of a check's status. Each [Check] has one such row, which new output alone does not
-/// change. So a query that needs only the status watches this row.
+/// change, except for the first reason of a failure. So a query that needs only the status watches
+/// this row.
 ///
 /// @param serviceId empty for a check of the node
 public record CheckHistory(

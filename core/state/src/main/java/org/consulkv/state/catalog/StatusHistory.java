@@ -64,6 +64,22 @@ public record StatusHistory(List<StatusChange> changes, long count) {
     return new StatusHistory(latest, count + 1);
   }
 
+  /// Records a result. Another status is a change. The same status adds nothing, except that a
+  /// critical check without output gets its reason: checks start like that, before their first
+  /// probe.
+  public StatusHistory after(long timeMillis, String status, String output) {
+    if (differsFrom(status)) {
+      return with(timeMillis, status, output);
+    }
+    StatusChange last = changes.getFirst();
+    if (!status.equals(Check.CRITICAL) || !last.output().isEmpty()) {
+      return this;
+    }
+    List<StatusChange> completed = new ArrayList<>(changes);
+    completed.set(0, new StatusChange(last.timeMillis(), status, shortened(output)));
+    return new StatusHistory(completed, count);
+  }
+
   /// Keeps both ends: the start names the target, and the end the cause.
   private static String shortened(String output) {
     if (output.length() <= MAX_OUTPUT_LENGTH) {

@@ -91,11 +91,9 @@ public final class BindingApply {
   private static void storeStatus(Transaction txn, Key key, String status, String output) {
     Optional<OwnStatus> old = txn.first(BindingTables.STATUS_ID, key);
     StatusHistory history = old.map(OwnStatus::history).orElse(StatusHistory.EMPTY);
-    if (history.differsFrom(status)) {
-      history = history.with(txn.timeMillis(), status, output);
-      txn.put(BindingTables.STATUSES, new OwnStatus(key, history, true, txn.index()));
-    } else if (old.filter(OwnStatus::reported).isEmpty()) {
-      txn.put(BindingTables.STATUSES, new OwnStatus(key, history, true, txn.index()));
+    StatusHistory updated = history.after(txn.timeMillis(), status, output);
+    if (!updated.equals(history) || old.filter(OwnStatus::reported).isEmpty()) {
+      txn.put(BindingTables.STATUSES, new OwnStatus(key, updated, true, txn.index()));
     }
   }
 

@@ -16,10 +16,13 @@ import org.consulkv.ports.Bytes;
 import org.consulkv.state.Command;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.Stamp;
+import org.consulkv.state.StateView;
 import org.consulkv.state.TestStore;
 import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.Check;
+import org.consulkv.state.catalog.CheckHistory;
 import org.consulkv.state.catalog.Service;
+import org.consulkv.state.catalog.StatusHistory;
 import org.consulkv.state.health.KeyHealthReader;
 import org.consulkv.state.history.HistoryCommand;
 import org.consulkv.state.history.HistoryPoint;
@@ -359,6 +362,31 @@ class BindingApplyTest {
 
     assertThat(KeyHealthReader.of(store.store.snapshot(), WatchSet.NONE).health(KEY).isPassing())
         .isTrue();
+  }
+
+  @Test
+  void keepsTheReasonOfTheFirstFailureOfAnOwnAndANamedCheck() {
+    var store = new TestStore();
+    var binding = new Binding(List.of(), own("n1", "x:1", Check.CRITICAL), Duration.ZERO);
+    store.apply(write(KEY, Duration.ZERO, binding));
+    String id = bound(store, KEY).orElseThrow().ownId();
+    Check named = TestStore.check("n1", "c", "db", Check.CRITICAL);
+
+    for (String output : List.of("", "refused", "timeout")) {
+      store.register(
+          "n1", Service.of("n1", "db", "db", 0), named.withResult(Check.CRITICAL, output));
+      store.apply(
+          new ExtendedKvCommand.Report(
+              "n1", List.of(new ExtendedKvCommand.CheckResult(id, Check.CRITICAL, output))));
+    }
+
+    StateView view = store.store.snapshot();
+    StatusHistory own =
+        view.first(BindingTables.STATUS_ID, KEY, WatchSet.NONE).orElseThrow().history();
+    for (StatusHistory history : List.of(own, CheckHistory.of(view, named))) {
+      assertThat(history.count()).isOne();
+      assertThat(history.changes().getFirst().output()).isEqualTo("refused");
+    }
   }
 
   @Test
