@@ -3,6 +3,7 @@ package org.consulkv.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.consulkv.http.RunningApi.MANAGEMENT;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.stream.Collectors;
@@ -75,6 +76,53 @@ class KvSyncRoutesTest {
       assertThat(agents.abroad.store.keys()).isEqualTo(1000);
       assertThat(client.put("/v1/kv-sync/q/", body).answer().text())
           .contains("does not start with the prefix");
+    }
+  }
+
+  @Test
+  void watchersSeeTenThousandKeysAtOnce() throws IOException {
+    int count = 10_000;
+    String body =
+        IntStream.range(0, count)
+            .mapToObj(i -> "{\"Key\":\"p/" + i + "\",\"Value\":\"" + "AAAA".repeat(25) + "\"}")
+            .collect(Collectors.joining(",", "{\"Delete\":[\"p/old\"],\"Set\":[", "]}"));
+    try (var agents = new ForwardingCluster();
+        RawClient writer = agents.toClientAgent();
+        RawClient blocking = agents.toClientAgent()) {
+      writer.put("/v1/kv/p/old", "").answer();
+      long before = agents.leader.index();
+      try (var changes = stream(agents, "recurse");
+          var passing = stream(agents, "recurse&passing");
+          var results = stream(agents, "keys")) {
+        assertThat(changes.nextState()).containsExactly("p/old");
+        assertThat(passing.nextState()).containsExactly("p/old");
+        assertThat(results.next("result").path("Result")).hasSize(1);
+        blocking.get("/v1/kv/p/?recurse&index=" + before);
+
+        String synced = writer.put("/v1/kv-sync/p/?cas=" + before, body).answer().text();
+        long index = StreamClient.JSON.readTree(synced).path("Index").asLong();
+        assertThat(index).as("parts were staged").isGreaterThan(before + 2);
+        Answer list = blocking.answer();
+        assertThat(list.header("X-Consul-Index")).isEqualTo(Long.toString(index));
+        assertThat(StreamClient.JSON.readTree(list.text()).size()).isEqualTo(count);
+        assertThat(results.next("result").path("Result").size()).isEqualTo(count);
+        assertOneGroup(changes, count + 1, index);
+        assertOneGroup(passing, count + 1, index);
+      }
+    }
+  }
+
+  private static StreamClient stream(ForwardingCluster agents, String query) throws IOException {
+    return new StreamClient(
+        agents.toClientAgent(), "/v1/kv/p/?wait=5m&" + query, StreamClient.NDJSON);
+  }
+
+  private static void assertOneGroup(StreamClient stream, int size, long index) throws IOException {
+    for (int position = 0; position < size; position++) {
+      JsonNode event = stream.next();
+      assertThat(event.path("Index").asLong()).isEqualTo(index);
+      assertThat(event.path("Position").asInt(-1)).isEqualTo(position);
+      assertThat(event.path("Last").asBoolean()).isEqualTo(position == size - 1);
     }
   }
 }
