@@ -1,5 +1,6 @@
 package org.consulkv.http;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -121,10 +122,12 @@ final class TestNetwork implements ServerDirectory, RpcClient {
       throw new RpcException(Reason.UNREACHABLE, "there is nobody at " + to);
     }
     RpcStreamHandler handler = other.stream(method).orElseThrow();
+    // As on a real connection, the whole request is sent before the response is read.
+    InputStream sent = new ByteArrayInputStream(request.readAllBytes());
     Pipe answer = Pipe.open(); // any thread may read it
     Thread.startVirtualThread(() -> {
       try (OutputStream out = Channels.newOutputStream(answer.sink())) {
-        handler.answer(request, out);
+        handler.answer(sent, out);
       } catch (IOException e) {
         throw new AssertionError(e);
       }

@@ -6,6 +6,7 @@ import org.consulkv.node.acl.Authenticator;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.server.access.Caller;
 import org.consulkv.server.access.Denial;
+import org.consulkv.server.access.Permission;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
 import org.consulkv.server.json.JsonReader;
@@ -70,6 +71,21 @@ public final class RequestBudget {
           .orElse(GRANTED)
           .handle((_, _) -> isKnownToHavePermission(access, secret));
     }
+  }
+
+  /// Completes with whether this agent knows that the caller passes the route's [Guard], and never
+  /// fails.
+  public static CompletableFuture<Boolean> passesGuard(ApiCall call) {
+    Authenticator access = call.api().access();
+    if (!access.isEnabled()) {
+      return CompletableFuture.completedFuture(true);
+    }
+    String secret = call.effectiveToken();
+    Permission needed = call.guard().permission().apply(call);
+    return hasAnyPermission(call)
+        .thenApply(any ->
+            any && needed.isGrantedBy(access.authenticate(secret, AuditTrail.NONE).authorizer()))
+        .exceptionally(_ -> false); // the agent that executes the request reports the error
   }
 
   private static boolean isKnownToHavePermission(Authenticator access, String secret) {

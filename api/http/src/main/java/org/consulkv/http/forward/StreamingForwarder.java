@@ -5,9 +5,13 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.SequenceInputStream;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import org.consulkv.http.call.ApiCall;
+import org.consulkv.http.call.RequestBudget;
 import org.consulkv.http.call.Route;
 import org.consulkv.http.listener.Response;
 import org.consulkv.node.router.Router;
@@ -19,10 +23,16 @@ import org.consulkv.server.error.ErrorKind;
 /// Forwards requests with a long body or response as streams. Each uses its own connection to the
 /// other agent, so their number is limited; further requests wait.
 ///
+/// A client decides how long its upload takes. So uploads do not share the limit of long responses,
+/// nor that of another route, and those that may be denied have one of their own.
+///
 /// Threading: thread-safe.
 final class StreamingForwarder {
-  /// Well below the number of connections that a server accepts from one address.
-  private static final int MAX_CONCURRENT = 32;
+  /// With the uploads, well below the number of connections that a server accepts from one address.
+  private static final int MAX_RESPONSES = 32;
+
+  /// For each route.
+  private static final int MAX_UPLOADS = 8;
 
   /// Largest response to an upload, which is a short message.
   private static final int MESSAGE_BYTES = 1 << 20;
@@ -30,7 +40,9 @@ final class StreamingForwarder {
   private final Router router;
   private final ReadYourWrites readYourWrites;
   private final Executor mayBlock;
-  private final Semaphore permits = new Semaphore(MAX_CONCURRENT, true);
+  private final Semaphore responses = new Semaphore(MAX_RESPONSES, true);
+  private final Semaphore unverifiedUploads = new Semaphore(MAX_UPLOADS, true);
+  private final Map<String, Semaphore> uploadsByRoute = new ConcurrentHashMap<>();
 
   StreamingForwarder(Router router, ReadYourWrites readYourWrites, Executor mayBlock) {
     this.readYourWrites = readYourWrites;
@@ -44,13 +56,24 @@ final class StreamingForwarder {
     InputStream known = new ByteArrayInputStream(head.concat(request.body()).shared());
     InputStream whole =
         call.streamsBody() ? new SequenceInputStream(known, call.exchange().bodyStream()) : known;
-    mayBlock.execute(() -> relay(call, place, whole));
+    call.follow(
+        permitsFor(call), permits -> mayBlock.execute(() -> relay(call, place, whole, permits)));
+  }
+
+  private CompletableFuture<Semaphore> permitsFor(ApiCall call) {
+    if (!call.streamsBody()) {
+      return CompletableFuture.completedFuture(responses);
+    }
+    Semaphore uploads =
+        uploadsByRoute.computeIfAbsent(call.route().path(), _ -> new Semaphore(MAX_UPLOADS, true));
+    return RequestBudget.passesGuard(call)
+        .thenApply(passes -> passes ? uploads : unverifiedUploads);
   }
 
   /// @param whole the request with its body; repeatable unless the body is streamed
-  private void relay(ApiCall call, Destination place, InputStream whole) {
+  private void relay(ApiCall call, Destination place, InputStream whole, Semaphore permits) {
     try (whole) {
-      StreamedResponse answer = new StreamedResponse(place, whole);
+      StreamedResponse answer = new StreamedResponse(place, whole, permits);
       try {
         call.send(answer.reply(call, place));
       } catch (IOException | RuntimeException e) {
@@ -70,10 +93,12 @@ final class StreamingForwarder {
 
   /// The other agent's response, which is relayed while it arrives.
   private final class StreamedResponse implements Response.LongBody {
+    private final Semaphore permits;
     private final InputStream in;
     private boolean closed;
 
-    StreamedResponse(Destination place, InputStream whole) throws IOException {
+    StreamedResponse(Destination place, InputStream whole, Semaphore permits) throws IOException {
+      this.permits = permits;
       permits.acquireUninterruptibly();
       try {
         in = router.exchange(place, ApiCalls.API_STREAM.name(), whole);

@@ -4,26 +4,37 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import java.io.IOException;
 import java.io.InputStream;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// A request's body as a stream. Reading from the socket pauses while the reader is behind.
+/// A request's body as a stream. Reading from the socket pauses while the reader is behind. Reading
+/// fails if the client is too slow, because the reader may hold a connection to a server.
 ///
 /// Threading: one reader, on a thread that may block; filled by the connection's event loop.
 /// Guarded by its own monitor.
 final class BodyStream extends InputStream {
+  /// The client must send this much within each timeout, so that single bytes do not extend it.
+  private static final int PROGRESS_BYTES = 64 << 10;
+
   private final Channel channel;
+  private final Duration timeout;
   private final Runnable onRoom;
   private final ArrayDeque<byte[]> chunks = new ArrayDeque<>();
   private int position;
   private long buffered;
+  private long recentBytes;
+  private long waitedNanos; // for the recent bytes
   private boolean ended;
   private boolean incomplete;
   private boolean discarding;
 
   /// @param onRoom called on the channel's event loop when the buffer has room again
-  BodyStream(Channel channel, Runnable onRoom) {
+  /// @param timeout how long the reader waits for [#PROGRESS_BYTES]
+  BodyStream(Channel channel, Runnable onRoom, Duration timeout) {
+    this.timeout = timeout;
     this.channel = channel;
     this.onRoom = onRoom;
   }
@@ -37,6 +48,7 @@ final class BodyStream extends InputStream {
     content.readBytes(chunk);
     chunks.add(chunk);
     buffered += chunk.length;
+    recentBytes += chunk.length;
     notifyAll();
     return hasRoom();
   }
@@ -92,9 +104,23 @@ final class BodyStream extends InputStream {
   }
 
   private byte @Nullable [] awaitChunk() throws IOException {
+    if (recentBytes >= PROGRESS_BYTES) {
+      recentBytes = 0;
+      waitedNanos = 0;
+    }
     while (chunks.isEmpty() && !ended && !incomplete) {
+      if (waitedNanos >= timeout.toNanos()) {
+        throw new IOException(
+            "the client sent less than "
+                + (PROGRESS_BYTES >> 10)
+                + " KiB in "
+                + timeout.toSeconds()
+                + " s");
+      }
+      long startNanos = System.nanoTime();
       try {
-        wait();
+        TimeUnit.NANOSECONDS.timedWait(this, timeout.toNanos() - waitedNanos);
+        waitedNanos += System.nanoTime() - startNanos;
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         throw new IOException("interrupted while reading a request body", e);

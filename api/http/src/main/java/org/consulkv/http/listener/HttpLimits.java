@@ -68,7 +68,8 @@ public final class HttpLimits {
   public static final int MESSAGE_CHARS = 8192;
 
   /// How long a client may read nothing of a streamed response, which keeps a state snapshot in
-  /// memory. The same as nginx's `send_timeout`; Consul has no such limit.
+  /// memory. The same as nginx's `send_timeout`; Consul has no such limit. It is also the timeout
+  /// of a [BodyStream].
   public static final Duration STALLED_CLIENT = Duration.ofSeconds(60);
 
   /// Shorter response bodies are not compressed.

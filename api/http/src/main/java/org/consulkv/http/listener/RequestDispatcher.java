@@ -33,7 +33,9 @@ final class RequestDispatcher {
       return;
     }
     if (handler.streamsBody()) {
-      exchange.streamedBody(new BodyStream(connection.channel(), connection::updateReading));
+      exchange.streamedBody(
+          new BodyStream(
+              connection.channel(), connection::updateReading, HttpLimits.STALLED_CLIENT));
     } else if (HttpUtil.isContentLengthSet(request)
         || HttpUtil.isTransferEncodingChunked(request)) {
       long declared = HttpUtil.getContentLength(request, -1L);
