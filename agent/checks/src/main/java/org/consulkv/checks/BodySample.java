@@ -59,6 +59,10 @@ final class BodySample {
     return shortfall;
   }
 
+  synchronized int length() {
+    return bytes.size();
+  }
+
   synchronized String text() {
     return bytes.toString(StandardCharsets.UTF_8);
   }

@@ -92,6 +92,11 @@ public record HttpExpectations(
                 .collect(Collectors.joining(", ", "expected status ", "")));
   }
 
+  /// The most work that [#bodyProblem] can take: the cost of the patterns times the body's length.
+  long searchWork(BodySample body) {
+    return ((long) RegexLimits.check(expectBody) + RegexLimits.check(rejectBody)) * body.length();
+  }
+
   /// Why a body fails; empty if it passes. This can take long, and must not run on an event loop.
   Optional<String> bodyProblem(BodySample body) {
     String text = body.text();

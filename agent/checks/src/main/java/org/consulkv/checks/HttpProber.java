@@ -175,7 +175,10 @@ final class HttpProber implements Prober {
       synchronized (this) {
         body = sample;
         if (body != null && !cancelled) {
-          search = network.search(() -> end(evaluate(answer, () -> expected.bodyProblem(body))));
+          search =
+              network.search(
+                  expected.searchWork(body),
+                  () -> end(evaluate(answer, () -> expected.bodyProblem(body))));
         }
       }
       if (body == null) {

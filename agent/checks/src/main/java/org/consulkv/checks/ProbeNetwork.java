@@ -25,12 +25,14 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/// Network access for probes: one event loop, threads for name lookups, and one that searches
-/// bodies.
+/// Network access for probes: one event loop, threads for name lookups, and two that search bodies.
 ///
 /// Threading: thread-safe.
 final class ProbeNetwork implements AutoCloseable {
   private static final int SAMPLES_LIMIT_BYTES = 16 << 20;
+
+  /// In units of [HttpExpectations#searchWork].
+  private static final long CHEAP_SEARCH_WORK = 1 << 22;
 
   private final Semaphore sampleBytes = new Semaphore(SAMPLES_LIMIT_BYTES);
   private final boolean epoll = Epoll.isAvailable();
@@ -40,15 +42,8 @@ final class ProbeNetwork implements AutoCloseable {
           new DefaultThreadFactory("checks", true),
           epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
   private final HostResolver hostResolver = new HostResolver();
-  private final ThreadPoolExecutor searches =
-      new ThreadPoolExecutor(
-          1,
-          1,
-          0,
-          TimeUnit.SECONDS,
-          new LinkedBlockingQueue<>(),
-          new DefaultThreadFactory("check-patterns", true),
-          new ThreadPoolExecutor.DiscardPolicy());
+  private final ThreadPoolExecutor cheapSearches = oneThread("check-patterns");
+  private final ThreadPoolExecutor expensiveSearches = oneThread("check-patterns-long");
   private final TlsContexts tls;
 
   ProbeNetwork(Supplier<CheckTls> sharedTls) {
@@ -69,10 +64,24 @@ final class ProbeNetwork implements AutoCloseable {
   }
 
   /// Searches a body outside the event loop, where it would delay all other probes. Cancelling
-  /// removes a search that has not started, so that at most one per check is waiting.
-  Prober.Running search(Runnable task) {
+  /// removes a search that has not started, so that at most one per check is waiting. A search can
+  /// take seconds, so expensive ones wait only for each other; otherwise one check could make all
+  /// others time out.
+  Prober.Running search(long work, Runnable task) {
+    ThreadPoolExecutor searches = work <= CHEAP_SEARCH_WORK ? cheapSearches : expensiveSearches;
     searches.execute(task);
     return () -> searches.remove(task);
+  }
+
+  private static ThreadPoolExecutor oneThread(String name) {
+    return new ThreadPoolExecutor(
+        1,
+        1,
+        0,
+        TimeUnit.SECONDS,
+        new LinkedBlockingQueue<>(),
+        new DefaultThreadFactory(name, true),
+        new ThreadPoolExecutor.DiscardPolicy());
   }
 
   /// For TCP connections, without a connect timeout.
@@ -103,7 +112,8 @@ final class ProbeNetwork implements AutoCloseable {
   @Override
   public void close() {
     var _ = loop.shutdownGracefully(0, 1, TimeUnit.SECONDS);
-    searches.shutdownNow();
+    cheapSearches.shutdownNow();
+    expensiveSearches.shutdownNow();
     hostResolver.close();
   }
 }
