@@ -48,7 +48,7 @@ final class Contents {
     }
     byte[] content = Files.readAllBytes(file);
     try {
-      flatten(name.substring(0, name.lastIndexOf('.')), format.get().parse(content), origin, 0);
+      flatten(Format.stem(name), format.get().parse(content), origin, 0);
     } catch (MalformedFile e) {
       throw new CommandError("Error! " + origin + ":" + e.getMessage());
     }

@@ -7,7 +7,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.stream.Stream;
 import org.consulkv.cli.command.CommandError;
@@ -21,6 +23,23 @@ public final class DirectoryReader {
   private final boolean followLinks;
   private final boolean expand;
   private final Contents contents = new Contents();
+  private final Set<String> excludedStems = new HashSet<>();
+
+  /// A directory that is copied to keys.
+  ///
+  /// @param values by their relative names
+  /// @param excludedStems the keys or folders that excluded files would have been expanded to
+  public record Source(SortedMap<String, byte[]> values, Set<String> excludedStems) {
+    /// Whether a key may come from an excluded file.
+    public boolean isOfExcludedFile(String name) {
+      for (int end = name.length(); end > 0; end = name.lastIndexOf('/', end - 1)) {
+        if (excludedStems.contains(name.substring(0, end))) {
+          return true;
+        }
+      }
+      return false;
+    }
+  }
 
   private DirectoryReader(Path root, Exclusions exclusions, boolean followLinks, boolean expand) {
     this.root = root;
@@ -32,13 +51,11 @@ public final class DirectoryReader {
   /// Reads a directory that is copied to keys. Follows links to its own files.
   ///
   /// @param expand whether JSON, YAML and properties files become one value per scalar
-  /// @return the values by their relative names
   /// @throws CommandError if a file is malformed or cannot be a key
-  public static SortedMap<String, byte[]> source(Path root, Exclusions exclusions, boolean expand)
-      throws IOException {
+  public static Source source(Path root, Exclusions exclusions, boolean expand) throws IOException {
     var reader = new DirectoryReader(root, exclusions, true, expand);
     reader.read(root, "");
-    return reader.contents.values();
+    return new Source(reader.contents.values(), reader.excludedStems);
   }
 
   /// Reads a directory that keys are copied to. It need not exist, and must not contain links.
@@ -55,6 +72,9 @@ public final class DirectoryReader {
     for (Path file : list(directory)) {
       String name = folder + file.getFileName();
       if (exclusions.contains(name)) {
+        if (expand && Format.of(name).isPresent()) {
+          excludedStems.add(Format.stem(name));
+        }
         continue;
       }
       if (!directory.resolve(file.getFileName().toString()).equals(file)) {

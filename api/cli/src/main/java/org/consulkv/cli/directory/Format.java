@@ -36,6 +36,11 @@ enum Format {
     };
   }
 
+  /// Returns the key or folder that a file of some format is expanded to.
+  static String stem(String name) {
+    return name.substring(0, name.lastIndexOf('.'));
+  }
+
   /// @throws MalformedFile if the content is not in this format, or not in UTF-8
   Node parse(byte[] content) {
     String text = decode(content);
@@ -64,7 +69,7 @@ enum Format {
 
   private static Node json(String text) {
     try {
-      return node(JsonReader.readLocated(text.getBytes(UTF_8)));
+      return node(JsonReader.readLocated(text.getBytes(UTF_8), Node.MAX_PER_FILE));
     } catch (JsonError e) {
       throw new MalformedFile(e.line(), e.text());
     }
@@ -110,6 +115,9 @@ enum Format {
         if (children.put(name, new Node.Scalar(first, parsed.getProperty(name, ""))) != null) {
           throw MalformedFile.duplicate(first, name);
         }
+      }
+      if (children.size() > Node.MAX_PER_FILE) {
+        throw MalformedFile.tooLong(first);
       }
     }
     return new Node.Branch(1, false, children);

@@ -17,4 +17,8 @@ final class MalformedFile extends RuntimeException {
   static MalformedFile tooDeep(int line) {
     return new MalformedFile(line, "more than " + Node.MAX_DEPTH + " levels of nesting");
   }
+
+  static MalformedFile tooLong(int line) {
+    return new MalformedFile(line, "more than " + Node.MAX_PER_FILE + " entries");
+  }
 }

@@ -7,6 +7,10 @@ sealed interface Node {
   /// The greatest number of nested branches.
   int MAX_DEPTH = 100;
 
+  /// The greatest number of entries in the text of a file. Parsers count them, because each takes
+  /// far more memory than its text.
+  int MAX_PER_FILE = 200_000;
+
   /// The line on which the node starts, counted from 1.
   int line();
 

@@ -35,6 +35,7 @@ final class YamlParser {
   private final Iterator<Event> events;
   private final Map<String, Node> anchors = new HashMap<>();
   private int line = 1;
+  private int entries;
   private int mergedEntries;
 
   private YamlParser(String text) {
@@ -126,6 +127,9 @@ final class YamlParser {
     Map<String, Node> merged = new LinkedHashMap<>();
     for (Event event = next(); !(event instanceof CollectionEndEvent); event = next()) {
       int at = line;
+      if (++entries > Node.MAX_PER_FILE) {
+        throw MalformedFile.tooLong(at);
+      }
       Node node = node(event, depth + 1);
       if (isList) {
         children.put(Integer.toString(children.size()), node);

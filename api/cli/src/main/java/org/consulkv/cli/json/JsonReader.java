@@ -29,6 +29,8 @@ public final class JsonReader {
   private int depth;
   private int line = 1;
   private boolean locating;
+  private int maxEntries;
+  private int entries;
 
   private JsonReader(byte[] text, int limit, @Nullable InputStream rest) {
     this.text = text;
@@ -49,10 +51,11 @@ public final class JsonReader {
 
   /// Reads a file that a person wrote: keeps the lines, and refuses duplicate names.
   ///
-  /// @throws JsonError if the text is not exactly one JSON value
-  public static Located readLocated(byte[] text) {
+  /// @throws JsonError if the text is not exactly one JSON value, or has too many entries
+  public static Located readLocated(byte[] text, int maxEntries) {
     JsonReader reader = new JsonReader(text, text.length, null);
     reader.locating = true;
+    reader.maxEntries = maxEntries;
     Located value = reader.located();
     reader.requireEnd();
     return value;
@@ -128,6 +131,9 @@ public final class JsonReader {
 
   private Located located() {
     int _ = skipSpace();
+    if (entries++ > maxEntries) { // the outermost value is no entry
+      throw new JsonError("more than " + maxEntries + " entries", line);
+    }
     return new Located(line, value());
   }
 

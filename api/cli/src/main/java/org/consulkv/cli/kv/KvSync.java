@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandError;
@@ -98,9 +99,13 @@ public final class KvSync extends ClientCommand {
   private int copyToKeys(
       Path directory, Exclusions exclusions, Client client, String prefix, Terminal terminal)
       throws IOException {
-    Map<String, byte[]> files = DirectoryReader.source(directory, exclusions, expand.isOn());
+    DirectoryReader.Source files = DirectoryReader.source(directory, exclusions, expand.isOn());
     SyncedPrefix keys = read(client, prefix, terminal);
-    SyncPlan plan = plan(files, keys.values(), exclusions);
+    SyncPlan plan =
+        plan(
+            files.values(),
+            keys.values(),
+            name -> exclusions.contains(name) || files.isOfExcludedFile(name));
     print(plan, prefix, terminal);
     if (plan.isEmpty() || dryRun.isOn()) {
       return unapplied(plan, keys, terminal);
@@ -115,7 +120,8 @@ public final class KvSync extends ClientCommand {
       throws IOException {
     Map<String, byte[]> included = new HashMap<>(keys.values());
     included.keySet().removeIf(exclusions::contains);
-    SyncPlan plan = plan(included, DirectoryReader.target(directory, exclusions), exclusions);
+    SyncPlan plan =
+        plan(included, DirectoryReader.target(directory, exclusions), exclusions::contains);
     var update = new DirectoryUpdate(directory, plan.writes(), plan.deletions());
     print(plan, directory + "/", terminal);
     if (plan.isEmpty() || dryRun.isOn()) {
@@ -151,8 +157,8 @@ public final class KvSync extends ClientCommand {
   }
 
   private SyncPlan plan(
-      Map<String, byte[]> source, Map<String, byte[]> target, Exclusions exclusions) {
-    SyncPlan plan = SyncPlan.of(source, target, exclusions::contains, prune.isOn());
+      Map<String, byte[]> source, Map<String, byte[]> target, Predicate<String> ignored) {
+    SyncPlan plan = SyncPlan.of(source, target, ignored, prune.isOn());
     if (source.isEmpty() && !plan.isEmpty() && !dryRun.isOn()) {
       throw new CommandError(
           "Error! "

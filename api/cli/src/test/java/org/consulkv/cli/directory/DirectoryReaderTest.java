@@ -12,7 +12,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Properties;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.consulkv.cli.command.CommandError;
 import org.junit.jupiter.api.Test;
@@ -118,6 +121,20 @@ class DirectoryReaderTest {
   }
 
   @Test
+  void limitsTheEntriesOfAFileWhileItIsParsed() throws IOException {
+    String zeros = "[" + "0,".repeat(Node.MAX_PER_FILE) + "0, the end is not parsed";
+    String lines =
+        IntStream.rangeClosed(0, Node.MAX_PER_FILE)
+            .mapToObj(i -> i + "\n")
+            .collect(Collectors.joining());
+    for (var file : Map.of("f.json", zeros, "f.yaml", zeros, "f.properties", lines).entrySet()) {
+      write(file.getKey(), file.getValue());
+      assertRefused("more than 200000 entries");
+      Files.delete(root.resolve(file.getKey()));
+    }
+  }
+
+  @Test
   void limitsTheExpansionOfAliases() throws IOException {
     var text = new StringBuilder("a0: &a0 []\n");
     for (int i = 1; i < 60; i++) {
@@ -148,7 +165,9 @@ class DirectoryReaderTest {
       write(name, "");
     }
     assertThat(read()).containsExactly("a/b/c=", "a/x.md=", "b/c=");
-    assertThat(DirectoryReader.source(root, new Exclusions(true, List.of("*.md", "a/b/")), false))
+    assertThat(
+            DirectoryReader.source(root, new Exclusions(true, List.of("*.md", "a/b/")), false)
+                .values())
         .containsOnlyKeys(".env", "b/c");
   }
 
@@ -178,6 +197,7 @@ class DirectoryReaderTest {
   private List<String> read() throws IOException {
     List<String> entries = new ArrayList<>();
     DirectoryReader.source(root, new Exclusions(false, List.of()), true)
+        .values()
         .forEach((name, value) -> entries.add(name + "=" + new String(value, UTF_8)));
     return entries;
   }

@@ -63,6 +63,16 @@ class KvSyncTest {
   }
 
   @Test
+  void doesNotPruneTheKeysOfAnExcludedFileThatWouldBeExpanded() throws IOException {
+    files("dev.yaml=a: 1", "d/prod.yaml=a: 1", "d/prod.txt=1");
+    keys("dev/a=1", "d/prod/a=2", "d/prod/b/c=2", "d/production=1");
+    assertThat(sync("-prune", "-expand", "-dry-run", "-exclude=prod.*")).isEqualTo(2);
+    assertThat(shell.out().lines())
+        .containsExactly(
+            "delete app/d/production", "Plan at index 7: 0 to create, 0 to change, 1 to delete");
+  }
+
+  @Test
   void aDryRunReportsDriftInItsExitStatus() throws IOException {
     files("a=1");
     keys("a=1", "b=2");
