@@ -10,7 +10,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import org.consulkv.ports.Bytes;
 import org.consulkv.server.TestServer;
 import org.consulkv.server.access.Caller;
@@ -72,13 +75,15 @@ class PassingKeysModelTest {
   }
 
   @SeededTest(runs = 30)
-  void blockingQueriesMissNoChange(Gen gen) {
+  void blockingQueriesMissNoChange(Gen gen) throws InterruptedException {
     var model = new Model();
     List<Follower<?>> followers = new ArrayList<>();
     READS.forEach(read -> followers.add(new Follower<>(model.node, read)));
     for (int step = 0; step < 100; step++) {
       model.change(gen);
-      followers.forEach(Follower::verify);
+      for (Follower<?> follower : followers) {
+        follower.verify();
+      }
     }
   }
 
@@ -131,7 +136,7 @@ class PassingKeysModelTest {
   private static final class Follower<T> implements Waiter<T> {
     private final TestServer node;
     private final Read<T> read;
-    private final List<Runnable> tasks = new ArrayList<>();
+    private final BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
     private final Executor executor = tasks::add;
     private Indexed<T> last;
     private boolean waits;
@@ -142,17 +147,23 @@ class PassingKeysModelTest {
       last = read(node, read);
     }
 
-    void verify() {
-      while (!waits || !tasks.isEmpty()) {
-        if (waits) {
-          tasks.removeFirst().run();
-        } else {
+    /// On a busy machine a filter counts as slow, and another thread answers it. So this waits for
+    /// an answer that is due.
+    void verify() throws InterruptedException {
+      Indexed<T> current = read(node, read);
+      while (true) {
+        if (!waits) {
           waits = true;
           var _ =
               node.server.operations().prepare(Caller.SYSTEM, read).await(last.index(), 1, this);
+          continue;
         }
+        Runnable task = tasks.poll(last.value().equals(current.value()) ? 0 : 30, TimeUnit.SECONDS);
+        if (task == null) {
+          break;
+        }
+        task.run();
       }
-      Indexed<T> current = read(node, read);
       assertThat(last.value()).as("%s", read).isEqualTo(current.value());
       assertThat(last.index()).as("%s", read).isLessThanOrEqualTo(current.index());
     }
