@@ -88,7 +88,7 @@ final class FakeAgent implements Agent {
             timers,
             randomSource,
             AliasSource.NONE,
-            local::report,
+            local,
             () -> CheckTls.SYSTEM);
     registrations =
         new Registrations(

@@ -141,6 +141,7 @@ public final class EmbeddedCluster implements AutoCloseable {
           "the clock moves forward by up to ten years, not by " + amount);
     }
     settle();
+    expireKeyChecks();
     Duration remaining = amount;
     for (int steps = Math.clamp(amount.toSeconds(), 1, MAX_STEPS); steps > 0; steps--) {
       Duration step = remaining.dividedBy(steps);
@@ -150,7 +151,14 @@ public final class EmbeddedCluster implements AutoCloseable {
     }
     Polling.until(
         "keys to expire", () -> run(servers.get(leader()).server(), new TestControls.ExpireKeys()));
+    expireKeyChecks();
     settle();
+  }
+
+  private void expireKeyChecks() {
+    Polling.until(
+        "checks of keys to expire",
+        () -> run(servers.get(leader()).server(), new TestControls.ExpireKeyChecks()));
   }
 
   /// Cuts the link between two servers in both directions, for Raft and for forwarded requests.

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.server.access.Permission;
+import org.consulkv.server.keycheck.KeyCheckMaintenance;
 import org.consulkv.server.kv.LockDelays;
 import org.consulkv.server.log.CommandProposer;
 import org.consulkv.server.operation.Action;
@@ -53,6 +54,17 @@ public final class TestControls {
 
     private static Optional<Duration> nextExpiry(Context context) {
       return KvQueries.nextExpiry(context.component(Store.class).snapshot(), WatchSet.NONE);
+    }
+  }
+
+  /// Runs [KeyCheckMaintenance#expireChecks], and returns whether it has succeeded.
+  public record ExpireKeyChecks() implements Control<Boolean> {
+    @Override
+    public CompletableFuture<Boolean> run(Context context) {
+      return context
+          .component(KeyCheckMaintenance.class)
+          .expireChecks()
+          .handle((_, failure) -> failure == null);
     }
   }
 

@@ -13,6 +13,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
+import java.util.stream.Gatherers;
 import org.consulkv.base.time.Durations;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.Timers;
@@ -103,6 +104,21 @@ public final class KeyCheckMaintenance {
     return Objects.requireNonNullElseGet(term, Term::new)
         .heartbeats
         .heartbeat(bound, own, status, output);
+  }
+
+  /// Starts the TTLs of new checks and ends those that have passed, without waiting for a round. It
+  /// visits all timed keys on the calling thread.
+  public CompletableFuture<?> expireChecks() {
+    Term current = term;
+    if (current == null) {
+      return CompletableFuture.failedFuture(new IllegalStateException("not the leader"));
+    }
+    return CompletableFuture.allOf(
+        state.get().everything(BindingTables.TIMED, WatchSet.NONE).toList().stream()
+            .filter(BoundKey::hasTtlCheck)
+            .gather(Gatherers.windowFixed(STEP_KEYS))
+            .map(keys -> current.heartbeats.expire(keys, _ -> {}))
+            .toArray(CompletableFuture[]::new));
   }
 
   /// The state of one leadership.
