@@ -34,6 +34,10 @@ public final class Client {
     return new Request(config, target, timeout, "PUT", path);
   }
 
+  public boolean hasToken() {
+    return !config.token().isEmpty();
+  }
+
   public Request post(String path) {
     return new Request(config, target, timeout, "POST", path);
   }

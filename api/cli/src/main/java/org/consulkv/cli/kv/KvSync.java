@@ -2,6 +2,7 @@ package org.consulkv.cli.kv;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.math.BigInteger;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.consulkv.cli.client.Client;
+import org.consulkv.cli.client.Response;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.CommandHelp;
@@ -86,6 +88,11 @@ public final class KvSync extends ClientCommand {
     }
     String prefix = folder(KeyArgument.of(arguments.subList(1, 2)));
     var exclusions = new Exclusions(hidden.isOn(), exclude.all());
+    if (toFiles.isOn() && prune.isOn() && !client.hasToken() && controlsAccess(client)) {
+      return terminal.fail(
+          "Error! -to-files -prune needs a token, because an anonymous caller cannot know whether"
+              + " keys are hidden from it");
+    }
     try {
       Path directory = Path.of(arguments.getFirst());
       return toFiles.isOn()
@@ -93,6 +100,13 @@ public final class KvSync extends ClientCommand {
           : copyToKeys(directory, exclusions, client, prefix, terminal);
     } catch (IOException | UncheckedIOException | InvalidPathException e) {
       return terminal.fail(failure() + ": " + e.getMessage() + reason(e));
+    }
+  }
+
+  /// An agent without access control answers this request with status 401.
+  private static boolean controlsAccess(Client client) {
+    try (Response response = client.get("/v1/acl/token/self").send()) {
+      return response.status() != 401;
     }
   }
 
@@ -109,6 +123,12 @@ public final class KvSync extends ClientCommand {
     print(plan, prefix, terminal);
     if (plan.isEmpty() || dryRun.isOn()) {
       return unapplied(plan, keys, terminal);
+    }
+    if (index.isSet() && new BigInteger(keys.index()).compareTo(new BigInteger(index.text())) < 0) {
+      return terminal.fail(
+          "Error! The keys were read at index "
+              + keys.index()
+              + ", before that of -index. Nothing was written.");
     }
     String expected = index.isSet() ? index.text() : keys.index();
     long written = keys.apply(client, plan, expected, message.text());

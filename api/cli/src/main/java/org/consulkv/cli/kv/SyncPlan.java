@@ -55,7 +55,7 @@ record SyncPlan(
       if (values) {
         byte[] none = {};
         LineDiff.ofValues(before.getOrDefault(name, none), writes.getOrDefault(name, none))
-            .forEach(line -> terminal.print("  " + line));
+            .forEach(line -> terminal.print("  " + Quoting.printable(line.replace("\t", "  "))));
       }
     }
   }

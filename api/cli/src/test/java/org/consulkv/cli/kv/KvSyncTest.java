@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 class KvSyncTest {
   private static final String LIST = "GET /v1/kv/app/?recurse=";
+  private static final String OWN_TOKEN = "GET /v1/acl/token/self";
   private static final String INDEX = "X-Consul-Index: 7";
 
   private final FakeAgent agent = new FakeAgent();
@@ -60,6 +61,25 @@ class KvSyncTest {
             "create app/d/new",
             "delete app/old",
             "Success! Synced at index 8: 1 created, 1 changed, 1 deleted");
+  }
+
+  @Test
+  void prunesNoFilesWithoutATokenIfKeysMayBeHidden() throws IOException {
+    files("secret=1");
+    keys("public=1");
+    agent.on(OWN_TOKEN, 403, "ACL not found").on(OWN_TOKEN, 401, "ACL support disabled");
+    assertThat(sync("-to-files", "-prune")).isEqualTo(1);
+    assertThat(root.resolve("secret")).exists();
+    assertThat(sync("-to-files", "-prune")).as("without access control").isZero();
+    assertThat(root.resolve("secret")).doesNotExist();
+  }
+
+  @Test
+  void appliesNoPlanThatWasMadeFromKeysOlderThanTheIndex() throws IOException {
+    files("a=2");
+    keys("a=1");
+    assertThat(sync("-index=8")).isEqualTo(1);
+    assertThat(agent.requests()).containsExactly(LIST);
   }
 
   @Test
@@ -126,9 +146,9 @@ class KvSyncTest {
     assertThat(sync("-prune")).isOne();
     assertThat(shell.err()).contains("DIRECTORY is empty");
     files("a=1");
-    assertThat(sync("-prune", "-to-files")).isOne();
+    assertThat(sync("-prune", "-token=t", "-to-files")).isOne();
     assertThat(shell.err()).contains("PREFIX is empty");
-    assertThat(sync("-prune", "-to-files")).isOne();
+    assertThat(sync("-prune", "-token=t", "-to-files")).isOne();
     assertThat(shell.err()).contains("may not read all keys");
     assertThat(tree()).containsExactly("root/a=1");
     assertThat(agent.requests()).containsOnly(LIST);
@@ -139,16 +159,16 @@ class KvSyncTest {
     files("a=old", "a.tmp=1", "f=file", "d/e/x=1", "gone/x=1", ".git/config=git");
     Files.setPosixFilePermissions(root.resolve("a"), PosixFilePermissions.fromString("rwx------"));
     keys("a=new", "a.tmp=1", "f/x=2", "d=3", "folder/=", ".git/config=evil");
-    assertThat(sync("-to-files", "-prune", "-hidden", "-dry-run")).isEqualTo(2);
+    assertThat(sync("-token=t", "-to-files", "-prune", "-hidden", "-dry-run")).isEqualTo(2);
     assertThat(root.resolve("a")).hasContent("old");
-    assertThat(sync("-to-files", "-prune", "-hidden")).isZero();
+    assertThat(sync("-token=t", "-to-files", "-prune", "-hidden")).isZero();
     assertThat(tree())
         .containsExactly(
             "root/.git/config=git", "root/a.tmp=1", "root/a=new", "root/d=3", "root/f/x=2");
     assertThat(root.toFile().list()).containsOnly(".git", "a", "a.tmp", "d", "f");
     assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(root.resolve("a"))))
         .isEqualTo("rwx------");
-    assertThat(sync("-to-files", "-prune", "-dry-run")).isZero();
+    assertThat(sync("-token=t", "-to-files", "-prune", "-dry-run")).isZero();
   }
 
   static Stream<String> keysThatCannotBeFiles() {
@@ -183,7 +203,7 @@ class KvSyncTest {
   void neverWritesThroughALink() throws IOException {
     Files.createSymbolicLink(root.resolve("link"), parent);
     keys("link/x=evil");
-    assertThat(sync("-to-files", "-prune")).isOne();
+    assertThat(sync("-token=t", "-to-files", "-prune")).isOne();
     assertThat(shell.err()).contains("link: is a symbolic link");
     assertThat(sync("-to-files", "-exclude=link")).isZero();
     assertThat(tree()).isEmpty();
