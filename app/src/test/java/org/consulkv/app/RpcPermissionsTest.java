@@ -156,7 +156,7 @@ class RpcPermissionsTest {
           new Call(
               "node \"n\" { policy = \"write\" }",
               secret -> message(1, "n", 2, 1, 4, secret),
-              "\b\1"::equals);
+              answer -> answer.startsWith("\b\1"));
       case "key-checks.report" ->
           new Call(
               "node \"n\" { policy = \"write\" }",

@@ -83,8 +83,7 @@ public final class RequestBudget {
     String secret = call.effectiveToken();
     Permission needed = call.guard().permission().apply(call);
     return hasAnyPermission(call)
-        .thenApply(any ->
-            any && needed.isGrantedBy(access.authenticate(secret, AuditTrail.NONE).authorizer()))
+        .thenApply(any -> any && access.authenticate(secret, AuditTrail.NONE).has(needed))
         .exceptionally(_ -> false); // the agent that executes the request reports the error
   }
 
