@@ -15,7 +15,7 @@ public final class BindingTables {
   ///   empty if it has none, or the check is suspended
   /// @param timeMillis when the binding was written, since 1970; 0 if unknown
   public record BoundKey(Key key, Binding binding, String ownId, long timeMillis, long index) {
-    /// Whether the key has its own check, but nobody may run it until the key is bound again.
+    /// Whether the key has its own check, but no agent may run it until the key is bound again.
     public boolean isSuspended() {
       return binding.own() != null && ownId.isEmpty();
     }
