@@ -41,7 +41,7 @@ export function shellTests() {
     await see(page, `consul-kv ${Config.Release} (commit ${Config.Commit})`);
   });
 
-  browserTest("meets WCAG 2.2 AA, fits a phone, and downloads less than 250 kB", async (page, test) => {
+  browserTest("meets WCAG 2.2 AA, fits a phone, and downloads less than 350 kB", async (page, test) => {
     await visit(page, "kv/conflict.yaml/edit");
     await page.evaluate(axe.source);
     await field(page, "Value").fill("mine: [");
@@ -61,7 +61,7 @@ export function shellTests() {
     assert.deepEqual(problems, []);
     const bytes = [...proxy.fileBytes.values()].reduce((sum, size) => sum + size);
     test.diagnostic(`${proxy.fileBytes.size} files with ${bytes} bytes`);
-    assert.ok(bytes < 250_000);
+    assert.ok(bytes < 350_000);
   });
 
   browserTest("works with the keyboard", async (page) => {

@@ -21,6 +21,7 @@ const PATHS = {
   login: "M14 4h6v16h-6M3 12h11M10 8l4 4-4 4",
   lock: "M5 11h14v10H5zM8 11V7a4 4 0 0 1 8 0v4",
   search: "M11 4a7 7 0 1 0 0 14 7 7 0 0 0 0-14M16 16l5 5",
+  copy: "M9 9h11v11H9zM5 15H4V4h11v1",
 };
 
 /** @typedef {keyof typeof PATHS} IconName */
