@@ -5,7 +5,8 @@ import { rule } from "../core/api.js";
 import { matches } from "../core/format.js";
 import { encodePath, link, param } from "../core/router.js";
 import { View } from "../core/view.js";
-import { ANY_SERVER, addressOf, checkList, worstFirst, worstOf } from "./health.js";
+import { checkList } from "./checks.js";
+import { ANY_SERVER, addressOf, worstFirst, worstOf } from "./health.js";
 
 /** @import { NodeDetails } from "./types.js" */
 

@@ -4,7 +4,8 @@ import { badge, empty, heading, loaded } from "../components/widgets.js";
 import { matches, number } from "../core/format.js";
 import { link, param } from "../core/router.js";
 import { View } from "../core/view.js";
-import { READ_NODES, failureList, tally, watchSummary } from "./health.js";
+import { failureList } from "./checks.js";
+import { READ_NODES, tally, watchSummary } from "./health.js";
 
 /** @import { NodeRow, Summary } from "./types.js" */
 

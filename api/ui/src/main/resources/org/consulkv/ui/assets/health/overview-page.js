@@ -5,7 +5,8 @@ import { matches, number } from "../core/format.js";
 import { link, param, route } from "../core/router.js";
 import { agent } from "../core/state.js";
 import { View } from "../core/view.js";
-import { READ_CATALOG, failingFor, output, statusOf, tally, watchSummary } from "./health.js";
+import { failingFor, output } from "./checks.js";
+import { READ_CATALOG, statusOf, tally, watchSummary } from "./health.js";
 
 /** @import { Failure, Summary } from "./types.js" */
 

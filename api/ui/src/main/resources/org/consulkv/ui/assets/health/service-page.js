@@ -5,7 +5,8 @@ import { rule } from "../core/api.js";
 import { matches } from "../core/format.js";
 import { encodePath, link, param } from "../core/router.js";
 import { View } from "../core/view.js";
-import { ANY_SERVER, READ_NODES, addressOf, checkList, tally, worstFirst, worstOf } from "./health.js";
+import { checkList } from "./checks.js";
+import { ANY_SERVER, READ_NODES, addressOf, tally, worstFirst, worstOf } from "./health.js";
 
 /** @typedef {import("./types.js").Instance & { Status: import("../components/widgets.js").Status }} Row */
 

@@ -4,7 +4,8 @@ import { badge, empty, heading, loaded, tags } from "../components/widgets.js";
 import { matches } from "../core/format.js";
 import { link, param } from "../core/router.js";
 import { View } from "../core/view.js";
-import { READ_CATALOG, failureList, tally, watchSummary } from "./health.js";
+import { failureList } from "./checks.js";
+import { READ_CATALOG, tally, watchSummary } from "./health.js";
 
 /** @import { ServiceRow, Summary } from "./types.js" */
 
