@@ -1,6 +1,7 @@
 import { html, nothing } from "lit";
 import { icon } from "../components/icons.js";
 import { filterField, filterToggle, pageOffset, pager, table } from "../components/lists.js";
+import { tabs } from "../components/tabs.js";
 import { empty, heading, loaded, tags } from "../components/widgets.js";
 import { rule } from "../core/api.js";
 import { Debounced } from "../core/debounced.js";
@@ -9,6 +10,7 @@ import { link, param } from "../core/router.js";
 import { prefers } from "../core/state.js";
 import { View } from "../core/view.js";
 import { openCreate, openDelete, openExport, openImport, openTransfer } from "./dialogs.js";
+import "./folder-changes.js";
 import { asFolder, baseName, breadcrumbs, displayName, keyLink } from "./keys.js";
 
 /** @typedef {{ Key: string, Folder?: boolean, Size?: number, Locked?: boolean, Match?: string }} Row */
@@ -23,6 +25,20 @@ export default class FolderPage extends View {
 
   render() {
     const prefix = this.#folder;
+    return [
+      heading(displayName(baseName(prefix)) || "Keys", {
+        above: prefix && breadcrumbs(prefix),
+        actions: this.#actions(),
+      }),
+      tabs([
+        { id: "keys", title: "Keys", show: () => this.#keys() },
+        { id: "changes", title: "Changes", show: () => html`<folder-changes .folder=${prefix}></folder-changes>` },
+      ]),
+    ];
+  }
+
+  #keys() {
+    const prefix = this.#folder;
     const search = this.#search.of(param("search")) ?? this.#firstSearch;
     const page = this.watch({
       path: "internal/ui/folder",
@@ -36,7 +52,6 @@ export default class FolderPage extends View {
     }
     const none = search ? empty("No key matches") : empty("No keys here", rule("key_prefix", prefix, "read"));
     return html`
-      ${heading(displayName(baseName(prefix)) || "Keys", { above: prefix && breadcrumbs(prefix), actions: this.#actions() })}
       <div class="row">${filterField("Search this folder and below")} ${filterToggle("Also in values", "values")}</div>
       ${loaded(page, ({ Rows, Total }) => (Total > 0 ? [this.#table(Rows), pager(Total)] : none))}
     `;

@@ -3,6 +3,7 @@ import "../components/code-editor.js";
 import { download, openDialog, toast } from "../components/dialog.js";
 import { icon } from "../components/icons.js";
 import { detectLanguage, syntaxError } from "../components/syntax.js";
+import { tabs } from "../components/tabs.js";
 import { badge, empty, facts, heading, loaded, problem, readOnlyNote, valueOf } from "../components/widgets.js";
 import { rule, write } from "../core/api.js";
 import { Debounced } from "../core/debounced.js";
@@ -12,6 +13,7 @@ import { View } from "../core/view.js";
 import { currentDetails } from "./bulk.js";
 import { openDelete, openTransfer } from "./dialogs.js";
 import { diff } from "./diff.js";
+import "./key-history.js";
 import { baseName, breadcrumbs, decodeBase64, displayName, parseWithFlags } from "./keys.js";
 
 /** @import { Language } from "../components/syntax.js" */
@@ -78,9 +80,23 @@ export default class KeyPage extends View {
       actions: stored && this.#actions(stored, writable),
     });
     if (this.#live && stored === undefined) return [title, loaded(this.#live, () => nothing)];
+    return [
+      title,
+      tabs([
+        { id: "value", title: "Value", show: () => this.#value(stored, writable) },
+        { id: "history", title: "History", show: () => html`<key-history .key=${this.#key}></key-history>` },
+      ]),
+    ];
+  }
+
+  /**
+   * @param {Stored | null | undefined} stored
+   * @param {boolean | undefined} writable
+   */
+  #value(stored, writable) {
     const isBinary = stored?.isBinary && !this.#draft;
     return html`
-      ${title} ${stored?.Session ? this.#lock(stored.Session) : nothing}
+      ${stored?.Session ? this.#lock(stored.Session) : nothing}
       ${this.#hasConflict && !this.busy ? this.#conflict() : nothing} ${problem(this.failure)}
       ${isBinary ? empty("This value is binary and cannot be edited here") : this.#editor(writable)}
       ${stored?.hasMixedLineEnds && this.#draft ? lineEndWarning(stored) : nothing}
