@@ -1,5 +1,6 @@
 // Example data for tests, screenshots and measurements.
 import { generateKeyPairSync } from "node:crypto";
+import { addOutage } from "./outage.js";
 
 export const range = (length) => Array.from({ length }, (_, at) => at);
 
@@ -81,6 +82,7 @@ async function addKeys(agent) {
 /** Adds a small shop. Returns every kind of page: its name, its route, and a text that shows that it has loaded. */
 export async function addShop(agent) {
   await addCatalog(agent);
+  await addOutage(agent);
   await addKeys(agent);
   const { AccessorID, Policies } = await agent.token("checkout-team", RULES);
   const role = await agent.put("acl/role", { Name: "developer", Description: "Works on the shop", Policies });

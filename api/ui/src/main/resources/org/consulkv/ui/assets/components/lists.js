@@ -8,10 +8,23 @@ import { icon } from "./icons.js";
 import { valueOf } from "./widgets.js";
 
 const PAGE_ROWS = 100;
+const COLLATOR = new Intl.Collator("en", { numeric: true });
+
+/**
+ * The order of lists. Numbers within text count by their value, so `web-2` precedes `web-10`.
+ * @param {string | number} a
+ * @param {string | number} b
+ */
+export const compare = (a, b) =>
+  typeof a === "number" && typeof b === "number" ? a - b || 0 : COLLATOR.compare(String(a), String(b));
 
 /**
  * @template T
- * @typedef {{ title: string, cell: (row: T) => unknown, style?: "narrow" | "wide" | "numeric" }} Column
+ * @typedef {object} Column
+ * @property {string} title
+ * @property {(row: T) => unknown} cell
+ * @property {"narrow" | "wide" | "numeric"} [style]
+ * @property {(row: T) => string | number} [sortBy] lets the user sort a `pagedTable` by this column
  */
 
 /**
@@ -28,7 +41,7 @@ export function table(rows, idOf, columns) {
     <table>
       <thead>
         <tr>
-          ${columns.map(({ title, style }) => html`<th scope="col" class=${style}>${title}</th>`)}
+          ${columns.map(header)}
         </tr>
       </thead>
       <tbody>
@@ -45,10 +58,36 @@ export function table(rows, idOf, columns) {
   </div>`;
 }
 
+/**
+ * The direction in which the route sorts by a column, if it does.
+ * @param {Column<any>} column
+ */
+function directionOf({ title, sortBy }) {
+  const name = title.toLowerCase();
+  if (sortBy && param("sort") === name) return "ascending";
+  return sortBy && param("sort") === `-${name}` ? "descending" : undefined;
+}
+
+/**
+ * A click sorts in ascending order, the next in descending order, and the third restores the order of the page.
+ * @param {Column<any>} column
+ */
+function header(column) {
+  const { title, style, sortBy } = column;
+  const direction = directionOf(column);
+  const next = direction === "descending" ? "" : `${direction ? "-" : ""}${title.toLowerCase()}`;
+  const label = sortBy ? html`<button class="sort" @click=${() => setParam("sort", next)}>${title}</button>` : title;
+  return html`<th scope="col" class=${style} aria-sort=${direction ?? nothing}>${label}</th>`;
+}
+
 /** @type {typeof table} */
 export function pagedTable(rows, idOf, columns) {
+  const column = columns.find(directionOf);
+  const sortBy = column?.sortBy;
+  const sign = column && directionOf(column) === "descending" ? -1 : 1;
+  const sorted = sortBy ? rows.toSorted((a, b) => sign * compare(sortBy(a), sortBy(b))) : rows;
   const start = pageOffset(rows.length);
-  return html`${table(rows.slice(start, start + PAGE_ROWS), idOf, columns)}${pager(rows.length)}`;
+  return html`${table(sorted.slice(start, start + PAGE_ROWS), idOf, columns)}${pager(rows.length)}`;
 }
 
 /** The position of the first row of the page that the route names. */
