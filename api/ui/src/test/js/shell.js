@@ -64,6 +64,26 @@ export function shellTests() {
     assert.ok(bytes < 350_000);
   });
 
+  browserTest("reaches every section from the menu on a phone", async (page, test) => {
+    const desktop = page.viewportSize();
+    test.after(() => page.setViewportSize(desktop));
+    await visit(page, "overview");
+    const links = page.getByRole("navigation", { name: "Sections" }).getByRole("link");
+    const sections = await links.count();
+    await page.setViewportSize({ width: 320, height: 700 });
+    assert.equal(await links.count(), 0);
+    await press(page, "Menu");
+    await field(page, "Read-only").waitFor();
+    assert.equal(await links.count(), sections);
+    for (const link of await links.all()) {
+      const { x, y, width, height } = await link.boundingBox();
+      assert.ok(x + width <= 320 && y + height <= 700, await link.textContent());
+    }
+    await links.getByText("Snapshots").click();
+    await see(page.locator("h1"), "Snapshots");
+    assert.equal(await links.count(), 0);
+  });
+
   browserTest("works with the keyboard", async (page) => {
     await visit(page, "overview");
     for (const [keys, title] of Object.entries({ gs: "Services", gk: "Keys", gn: "Nodes" })) {

@@ -12,6 +12,8 @@ const PATHS = {
   folder: "M3 5h6l2 3h10v11H3z",
   file: "M6 3h8l4 4v14H6zM9 12h6M9 16h6",
   servers: "M9 3h6v6H9zM3 15h6v6H3zM15 15h6v6h-6zM12 9v3M6 15v-3h12v3",
+  agents: "M12 3h0M4 9h0M20 9h0M7 20h0M17 20h0M12 3l8 6-3 11H7L4 9zM4 9l13 11M20 9 7 20",
+  menu: "M4 6h16M4 12h16M4 18h16",
   metrics: "M4 4v16h16M8 15l4-5 3 3 5-6",
   latency: `${CIRCLE}M12 7v5l3 2`,
   snapshots: "M3 4h18v5H3zM5 9v11h14V9M10 13h4",

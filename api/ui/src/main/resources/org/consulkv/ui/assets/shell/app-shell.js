@@ -17,6 +17,8 @@ export class AppShell extends View {
   #routeId;
   /** @type {unknown} */
   #page = nothing;
+  /** On narrow screens, a menu has the navigation and the settings. */
+  #isMenuOpen = false;
 
   willUpdate() {
     if (this.#routeId !== route.id) void this.#openPage();
@@ -26,6 +28,7 @@ export class AppShell extends View {
     const { id, path, datacenter } = route;
     const section = SECTIONS.find((candidate) => candidate.id === route.section);
     this.#routeId = id;
+    this.#isMenuOpen = false;
     this.#page = nothing;
     this.#focusPage();
     document.title = [path.replace(/\/edit$/, ""), section?.title, datacenter, "consul-kv"].filter(Boolean).join(" · ");
@@ -39,6 +42,12 @@ export class AppShell extends View {
     this.requestUpdate();
   }
 
+  /** @param {boolean} isOpen */
+  #showMenu(isOpen) {
+    this.#isMenuOpen = isOpen;
+    this.requestUpdate();
+  }
+
   #focusPage() {
     this.querySelector("main")?.focus({ preventScroll: true });
   }
@@ -48,19 +57,22 @@ export class AppShell extends View {
     const leader = this.watch({ path: "status/leader", pollMillis: 3000 }).data;
     const connection = connectionState(leader !== "");
     return html`
-      <nav class="sidebar" aria-label="Sections">
-        <button class="skip" @click=${this.#focusPage}>Skip to content</button>
-        <span class="brand"><img src="assets/logo.svg" alt="" width="26" height="26" />consul-kv</span>
-        ${SECTIONS.map(navigationItem)}
-        <button class="help" @click=${openShortcutHelp}>Shortcuts <kbd>?</kbd></button>
-        <span class="release">consul-kv ${agent.release} (commit&nbsp;${agent.commit})</span>
-      </nav>
       <header class="row">
+        <button class="skip" @click=${this.#focusPage}>Skip to content</button>
+        <button class="menu" aria-expanded=${this.#isMenuOpen} @click=${() => this.#showMenu(!this.#isMenuOpen)}>
+          ${icon("menu")} Menu
+        </button>
         ${this.#datacenters()}
         <span class="grow" role="status">${connection.badge}</span>
         ${checkbox("Read-only", prefers("read-only"), () => togglePreference("read-only"))}
         ${agent.aclEnabled ? this.#account() : nothing}
       </header>
+      <nav class="sidebar" aria-label="Sections" @click=${() => this.#showMenu(false)}>
+        <span class="brand"><img src="assets/logo.svg" alt="" width="26" height="26" />consul-kv</span>
+        ${SECTIONS.map(navigationItem)}
+        <button class="help" @click=${openShortcutHelp}>Shortcuts <kbd>?</kbd></button>
+        <span class="release">consul-kv ${agent.release} (commit&nbsp;${agent.commit})</span>
+      </nav>
       <main class="stack" tabindex="-1">
         ${connection.warning ? html`<p class="notice warning sticky" role="alert">${connection.warning}</p>` : nothing}
         ${this.#page}
@@ -77,7 +89,7 @@ export class AppShell extends View {
       location.hash = `${link(route.section, route.path, valueOf(event))}?${route.params}`;
       this.requestUpdate(); // resets the selection if the user stays because of unsaved changes
     };
-    return html`<label class="row">
+    return html`<label class="row datacenter">
       <span class="muted">Datacenter</span>
       <select @change=${onChange}>
         ${names.map((name) => html`<option .selected=${live(name === route.datacenter)}>${name}</option>`)}
