@@ -7,7 +7,7 @@ import { param, setParam } from "../core/router.js";
 import { icon } from "./icons.js";
 import { valueOf } from "./widgets.js";
 
-const PAGE_ROWS = 100;
+export const PAGE_ROWS = 100;
 const COLLATOR = new Intl.Collator("en", { numeric: true });
 
 /**

@@ -27,7 +27,7 @@ export function heading(title, { above, below, actions } = {}) {
 }
 
 /**
- * @param {Status} status
+ * @param {Status | "maintenance"} status
  * @param {string} [text]
  */
 export const badge = (status, text = status) => html`<span class="badge ${status}">${icon(status)}${text}</span>`;

@@ -1,45 +1,92 @@
-// How checks are shown.
+// Checks in the rows of lists: a line for each, with its output. check-cards.js shows all that is known about them.
 import { html, nothing } from "lit";
+import { copyButton } from "../components/copy.js";
 import { icon } from "../components/icons.js";
 import { elapsed } from "../components/widgets.js";
-import { number } from "../core/format.js";
-import { statusOf, watchSummary, worstFirst, worstOf } from "./health.js";
+import { count, number } from "../core/format.js";
+import { statusOf, worstFirst } from "./health.js";
 
 /** @import { Check, Failure } from "./types.js" */
 
 const FAILURES_IN_A_ROW = 3;
+const KEPT_START = 40;
+const KEPT_END = 90;
+/** Punctuation after an address belongs to the sentence. */
+const WEB_ADDRESS = /(\bhttps?:\/\/[^\s<>"]*[^\s<>"'.,;:!?)\]])/i;
+
+/** @param {{ CheckID: string }} check */
+export const isMaintenance = ({ CheckID }) => /^(_node_maintenance$|_service_maintenance:)/i.test(CheckID);
 
 /** @param {Failure} failure */
 export const failingFor = ({ Since }) => (Since ? elapsed(Since) : html`an unknown time`);
 
-/** @param {Check} check */
-export function output(check) {
-  const text = (check.Output || check.Notes).trim();
-  const start = text.split("\n")[0].slice(0, 160);
-  if (start === text) return text ? html`<pre class="output">${text}</pre>` : nothing;
-  return html`<details class="output">
-    <summary>${start}</summary>
-    <pre>${text.slice(start.length)}</pre>
-  </details>`;
+/**
+ * Joins the lines of a text, and leaves out the middle of a long one: errors have their cause at the end.
+ * @param {string} text
+ */
+export function shortened(text) {
+  const line = text.trim().replace(/\s+/g, " ");
+  if (line.length <= KEPT_START + KEPT_END + 3) return line;
+  return `${line.slice(0, KEPT_START)} … ${line.slice(-KEPT_END)}`.toWellFormed();
 }
 
 /**
- * @param {Check} check
- * @param {Failure | undefined} failure
+ * Text in which web addresses are links.
+ * @param {string} text
+ */
+export const withLinks = (text) =>
+  text
+    .split(WEB_ADDRESS)
+    .map((part, at) => (at % 2 ? html`<a href=${part} target="_blank" rel="noopener noreferrer">${part}</a>` : part));
+
+/** @param {Check} check */
+export const notes = ({ Notes }) => (Notes.trim() ? html`<p class="notes">${withLinks(Notes.trim())}</p>` : nothing);
+
+/**
+ * The output as one line. If that is not all of it, it opens to the whole text.
+ * @param {{ Output: string }} check
+ */
+export function output({ Output }) {
+  const text = Output.trim();
+  const line = shortened(text);
+  if (text === "") return nothing;
+  if (!line.includes(" … ") && !text.includes("\n")) return html`<pre class="output">${text}</pre>`;
+  return html`<details class="output">
+    <summary>${line}</summary>
+    ${wholeOutput(Output)}
+  </details>`;
+}
+
+/** @param {string} text */
+export const wholeOutput = (text) =>
+  html`<div class="whole-output">
+    <pre tabindex="0">${text.trim()}</pre>
+    ${copyButton("output", text)}
+  </div>`;
+
+/**
+ * The shape of a check's status.
+ * @param {{ CheckID: string, Status: string }} check
+ */
+export function statusMark(check) {
+  const status = isMaintenance(check) ? "maintenance" : statusOf(check);
+  return html`<span class="mark ${status}" role="img" aria-label=${status}>${icon(status)}</span>`;
+}
+
+/**
+ * @param {Failure} failure
  * @param {string} place the node or service, if the row does not name it
  */
-function checkItem(check, failure, place) {
-  const status = statusOf(check);
+function failureItem(failure, place) {
   return html`<li>
-    <span class="mark ${status}" role="img" aria-label=${status}>${icon(status)}</span>
-    ${check.Name || check.CheckID}
-    <span class="muted">${place} ${failure ? html`· for ${failingFor(failure)}` : nothing}</span>
-    ${output(check)}
+    ${statusMark(failure)} ${isMaintenance(failure) ? "Maintenance" : failure.Name || failure.CheckID}
+    <span class="muted">${place} · for ${failingFor(failure)}</span>
+    ${output(failure)} ${notes(failure)}
   </li>`;
 }
 
 /**
- * The worst failures of a service or node.
+ * The first failures of a service, instance or node.
  * @param {Failure[]} failures
  * @param {(failure: Failure) => string} placeOf
  */
@@ -47,23 +94,18 @@ export function failureList(failures, placeOf) {
   if (failures.length === 0) return nothing;
   const more = failures.length - FAILURES_IN_A_ROW;
   return html`<ul class="checks">
-    ${failures.slice(0, FAILURES_IN_A_ROW).map((failure) => checkItem(failure, failure, placeOf(failure)))}
+    ${failures.slice(0, FAILURES_IN_A_ROW).map((failure) => failureItem(failure, placeOf(failure)))}
     ${more > 0 ? html`<li class="muted">and ${number(more)} more</li>` : nothing}
   </ul>`;
 }
 
 /**
- * All checks of an instance or node. Only if one fails, the summary is watched, for the time.
- * @param {import("../core/view.js").View} view
+ * The failures among some checks, or else their number.
  * @param {Check[]} checks
+ * @param {(failure: Failure) => string} placeOf
  */
-export function checkList(view, checks) {
-  if (checks.length === 0) return html`<span class="muted">No checks</span>`;
-  const failures = worstOf(checks) === "passing" ? [] : watchSummary(view).data?.Failures;
-  /** @param {Check} check */
-  const failureOf = ({ Node, CheckID, Status }) =>
-    failures?.find((failure) => failure.Node === Node && failure.CheckID === CheckID && failure.Status === Status);
-  return html`<ul class="checks">
-    ${worstFirst(checks).map((check) => checkItem(check, failureOf(check), ""))}
-  </ul>`;
+export function checkList(checks, placeOf) {
+  const failures = worstFirst(checks.filter((check) => statusOf(check) !== "passing"));
+  if (failures.length > 0) return failureList(failures, placeOf);
+  return html`<span class="muted">${checks.length > 0 ? count(checks.length, "passing check") : "No checks"}</span>`;
 }

@@ -1,63 +1,106 @@
-import { html } from "lit";
+import { html, nothing } from "lit";
+import { copyButton } from "../components/copy.js";
 import { filterField, pagedTable } from "../components/lists.js";
-import { badge, empty, facts, heading, loaded, tags } from "../components/widgets.js";
+import { tabs } from "../components/tabs.js";
+import { badge, empty, facts, heading, loaded } from "../components/widgets.js";
 import { rule } from "../core/api.js";
 import { matches } from "../core/format.js";
 import { encodePath, link, param } from "../core/router.js";
 import { View } from "../core/view.js";
-import { checkList } from "./checks.js";
-import { ANY_SERVER, addressOf, worstFirst, worstOf } from "./health.js";
+import { checkCards } from "./check-cards.js";
+import { checkList, isMaintenance } from "./checks.js";
+import { ANY_SERVER, addressOf, worstOf } from "./health.js";
+import { metadata } from "./instance-page.js";
+import { INSTANCE_COLUMNS, placeIn, searchTexts, stateOf, withSidecars } from "./instances.js";
+import { maintenanceButton, maintenanceNotice } from "./maintenance.js";
+import "./node-sessions.js";
 
-/** @import { NodeDetails } from "./types.js" */
+/** @import { DetailedCheck, InstanceRow, NodeDetails } from "./types.js" */
 
-/** One node with its checks and service instances. */
+/** @type {import("../components/lists.js").Column<InstanceRow>[]} */
+const COLUMNS = [
+  ...INSTANCE_COLUMNS,
+  {
+    title: "Service",
+    sortBy: (row) => row.Service.Service,
+    cell: ({ Node, Service }) =>
+      html`<a href=${link("services", Service.Service)}>${Service.Service}</a>
+        <p><code class="muted">${addressOf(Service, Node.Address)}</code></p>`,
+  },
+  {
+    title: "Own checks",
+    style: "wide",
+    cell: (row) =>
+      checkList(
+        row.Checks.filter((check) => check.ServiceID),
+        placeIn(row),
+      ),
+  },
+];
+
+/** One node with its service instances, checks and sessions. */
 export default class NodePage extends View {
   render() {
-    const node = this.watch({ path: `internal/ui/node/${encodePath(this.path)}`, params: ANY_SERVER });
-    const actions = node.data && badge(worstOf(node.data.Checks ?? []));
-    return html`
-      ${heading(this.path, { above: html`<a href=${link("nodes")}>Nodes</a>`, actions })}
-      ${loaded(node, (details) => this.#details(details), empty("No such node", rule("node", this.path, "read")))}
-    `;
+    const name = encodePath(this.path);
+    const node = this.watch({ path: `internal/ui/node/${name}`, params: ANY_SERVER });
+    const checks = this.watch({ path: `health/node/${name}`, params: { ...ANY_SERVER, details: "" } });
+    if (node.data && checks.data) return this.#details(node.data, checks.data);
+    const missing = empty("No such node", rule("node", this.path, "read"));
+    return html`${heading(this.path, { above: crumbs() })} ${loaded(node.data ? checks : node, () => nothing, missing)}`;
   }
 
-  /** @param {NodeDetails} node */
-  #details(node) {
+  /**
+   * @param {NodeDetails} node
+   * @param {DetailedCheck[]} checks those of the node and of its instances
+   */
+  #details(node, checks) {
+    const byService = Map.groupBy(checks, (check) => check.ServiceID);
+    const all = byService.get("") ?? [];
+    const maintenance = all.find(isMaintenance);
+    const own = all.filter((check) => !isMaintenance(check));
+    const rows = withSidecars(
+      (node.Services ?? []).map((Service) => ({
+        Node: node,
+        Service,
+        Checks: [...all, ...(byService.get(Service.ID) ?? [])],
+      })),
+    );
+    const actions = maintenanceButton(this, { node: node.Node, isOn: Boolean(maintenance) });
+    const status = worstOf(own);
+    const showsCause = status !== "passing" && param("tab") !== "checks";
     return html`
-      <div class="grid">
-        <div class="card">${facts({ ...node.Meta, Address: node.Address, ID: node.ID })}</div>
-        <div class="card">${checkList(this, checksOf(node, ""))}</div>
+      ${heading(html`${this.path} ${badge(stateOf(all))}`, { above: crumbs(), actions })}
+      ${maintenance ? maintenanceNotice(maintenance, "This node") : nothing}
+      <div class="card stack">
+        ${facts({
+          Address: html`<code>${node.Address}</code> ${copyButton("address", node.Address)}`,
+          ID: node.ID && html`<code>${node.ID}</code>`,
+          Metadata: metadata(node.Meta),
+        })}
+        ${showsCause ? checkList(own, () => "of the node") : nothing}
       </div>
-      <h2>Service instances</h2>
-      <div class="row">${filterField("Search services and tags")}</div>
-      ${this.#instances(node)}
+      ${tabs([
+        { id: "instances", title: counted("Instances", rows), show: () => instanceList(rows) },
+        { id: "checks", title: counted("Node checks", own), show: () => checkCards(own, () => "") },
+        { id: "sessions", title: "Sessions", show: () => html`<node-sessions class="stack"></node-sessions>` },
+      ])}
     `;
-  }
-
-  /** @param {NodeDetails} node */
-  #instances(node) {
-    const nodeChecks = checksOf(node, "");
-    const rows = (node.Services ?? [])
-      .filter((service) => matches(param("search"), [service.Service, service.ID, ...(service.Tags ?? [])]))
-      .map((service) => ({ ...service, Status: worstOf([...nodeChecks, ...checksOf(node, service.ID)]) }));
-    if (rows.length === 0) return empty("No instances");
-    return pagedTable(worstFirst(rows), (row) => row.ID, [
-      { title: "Status", style: "narrow", cell: (row) => badge(row.Status) },
-      {
-        title: "Instance",
-        cell: (row) => html`<a href=${link("services", row.Service)}>${row.ID}</a> ${tags(row.Tags)}`,
-      },
-      { title: "Address", cell: (row) => html`<code>${addressOf(row, node.Address)}</code>` },
-      { title: "Checks", style: "wide", cell: (row) => checkList(this, checksOf(node, row.ID)) },
-    ]);
   }
 }
 customElements.define("node-page", NodePage);
 
+const crumbs = () => html`<a href=${link("nodes")}>Nodes</a>`;
+
 /**
- * @param {NodeDetails} node
- * @param {string} serviceId empty for the checks of the node itself
+ * @param {string} title
+ * @param {unknown[]} items
  */
-function checksOf(node, serviceId) {
-  return node.Checks?.filter((check) => check.ServiceID === serviceId) ?? [];
+const counted = (title, items) => html`${title} <span class="tag">${items.length}</span>`;
+
+/** @param {InstanceRow[]} rows */
+function instanceList(rows) {
+  if (rows.length === 0) return empty("No instances", rule("service_prefix", "", "read"));
+  const shown = rows.filter((row) => matches(param("search"), searchTexts(row)));
+  return html`<div class="row">${filterField("Search services and tags")}</div>
+    ${shown.length > 0 ? pagedTable(shown, (row) => row.Service.ID, COLUMNS) : empty("No instance matches")}`;
 }

@@ -1,60 +1,112 @@
-import { html } from "lit";
+import { html, nothing } from "lit";
 import { filterField, pagedTable } from "../components/lists.js";
-import { badge, empty, heading, loaded, tags } from "../components/widgets.js";
+import { tabs } from "../components/tabs.js";
+import { badge, empty, heading, loaded } from "../components/widgets.js";
 import { rule } from "../core/api.js";
-import { matches } from "../core/format.js";
+import { count, matches, number } from "../core/format.js";
 import { encodePath, link, param } from "../core/router.js";
 import { View } from "../core/view.js";
 import { checkList } from "./checks.js";
-import { ANY_SERVER, READ_NODES, addressOf, tally, worstFirst, worstOf } from "./health.js";
+import { ANY_SERVER, READ_NODES, addressOf } from "./health.js";
+import { instanceCrumbs, instancePage } from "./instance-page.js";
+import { INSTANCE_COLUMNS, isAvailable, isSidecar, placeIn, searchTexts, withSidecars } from "./instances.js";
 
-/** @typedef {import("./types.js").Instance & { Status: import("../components/widgets.js").Status }} Row */
+/** @import { Instance, InstanceRow } from "./types.js" */
 
-/** The instances of one service. */
+/** @type {import("../components/lists.js").Column<InstanceRow>[]} */
+const COLUMNS = [
+  ...INSTANCE_COLUMNS,
+  {
+    title: "Node",
+    sortBy: (row) => row.Node.Node,
+    cell: ({ Node, Service }) =>
+      html`<a href=${link("nodes", Node.Node)}>${Node.Node}</a>
+        <p><code class="muted">${addressOf(Service, Node.Address)}</code></p>`,
+  },
+  { title: "Checks", style: "wide", cell: (row) => checkList(row.Checks, placeIn(row)) },
+];
+
+/** The instances of one service, or the one that the parameters `node` and `instance` name. */
 export default class ServicePage extends View {
+  #shownInstance = param("instance");
+
   render() {
-    const instances = this.watch({ path: `health/service/${encodePath(this.path)}`, params: ANY_SERVER, parse });
+    const params = { ...ANY_SERVER, details: "" };
+    const instances = this.watch({ path: `health/service/${encodePath(this.path)}`, params });
+    const proxies = this.watch({ path: `health/connect/${encodePath(this.path)}`, params });
+    /** @type {Instance[]} */
+    const sidecars = proxies.data?.filter((/** @type {Instance} */ proxy) => isSidecar(proxy.Service)) ?? [];
+    const rows = withSidecars([...(instances.data ?? []), ...sidecars]);
+    // Without its sidecars, a failing instance could look healthy.
+    const slower = instances.data === undefined ? instances : proxies;
+    /** @param {() => unknown} show */
+    const whenLoaded = (show) => loaded(slower, show);
+    const known = slower.data ? rows : [];
+    return param("instance") ? this.#instance(known, whenLoaded) : this.#service(known, whenLoaded);
+  }
+
+  /** An instance is another page for the user, though not for the shell. */
+  updated() {
+    super.updated();
+    if (this.#shownInstance === param("instance")) return;
+    this.#shownInstance = param("instance");
+    this.closest("main")?.focus({ preventScroll: true });
+    scrollTo(0, 0);
+  }
+
+  /**
+   * @param {InstanceRow[]} rows
+   * @param {(show: () => unknown) => unknown} whenLoaded
+   */
+  #service(rows, whenLoaded) {
+    const own = rows.filter((row) => !isSidecar(row.Service) || row.Service.Service === this.path);
     const above = html`<a href=${link("services")}>Services</a>`;
     return html`
-      ${heading(this.path, { above, actions: tally(instances.data ?? []) })}
-      <div class="row">${filterField("Search instances, nodes and tags")}</div>
-      ${loaded(instances, (rows) => this.#list(rows))}
+      ${heading(html`${this.path} ${healthBadge(own)}`, { above, below: availability(own) })}
+      ${tabs([{ id: "instances", title: "Instances", show: () => whenLoaded(() => this.#list(rows)) }])}
     `;
   }
 
-  /** @param {Row[]} rows */
+  /**
+   * @param {InstanceRow[]} rows
+   * @param {(show: () => unknown) => unknown} whenLoaded
+   */
+  #instance(rows, whenLoaded) {
+    const row = rows.find(({ Node, Service }) => Node.Node === param("node") && Service.ID === param("instance"));
+    if (row) return instancePage(this, row, rows);
+    return html`${heading(param("instance"), { above: instanceCrumbs(this.path) })}
+    ${whenLoaded(() => empty(`No such instance on ${param("node")}`, this.#needs))}`;
+  }
+
+  get #needs() {
+    return `${rule("service", this.path, "read")}\n${READ_NODES}`;
+  }
+
+  /** @param {InstanceRow[]} rows */
   #list(rows) {
-    if (rows.length === 0) return empty("No instances", `${rule("service", this.path, "read")}\n${READ_NODES}`);
-    const shown = rows.filter((row) => matches(param("search"), [row.Service.ID, row.Node.Node, ...labelsOf(row)]));
-    if (shown.length === 0) return empty("No instance matches");
-    return pagedTable(shown, (row) => `${row.Node.Node} ${row.Service.ID}`, [
-      { title: "Status", style: "narrow", cell: (row) => badge(row.Status) },
-      {
-        title: "Instance",
-        cell: (row) =>
-          html`<p>${row.Service.ID}</p>
-            ${tags(labelsOf(row), Infinity)}`,
-      },
-      {
-        title: "Node",
-        cell: ({ Node, Service }) =>
-          html` <a href=${link("nodes", Node.Node)}>${Node.Node}</a>
-            <p><code>${addressOf(Service, Node.Address)}</code></p>`,
-      },
-      { title: "Checks", style: "wide", cell: (row) => checkList(this, row.Checks) },
-    ]);
+    if (rows.length === 0) return empty("No instances", this.#needs);
+    const shown = rows.filter((row) => matches(param("search"), searchTexts(row)));
+    const idOf = (/** @type {InstanceRow} */ row) => `${row.Node.Node} ${row.Service.ID}`;
+    return html`<div class="row">${filterField("Search instances, nodes and tags")}</div>
+      ${shown.length > 0 ? pagedTable(shown, idOf, COLUMNS) : empty("No instance matches")}`;
   }
 }
 customElements.define("service-page", ServicePage);
 
-/** @param {string} text */
-function parse(text) {
-  /** @type {import("./types.js").Instance[]} */
-  const instances = JSON.parse(text);
-  return worstFirst(instances.map((instance) => ({ ...instance, Status: worstOf(instance.Checks) })));
+/** @param {InstanceRow[]} rows */
+function healthBadge(rows) {
+  if (rows.length === 0) return nothing;
+  const has = (/** @type {InstanceRow["State"]} */ state) => rows.some((row) => row.State === state);
+  if (!rows.some(isAvailable)) return has("critical") ? badge("critical", "down") : badge("maintenance");
+  if (has("critical")) return badge("warning", "degraded");
+  if (has("warning")) return badge("warning");
+  return badge(has("maintenance") ? "maintenance" : "passing");
 }
 
-/** @param {Row} row */
-function labelsOf({ Service }) {
-  return [...(Service.Tags ?? []), ...Object.entries(Service.Meta ?? {}).map((entry) => entry.join("="))];
+/** @param {InstanceRow[]} rows */
+function availability(rows) {
+  if (rows.length === 0) return "";
+  const share = `${number(rows.filter(isAvailable).length)} of ${count(rows.length, "instance")} available`;
+  const owner = isSidecar(rows[0].Service) && rows[0].Service.Proxy?.DestinationServiceName;
+  return owner ? html`${share} · sidecar of <a href=${link("services", owner)}>${owner}</a>` : share;
 }

@@ -1,0 +1,85 @@
+// Instances together with their sidecars, as the pages of a service and of a node show them.
+import { html, nothing } from "lit";
+import { badge, tags } from "../components/widgets.js";
+import { isMaintenance } from "./checks.js";
+import { statusOf, worstOf } from "./health.js";
+import { instanceLink } from "./links.js";
+
+/** @import { DetailedCheck, Instance, InstanceRow, Service } from "./types.js" */
+
+const STATES = ["critical", "warning", "maintenance", "passing"];
+
+/** @param {DetailedCheck[]} checks */
+export const stateOf = (checks) => (checks.some(isMaintenance) ? "maintenance" : worstOf(checks));
+
+/** @param {InstanceRow} row */
+export const rankOf = (row) => STATES.indexOf(row.State);
+
+/** @param {Service} service */
+export const isSidecar = ({ Kind }) => Kind === "connect-proxy";
+
+/**
+ * Moves each sidecar into the row of its instance, for which its checks count. One without an instance keeps its row.
+ * @param {Instance[]} instances
+ * @returns {InstanceRow[]} the worst first
+ */
+export function withSidecars(instances) {
+  /** @type {InstanceRow[]} */
+  const rows = instances.map((instance) => ({ ...instance, Sidecars: [], State: "passing" }));
+  const owners = Map.groupBy(
+    rows.filter((row) => !isSidecar(row.Service)),
+    (row) => JSON.stringify([row.Node.Node, row.Service.Service]),
+  );
+  const remaining = [];
+  for (const row of rows) {
+    const { DestinationServiceName: name, DestinationServiceID: id } = row.Service.Proxy ?? {};
+    const candidates = isSidecar(row.Service) ? owners.get(JSON.stringify([row.Node.Node, name])) : [];
+    const owner = candidates?.find((candidate) => !id || candidate.Service.ID === id);
+    if (owner) {
+      owner.Sidecars.push(row.Service);
+      owner.Checks = [...owner.Checks, ...row.Checks.filter((check) => check.ServiceID)];
+    } else {
+      remaining.push(row);
+    }
+  }
+  for (const row of remaining) {
+    row.Checks = row.Checks.toSorted((a, b) => Number(!a.ServiceID) - Number(!b.ServiceID));
+    row.State = stateOf(row.Checks);
+  }
+  return remaining.sort((a, b) => rankOf(a) - rankOf(b));
+}
+
+/** @param {InstanceRow} row */
+export const isAvailable = (row) => row.Checks.every((check) => statusOf(check) !== "critical");
+
+/**
+ * Returns a function that says where a check of an instance is, unless it is the instance's own.
+ * @param {InstanceRow} row
+ * @returns {(check: { ServiceID?: string }) => string}
+ */
+export const placeIn = (row) => (check) => {
+  if (check.ServiceID === row.Service.ID) return "";
+  return check.ServiceID ? "of the sidecar" : "of the node";
+};
+
+/** @param {InstanceRow} row */
+export const searchTexts = ({ Node, Service }) => [
+  Service.ID,
+  Service.Service,
+  Service.Address || Node.Address,
+  Node.Node,
+  ...(Service.Tags ?? []),
+  ...Object.entries(Service.Meta ?? {}).map((entry) => entry.join("=")),
+];
+
+/** @type {import("../components/lists.js").Column<InstanceRow>[]} */
+export const INSTANCE_COLUMNS = [
+  { title: "Status", style: "narrow", sortBy: rankOf, cell: (row) => badge(row.State) },
+  {
+    title: "Instance",
+    sortBy: (row) => row.Service.ID,
+    cell: ({ Node, Service, Sidecars }) =>
+      html`<a href=${instanceLink(Service.Service, Node.Node, Service.ID)}>${Service.ID}</a> ${tags(Service.Tags)}
+        ${Sidecars.length > 0 ? html`<p class="label">with sidecar</p>` : nothing}`,
+  },
+];
