@@ -1,36 +1,68 @@
 import assert from "node:assert/strict";
-import { until } from "./support/agent.js";
+import { accessibilityProblems } from "./shell.js";
+import { MANAGEMENT, until } from "./support/agent.js";
 import { field, follow, gone, press, row, see, submit } from "./support/browser.js";
 import { agent, anonymousTest, browserTest, proxy, visit } from "./support/fixture.js";
 import { startIdentityProvider } from "./support/identity-provider.js";
 
 export function accessControlTests() {
-  anonymousTest("logs in with a token, stores it only on request, and names missing permissions", async (page) => {
+  anonymousTest("log in, reload, open a link", async (page) => {
+    const stored = (name) => page.evaluate((storage) => JSON.stringify(window[storage]), name);
+    await page.goto("");
+    await see(page.locator("h1"), "Log in");
+    assert.equal(await page.locator(".badge.passing, .empty").count(), 0);
+    assert.deepEqual(await accessibilityProblems(page, "login"), []);
+    await submit(page, "Log in", { "Secret ID": MANAGEMENT });
+    await see(page.locator("h1"), "Overview");
+    await page.reload();
+    await see(page.locator("h1"), "Overview");
+    await page.goto("dc1/kv/shop/checkout/version/edit"); // a bookmark from Consul, which loads the page again
+    await see(page, "2.14.1");
+    assert.ok(!(await stored("localStorage")).includes(MANAGEMENT));
+    assert.deepEqual(await page.context().cookies(), []);
+
+    await press(page, "Log out");
+    await see(page.locator("h1"), "Log in");
+    await gone(page, "2.14.1");
+    assert.ok(!(await stored("sessionStorage")).includes(MANAGEMENT));
+    await submit(page, "Log in", { "Secret ID": MANAGEMENT });
+    await see(page, "2.14.1");
+  });
+
+  anonymousTest("asks for no login if the anonymous token may read", async (page, test) => {
+    const path = "acl/token/00000000-0000-0000-0000-000000000002";
+    const anonymous = await agent.json(path);
+    const { ID } = await agent.put("acl/policy", { Name: "public", Rules: 'key_prefix "" { policy = "read" }' });
+    await agent.put(path, { ...anonymous, Policies: [{ ID }] });
+    test.after(() => agent.call("DELETE", `acl/policy/${ID}`));
+    await visit(page, "kv/shop/checkout/");
+    await see(page, "settings.json");
+  });
+
+  anonymousTest("names missing permissions, and asks for a login when the token is deleted", async (page) => {
     const token = await agent.token("reader", 'key_prefix "shop/" { policy = "read" }');
-    const stored = () => page.evaluate(() => JSON.stringify([sessionStorage, localStorage, document.cookie]));
     await visit(page, "kv/shop/checkout/version/edit");
+    await press(page, "Continue without a token");
     await see(page, 'key "shop/checkout/version" { policy = "read" }');
     await press(page, "Log in");
+    await submit(page, "Log in", { "Secret ID": "“pasted”" });
+    await see(page, "This is not the secret ID");
     await submit(page, "Log in", { "Secret ID": "wrong" });
     await see(page, "The token does not exist");
     await submit(page, "Log in", { "Secret ID": token.SecretID });
     await see(page, 'key "shop/checkout/version" { policy = "write" }');
     assert.equal(await field(page, "Value").isEditable(), false);
-    assert.ok(!(await stored()).includes(token.SecretID));
     await visit(page, "servers");
     await see(page, 'operator = "read"');
     await visit(page, "metrics");
     await see(page, /agent.* policy = "read"/);
 
-    await press(page, "reader");
-    await page.getByLabel("Stay logged in").check();
-    await submit(page, "Log in", { "Secret ID": token.SecretID });
-    await gone(page, "Stay logged in");
-    await page.goto("dc1/kv/shop/checkout/version/edit"); // a bookmark from Consul, which loads the page again
+    await visit(page, "kv/shop/checkout/version/edit");
     await see(page, "2.14.1");
     await agent.call("DELETE", `acl/token/${token.AccessorID}`);
-    await see(page, "The token does not exist");
     await gone(page, "2.14.1");
+    await page.reload();
+    await see(page, "Your token has expired or was deleted");
   });
 
   browserTest("checks a policy while it is typed, and explains a token that has it through a role", async (page) => {
@@ -111,12 +143,11 @@ export function accessControlTests() {
     });
     await agent.put("acl/binding-rule", { AuthMethod: "sso", BindType: "role", BindName: "developer" });
     await visit(page, "kv/shop/checkout/");
-    await press(page, "Log in");
     await press(page, "Continue with Example");
     await see(page, "settings.json");
     await page.getByRole("button", { name: /login/ }).waitFor(); // the description of the token
     await press(page, "Log out");
-    await see(page, "No keys here");
+    await see(page.locator("h1"), "Log in");
     await until("the token's deletion", async () => (await agent.json("acl/tokens?authmethod=sso")).length === 0);
   });
 }

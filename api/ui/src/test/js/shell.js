@@ -21,7 +21,8 @@ async function axeViolations(page, runOnly) {
 }
 
 /** Checks all rules in light colours on a desktop, and then what differs in dark colours on a phone. */
-async function accessibilityProblems(page, name) {
+export async function accessibilityProblems(page, name) {
+  if (!(await page.evaluate(() => "axe" in window))) await page.evaluate(axe.source);
   const desktop = page.viewportSize();
   const problems = await axeViolations(page, WCAG_22_AA);
   await page.emulateMedia({ colorScheme: "dark" });
@@ -43,7 +44,6 @@ export function shellTests() {
 
   browserTest("meets WCAG 2.2 AA, fits a phone, and downloads less than 350 kB", async (page, test) => {
     await visit(page, "kv/conflict.yaml/edit");
-    await page.evaluate(axe.source);
     await field(page, "Value").fill("mine: [");
     await agent.put("kv/conflict.yaml", "theirs");
     await see(page, "+ theirs");

@@ -28,9 +28,9 @@ export const see = (scope, text) => scope.getByText(text).first().waitFor();
 export const gone = (scope, text) => scope.getByText(text).first().waitFor({ state: "detached" });
 export const row = (page, text) => page.locator("tbody tr", { hasText: text });
 
-/** Fills the fields of the open dialog, by parts of their labels, and submits it. */
+/** Fills the fields of the open dialog or the login page, by parts of their labels, and submits it. */
 export async function submit(page, action, values = {}) {
-  const dialog = page.getByRole("dialog");
+  const dialog = page.getByRole("dialog").or(page.getByRole("form", { name: "Log in" }));
   for (const [label, value] of Object.entries(values)) await dialog.getByLabel(label).fill(value);
   await press(dialog, action);
 }

@@ -82,7 +82,7 @@ setInterval(() => {
  * @param {string} [needs] the ACL rule without which the list is empty, too
  */
 export function empty(text, needs) {
-  const hint = html`<p>You see only what your token may read. This list needs:</p>
+  const hint = html`<p>${token ? "You see only what your token may read." : "Log in to see more."} This list needs:</p>
     <pre>${needs}</pre>`;
   return html`<div class="card empty"><strong>${text}</strong>${needs && agent.aclEnabled ? hint : nothing}</div>`;
 }

@@ -27,12 +27,12 @@ export const storageKey = (name) => `${agent.api} ${name}`;
 export let token = sessionStorage.getItem(storageKey("token")) ?? "";
 
 /**
- * @param {string} secret
- * @param {boolean} keep whether it goes into session storage, where it survives a reload of this tab
+ * Keeps the token in session storage, which survives a reload and belongs to this tab.
+ * @param {string} secret empty to log out
  */
-export function setToken(secret, keep) {
+export function setToken(secret) {
   token = secret;
-  if (keep) {
+  if (secret) {
     sessionStorage.setItem(storageKey("token"), secret);
   } else {
     sessionStorage.removeItem(storageKey("token"));

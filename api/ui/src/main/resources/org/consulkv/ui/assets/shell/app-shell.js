@@ -7,7 +7,7 @@ import { liveQueries } from "../core/live.js";
 import { link, route } from "../core/router.js";
 import { agent, prefers, togglePreference, token } from "../core/state.js";
 import { View } from "../core/view.js";
-import { OWN_TOKEN, logOut, openLogin } from "./login.js";
+import { LoginPage, OWN_TOKEN, logOut, needsLogin, openLogin } from "./login.js";
 import { SECTIONS } from "./sections.js";
 import { openShortcutHelp } from "./shortcuts.js";
 
@@ -19,9 +19,21 @@ export class AppShell extends View {
   #page = nothing;
   /** On narrow screens, a menu has the navigation and the settings. */
   #isMenuOpen = false;
+  /** @type {boolean | undefined} */
+  #needsLogin;
 
   willUpdate() {
-    if (this.#routeId !== route.id) void this.#openPage();
+    this.#needsLogin = needsLogin(this);
+    if (this.#needsLogin !== false) this.#closePage();
+    else if (this.#routeId !== route.id) void this.#openPage();
+  }
+
+  /** Nothing that the previous token could read stays behind the login. */
+  #closePage() {
+    this.#routeId = undefined;
+    if (!this.#needsLogin) this.#page = html`<p class="loading" role="status">Loading…</p>`;
+    else if (!(this.#page instanceof LoginPage)) this.#page = new LoginPage();
+    if (this.#needsLogin) document.title = "Log in · consul-kv";
   }
 
   async #openPage() {
@@ -33,7 +45,7 @@ export class AppShell extends View {
     this.#focusPage();
     document.title = [path.replace(/\/edit$/, ""), section?.title, datacenter, "consul-kv"].filter(Boolean).join(" · ");
     const [loading] = await Promise.allSettled([section?.load(path)]);
-    if (id !== route.id) return;
+    if (id !== this.#routeId) return;
     if (loading.status === "rejected") {
       this.#page = problem(`Failed to load this page. Reload it to try again. ${loading.reason}`);
     } else {
@@ -63,9 +75,11 @@ export class AppShell extends View {
           ${icon("menu")} Menu
         </button>
         ${this.#datacenters()}
-        <span class="grow" role="status">${connection.badge}</span>
+        <span class="grow" role="status"
+          >${this.#needsLogin === false || connection.warning ? connection.badge : nothing}</span
+        >
         ${checkbox("Read-only", prefers("read-only"), () => togglePreference("read-only"))}
-        ${agent.aclEnabled ? this.#account() : nothing}
+        ${agent.aclEnabled && this.#needsLogin === false ? this.#account() : nothing}
       </header>
       <nav class="sidebar" aria-label="Sections" @click=${() => this.#showMenu(false)}>
         <span class="brand"><img src="assets/logo.svg" alt="" width="26" height="26" />consul-kv</span>
@@ -98,7 +112,7 @@ export class AppShell extends View {
   }
 
   #account() {
-    const own = token ? this.watch({ ...OWN_TOKEN, pollMillis: 30_000 }) : undefined;
+    const own = token ? this.watch(OWN_TOKEN) : undefined;
     if (!own || own.error?.isUnknownToken) return html`<button class="primary" @click=${openLogin}>Log in</button>`;
     return html`
       <button class="account" title="Use another token" @click=${openLogin}>
