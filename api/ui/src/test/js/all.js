@@ -3,6 +3,7 @@ import { after, before, describe } from "node:test";
 import { accessControlTests } from "./access-control.js";
 import { clusterTests } from "./cluster.js";
 import { healthTests } from "./health.js";
+import { identityTests } from "./identity.js";
 import { keyTests } from "./keys.js";
 import { scaleTests } from "./scale.js";
 import { shellTests } from "./shell.js";
@@ -14,6 +15,7 @@ describe("web interface", () => {
   describe("health", healthTests);
   describe("keys", keyTests);
   describe("access control", accessControlTests);
+  describe("service identity", identityTests);
   describe("cluster", clusterTests);
   describe("every page", shellTests);
   describe("scale", scaleTests);

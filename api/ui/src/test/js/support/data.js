@@ -1,5 +1,6 @@
 // Example data for tests, screenshots and measurements.
 import { generateKeyPairSync } from "node:crypto";
+import { addIntentions } from "./intentions.js";
 import { addOutage } from "./outage.js";
 
 export const range = (length) => Array.from({ length }, (_, at) => at);
@@ -83,6 +84,7 @@ async function addKeys(agent) {
 export async function addShop(agent) {
   await addCatalog(agent);
   await addOutage(agent);
+  await addIntentions(agent);
   await addKeys(agent);
   const { AccessorID, Policies } = await agent.token("checkout-team", RULES);
   const role = await agent.put("acl/role", { Name: "developer", Description: "Works on the shop", Policies });
@@ -106,6 +108,9 @@ export async function addShop(agent) {
     ["metrics", "metrics", "Mean latency"],
     ["latency", "latency", "From ams-app-1"],
     ["snapshots", "snapshots", "Take and download"],
+    ["intentions", "intentions?from=web&to=payments", "may not call"],
+    ["connections", "services/checkout?tab=connections", "Charges cards"],
+    ["certificates", "certificates", "Trust domain"],
     ["tokens", "tokens", "checkout-team"],
     ["token", `tokens/${AccessorID}?search=shop/checkout/version`, "key: write"],
     ["policy", `policies/${Policies[0].ID}`, "The rules are valid"],

@@ -11,6 +11,7 @@ const TOAST_MILLIS = 6000;
  * @property {(dialog: FormDialog) => unknown} content
  * @property {string} [action] the label of the button that submits
  * @property {boolean} [destructive]
+ * @property {(dialog: FormDialog) => boolean} [isRefused] disables the action; the content must say why
  * @property {string} [confirmation] text that the user must type
  * @property {(form: FormData, dialog: FormDialog) => Promise<string | void>} [submit] returns the message of success
  */
@@ -47,7 +48,7 @@ export class FormDialog extends View {
       <span>Type <code>${confirmation}</code> to confirm</span>
       <input name="confirmation" autocomplete="off" required />
     </label>`;
-    const submit = html`<button class=${destructive ? "danger" : "primary"} ?disabled=${this.busy}>${action}</button>`;
+    const submit = html`<button class=${destructive ? "danger" : "primary"} ?disabled=${this.busy || this.#options.isRefused?.(this)}>${action}</button>`;
     return html`<dialog aria-label=${title} @close=${this.#close}>
       <form class="stack" @submit=${this.#submit}>
         <h2>${title}</h2>

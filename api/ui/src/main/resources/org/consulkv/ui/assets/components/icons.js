@@ -19,6 +19,8 @@ const PATHS = {
   latency: `${CIRCLE}M12 7v5l3 2`,
   snapshots: "M3 4h18v5H3zM5 9v11h14V9M10 13h4",
   key: "M8 12a4 4 0 1 0 0 8 4 4 0 0 0 0-8M11 13l9-9M16 8l3 3",
+  intentions: "M4 8h15M15 4l4 4-4 4M20 16H5M9 12l-4 4 4 4",
+  certificates: "M12 3a6 6 0 1 0 0 12 6 6 0 0 0 0-12M8 14l-1 7 5-2 5 2-1-7",
   shield: "M12 3 4 6c0 8 3 12 8 15 5-3 8-7 8-15z",
   person: "M12 4a4 4 0 1 0 0 8 4 4 0 0 0 0-8M4 21c1-7 15-7 16 0",
   login: "M14 4h6v16h-6M3 12h11M10 8l4 4-4 4",

@@ -25,9 +25,9 @@ export class ApiError extends Error {
     this.needs = needs;
     this.isDenied = /Permission denied/.test(message);
     this.isUnknownToken = /ACL not found/.test(message);
-    const isMalformedId = /UUID must be/.test(message); // has status 500, as in Consul
+    const isInvalid = /UUID must be|Connect must be enabled/.test(message); // these have status 500, as in Consul
     this.isTemporary =
-      (status === 0 || status === 429 || status >= 500) && !this.isDenied && !this.isUnknownToken && !isMalformedId;
+      (status === 0 || status === 429 || status >= 500) && !this.isDenied && !this.isUnknownToken && !isInvalid;
   }
 }
 

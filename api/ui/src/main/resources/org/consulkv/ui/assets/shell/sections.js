@@ -48,6 +48,8 @@ export const SECTIONS = [
   { id: "metrics", title: "Metrics", icon: "metrics", shortcut: "m", load: () => import("../cluster/metrics-page.js") },
   { id: "latency", title: "Latency", icon: "latency", load: () => import("../cluster/latency-page.js") },
   { id: "snapshots", title: "Snapshots", icon: "snapshots", load: () => import("../cluster/snapshots-page.js") },
+  { id: "intentions", title: "Intentions", icon: "intentions", group: "Service identity", shortcut: "i", load: () => import("../identity/intentions-page.js") },
+  { id: "certificates", title: "Certificates", icon: "certificates", load: () => import("../identity/certificates-page.js") },
   { id: "tokens", title: "Tokens", icon: "key", group: "Access control", shortcut: "t", load: loadAcl },
   { id: "policies", title: "Policies", icon: "shield", load: loadAcl },
   { id: "roles", title: "Roles", icon: "person", load: loadAcl },

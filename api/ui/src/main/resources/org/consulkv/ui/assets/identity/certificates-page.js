@@ -1,0 +1,148 @@
+import { html, nothing } from "lit";
+import { download } from "../components/dialog.js";
+import { table } from "../components/lists.js";
+import { badge, facts, heading, loaded, problem } from "../components/widgets.js";
+import { count } from "../core/format.js";
+import { route } from "../core/router.js";
+import { agent } from "../core/state.js";
+import { View } from "../core/view.js";
+import { parseCertificate } from "./x509.js";
+
+/**
+ * @typedef {object} Root
+ * @property {string} RootCert
+ * @property {boolean} Active
+ * @property {string[] | null} IntermediateCerts
+ * @property {string} PrivateKeyType
+ * @property {number} PrivateKeyBits
+ */
+/** @typedef {{ name: string, purpose: string, notAfter: number, notBefore?: number, pem?: string }} Row */
+
+const MINUTE_MILLIS = 60_000;
+const HOUR_MILLIS = 60 * MINUTE_MILLIS;
+const DAY_MILLIS = 24 * HOUR_MILLIS;
+const WARNING_MILLIS = 30 * DAY_MILLIS;
+
+/** The certificates of the authority for services and of this agent, with their expiry. */
+export default class CertificatesPage extends View {
+  render() {
+    const authority = this.watch({ path: "connect/ca/roots" });
+    /** @type {Root[]} */
+    const roots = authority.data?.Roots ?? [];
+    const save = () => download("roots.pem", roots.map((root) => root.RootCert));
+    const rows = [...roots.flatMap(rowsOf), ...this.#agentRows()].sort((a, b) => a.notAfter - b.notAfter);
+    return html`
+      ${heading("Certificates", {
+        below: "The first to expire is at the top",
+        actions: roots.length > 0 ? html`<button @click=${save}>Download the roots</button>` : nothing,
+      })}
+      ${rows.length > 0 ? list(rows) : nothing} ${loaded(authority, ({ TrustDomain }) => this.#facts(TrustDomain, roots))}
+    `;
+  }
+
+  /** @returns {Row[]} */
+  #agentRows() {
+    if (route.datacenter !== agent.datacenter) return [];
+    const metrics = this.watch({ path: "agent/metrics", params: { dc: undefined }, pollMillis: 60_000 });
+    /** @type {{ Name: string, Value: number }[]} */
+    const gauges = metrics.data?.Gauges ?? [];
+    return gauges
+      .filter(({ Name }) => Name.endsWith("agent.tls.cert.expiry"))
+      .map(({ Value }) => ({
+        name: "This agent",
+        purpose: "Secures its calls to other agents",
+        notAfter: metrics.confirmedAt + Value * 1000,
+      }));
+  }
+
+  /**
+   * @param {string} trustDomain
+   * @param {Root[]} roots
+   */
+  #facts(trustDomain, roots) {
+    const active = roots.find((root) => root.Active);
+    const settings = this.watch({ path: "connect/ca/configuration", pollMillis: 60_000 });
+    const life = settings.error?.isDenied ? html`Needs <code>operator = "write"</code>` : settings.data?.Config.LeafCertTTL;
+    return html`<section class="card stack">
+      <h2>Authority for services</h2>
+      ${facts({
+        "Trust domain": html`<code>${trustDomain}</code>`,
+        Key: active && `${active.PrivateKeyType.toUpperCase()}, ${active.PrivateKeyBits} bits`,
+        "Life of a service's certificate": life,
+      })}
+      ${settings.error?.isDenied ? nothing : problem(settings.error)}
+      <p class="muted">Each agent keeps and renews the certificates of its services, so they are not listed here.</p>
+    </section>`;
+  }
+}
+customElements.define("certificates-page", CertificatesPage);
+
+/**
+ * @param {Root} root
+ * @returns {Row[]}
+ */
+function rowsOf({ RootCert, Active, IntermediateCerts }) {
+  const root = { pem: RootCert, ...parseCertificate(RootCert) };
+  const chain = (IntermediateCerts ?? []).map((pem) => {
+    const certificate = { pem, ...parseCertificate(pem) };
+    return certificate.publicKey === root.publicKey
+      ? { ...certificate, name: "Cross-signed root", purpose: "For peers that know only the former root" }
+      : { ...certificate, name: "Intermediate", purpose: `Signs the certificates of services in ${route.datacenter}` };
+  });
+  const names = Active
+    ? { name: "Active root", purpose: "All services trust it" }
+    : { name: "Former root", purpose: "Trusted for a limited time after the rotation" };
+  return [{ ...root, ...names }, ...chain];
+}
+
+/** @param {Row[]} rows */
+function list(rows) {
+  return table(rows, (row) => row.pem ?? row.name, [
+    { title: "Status", style: "narrow", cell: status },
+    {
+      title: "Certificate",
+      cell: ({ name, purpose }) =>
+        html`<strong>${name}</strong>
+          <p class="muted">${purpose}</p>`,
+    },
+    {
+      title: "Expiry",
+      cell: ({ notAfter }) =>
+        html`<strong>${relative(notAfter)}</strong>
+          <p class="muted">${utc(notAfter)}</p>`,
+    },
+    { title: "Life used", cell: lifeUsed },
+  ]);
+}
+
+/** Generated certificates are renewed after half of their life, so a short life alone is no warning. @param {Row} row */
+function status({ notBefore = -Infinity, notAfter }) {
+  const left = notAfter - Date.now();
+  if (left <= 0) return badge("critical", "Expired");
+  const isSoon = left < Math.min(WARNING_MILLIS, (notAfter - notBefore) / 3);
+  return isSoon ? badge("warning", "Expires soon") : badge("passing", "Valid");
+}
+
+/** @param {Row} row */
+function lifeUsed({ notBefore, notAfter }) {
+  if (notBefore === undefined) return nothing;
+  const percent = Math.max(0, Math.min(100, Math.floor((100 * (Date.now() - notBefore)) / (notAfter - notBefore))));
+  return html`<span class="life" aria-hidden="true"><span .style=${`width: ${percent}%`}></span></span> ${percent}%
+    <p class="muted">since ${utc(notBefore)}</p>`;
+}
+
+/** @param {number} millis */
+const utc = (millis) => `${new Date(millis).toISOString().slice(0, 16).replace("T", " ")} UTC`;
+
+/** @param {number} millis */
+function relative(millis) {
+  const distance = Math.abs(millis - Date.now());
+  /** @type {[string, number][]} */
+  const units = [
+    ["day", DAY_MILLIS],
+    ["hour", HOUR_MILLIS],
+  ];
+  const [unit, length] = units.find(([, length]) => distance >= 2 * length) ?? ["minute", MINUTE_MILLIS];
+  const text = count(Math.floor(distance / length), unit);
+  return millis > Date.now() ? `in ${text}` : `${text} ago`;
+}
