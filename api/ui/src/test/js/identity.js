@@ -5,27 +5,28 @@ import { range } from "./support/data.js";
 import { agent, anonymousTest, browserTest, proxy, visit } from "./support/fixture.js";
 import { putIntention } from "./support/intentions.js";
 
-const stored = (source, destination) => agent.json(`connect/intentions/exact?source=${source}&destination=${destination}`);
+const stored = (source, destination) =>
+  agent.json(`connect/intentions/exact?source=${source}&destination=${destination}`);
 const cleanUp = (test, ...destinations) =>
   test.after(() => Promise.all(destinations.map((name) => agent.call("DELETE", `config/service-intentions/${name}`))));
 const choose = (page, action) => page.getByRole("radio", { name: action }).check();
 
 export function identityTests() {
   browserTest("deny an intention and see it in the graph", async (page, test) => {
-    cleanUp(test, "ledger");
+    cleanUp(test, "cashbook");
     await visit(page, "intentions");
     await press(page, "New intention");
-    await submit(page, "Create", { Source: "teller", Destination: "ledger", Description: "Books payments" });
-    await row(page, "teller").getByRole("link", { name: "ledger" }).click();
-    const { ID } = await stored("teller", "ledger");
-    await press(page, "Allowed: teller → ledger");
+    await submit(page, "Create", { Source: "teller", Destination: "cashbook", Description: "Books payments" });
+    await row(page, "teller").getByRole("link", { name: "cashbook" }).click();
+    const { ID } = await stored("teller", "cashbook");
+    await press(page, "Allowed: teller → cashbook");
     await choose(page, "Deny");
     await submit(page, "Save");
-    await button(page, "Denied: teller → ledger").waitFor();
-    const after = await stored("teller", "ledger");
+    await button(page, "Denied: teller → cashbook").waitFor();
+    const after = await stored("teller", "cashbook");
     assert.deepEqual([after.Action, after.ID, after.Description], ["deny", ID, "Books payments"]);
     await page.getByRole("list", { name: "Callers" }).getByRole("link", { name: "teller" }).click();
-    await button(page.getByRole("list", { name: "Destinations" }), "Denied: teller → ledger").waitFor();
+    await button(page.getByRole("list", { name: "Destinations" }), "Denied: teller → cashbook").waitFor();
   });
 
   browserTest("draws each call as the server decides it, with wildcards and upstreams", async (page, test) => {
@@ -106,7 +107,10 @@ export function identityTests() {
 
   anonymousTest("names the rule that a token lacks to change an intention", async (page) => {
     const { SecretID } = await agent.token("intention-reader", 'service "checkout" { policy = "write" }');
-    await page.addInitScript(([key, secret]) => sessionStorage.setItem(key, secret), [`${proxy.url}/v1/ token`, SecretID]);
+    await page.addInitScript(
+      ([key, secret]) => sessionStorage.setItem(key, secret),
+      [`${proxy.url}/v1/ token`, SecretID],
+    );
     await visit(page, "services/checkout?tab=connections");
     await press(page, "Allowed: web → checkout");
     await see(page, 'service "checkout" { policy = "read" intentions = "write" }');
@@ -130,7 +134,10 @@ export function identityTests() {
     const { Roots } = await agent.json("connect/ca/roots");
     const expiry = Date.parse(Roots.find((root) => root.Active).NotAfter);
     await page.clock.setFixedTime(expiry - 10.5 * 86_400_000);
-    await page.addInitScript(([key, secret]) => sessionStorage.setItem(key, secret), [`${proxy.url}/v1/ token`, (await agent.put("acl/token", {})).SecretID]);
+    await page.addInitScript(
+      ([key, secret]) => sessionStorage.setItem(key, secret),
+      [`${proxy.url}/v1/ token`, (await agent.put("acl/token", {})).SecretID],
+    );
     await visit(page, "certificates");
     await see(row(page, "Active root"), "Expires soon");
     await see(row(page, "Active root"), "in 10 days");

@@ -109,7 +109,7 @@ export async function addShop(agent) {
     ["latency", "latency", "From ams-app-1"],
     ["snapshots", "snapshots", "Take and download"],
     ["intentions", "intentions?from=web&to=payments", "may not call"],
-    ["connections", "services/checkout?tab=connections", "Charges cards"],
+    ["connections", "services/payments?tab=connections", "Charges cards"],
     ["certificates", "certificates", "Trust domain"],
     ["tokens", "tokens", "checkout-team"],
     ["token", `tokens/${AccessorID}?search=shop/checkout/version`, "key: write"],

@@ -48,7 +48,12 @@ export class FormDialog extends View {
       <span>Type <code>${confirmation}</code> to confirm</span>
       <input name="confirmation" autocomplete="off" required />
     </label>`;
-    const submit = html`<button class=${destructive ? "danger" : "primary"} ?disabled=${this.busy || this.#options.isRefused?.(this)}>${action}</button>`;
+    const submit = html`<button
+      class=${destructive ? "danger" : "primary"}
+      ?disabled=${this.busy || this.#options.isRefused?.(this)}
+    >
+      ${action}
+    </button>`;
     return html`<dialog aria-label=${title} @close=${this.#close}>
       <form class="stack" @submit=${this.#submit}>
         <h2>${title}</h2>

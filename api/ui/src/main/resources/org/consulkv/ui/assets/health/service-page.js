@@ -6,6 +6,7 @@ import { rule } from "../core/api.js";
 import { count, matches, number } from "../core/format.js";
 import { encodePath, link, param } from "../core/router.js";
 import { View } from "../core/view.js";
+import "../identity/service-graph.js";
 import { checkList } from "./checks.js";
 import { ANY_SERVER, READ_NODES, addressOf } from "./health.js";
 import { instanceCrumbs, instancePage } from "./instance-page.js";
@@ -63,7 +64,14 @@ export default class ServicePage extends View {
     const above = html`<a href=${link("services")}>Services</a>`;
     return html`
       ${heading(html`${this.path} ${healthBadge(own)}`, { above, below: availability(own) })}
-      ${tabs([{ id: "instances", title: "Instances", show: () => whenLoaded(() => this.#list(rows)) }])}
+      ${tabs([
+        { id: "instances", title: "Instances", show: () => whenLoaded(() => this.#list(rows)) },
+        {
+          id: "connections",
+          title: "Connections",
+          show: () => html`<service-graph .service=${this.path}></service-graph>`,
+        },
+      ])}
     `;
   }
 

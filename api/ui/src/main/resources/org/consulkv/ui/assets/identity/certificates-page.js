@@ -29,14 +29,19 @@ export default class CertificatesPage extends View {
     const authority = this.watch({ path: "connect/ca/roots" });
     /** @type {Root[]} */
     const roots = authority.data?.Roots ?? [];
-    const save = () => download("roots.pem", roots.map((root) => root.RootCert));
+    const save = () =>
+      download(
+        "roots.pem",
+        roots.map((root) => root.RootCert),
+      );
     const rows = [...roots.flatMap(rowsOf), ...this.#agentRows()].sort((a, b) => a.notAfter - b.notAfter);
     return html`
       ${heading("Certificates", {
         below: "The first to expire is at the top",
         actions: roots.length > 0 ? html`<button @click=${save}>Download the roots</button>` : nothing,
       })}
-      ${rows.length > 0 ? list(rows) : nothing} ${loaded(authority, ({ TrustDomain }) => this.#facts(TrustDomain, roots))}
+      ${rows.length > 0 ? list(rows) : nothing}
+      ${loaded(authority, ({ TrustDomain }) => this.#facts(TrustDomain, roots))}
     `;
   }
 
@@ -62,7 +67,9 @@ export default class CertificatesPage extends View {
   #facts(trustDomain, roots) {
     const active = roots.find((root) => root.Active);
     const settings = this.watch({ path: "connect/ca/configuration", pollMillis: 60_000 });
-    const life = settings.error?.isDenied ? html`Needs <code>operator = "write"</code>` : settings.data?.Config.LeafCertTTL;
+    const life = settings.error?.isDenied
+      ? html`Needs <code>operator = "write"</code>`
+      : settings.data?.Config.LeafCertTTL;
     return html`<section class="card stack">
       <h2>Authority for services</h2>
       ${facts({

@@ -4,7 +4,7 @@ import { openDialog } from "../components/dialog.js";
 import { readOnlyNote, valueOf } from "../components/widgets.js";
 import { ApiError, fetchJson, write } from "../core/api.js";
 import { count } from "../core/format.js";
-import { allows, deciding, intentionRule, matching, sameName, suggestions, titleOf } from "./intentions.js";
+import { allows, deciding, intentionRule, applyingTo, sameName, suggestions, titleOf } from "./intentions.js";
 
 /** @import { FormDialog } from "../components/dialog.js" */
 /** @import { Intention } from "./intentions.js" */
@@ -150,7 +150,10 @@ export function openEdit(intention) {
         const body = JSON.stringify({ SourceName, DestinationName, Meta, ...content });
         await write({ path: `connect/intentions/${encodeURIComponent(ID)}`, body, needs });
       } else {
-        await write({ ...exact(intention), body: JSON.stringify(content.Action ? content : { ...content, Permissions }) });
+        await write({
+          ...exact(intention),
+          body: JSON.stringify(content.Action ? content : { ...content, Permissions }),
+        });
       }
       return `Saved ${titleOf(intention)}`;
     },
@@ -166,7 +169,7 @@ function openDelete(intention) {
     destructive: true,
     content(dialog) {
       /** @type {Intention[] | undefined} */
-      const all = dialog.watch(matching("destination", DestinationName)).data;
+      const all = dialog.watch(applyingTo(DestinationName)).data;
       if (!all) return nothing;
       const others = all.filter(
         (other) => !sameName(other.SourceName, SourceName) || !sameName(other.DestinationName, DestinationName),

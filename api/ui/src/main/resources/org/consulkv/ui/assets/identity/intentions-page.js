@@ -9,7 +9,7 @@ import { link, param, setParam } from "../core/router.js";
 import { prefers, token } from "../core/state.js";
 import { View } from "../core/view.js";
 import { openCreate, openEdit } from "./dialogs.js";
-import { ANY, allows, allowsByDefault, deciding, intentionRule, matching } from "./intentions.js";
+import { ANY, allows, allowsByDefault, deciding, intentionRule, applyingTo } from "./intentions.js";
 import { suggestions, titleOf, verdict } from "./intentions.js";
 
 /** @import { Intention } from "./intentions.js" */
@@ -56,8 +56,8 @@ export default class IntentionsPage extends View {
     const answer = isComplete ? this.#answer.of(source, destination, all, token) : undefined;
     return html`<section class="card question" aria-label="Test a call">
       <div class="row">
-        <strong>May</strong> ${nameField("Calling service", "from")} <strong>call</strong>
-        ${nameField("Called service", "to")} <strong>?</strong>
+        <strong>May</strong> ${nameField("Calling service", "from")}
+        <strong>call</strong> ${nameField("Called service", "to")} <strong>?</strong>
       </div>
       <div class="row" role="status">${answer ? explain(answer) : nothing}</div>
       ${isComplete ? problem(this.#answer.error) : nothing}
@@ -75,7 +75,7 @@ customElements.define("intentions-page", IntentionsPage);
 async function ask(source, destination, ..._causes) {
   const needs = rule("service", destination, "read");
   const { Allowed } = await fetchJson({ path: "connect/intentions/check", params: { source, destination }, needs });
-  const [found] = await Promise.allSettled([fetchJson(matching("destination", destination))]);
+  const [found] = await Promise.allSettled([fetchJson(applyingTo(destination))]);
   const isExplained = found.status === "fulfilled";
   const intention = isExplained ? deciding(Object.values(found.value)[0] ?? [], source, destination) : undefined;
   return { source, destination, isAllowed: Boolean(Allowed), isExplained, intention };
@@ -119,7 +119,8 @@ function table(rows) {
     {
       title: "Change",
       style: "narrow",
-      cell: (it) => html`<button class="small" aria-label="Edit ${titleOf(it)}" @click=${() => openEdit(it)}>Edit</button>`,
+      cell: (it) =>
+        html`<button class="small" aria-label="Edit ${titleOf(it)}" @click=${() => openEdit(it)}>Edit</button>`,
     },
   ]);
 }

@@ -34,6 +34,12 @@ export const intentionRule = (name, access) =>
  */
 export const sameName = (one, other) => one.toLowerCase() === other.toLowerCase();
 
+/**
+ * @param {string} end of an intention
+ * @param {string} service
+ */
+export const covers = (end, service) => end === ANY || sameName(end, service);
+
 /** Rules for HTTP requests deny a connection. @param {Intention} intention */
 export const allows = (intention) => intention.Action === "allow";
 
@@ -44,13 +50,12 @@ export const titleOf = ({ SourceName, DestinationName }) => `${SourceName} → $
 export const verdict = (isAllowed) => (isAllowed ? badge("passing", "Allowed") : badge("critical", "Denied"));
 
 /**
- * The query for the intentions that apply to calls from or to a service, the highest precedence first.
- * @param {"source" | "destination"} by
+ * The query for the intentions that apply to calls to a service, the highest precedence first.
  * @param {string} name
  */
-export const matching = (by, name) => ({
-  path: `connect/intentions/match?by=${by}`, // a view has one query for each path
-  params: { name },
+export const applyingTo = (name) => ({
+  path: "connect/intentions/match",
+  params: { by: "destination", name },
   needs: intentionRule(name, "read"),
   parse: (/** @type {string} */ text) => Object.values(JSON.parse(text))[0] ?? [],
 });
@@ -63,9 +68,7 @@ export const matching = (by, name) => ({
  */
 export const deciding = (intentions, source, destination) =>
   intentions.find(
-    ({ SourceName, DestinationName }) =>
-      (SourceName === ANY || sameName(SourceName, source)) &&
-      (DestinationName === ANY || sameName(DestinationName, destination)),
+    ({ SourceName, DestinationName }) => covers(SourceName, source) && covers(DestinationName, destination),
   );
 
 /**

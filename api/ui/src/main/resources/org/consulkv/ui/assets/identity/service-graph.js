@@ -6,7 +6,17 @@ import { encodePath, link } from "../core/router.js";
 import { prefers } from "../core/state.js";
 import { View } from "../core/view.js";
 import { openCreate, openEdit } from "./dialogs.js";
-import { ANY, allows, allowsByDefault, deciding, matching, sameName, titleOf, verdict } from "./intentions.js";
+import {
+  ANY,
+  allows,
+  allowsByDefault,
+  applyingTo,
+  covers,
+  deciding,
+  sameName,
+  titleOf,
+  verdict,
+} from "./intentions.js";
 
 /** @import { Intention } from "./intentions.js" */
 
@@ -39,21 +49,23 @@ class ServiceGraph extends View {
 
   render() {
     if (/[/*]/.test(this.service)) return empty('Intentions cannot name a service with "/" or "*" in its name');
-    const inbound = this.watch(matching("destination", this.service));
-    const outbound = this.watch(matching("source", this.service));
+    // One stream serves both sides. It omits what the token may not read, whereas the second query is denied then.
+    const intentions = this.watch({ path: "connect/intentions" });
+    const permitted = this.watch({ ...applyingTo(this.service), pollMillis: 30_000 });
     // It reads the whole catalog, so it does not follow each change.
     const path = `internal/ui/service-topology/${encodePath(this.service)}`;
     const topology = this.watch({ path, params: { kind: "" }, pollMillis: 30_000 }).data;
-    return loaded(inbound, (to) => loaded(outbound, (from) => this.#graph(to, from, topology)));
+    return loaded(permitted, () => loaded(intentions, (all) => this.#graph(all, topology)));
   }
 
   /**
-   * @param {Intention[]} inbound
-   * @param {Intention[]} outbound
+   * @param {Intention[]} all
    * @param {Record<string, { Name: string }[] | null> | undefined} topology
    */
-  #graph(inbound, outbound, topology) {
+  #graph(all, topology) {
     const { service } = this;
+    const inbound = all.filter((intention) => covers(intention.DestinationName, service));
+    const outbound = all.filter((intention) => covers(intention.SourceName, service));
     const probe = [service, ANY].find((destination) => !deciding(inbound, ANY, destination));
     const byDefault = probe === undefined ? undefined : allowsByDefault(this, probe);
     const callers = edges(service, "SourceName", inbound, topology?.Downstreams ?? [], byDefault);
@@ -126,7 +138,9 @@ function edges(service, end, intentions, configured, byDefault) {
   const edgeTo = (name) => {
     const ends = { SourceName: service, DestinationName: service, [end]: name };
     const candidates = [name.toLowerCase(), ANY].flatMap((key) => byName.get(key) ?? []);
-    const [intention] = /** @type {(Intention | undefined)[]} */ (candidates.sort((a, b) => b.Precedence - a.Precedence));
+    const [intention] = /** @type {(Intention | undefined)[]} */ (
+      candidates.sort((a, b) => b.Precedence - a.Precedence)
+    );
     return {
       ...ends,
       name,
@@ -143,7 +157,9 @@ function edges(service, end, intentions, configured, byDefault) {
   const named = [...new Map(names.map((name) => [name.toLowerCase(), name])).values()]
     .filter((name) => name !== ANY)
     .map(edgeTo)
-    .filter((edge) => edge.isOwn || edge.isUpstream || (edge.isAllowed !== rest.isAllowed && !sameName(edge.name, service)))
+    .filter(
+      (edge) => edge.isOwn || edge.isUpstream || (edge.isAllowed !== rest.isAllowed && !sameName(edge.name, service)),
+    )
     .sort((a, b) => rank(a) - rank(b) || a.name.localeCompare(b.name));
   return [...named, rest];
 }

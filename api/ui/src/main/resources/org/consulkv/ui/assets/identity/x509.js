@@ -9,7 +9,7 @@ const VERSION = 0xa0;
  */
 function elements(bytes) {
   const found = [];
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const tag = bytes.charCodeAt(at++);
     let length = bytes.charCodeAt(at++);
     if (length > 0x7f) {
