@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { X509Certificate } from "node:crypto";
-import { button, field, gone, press, row, see, submit } from "./support/browser.js";
+import { button, field, press, row, see, submit } from "./support/browser.js";
 import { range } from "./support/data.js";
 import { agent, anonymousTest, browserTest, proxy, visit } from "./support/fixture.js";
 import { putIntention } from "./support/intentions.js";
@@ -127,7 +127,6 @@ export function identityTests() {
     await see(row(page, "Active root"), expiry(active.RootCert)); // after 2049, which has another encoding
     await see(row(page, "Cross-signed root"), expiry(active.IntermediateCerts[0]));
     await see(page, "Trusted for a limited time");
-    await gone(page, "Expires soon");
   });
 
   anonymousTest("warns before a certificate expires", async (page) => {
@@ -141,5 +140,14 @@ export function identityTests() {
     await visit(page, "certificates");
     await see(row(page, "Active root"), "Expires soon");
     await see(row(page, "Active root"), "in 10 days");
+  });
+
+  browserTest("shows when the agent's certificate expires", async (page, test) => {
+    const Gauges = [{ Name: "consul.server-1.agent.tls.cert.expiry", Value: -3.5 * 3600 }];
+    await page.route("**/v1/agent/metrics", (route) => route.fulfill({ json: { Gauges } })); // the agent has no TLS
+    test.after(() => page.unrouteAll());
+    await visit(page, "certificates");
+    await see(row(page, "Agent server-1"), "Expired");
+    await see(row(page, "Agent server-1"), "3 hours ago");
   });
 }

@@ -58,6 +58,12 @@ export function shellTests() {
       await see(page, text);
       problems.push(...(await accessibilityProblems(page, name)));
     }
+    await visit(page, "intentions");
+    for (const name of ["New intention", "Edit web → checkout"]) {
+      await press(page, name);
+      problems.push(...(await accessibilityProblems(page, name)));
+      await page.keyboard.press("Escape");
+    }
     assert.deepEqual(problems, []);
     const bytes = [...proxy.fileBytes.values()].reduce((sum, size) => sum + size);
     test.diagnostic(`${proxy.fileBytes.size} files with ${bytes} bytes`);

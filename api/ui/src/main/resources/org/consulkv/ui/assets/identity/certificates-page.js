@@ -16,12 +16,22 @@ import { parseCertificate } from "./x509.js";
  * @property {string} PrivateKeyType
  * @property {number} PrivateKeyBits
  */
-/** @typedef {{ name: string, purpose: string, notAfter: number, notBefore?: number, pem?: string }} Row */
+/**
+ * @typedef {object} Row
+ * @property {string} name
+ * @property {string} purpose
+ * @property {number} notAfter
+ * @property {number} [notBefore]
+ * @property {number} [warningMillis]
+ * @property {string} [pem]
+ */
 
 const MINUTE_MILLIS = 60_000;
 const HOUR_MILLIS = 60 * MINUTE_MILLIS;
 const DAY_MILLIS = 24 * HOUR_MILLIS;
 const WARNING_MILLIS = 30 * DAY_MILLIS;
+/** With auto_encrypt, the certificate of a client agent lasts three days, and is renewed 21 hours early or more. */
+const CLIENT_WARNING_MILLIS = 18 * HOUR_MILLIS;
 
 /** The certificates of the authority for services and of this agent, with their expiry. */
 export default class CertificatesPage extends View {
@@ -51,13 +61,13 @@ export default class CertificatesPage extends View {
     const metrics = this.watch({ path: "agent/metrics", params: { dc: undefined }, pollMillis: 60_000 });
     /** @type {{ Name: string, Value: number }[]} */
     const gauges = metrics.data?.Gauges ?? [];
-    return gauges
-      .filter(({ Name }) => Name.endsWith("agent.tls.cert.expiry"))
-      .map(({ Value }) => ({
-        name: "This agent",
-        purpose: "Secures its calls to other agents",
-        notAfter: metrics.confirmedAt + Value * 1000,
-      }));
+    const seconds = gauges.find(({ Name }) => Name.endsWith("agent.tls.cert.expiry"))?.Value;
+    if (seconds === undefined) return [];
+    const self = this.watch({ path: "agent/self", params: { dc: undefined }, pollMillis: 60_000 }).data?.Config;
+    if (!self) return [];
+    const notAfter = metrics.confirmedAt + seconds * 1000;
+    const warningMillis = self.Server ? WARNING_MILLIS : CLIENT_WARNING_MILLIS;
+    return [{ name: `Agent ${self.NodeName}`, purpose: "Secures its calls to other agents", notAfter, warningMillis }];
   }
 
   /**
@@ -123,10 +133,10 @@ function list(rows) {
 }
 
 /** Generated certificates are renewed after half of their life, so a short life alone is no warning. @param {Row} row */
-function status({ notBefore = -Infinity, notAfter }) {
+function status({ notBefore = -Infinity, notAfter, warningMillis = WARNING_MILLIS }) {
   const left = notAfter - Date.now();
   if (left <= 0) return badge("critical", "Expired");
-  const isSoon = left < Math.min(WARNING_MILLIS, (notAfter - notBefore) / 3);
+  const isSoon = left < Math.min(warningMillis, (notAfter - notBefore) / 3);
   return isSoon ? badge("warning", "Expires soon") : badge("passing", "Valid");
 }
 

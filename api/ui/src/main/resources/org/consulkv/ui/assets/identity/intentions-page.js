@@ -34,7 +34,9 @@ export default class IntentionsPage extends View {
 
   /** @param {Intention[] | undefined} all */
   #summary(all) {
-    const isAllowed = all && !deciding(all, ANY, ANY) ? allowsByDefault(this, ANY) : undefined;
+    // The list hides * → * from a token that may read no intentions; this query is denied then.
+    const isComplete = this.watch({ ...applyingTo(ANY), pollMillis: 30_000 }).data !== undefined;
+    const isAllowed = all && isComplete && !deciding(all, ANY, ANY) ? allowsByDefault(this, ANY) : undefined;
     const rest = isAllowed === undefined ? "" : ` Calls without an intention are ${isAllowed ? "allowed" : "denied"}.`;
     return `Which service may call which.${rest}`;
   }

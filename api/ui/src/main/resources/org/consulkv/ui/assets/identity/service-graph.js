@@ -171,7 +171,7 @@ function edges(service, end, intentions, configured, byDefault) {
 function node(edge, isAlone) {
   const { name, intention, isOwn, isAllowed, isUpstream, SourceName, DestinationName } = edge;
   const inherited = intention ? `by ${titleOf(intention)}` : "by default";
-  const notes = [isUpstream && "upstream", intention?.Permissions && "HTTP rules", !isOwn && inherited];
+  const notes = [isUpstream && "via proxy", intention?.Permissions && "HTTP rules", !isOwn && inherited];
   const note = [...notes, isOwn && intention?.Description].filter(Boolean).join(" · ");
   const onClick = () =>
     intention && isOwn ? openEdit(intention) : openCreate(SourceName, DestinationName, isAllowed ? "deny" : "allow");
