@@ -81,7 +81,8 @@ class RpcPermissionsTest {
           "cluster.leave",
           "cluster.checksums",
           "cluster.identity",
-          "key-checks.server-report");
+          "key-checks.server-report",
+          "maintenance.server-redeem");
 
   private static final String GOSSIP_KEY = "pUqJrVyVRj5jsiYEkM/tFQYfWyJIv4s3XkvDwy7Cu5s=";
   private static final String READ_KEY = "key \"key\" { policy = \"read\" }";
@@ -161,6 +162,11 @@ class RpcPermissionsTest {
           new Call(
               "node \"n\" { policy = \"write\" }",
               secret -> message(1, "n", 4, secret),
+              String::isEmpty);
+      case "maintenance.redeem" ->
+          new Call(
+              "node \"n\" { policy = \"write\" }",
+              secret -> message(1, "n", 2, "ticket", 7, secret),
               String::isEmpty);
       case "dns" -> new Call(both, RpcPermissionsTest::question, ADDRESS);
       case "dns.watch" -> new Call(both, secret -> message(1, question(secret)), ADDRESS);

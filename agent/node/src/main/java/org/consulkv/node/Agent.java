@@ -19,6 +19,7 @@ import org.consulkv.node.metrics.Metrics;
 import org.consulkv.node.router.Router;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.server.Server;
+import org.consulkv.server.catalog.Maintenance;
 
 /// A running agent, either a server or a client agent.
 ///
@@ -55,6 +56,9 @@ public interface Agent extends AutoCloseable {
 
   /// Registers and deregisters this agent's own services and checks.
   Registrations registrations();
+
+  /// Passes changes of maintenance mode to the agents of the datacenter; only on the leader.
+  Maintenance.Agents maintenance();
 
   /// Completes when the changes of its services and checks so far are in the catalog, or writing
   /// them has failed.

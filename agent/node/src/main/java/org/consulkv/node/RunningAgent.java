@@ -29,6 +29,7 @@ import org.consulkv.node.local.LocalService;
 import org.consulkv.node.local.LocalState;
 import org.consulkv.node.local.Registrations;
 import org.consulkv.node.log.LogStream;
+import org.consulkv.node.maintenance.MaintenanceRelay;
 import org.consulkv.node.metrics.AgentMetrics;
 import org.consulkv.node.metrics.DirectorySizeGauge;
 import org.consulkv.node.metrics.GaugeMetric;
@@ -37,6 +38,7 @@ import org.consulkv.node.metrics.ProcessGauges;
 import org.consulkv.node.router.Router;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.server.Server;
+import org.consulkv.server.catalog.Maintenance;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -55,6 +57,7 @@ public final class RunningAgent implements Agent {
   private final UserEvents events;
   private final DatacenterKeyrings keyrings;
   private final ServiceIdentities identities;
+  private final MaintenanceRelay maintenance;
   private final CompletableFuture<Integer> ended;
   private final ConfigReload configReload;
   private final LeaveSequence leaveSequence;
@@ -93,6 +96,16 @@ public final class RunningAgent implements Agent {
             dependencies.clock(),
             dependencies.timers(),
             dependencies.randomSource());
+    maintenance =
+        new MaintenanceRelay(
+            cluster,
+            local.registrations(),
+            node.router(),
+            node.server(),
+            node.tokens()::agent,
+            dependencies.timers(),
+            dependencies.randomSource());
+    maintenance.start(cluster, node.rpcMethods());
     leaveSequence = new LeaveSequence(node, cluster, dependencies.timers());
     keyrings = new DatacenterKeyrings(cluster, node.router(), config.node().datacenter());
     node.server().ifPresent(server -> keyrings.addTo(node.rpcMethods(), server));
@@ -345,6 +358,11 @@ public final class RunningAgent implements Agent {
   @Override
   public Registrations registrations() {
     return local.registrations();
+  }
+
+  @Override
+  public Maintenance.Agents maintenance() {
+    return maintenance;
   }
 
   @Override

@@ -273,7 +273,7 @@ public final class HttpServer implements AutoCloseable {
     new EventRoutes(reading, agent.events(), routing).addTo(routes);
     new CatalogRoutes(reading, agent::datacenters, agent.metrics()).addTo(routes);
     new HealthRoutes(reading, config.streaming()).addTo(routes);
-    new RegisterRoutes(routing, config.datacenter()).addTo(routes);
+    new RegisterRoutes(routing, config.datacenter(), agent.maintenance()).addTo(routes);
     new CoordinateRoutes(reading, routing, agent::datacenters).addTo(routes);
     new UiRoutes(reading, config.datacenter()).addTo(routes);
     new BrowsingRoutes(reading).addTo(routes);

@@ -44,6 +44,7 @@ import org.consulkv.ports.SystemRandomSource;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.server.Server;
+import org.consulkv.server.catalog.Maintenance;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.coordinate.Coordinate;
 import org.consulkv.state.coordinate.NodeCoordinate;
@@ -175,6 +176,12 @@ final class FakeAgent implements Agent {
 
   @Override
   public void forceLeave(String node, boolean prune, boolean wan, String token) {}
+
+  @Override
+  public Maintenance.Agents maintenance() {
+    return change ->
+        CompletableFuture.runAsync(() -> registrations().maintain(change), Runnable::run);
+  }
 
   @Override
   public AgentSelf self() {

@@ -243,6 +243,19 @@ public final class ClusterMembership implements AutoCloseable {
     events.onEvent(listener);
   }
 
+  /// Sends a query to one member of the LAN pool, and ignores its answer.
+  ///
+  /// @return false if the member is not alive; nothing is sent then
+  public boolean query(String member, String query, Bytes payload) {
+    return lan.query(member, query, payload);
+  }
+
+  /// Sets the listener for the payloads of queries with this name, which any member can forge. It
+  /// runs on the gossip loop and must not block.
+  public void onQuery(String query, Consumer<Bytes> listener) {
+    events.onQuery(query, listener);
+  }
+
   /// This agent's network coordinate in the LAN pool.
   public Coordinate coordinate() {
     return lan.running().map(pool -> toCoordinate(pool.coordinate())).orElse(Coordinate.ORIGIN);

@@ -1,13 +1,16 @@
 package org.consulkv.node.cluster;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.consulkv.gossip.serf.Member;
 import org.consulkv.gossip.serf.PoolEvent;
 import org.consulkv.node.event.UserEvent;
+import org.consulkv.ports.Bytes;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,6 +25,7 @@ final class MemberEventPublisher {
   private final List<Consumer<UserEvent>> eventListeners = new CopyOnWriteArrayList<>();
   private final CompletableFuture<Void> nameLost = new CompletableFuture<>();
   private final List<Consumer<String>> unknownListeners = new CopyOnWriteArrayList<>();
+  private final Map<String, Consumer<Bytes>> queryListeners = new ConcurrentHashMap<>();
   private final MemberEventLog log;
 
   MemberEventPublisher(MemberEventLog log) {
@@ -34,6 +38,10 @@ final class MemberEventPublisher {
 
   void onEvent(Consumer<UserEvent> listener) {
     eventListeners.add(listener);
+  }
+
+  void onQuery(String name, Consumer<Bytes> listener) {
+    queryListeners.put(name, listener);
   }
 
   void onUnknownLeft(Consumer<String> listener) {
@@ -60,6 +68,9 @@ final class MemberEventPublisher {
         unknownListeners.forEach(listener -> listener.accept(name));
       }
       change.ifPresent(one -> memberListeners.forEach(listener -> listener.accept(one)));
+      if (event instanceof PoolEvent.QueryReceived(var query)) {
+        queryListeners.getOrDefault(query.name(), _ -> {}).accept(query.payload());
+      }
       if (event instanceof PoolEvent.User user) {
         if (user.name().equals(NEW_LEADER)) {
           log.newLeader(user.payload().toUtf8());

@@ -2,6 +2,7 @@ package org.consulkv.node.cluster;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -20,6 +21,9 @@ import org.consulkv.gossip.net.PoolListener;
 import org.consulkv.gossip.serf.Keyring;
 import org.consulkv.gossip.serf.MemberStatus;
 import org.consulkv.gossip.serf.PoolEvent;
+import org.consulkv.gossip.serf.QueryFilter;
+import org.consulkv.gossip.serf.QueryListener;
+import org.consulkv.gossip.serf.QueryOptions;
 import org.consulkv.gossip.serf.SerfStats;
 import org.consulkv.gossip.swim.ProtocolVersions;
 import org.consulkv.gossip.swim.SwimMetrics;
@@ -217,6 +221,28 @@ final class Pool implements AutoCloseable {
   /// Sends an event to all members, once the pool has started.
   void announce(String event, Bytes payload) {
     var _ = started.thenCompose(pool -> pool.fire(event, payload, false));
+  }
+
+  /// Sends a query to one member, and ignores its answer. Returns false if it is not alive.
+  boolean query(String member, String query, Bytes payload) {
+    if (find(member).filter(it -> it.status() == MemberStatus.ALIVE.number()).isEmpty()) {
+      return false;
+    }
+    var options =
+        new QueryOptions(List.of(new QueryFilter.Named(List.of(member))), false, 0, Duration.ZERO);
+    await()
+        .query(
+            query,
+            payload,
+            options,
+            new QueryListener() {
+              @Override
+              public void answered(String from, Bytes answer) {}
+
+              @Override
+              public void ended() {}
+            });
+    return true;
   }
 
   /// Whether another member is alive.

@@ -4,7 +4,7 @@ import java.time.Duration;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.checks.CheckDefinition;
 import org.consulkv.checks.CheckSettings.Origin;
-import org.consulkv.checks.CheckStatus;
+import org.consulkv.server.catalog.Maintenance;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Service;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +15,10 @@ import org.jspecify.annotations.Nullable;
 /// @param definition how the check runs; null for a maintenance check
 public record LocalCheck(
     Check check, @Nullable CheckDefinition definition, String token, Origin origin) {
+
+  /// Stands for the token of a maintenance check that the leader has authorized. The agent never
+  /// gets the secret of that caller.
+  static final String FROM_LEADER = "(leader)";
 
   /// Creates a check that has not run yet. If a configuration file defines it outside of a service,
   /// the catalog does not show its type.
@@ -54,31 +58,7 @@ public record LocalCheck(
   /// @param service null for the node
   static LocalCheck maintenance(
       String node, @Nullable Service service, String reason, String token) {
-    String notes =
-        !reason.isEmpty()
-            ? reason
-            : "Maintenance mode is enabled for this "
-                + (service == null ? "node" : "service")
-                + ", but no reason was provided. This is a default message.";
-    Check check =
-        new Check(
-            node,
-            service == null ? Check.NODE_MAINTENANCE : Check.SERVICE_MAINTENANCE + service.id(),
-            service == null ? "Node Maintenance Mode" : "Service Maintenance Mode",
-            CheckStatus.CRITICAL.text(),
-            notes,
-            "",
-            service == null ? "" : service.id(),
-            service == null ? "" : service.name(),
-            service == null ? null : service.tags(),
-            "maintenance",
-            "",
-            "",
-            0,
-            Check.Definition.NONE,
-            0,
-            0);
-    return new LocalCheck(check, null, token, Origin.REMOTE);
+    return new LocalCheck(Maintenance.check(node, service, reason), null, token, Origin.REMOTE);
   }
 
   public String id() {

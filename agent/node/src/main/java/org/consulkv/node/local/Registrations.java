@@ -25,6 +25,7 @@ import org.consulkv.config.definition.Sidecar.SidecarPorts;
 import org.consulkv.node.local.SavedJson.Heartbeat;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.Timers;
+import org.consulkv.server.catalog.Maintenance;
 import org.consulkv.server.catalog.MeshValidator;
 import org.consulkv.server.catalog.RegistrationValidator;
 import org.consulkv.server.error.ApiException;
@@ -327,6 +328,23 @@ public final class Registrations {
                 new ApiException(
                     ErrorKind.NOT_FOUND, "No service registered with ID \"" + id + "\""));
     maintain(enable, LocalCheck.maintenance(state.node().name(), service.service(), reason, token));
+  }
+
+  /// Makes a change that the leader has authorized.
+  ///
+  /// @throws ApiException if this agent has no such instance of the authorized service
+  public synchronized void maintain(Maintenance.Change change) {
+    String id = change.serviceId();
+    if (id.isEmpty()) {
+      maintainNode(change.enable(), change.reason(), LocalCheck.FROM_LEADER);
+    } else if (state
+        .service(id)
+        .filter(it -> FoldedName.same(it.service().name(), change.serviceName()))
+        .isPresent()) {
+      maintainService(id, change.enable(), change.reason(), LocalCheck.FROM_LEADER);
+    } else {
+      throw new ApiException(ErrorKind.NOT_FOUND, "No service registered with ID \"" + id + "\"");
+    }
   }
 
   private void maintain(boolean enable, LocalCheck check) {

@@ -119,10 +119,14 @@ public final class SyncPlan {
     return tokens.registration(service.token(), service.origin() == Origin.LOCAL);
   }
 
-  /// A check of the configuration without a token has that of its service.
+  /// A check of the configuration without a token has that of its service. So has maintenance mode
+  /// that the leader has authorized; that of the node has the agent's token.
   String token(LocalCheck check) {
     boolean fromFile = check.origin() == Origin.LOCAL;
     LocalService service = services.get(check.serviceId());
+    if (check.definition() == null && check.token().equals(LocalCheck.FROM_LEADER)) {
+      return service == null ? tokens.agent() : token(service);
+    }
     return fromFile && service != null && check.token().isEmpty()
         ? token(service)
         : tokens.registration(check.token(), fromFile);

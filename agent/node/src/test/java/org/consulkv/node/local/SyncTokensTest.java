@@ -106,6 +106,17 @@ class SyncTokensTest {
   }
 
   @Test
+  void writesMaintenanceFromTheLeaderWithTheTokenOfItsServiceOrNode() {
+    LocalState state = state(tokens("default", "agent", "", true));
+    add(state, "a", "own", Origin.REMOTE);
+    state.steps().forEach(state::markSynced);
+    Service service = state.service("a").orElseThrow().service();
+    state.put(LocalCheck.maintenance("n1", service, "", LocalCheck.FROM_LEADER));
+    state.put(LocalCheck.maintenance("n1", null, "", LocalCheck.FROM_LEADER));
+    assertThat(used(state)).containsExactlyInAnyOrder(":own", ":agent");
+  }
+
+  @Test
   void writesTheNodeFirstWithTheAgentsToken() {
     LocalState state = state(tokens("", "agent", "", true));
     add(state, "a", "own", Origin.REMOTE);

@@ -21,6 +21,9 @@ public final class Maint extends ClientCommand {
 
   private final Flag disable = flags.toggle("disable", "Ends maintenance");
   private final Flag enable = flags.toggle("enable", "Starts maintenance");
+  private final Flag node =
+      flags.string(
+          "node", "NAME", "Applies to this node of the catalog instead of the agent's own");
   private final Flag reason =
       flags.string("reason", "TEXT", "With -enable, a note that the check shows");
   private final Flag service =
@@ -34,14 +37,18 @@ public final class Maint extends ClientCommand {
   public CommandHelp describe() {
     return new CommandHelp(
         "consul maint [options]",
-        "Shows, starts or ends maintenance of the node or a service",
+        "Shows, starts or ends maintenance of a node or a service",
         """
         Maintenance adds a critical check, so DNS and queries for healthy instances
         leave out the node or service. Without -enable and -disable, the command lists
         what is in maintenance on this agent.
+
+        With -node, the servers pass the change to that node's agent, which must be
+        running. For a node without an agent, they change the catalog.
         """,
         "consul maint -enable -service=web-1 -reason='disk replacement'",
-        "consul maint -disable -service=web-1");
+        "consul maint -disable -service=web-1",
+        "consul maint -enable -node=db-2 -reason='kernel update'");
   }
 
   @Override
@@ -57,11 +64,14 @@ public final class Maint extends ClientCommand {
     if (!enable.isOn() && reason.isSet()) {
       return terminal.fail("Reason may only be provided with -enable");
     }
+    if (node.isSet() && node.text().isEmpty()) {
+      return terminal.fail("-node requires the name of a node");
+    }
     if (!enable.isOn() && !disable.isOn()) {
       if (service.isSet()) {
         return terminal.fail("-service requires -enable or -disable");
       }
-      return show(client, terminal);
+      return node.isSet() ? showNode(client, terminal) : show(client, terminal);
     }
     return change(client, terminal);
   }
@@ -69,13 +79,7 @@ public final class Maint extends ClientCommand {
   private int change(Client client, Terminal terminal) {
     boolean ofNode = service.text().isEmpty();
     String what = ofNode ? "node" : "service";
-    Request request =
-        client
-            .put(
-                ofNode
-                    ? "/v1/agent/maintenance"
-                    : "/v1/agent/service/maintenance/" + PercentEncoding.segment(service.text()))
-            .param("enable", enable.isOn() ? "true" : "false");
+    Request request = request(client).param("enable", enable.isOn() ? "true" : "false");
     if (enable.isOn()) {
       request.param("reason", reason.text());
     }
@@ -90,26 +94,54 @@ public final class Maint extends ClientCommand {
     return ExitCode.OK;
   }
 
+  private Request request(Client client) {
+    if (node.isSet()) {
+      Request request =
+          client.put("/v1/catalog/maintenance/" + PercentEncoding.segment(node.text()));
+      return service.isSet() ? request.param("service", service.text()) : request;
+    }
+    return client.put(
+        service.text().isEmpty()
+            ? "/v1/agent/maintenance"
+            : "/v1/agent/service/maintenance/" + PercentEncoding.segment(service.text()));
+  }
+
   private static int show(Client client, Terminal terminal) {
     Object self = client.get("/v1/agent/self").sendOk().json();
     Object checks = client.get("/v1/agent/checks").sendOk().json();
-    if (!(checks instanceof JsonObject all)) {
-      return ExitCode.OK;
-    }
-    for (String id : all.names()) {
-      JsonObject check = all.object(id);
-      if (id.equals(NODE_CHECK)) {
-        String name = self instanceof JsonObject o ? o.object("Config").text("NodeName") : "";
-        terminal.print("Node:\n  Name:   " + name + "\n  Reason: " + check.text("Notes") + "\n");
-      } else if (id.startsWith(SERVICE_CHECK)) {
-        terminal.print(
-            "Service:\n  ID:     "
-                + check.text("ServiceID")
-                + "\n  Reason: "
-                + check.text("Notes")
-                + "\n");
+    if (checks instanceof JsonObject all) {
+      String name = self instanceof JsonObject o ? o.object("Config").text("NodeName") : "";
+      for (String id : all.names()) {
+        print(name, id, all.object(id), terminal);
       }
     }
     return ExitCode.OK;
+  }
+
+  private int showNode(Client client, Terminal terminal) {
+    String name = PercentEncoding.segment(node.text());
+    if (!(client.get("/v1/catalog/node/" + name).sendOk().json() instanceof JsonObject found)) {
+      return terminal.fail(
+          "Node " + Quoting.go(node.text()) + " does not exist, or the token may not read it");
+    }
+    String path = "/v1/health/node/" + PercentEncoding.segment(found.object("Node").text("Node"));
+    if (client.get(path).sendOk().json() instanceof List<?> checks) {
+      for (Object one : checks) {
+        if (one instanceof JsonObject check) {
+          print(check.text("Node"), check.text("CheckID"), check, terminal);
+        }
+      }
+    }
+    return ExitCode.OK;
+  }
+
+  /// Prints nothing unless the check is one of maintenance mode.
+  private static void print(String nodeName, String id, JsonObject check, Terminal terminal) {
+    String why = "\n  Reason: " + check.text("Notes") + "\n";
+    if (id.equals(NODE_CHECK)) {
+      terminal.print("Node:\n  Name:   " + nodeName + why);
+    } else if (id.startsWith(SERVICE_CHECK)) {
+      terminal.print("Service:\n  ID:     " + check.text("ServiceID") + why);
+    }
   }
 }

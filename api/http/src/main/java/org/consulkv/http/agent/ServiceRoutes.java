@@ -13,6 +13,7 @@ import org.consulkv.http.call.ApiCall;
 import org.consulkv.http.call.Guard;
 import org.consulkv.http.call.Route;
 import org.consulkv.http.call.Routes;
+import org.consulkv.http.catalog.RegisterRoutes;
 import org.consulkv.http.definition.DefinitionBodyReader;
 import org.consulkv.http.read.WaitTimes;
 import org.consulkv.node.local.LocalPermissions;
@@ -149,7 +150,7 @@ public final class ServiceRoutes {
     if (id.isEmpty()) {
       throw ApiCall.badRequest("Missing service ID");
     }
-    boolean enable = enable(call);
+    boolean enable = RegisterRoutes.enable(call);
     String reason = call.query().first("reason");
     changes.apply(
         call,
@@ -158,20 +159,8 @@ public final class ServiceRoutes {
   }
 
   private void maintainNode(ApiCall call) {
-    boolean enable = enable(call);
+    boolean enable = RegisterRoutes.enable(call);
     String reason = call.query().first("reason");
     changes.apply(call, () -> registrations.maintainNode(enable, reason, call.token()));
-  }
-
-  private static boolean enable(ApiCall call) {
-    Optional<String> enable = call.query().value("enable");
-    if (enable.isEmpty()) {
-      throw ApiCall.badRequest("Missing value for enable");
-    }
-    try {
-      return GoNumberParser.bool("enable", enable.get());
-    } catch (ApiException e) {
-      throw ApiCall.badRequest("Invalid value for enable: " + Quoting.go(enable.get()));
-    }
   }
 }

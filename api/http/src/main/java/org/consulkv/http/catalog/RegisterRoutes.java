@@ -1,19 +1,26 @@
 package org.consulkv.http.catalog;
 
+import java.util.Optional;
+import org.consulkv.base.text.Quoting;
 import org.consulkv.http.call.ApiCall;
 import org.consulkv.http.call.Guard;
 import org.consulkv.http.call.RequestRouting;
 import org.consulkv.http.call.Route;
 import org.consulkv.http.call.Routes;
 import org.consulkv.server.catalog.CatalogWrites;
+import org.consulkv.server.catalog.Maintenance;
+import org.consulkv.server.error.ApiException;
+import org.consulkv.server.text.GoNumberParser;
 import org.consulkv.state.catalog.CatalogCommand;
 
 /// The writes of `/v1/catalog`.
 public final class RegisterRoutes {
   private final RequestRouting routing;
   private final String datacenter;
+  private final Maintenance.Agents agents;
 
-  public RegisterRoutes(RequestRouting routing, String datacenter) {
+  public RegisterRoutes(RequestRouting routing, String datacenter, Maintenance.Agents agents) {
+    this.agents = agents;
     this.routing = routing;
     this.datacenter = datacenter;
   }
@@ -27,6 +34,38 @@ public final class RegisterRoutes {
         .at("/v1/catalog/deregister")
         .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::deregister)
         .with(Route.Trait.REFUSES_NAMESPACES);
+    routes
+        .at("/v1/catalog/maintenance/")
+        .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::maintain)
+        .with(Route.Trait.REFUSES_NAMESPACES);
+  }
+
+  /// The parameter `enable` of the endpoints for maintenance mode.
+  public static boolean enable(ApiCall call) {
+    Optional<String> enable = call.query().value("enable");
+    if (enable.isEmpty()) {
+      throw ApiCall.badRequest("Missing value for enable");
+    }
+    try {
+      return GoNumberParser.bool("enable", enable.get());
+    } catch (ApiException e) {
+      throw ApiCall.badRequest("Invalid value for enable: " + Quoting.go(enable.get()));
+    }
+  }
+
+  private void maintain(ApiCall call) {
+    Optional<String> service = call.query().value("service");
+    if (service.filter(String::isEmpty).isPresent()) {
+      throw ApiCall.badRequest("Missing service ID"); // must not take the whole node out
+    }
+    var change =
+        new Maintenance.Switch(
+            call.restText(),
+            service.orElse(""),
+            enable(call),
+            call.query().first("reason"),
+            agents);
+    call.run(change, _ -> call.json(json -> json.writeBoolean(true)));
   }
 
   private void register(ApiCall call) {

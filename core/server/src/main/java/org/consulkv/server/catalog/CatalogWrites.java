@@ -22,6 +22,12 @@ import org.consulkv.state.store.Store;
 public final class CatalogWrites {
   private CatalogWrites() {}
 
+  static void requireApplied(Outcome outcome) {
+    if (outcome instanceof Outcome.Failed failed) {
+      throw new ApiException(ErrorKind.REFUSED, failed.message());
+    }
+  }
+
   /// Makes a change, all or nothing.
   ///
   /// @param automatic whether an agent repeats the change if it is lost, as anti-entropy does; see
@@ -52,11 +58,7 @@ public final class CatalogWrites {
 
     CompletableFuture<Void> run(Context context, Supplier<Snapshot> state) {
       return CommandProposer.untilOwnersHold(() -> propose(context, state.get()))
-          .thenAccept(outcome -> {
-            if (outcome instanceof Outcome.Failed failed) {
-              throw new ApiException(ErrorKind.REFUSED, failed.message());
-            }
-          });
+          .thenAccept(CatalogWrites::requireApplied);
     }
 
     private CompletableFuture<Outcome> propose(Context context, Snapshot state) {

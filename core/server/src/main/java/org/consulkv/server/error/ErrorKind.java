@@ -19,6 +19,8 @@ public enum ErrorKind {
   TOO_MANY_REQUESTS,
   /// The server is overloaded; nothing was changed.
   OVERLOADED,
+  /// The agent that has to make the change does not answer.
+  UNREACHABLE,
   /// There is no leader; nothing was changed.
   NO_LEADER,
   /// A server's disk or memory is full: writes are refused, reads still work.

@@ -21,6 +21,7 @@ import org.consulkv.server.peer.ClusterMember.Status;
 import org.consulkv.server.peer.ClusterMembers;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.StateView;
+import org.consulkv.state.catalog.CatalogQueries;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.radix.WatchSet;
@@ -110,7 +111,7 @@ public final class AbsentMembers implements ClusterMembers, AutoCloseable {
     failed = new ArrayList<>();
     for (Node node : view.everything(CatalogTables.NODE_NAME, WatchSet.NONE).toList()) {
       String name = FoldedName.fold(node.name());
-      if (present.contains(name) || !MemberRegistration.isAgent(view, node)) {
+      if (present.contains(name) || !CatalogQueries.isAgent(view, node)) {
         continue;
       }
       long since = absentSinceNanos.getOrDefault(name, now);

@@ -10,6 +10,7 @@ import org.consulkv.base.text.FoldedName;
 import org.consulkv.server.peer.ClusterMember;
 import org.consulkv.state.StateView;
 import org.consulkv.state.catalog.CatalogCommand;
+import org.consulkv.state.catalog.CatalogQueries;
 import org.consulkv.state.catalog.Node;
 
 /// Removes the nodes of members that left the pool. This happens immediately. But a new entry can
@@ -41,7 +42,7 @@ final class DepartedNodes {
   List<CatalogCommand> changes(StateView view, ClusterMember departed, long nowNanos) {
     String name = FoldedName.fold(departed.name());
     Optional<Node> row =
-        MemberRegistration.row(view, name).filter(node -> MemberRegistration.isAgent(view, node));
+        MemberRegistration.row(view, name).filter(node -> CatalogQueries.isAgent(view, node));
     Optional<Long> since = sinceNanos.get(name);
     if (row.isEmpty()) {
       sinceNanos.put(name, Optional.empty());

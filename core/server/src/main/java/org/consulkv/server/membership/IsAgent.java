@@ -7,6 +7,7 @@ import org.consulkv.server.operation.Read;
 import org.consulkv.server.operation.ReadContext;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
+import org.consulkv.state.catalog.CatalogQueries;
 
 /// Whether the catalog has an agent of this name, for an operator who wants to remove it.
 public record IsAgent(String node) implements Read<Boolean> {
@@ -27,7 +28,7 @@ public record IsAgent(String node) implements Read<Boolean> {
     return new Indexed<>(
         state.index(),
         MemberRegistration.row(state, node)
-            .filter(row -> MemberRegistration.isAgent(state, row))
+            .filter(row -> CatalogQueries.isAgent(state, row))
             .isPresent());
   }
 }

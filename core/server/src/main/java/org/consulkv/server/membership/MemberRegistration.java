@@ -24,7 +24,6 @@ import org.jspecify.annotations.Nullable;
 /// Threading: stateless.
 final class MemberRegistration {
   private static final String SERVICE = "consul";
-  private static final String SEGMENT = "consul-network-segment";
   private static final String ALIVE = "Agent alive and reachable";
   private static final String GONE = "Agent not live or unreachable";
 
@@ -76,13 +75,6 @@ final class MemberRegistration {
 
   static Optional<Node> row(StateView view, String name) {
     return view.first(CatalogTables.NODE_NAME, name, WatchSet.NONE);
-  }
-
-  /// Whether an agent runs or ran on the node: agents register a network segment and have the check
-  /// `serfHealth`. Other nodes are managed by the clients that registered them.
-  static boolean isAgent(StateView view, Node node) {
-    return (node.meta() != null && node.meta().containsKey(SEGMENT))
-        || health(view, node.name()).isPresent();
   }
 
   /// Whether the entry belongs to another machine with the same name.

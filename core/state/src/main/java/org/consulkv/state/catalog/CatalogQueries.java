@@ -35,6 +35,14 @@ public final class CatalogQueries {
   /// A service instance with its node and the checks of both; those of the node come first.
   public record Health(Node node, Service service, List<Check> checks) {}
 
+  /// Whether an agent runs or ran on the node: agents register a network segment and have the check
+  /// `serfHealth`. Other nodes are managed by the clients that registered them.
+  public static boolean isAgent(StateView view, Node node) {
+    var health = new NodeScopedId(node.name(), Check.SERF_HEALTH);
+    return (node.meta() != null && node.meta().containsKey("consul-network-segment"))
+        || view.first(CatalogTables.CHECK_ID, health, WatchSet.NONE).isPresent();
+  }
+
   /// The node with this name. A node that does not exist has no index.
   public static Indexed<Optional<NodeServices>> node(
       StateView view, WatchSet watches, String name) {

@@ -161,6 +161,10 @@ class CallBoundsTest {
               secret ->
                   Message.of(
                       1, "load-1", 2, Message.of(1, "id", 2, "passing", 3, "output"), 4, secret));
+      case "maintenance.redeem" ->
+          Example.of(
+              "node \"load-1\" {policy=\"write\"}",
+              secret -> Message.of(1, "load-1", 2, "ticket", 4, "error", 7, secret));
       case "dns" -> Example.of(READ, CallBoundsTest::question);
       case "dns.watch" -> Example.of(READ, secret -> Message.of(1, question(secret)));
       case "query.execute" ->
