@@ -5,6 +5,7 @@ import { clusterTests } from "./cluster.js";
 import { healthTests } from "./health.js";
 import { identityTests } from "./identity.js";
 import { keyTests } from "./keys.js";
+import { onCallTests } from "./on-call.js";
 import { scaleTests } from "./scale.js";
 import { shellTests } from "./shell.js";
 import { start, stop } from "./support/fixture.js";
@@ -12,6 +13,7 @@ import { start, stop } from "./support/fixture.js";
 describe("web interface", () => {
   before(start);
   after(stop);
+  describe("on call", onCallTests);
   describe("health", healthTests);
   describe("keys", keyTests);
   describe("access control", accessControlTests);

@@ -1,34 +1,35 @@
 import assert from "node:assert/strict";
-import { field, follow, gone, row, see } from "./support/browser.js";
+import { names, problem } from "./on-call.js";
+import { field, follow, gone, press, row, see } from "./support/browser.js";
 import { register } from "./support/data.js";
 import { agent, browserTest, visit } from "./support/fixture.js";
 
 export function healthTests() {
   browserTest("shows what fails, since when and why, on the first page", async (page) => {
     await page.goto("");
-    await see(row(page, "postgres"), "connection refused");
-    await row(page, "checkout").getByText("503 Service Unavailable").click();
+    await see(problem(page, "postgres"), "connection refused");
+    await problem(page, "checkout").getByText("503 Service Unavailable").click();
     await see(page, "connection pool exhausted");
 
     const before = Date.now();
     await register(agent, "ams-app-1", "billing", "billing-0", "critical", "<b>timed out</b>");
-    await see(row(page, "billing"), "<b>timed out</b>");
-    const since = Date.parse(await row(page, "billing").locator("time").getAttribute("datetime"));
+    await see(problem(page, "billing"), "<b>timed out</b>");
+    const since = Date.parse(await problem(page, "billing").locator("time").getAttribute("datetime"));
     assert.ok(since >= before && since <= Date.now());
     await register(agent, "ams-app-1", "billing", "billing-0", "passing", "OK");
-    await gone(page, "billing");
+    await gone(page.locator(".problems"), "billing");
   });
 
   browserTest("filters services by tag, node, health and name, and shows reasons in the list", async (page) => {
-    const names = () => page.locator("tbody a").allInnerTexts();
     await visit(page, "services");
-    await see(row(page, "web"), "91% full");
+    await see(row(page, "postgres"), "connection refused");
+    await see(row(page, "web"), "Node lon-app-3 has a warning from “Disk space”");
     await field(page, "Tag").fill("http");
-    assert.deepEqual(await names(), ["checkout", "search", "web", "gateway"]);
+    assert.deepEqual(await names(page), ["checkout", "search", "web", "gateway"]);
     await field(page, "Node").fill("fra-app-1");
-    assert.deepEqual(await names(), ["checkout", "gateway"]);
-    await field(page, "Only unhealthy").check();
-    assert.deepEqual(await names(), ["checkout"]);
+    assert.deepEqual(await names(page), ["checkout", "gateway"]);
+    await press(page, "1 degraded");
+    assert.deepEqual(await names(page), ["checkout"]);
     await field(page, "Search services").fill("gate");
     await see(page, "No service matches");
   });
@@ -48,7 +49,7 @@ export function healthTests() {
     const name = `<b>a/b?#%${"x".repeat(200)}`;
     await register(agent, "ams-app-1", name, "odd", "critical", "odd output");
     await visit(page, "overview");
-    const node = row(page, "odd output").getByRole("link", { name: "ams-app-1" });
+    const node = problem(page, "odd output").getByRole("link", { name: "ams-app-1" });
     assert.equal(await node.evaluate((link) => link.getClientRects().length), 1);
     await follow(page, name);
     await see(page, "10.0.1.11:");

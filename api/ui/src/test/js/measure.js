@@ -57,7 +57,7 @@ async function measure(name, route, selector) {
   await context.close();
 }
 
-await measure("overview of 5,000 services", "overview", "tbody tr");
+await measure("overview of 5,000 services", "overview", ".problems > li");
 await measure("list of 5,000 services", "services", "tbody tr");
 await measure(`folder of ${keys} keys`, "kv/huge/", "tbody tr");
 await measure(`search in ${keys} keys`, "kv/huge/?search=99&values=1", "tbody tr");

@@ -98,7 +98,8 @@ export function shellTests() {
     }
     await see(page, "fra-app-2");
     await page.keyboard.type("/fra-app-2");
-    for (const key of ["Tab", "Tab", "Enter"]) await page.keyboard.press(key);
+    // The four columns that sort precede the link.
+    for (const key of [...Array(5).fill("Tab"), "Enter"]) await page.keyboard.press(key);
     await see(page.locator("h1"), "fra-app-2");
   });
 

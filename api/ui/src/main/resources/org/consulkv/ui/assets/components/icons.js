@@ -6,6 +6,7 @@ const PATHS = {
   passing: `${CIRCLE}M8 12.5l3 3 5-6`,
   warning: "M12 3 2 20h20zM12 10v4M12 17h0",
   critical: "M8 3h8l5 5v8l-5 5H8l-5-5V8zM9 9l6 6M15 9l-6 6",
+  degraded: "M12 2l10 10-10 10L2 12zM12 8v5M12 16h0",
   maintenance: `${CIRCLE}M10 9v6M14 9v6`,
   overview: "M2 12h5l3-8 4 16 3-8h5",
   services: "M12 3 4 7v10l8 4 8-4V7zM4 7l8 4 8-4M12 11v10",

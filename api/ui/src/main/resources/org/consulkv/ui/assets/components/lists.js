@@ -86,8 +86,17 @@ export function pagedTable(rows, idOf, columns) {
   const sortBy = column?.sortBy;
   const sign = column && directionOf(column) === "descending" ? -1 : 1;
   const sorted = sortBy ? rows.toSorted((a, b) => sign * compare(sortBy(a), sortBy(b))) : rows;
+  return html`${table(pageOf(sorted), idOf, columns)}${pager(rows.length)}`;
+}
+
+/**
+ * The rows of the page that the route names.
+ * @template T
+ * @param {T[]} rows
+ */
+export function pageOf(rows) {
   const start = pageOffset(rows.length);
-  return html`${table(sorted.slice(start, start + PAGE_ROWS), idOf, columns)}${pager(rows.length)}`;
+  return rows.slice(start, start + PAGE_ROWS);
 }
 
 /** The position of the first row of the page that the route names. */

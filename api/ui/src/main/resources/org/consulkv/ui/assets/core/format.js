@@ -19,8 +19,11 @@ export function bytes(size) {
 }
 
 /** @param {string} time in the past, RFC 3339 */
-export function age(time) {
-  const seconds = Math.max(0, Math.floor((Date.now() - Date.parse(time)) / 1000));
+export const age = (time) => duration(Date.now() - Date.parse(time));
+
+/** @param {number} millis */
+export function duration(millis) {
+  const seconds = Math.max(0, Math.floor(millis / 1000));
   const minutes = Math.floor(seconds / 60);
   const hours = Math.floor(minutes / 60);
   if (minutes === 0) return `${seconds} s`;

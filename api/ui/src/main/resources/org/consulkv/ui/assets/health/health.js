@@ -1,11 +1,10 @@
-// The health summary of a datacenter.
+// The statuses of checks, and what all pages of the catalog share.
 import { nothing } from "lit";
 import { badge } from "../components/widgets.js";
 import { rule } from "../core/api.js";
 import { number } from "../core/format.js";
 
 /** @import { Status } from "../components/widgets.js" */
-/** @import { Summary } from "./types.js" */
 
 /** @type {Status[]} */
 const WORST_FIRST = ["critical", "warning", "passing"];
@@ -15,29 +14,6 @@ export const READ_CATALOG = `${rule("service_prefix", "", "read")}\n${READ_NODES
 
 /** Health is read from any server, because it matters most when there is no leader. */
 export const ANY_SERVER = { stale: "" };
-
-/**
- * @param {import("../core/view.js").View} view
- * @returns {import("../core/live.js").Live<Summary>}
- */
-export function watchSummary(view) {
-  return view.watch({ path: "internal/ui/health", params: ANY_SERVER, pauseMillis: 1000, parse: parseSummary });
-}
-
-/**
- * Replaces positions in the response by what they refer to, and sorts the worst first.
- * @param {string} text
- * @returns {Summary}
- */
-function parseSummary(text) {
-  const { Nodes, Services, Failures } = JSON.parse(text);
-  for (const row of [...Nodes, ...Services]) {
-    row.Failures = worstFirst(row.Failures.map((/** @type {number} */ at) => Failures[at]));
-    row.Nodes = row.Nodes?.map((/** @type {number} */ at) => Nodes[at].Name);
-    row.Status = worstOf(row.Failures);
-  }
-  return { Nodes: worstFirst(Nodes), Services: worstFirst(Services), Failures: worstFirst(Failures) };
-}
 
 /**
  * The catalog accepts any text as a status. Unknown ones count as critical.

@@ -1,53 +1,143 @@
-import { html } from "lit";
-import { filterField, pagedTable } from "../components/lists.js";
-import { badge, empty, figure, heading, loaded } from "../components/widgets.js";
-import { matches, number } from "../core/format.js";
+import { html, nothing } from "lit";
+import { repeat } from "lit/directives/repeat.js";
+import { filterField, pageOf, pager } from "../components/lists.js";
+import { empty, heading, loaded } from "../components/widgets.js";
+import { count, matches, number } from "../core/format.js";
 import { link, param, route } from "../core/router.js";
 import { agent } from "../core/state.js";
 import { View } from "../core/view.js";
-import { failingFor, output } from "./checks.js";
-import { READ_CATALOG, statusOf, tally, watchSummary } from "./health.js";
+import { mainCause, nodeSentence, serviceCauses, since } from "./causes.js";
+import { latestChanges, timeline } from "./changes.js";
+import { notes, output } from "./checks.js";
+import { availability, conditionBadge, conditionCounts, hasChosenCondition } from "./conditions.js";
+import { READ_CATALOG } from "./health.js";
+import { CONDITIONS, rank, watchSummary } from "./summary.js";
 
-/** @import { Failure, Summary } from "./types.js" */
+/** @import { NodeRow, Row, ServiceRow, Summary } from "./summary-types.js" */
 
-/** @type {import("../components/lists.js").Column<Failure>[]} */
-const COLUMNS = [
-  { title: "Status", style: "narrow", cell: (failure) => badge(statusOf(failure)) },
-  {
-    title: "Service",
-    cell: ({ ServiceName: name }) =>
-      name ? html`<a href=${link("services", name)}>${name}</a>` : html`<span class="muted">whole node</span>`,
-  },
-  { title: "Node", cell: ({ Node }) => html`<a href=${link("nodes", Node)}>${Node}</a>` },
-  { title: "Check", style: "wide", cell: (failure) => html`${failure.Name || failure.CheckID}${output(failure)}` },
-  { title: "Failing for", style: "numeric", cell: failingFor },
-];
+const NAMED_SERVICES = 12;
+const TIMELINE_STEP_MILLIS = 15_000;
 
 /** What is unhealthy, since when, and why. */
 export default class OverviewPage extends View {
+  #timer = 0;
+
+  connectedCallback() {
+    super.connectedCallback();
+    this.#timer = setInterval(() => this.requestUpdate(), TIMELINE_STEP_MILLIS);
+  }
+
+  disconnectedCallback() {
+    super.disconnectedCallback();
+    clearInterval(this.#timer);
+  }
+
   render() {
-    return html`
-      ${heading("Overview", { below: `Health of the datacenter ${route.datacenter}` })}
-      ${loaded(watchSummary(this), overview)}
-    `;
+    const summary = watchSummary(this);
+    const { Services = [], Nodes = [] } = summary.data ?? {};
+    const size = `${count(Services.length, "service")} on ${count(Nodes.length, "node")} in ${route.datacenter}`;
+    const parts = { below: size, actions: filterField("Search names and output") };
+    return html`${heading("Overview", Nodes.length > 0 ? parts : {})} ${loaded(summary, overview)}`;
   }
 }
 customElements.define("overview-page", OverviewPage);
 
 /** @param {Summary} summary */
-function overview({ Services, Nodes, Failures }) {
-  if (Nodes.length === 0) return empty("No nodes or services", READ_CATALOG);
-  const shown = Failures.filter((row) => matches(param("search"), [row.ServiceName, row.Node, row.Name, row.Output]));
-  const allPassing = agent.aclEnabled ? "All checks that your token may read are passing" : "All checks are passing";
-  const none = empty(Failures.length > 0 ? "No failing check matches" : allPassing);
+function overview(summary) {
+  if (summary.Nodes.length === 0) return empty("No nodes or services", READ_CATALOG);
   return html`
-    <div class="grid">
-      ${figure("Services", number(Services.length), tally(Services))}
-      ${figure("Nodes", number(Nodes.length), tally(Nodes))}
-      ${figure("Failing checks", number(Failures.length), tally(Failures))}
+    ${conditionCounts("Services by status", summary.Services)}
+    <div class="overview">
+      <section class="stack" aria-label="Problems">${problems(summary)}</section>
+      <div class="stack">
+        <section class="card" aria-labelledby="last-hour">
+          <h2 id="last-hour">Last hour</h2>
+          ${timeline(summary)}
+        </section>
+        <section class="card" aria-labelledby="latest-changes">
+          <h2 id="latest-changes">Latest changes</h2>
+          ${latestChanges(summary)}
+        </section>
+      </div>
     </div>
-    <h2>Failing checks</h2>
-    <div class="row">${filterField("Search services, nodes and output")}</div>
-    ${shown.length > 0 ? pagedTable(shown, (row) => `${row.Node} ${row.CheckID}`, COLUMNS) : none}
   `;
+}
+
+/**
+ * Failing services and nodes, the worst first. A service that fails only because of its nodes is named with them,
+ * unless it is down or the user looks for it.
+ * @param {Summary} summary
+ */
+function problems({ Services, Nodes }) {
+  const [search, status] = ["search", "status"].map(param);
+  /** @param {Row} row */
+  const isFound = ({ Name, Own }) => matches(search, [Name, ...Own.flatMap((it) => [it.Node, it.Name, it.Output])]);
+  /** @param {ServiceRow} row */
+  const isListed = (row) => status || search || row.Own.length > 0 || row.Condition === "down";
+  const services = Services.filter((row) => isListed(row) && hasChosenCondition(row) && isFound(row));
+  const nodes = status ? [] : Nodes.filter((node) => node.Own.length > 0 && isFound(node));
+  const items = [
+    ...nodes.map((node) => ({ id: `node ${node.Name}`, rank: rankAsCause(node), show: () => nodeItem(node) })),
+    ...services.map((row) => ({ id: `service ${row.Name}`, rank: rank(row), show: () => serviceItem(row) })),
+  ].sort((a, b) => a.rank - b.rank);
+  if (items.length === 0) {
+    const fine = agent.aclEnabled ? "All checks that your token may read are passing" : "All checks are passing";
+    return empty(search || status ? "Nothing matches" : fine);
+  }
+  return html`<ul class="card flush problems">
+      ${repeat(
+        pageOf(items),
+        (item) => item.id,
+        (item) => item.show(),
+      )}
+    </ul>
+    ${pager(items.length)}`;
+}
+
+/**
+ * A node that is down is as urgent as the worst service that fails only because of nodes. It never precedes a service
+ * that is down, and is at least as urgent as a degraded one.
+ * @param {NodeRow} node
+ */
+function rankAsCause(node) {
+  if (node.Condition !== "down")
+    return rank({ ...node, Condition: node.Condition === "maintenance" ? node.Condition : "warning" });
+  const worst = node.Affected.find((service) => service.Own.length === 0);
+  const degraded = CONDITIONS.indexOf("degraded");
+  return Math.max(degraded, Math.min(degraded + 0.5, worst ? rank(worst) : Infinity));
+}
+
+/** @param {ServiceRow} service */
+function serviceItem(service) {
+  return html`<li>
+    <div class="title">
+      ${conditionBadge(service)}
+      <a class="grow name" href=${link("services", service.Name)}>${service.Name}</a>
+      <span class="amount">${availability(service)} <span class="muted">available</span></span>
+    </div>
+    ${serviceCauses(service)}
+  </li>`;
+}
+
+/** @param {NodeRow} node */
+function nodeItem(node) {
+  const cause = mainCause(node);
+  const more = node.Affected.length - NAMED_SERVICES;
+  /** @param {ServiceRow} service */
+  const chip = (service) =>
+    html`<a class="tag" href=${link("services", service.Name)}
+      >${service.Name} <span>${availability(service)}</span></a
+    >`;
+  return html`<li>
+    <div class="title">
+      ${conditionBadge(node.Condition === "degraded" ? { ...node, Condition: "warning" } : node)}
+      <p class="grow">${nodeSentence(node)}</p>
+      <span class="amount muted">${since(cause)}</span>
+    </div>
+    <div>${output(cause)} ${notes(cause)}</div>
+    <div class="tags">
+      ${node.Affected.slice(0, NAMED_SERVICES).map(chip)}
+      ${more > 0 ? html`<span class="muted">and ${number(more)} more</span>` : nothing}
+    </div>
+  </li>`;
 }

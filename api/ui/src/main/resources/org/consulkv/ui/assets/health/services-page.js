@@ -1,52 +1,69 @@
-import { html } from "lit";
-import { filterField, filterToggle, pagedTable } from "../components/lists.js";
-import { badge, empty, heading, loaded, tags } from "../components/widgets.js";
-import { matches } from "../core/format.js";
+import { html, nothing } from "lit";
+import { filterField, pagedTable } from "../components/lists.js";
+import { empty, heading, loaded, tags } from "../components/widgets.js";
+import { count, matches } from "../core/format.js";
 import { link, param } from "../core/router.js";
 import { View } from "../core/view.js";
-import { failureList } from "./checks.js";
-import { READ_CATALOG, tally, watchSummary } from "./health.js";
+import { mainCause, nodeSentence, serviceCauses } from "./causes.js";
+import { statusMark } from "./checks.js";
+import { availability, conditionBadge, conditionCounts, hasChosenCondition } from "./conditions.js";
+import { READ_CATALOG } from "./health.js";
+import { availableShare, rank, watchSummary } from "./summary.js";
 
-/** @import { ServiceRow, Summary } from "./types.js" */
+/** @import { NodeRow, ServiceRow, Summary } from "./summary-types.js" */
 
 /** @type {import("../components/lists.js").Column<ServiceRow>[]} */
 const COLUMNS = [
-  { title: "Status", style: "narrow", cell: (row) => badge(row.Status) },
-  { title: "Service", cell: (row) => html`<a href=${link("services", row.Name)}>${row.Name}</a> ${tags(row.Tags)}` },
-  { title: "Failing checks", style: "wide", cell: (row) => failureList(row.Failures, ({ Node }) => `on ${Node}`) },
+  { title: "Status", style: "narrow", cell: conditionBadge, sortBy: rank },
   {
-    title: "Passing",
-    style: "numeric",
-    cell: (row) => `${row.Passing} of ${row.Passing + row.Warning + row.Critical}`,
+    title: "Service",
+    cell: ({ Name, Tags, Sidecars }) =>
+      html`<a href=${link("services", Name)}>${Name}</a> ${tags(Sidecars ? ["with sidecar", ...Tags] : Tags)}`,
+    sortBy: (row) => row.Name,
   },
+  { title: "Cause", style: "wide", cell: serviceCauses },
+  { title: "Available", style: "numeric", cell: availability, sortBy: availableShare },
 ];
 
-/** All services, the unhealthy ones first and with their reasons. */
+/** All services, the worst first and with their reasons. */
 export default class ServicesPage extends View {
   render() {
-    const summary = watchSummary(this);
-    return html`
-      ${heading("Services", { actions: tally(summary.data?.Services ?? []) })}
-      <div class="row">
-        ${filterField("Search services")} ${filterField("Tag", "tag")} ${filterField("Node", "node")}
-        ${filterToggle("Only unhealthy", "unhealthy")}
-      </div>
-      ${loaded(summary, list)}
-    `;
+    return html`${heading("Services")} ${loaded(watchSummary(this), list)}`;
   }
 }
 customElements.define("services-page", ServicesPage);
 
 /** @param {Summary} summary */
-function list({ Services }) {
+function list({ Services, Nodes }) {
   if (Services.length === 0) return empty("No services", READ_CATALOG);
-  const [search, tag, node, unhealthy] = ["search", "tag", "node", "unhealthy"].map(param);
-  const shown = Services.filter(
+  const [search, tag, node] = ["search", "tag", "node"].map(param);
+  // A whole name means that node alone: web-1, and not web-10.
+  const named = Nodes.filter(({ Name }) => Name === node);
+  const nodes = new Set(named.length > 0 ? named : Nodes.filter(({ Name }) => matches(node, [Name])));
+  const found = Services.filter(
     (row) =>
-      matches(search, [row.Name]) &&
+      matches(search, [row.Name, ...(row.Sidecars ?? [])]) &&
       matches(tag, row.Tags) &&
-      matches(node, row.Nodes) &&
-      (!unhealthy || row.Status !== "passing"),
+      row.Nodes.some((own) => nodes.has(own)),
   );
-  return shown.length > 0 ? pagedTable(shown, (row) => row.Name, COLUMNS) : empty("No service matches");
+  const shown = found.filter(hasChosenCondition);
+  return html`
+    ${conditionCounts("Services by status", found)}
+    <div class="row filters">
+      ${filterField("Search services")} ${filterField("Tag", "tag")} ${filterField("Node", "node")}
+    </div>
+    ${nodesDown([...nodes].filter((row) => row.Condition === "down" && row.Affected.length > 0))}
+    ${shown.length > 0 ? pagedTable(shown, (row) => row.Name, COLUMNS) : empty("No service matches")}
+  `;
+}
+
+/** @param {NodeRow[]} nodes */
+function nodesDown(nodes) {
+  if (nodes.length === 0) return nothing;
+  const all = html`<a href="${link("nodes")}?status=down">${count(nodes.length, "node")}</a>`;
+  const services = new Set(nodes.flatMap((node) => node.Affected)).size;
+  const several = html`${all} are down; ${count(services, "service")} ${services === 1 ? "is" : "are"} affected`;
+  return html`<div class="notice critical common-cause">
+    <p>${statusMark(mainCause(nodes[0]))} ${nodes.length === 1 ? nodeSentence(nodes[0]) : several}</p>
+  </div>`;
 }

@@ -15,11 +15,6 @@
  */
 
 /** @typedef {Check & { Since?: string }} Failure */
-/** @typedef {{ Name: string, Status: Status, Failures: Failure[] }} Row */
-/** @typedef {Row & { Address: string, Instances: number }} NodeRow */
-/** @typedef {{ Passing: number, Warning: number, Critical: number }} InstanceCounts */
-/** @typedef {Row & InstanceCounts & { Tags: string[], Nodes: string[] }} ServiceRow */
-/** @typedef {{ Nodes: NodeRow[], Services: ServiceRow[], Failures: Failure[] }} Summary */
 
 /** @typedef {Record<string, string> | null} Meta */
 /** @typedef {{ ID: string, Node: string, Address: string, Meta: Meta }} Node */

@@ -1,0 +1,82 @@
+// The health summary of a datacenter: the condition of each service and node, the worst first.
+import { compare } from "../components/lists.js";
+import { isMaintenance } from "./checks.js";
+import { ANY_SERVER, statusOf, worstFirst } from "./health.js";
+
+/** @import { Condition, Failure, InstanceCounts, NodeRow, Row, Summary } from "./summary-types.js" */
+
+/** The worst first. @type {Condition[]} */
+export const CONDITIONS = ["down", "degraded", "warning", "maintenance", "healthy"];
+
+/**
+ * @param {import("../core/view.js").View} view
+ * @returns {import("../core/live.js").Live<Summary>}
+ */
+export function watchSummary(view) {
+  return view.watch({ path: "internal/ui/health", params: ANY_SERVER, pauseMillis: 1000, parse });
+}
+
+/** @param {InstanceCounts} instances */
+export const available = ({ Passing, Warning }) => Passing + Warning;
+
+/** @param {InstanceCounts} instances */
+export const total = ({ Passing, Warning, Critical, Maintenance }) => Passing + Warning + Critical + Maintenance;
+
+/** @param {Row} row */
+export const availableShare = ({ Instances }) => (total(Instances) ? available(Instances) / total(Instances) : 1);
+
+/**
+ * Lower is worse: the condition decides, then the share of instances that are unavailable, or else that warn.
+ * @param {Row} row
+ */
+export function rank(row) {
+  const { Passing, Warning } = row.Instances;
+  const share = row.Condition === "warning" && Warning ? Passing / total(row.Instances) : availableShare(row);
+  return CONDITIONS.indexOf(row.Condition) + share / 2;
+}
+
+/** @param {InstanceCounts} instances */
+function serviceCondition(instances) {
+  if (available(instances) === 0) return "down";
+  if (instances.Critical > 0) return "degraded";
+  if (instances.Warning > 0) return "warning";
+  return instances.Maintenance > 0 ? "maintenance" : "healthy";
+}
+
+/** @param {NodeRow} node */
+function nodeCondition({ Own, Instances, Failures }) {
+  if (Own.some(isMaintenance)) return "maintenance";
+  if (Own.some((check) => statusOf(check) === "critical")) return "down";
+  if (Instances.Critical > 0) return "degraded";
+  if (Failures.some((check) => statusOf(check) === "warning")) return "warning";
+  return Instances.Maintenance > 0 ? "maintenance" : "healthy";
+}
+
+/**
+ * Replaces positions in the response by what they refer to, and sorts.
+ * @param {string} text
+ * @returns {Summary}
+ */
+function parse(text) {
+  const summary = JSON.parse(text);
+  const { Nodes, Services, Failures } = summary;
+  /** @type {(positions: number[]) => Failure[]} */
+  const failuresAt = (positions) => worstFirst(positions.map((at) => Failures[at]));
+  for (const node of Nodes) {
+    const failures = failuresAt(node.Failures);
+    Object.assign(node, { Failures: failures, Own: failures.filter((check) => !check.ServiceID), Affected: [] });
+    node.Condition = nodeCondition(node);
+  }
+  for (const service of Services) {
+    service.Own = failuresAt(service.Failures).filter((check) => check.ServiceID);
+    service.Nodes = service.Nodes.map((/** @type {number} */ at) => Nodes[at]);
+    service.Condition = serviceCondition(service.Instances);
+  }
+  /** @type {(a: Row, b: Row) => number} */
+  const worstRowFirst = (a, b) => rank(a) - rank(b) || compare(a.Name, b.Name);
+  Nodes.sort(worstRowFirst);
+  for (const service of Services.sort(worstRowFirst)) {
+    for (const node of service.Nodes) if (node.Own.length > 0) node.Affected.push(service);
+  }
+  return summary;
+}
