@@ -1,9 +1,33 @@
 import assert from "node:assert/strict";
+import { readFileSync, readdirSync } from "node:fs";
 import { accessibilityProblems } from "./shell.js";
-import { MANAGEMENT, until } from "./support/agent.js";
+import { MANAGEMENT, REPOSITORY, until } from "./support/agent.js";
 import { field, follow, gone, press, row, see, submit } from "./support/browser.js";
 import { agent, anonymousTest, browserTest, proxy, visit } from "./support/fixture.js";
 import { startIdentityProvider } from "./support/identity-provider.js";
+
+/** Waits until the editor marks this line and no other. */
+const marked = (page, status, line) =>
+  until(`a mark in line ${line}`, async () => {
+    const marks = await page
+      .locator("code-editor [data-line][class]")
+      .evaluateAll((all) => all.map((mark) => `${mark.className} ${mark.dataset.line}`));
+    return marks.join() === `${status} ${line}`;
+  });
+
+/** The rules of each policy in the security guide, and of each tested policy that it links to. */
+function documentedPolicies() {
+  const section = readFileSync(`${REPOSITORY}docs/guides/security.md`, "utf8")
+    .split("## Policies for common uses")[1]
+    .split("\n## ")[0];
+  const rows = section
+    .split("\n")
+    .filter((line) => line.startsWith("|"))
+    .map((line) => line.match(/(?<=`)\w+ (?:= "|")[^`]*/g));
+  const directory = `${REPOSITORY}api/http/src/test/resources/org/consulkv/http/policies/`;
+  const files = readdirSync(directory).map((name) => readFileSync(directory + name, "utf8").match(/(?<=^rule ).*/gm));
+  return [...rows.filter(Boolean), ...files].map((rules) => rules.join("\n"));
+}
 
 export function accessControlTests() {
   anonymousTest("log in, reload, open a link", async (page) => {
@@ -71,10 +95,16 @@ export function accessControlTests() {
     await field(page, "Name").fill("reports");
     await field(page, "Rules").fill('key "a" {\n  policy =\n}');
     await see(page, "At 3:1");
+    await marked(page, "critical", 3);
     await field(page, "Rules").fill('key_prefx "a" { policy = "deny" }');
     await see(page, 'line 1: "key_prefx" is not a kind of rule and has no effect; did you mean "key_prefix"?');
+    await marked(page, "warning", 1);
     await field(page, "Rules").fill('key "a" {\n  policy = "raed"\n}');
     await see(page, 'Invalid key policy: "raed" in line 2');
+    await field(page, "Rules").fill(`${"# comment\n".repeat(200)}key "a" { policy = "line 7" }\n`);
+    await press(page, "Go to line 201");
+    await marked(page, "critical", 201);
+    assert.deepEqual(await accessibilityProblems(page, "invalid policy"), []);
     await field(page, "Rules").fill('key_prefix "r/" { policy = "write" }\nkey "r/secret" { policy = "deny" }');
     await press(page, "Save");
     await see(page.locator("h1"), "reports");
@@ -102,6 +132,61 @@ export function accessControlTests() {
     assert.ok((await agent.json("acl/tokens")).every((token) => token.Description !== "Ada"));
   });
 
+  browserTest("offers the policies of the security guide as templates", async (page) => {
+    await visit(page, "policies/~new");
+    const offered = [];
+    for (const template of await page.getByRole("region", { name: "Templates" }).getByRole("button").all()) {
+      await template.click();
+      const rules = await field(page, "Rules").inputValue();
+      const { Error, Warnings } = JSON.parse(await agent.call("POST", "internal/ui/check-rules", rules));
+      assert.deepEqual([Error, Warnings], [undefined, []]);
+      offered.push(rules.replace(/^#.*\n/gm, "").trim());
+    }
+    const documented = documentedPolicies();
+    assert.equal(documented.length, offered.length - 1); // the guide recommends an identity for services
+    assert.deepEqual(
+      documented.filter((rules) => !offered.includes(rules)),
+      [],
+    );
+
+    await field(page, "Name").fill("typed");
+    await field(page, "Rules").fill('keyring = "read"');
+    await press(page, "Operator");
+    await press(page, "Save");
+    await see(page.locator("h1"), "typed");
+    const { ID, Rules } = await agent.json("acl/policy/name/typed");
+    assert.equal(Rules, 'keyring = "read"\n\noperator = "write"\n');
+    await visit(page, "policies");
+    await agent.call("DELETE", `acl/policy/${ID}`);
+  });
+
+  browserTest("offers the secret of a new token for copying, and hides it afterwards", async (page) => {
+    await page.context().grantPermissions(["clipboard-read", "clipboard-write"]);
+    await visit(page, "policies");
+    await follow(page, "checkout-team");
+    await follow(page, "New token with this policy");
+    await see(page.locator("h1"), "New token");
+    await field(page, "Description").fill("Fresh");
+    await press(page, "Save");
+    await see(page, "Copy its secret ID");
+    await page.keyboard.press("Enter");
+    await see(page, "Copied the secret ID");
+    const { AccessorID } = (await agent.json("acl/tokens")).find((token) => token.Description === "Fresh");
+    const { SecretID, Policies } = await agent.json(`acl/token/${AccessorID}`);
+    assert.equal(await page.evaluate(() => navigator.clipboard.readText()), SecretID);
+    assert.deepEqual(
+      Policies.map(({ Name }) => Name),
+      ["checkout-team"],
+    );
+    assert.deepEqual(await accessibilityProblems(page, "new secret"), []);
+    await visit(page, "tokens");
+    await follow(page, "Fresh");
+    await see(page, "Accessor ID (");
+    assert.ok(!(await page.content()).includes(SecretID));
+    await visit(page, "tokens");
+    await agent.call("DELETE", `acl/token/${AccessorID}`);
+  });
+
   browserTest("does not report a malformed ID as a lost connection", async (page) => {
     await visit(page, "tokens/cut-off");
     await see(page, "UUID must be");
@@ -111,6 +196,13 @@ export function accessControlTests() {
   browserTest("edits an auth method and its binding rules", async (page) => {
     await visit(page, "auth-methods");
     await follow(page, "ci");
+    const config = await field(page, "Configuration").inputValue();
+    const errors = { '{\n"a": 1\n"b": 2\n}': 3, '{\n"a": [1,],\n"b": 2\n}': 2, '{\n"a":\n[\n[': 4 };
+    for (const [text, line] of Object.entries(errors)) {
+      await field(page, "Configuration").fill(text);
+      await marked(page, "critical", line);
+    }
+    await field(page, "Configuration").fill(config);
     await field(page, "Display name").fill("Pipelines");
     await agent.put("acl/auth-method/ci", { ...(await agent.json("acl/auth-method/ci")), Description: "theirs" });
     await see(page, "Somebody else changed this auth method");

@@ -114,6 +114,8 @@ export async function addShop(agent) {
     ["tokens", "tokens", "checkout-team"],
     ["token", `tokens/${AccessorID}?search=shop/checkout/version`, "key: write"],
     ["policy", `policies/${Policies[0].ID}`, "The rules are valid"],
+    ["new-policy", "policies/~new", "Start from a template"],
+    ["new-token", "tokens/~new", "global-management"],
     ["role", `roles/${role.ID}`, "Laptop of Grace"],
     ["auth-method", "auth-methods/ci", "role: developer"],
   ];

@@ -1,18 +1,25 @@
 import { html, nothing } from "lit";
 import { openDialog, toast } from "../components/dialog.js";
 import { pagedTable } from "../components/lists.js";
+import { syntaxError, syntaxFindings } from "../components/syntax.js";
 import { empty, heading, loaded, problem, readOnlyNote } from "../components/widgets.js";
 import { write } from "../core/api.js";
 import { Debounced } from "../core/debounced.js";
-import { encodePath, leaveTo, link, route } from "../core/router.js";
+import { encodePath, leaveTo, link, param, route } from "../core/router.js";
+import { token as ownSecret } from "../core/state.js";
 import { View } from "../core/view.js";
 import { diff } from "../kv/diff.js";
 import { bindingRules } from "./binding-rules.js";
-import { FORMS } from "./forms.js";
+import { FORMS, configText } from "./forms.js";
 import { ACL_READ, ACL_WRITE, KINDS, NEW, nameOf } from "./kinds.js";
-import { checkRules, policyEffect, tokenDetails, tokenEffect } from "./rules.js";
+import { checkRules, policyEffect, ruleFindings, tokenEffect } from "./rules.js";
+import { newSecret, tokenDetails } from "./secret.js";
+import { templatePicker } from "./templates.js";
 
 /** @import { Entry } from "./kinds.js" */
+
+/** Passes a new token from the form to the page that follows it. @type {Entry | undefined} */
+let created;
 
 /** Creates or edits a token, policy, role or auth method. Fields that the user has not changed stay live. */
 export default class AclEntryPage extends View {
@@ -21,6 +28,8 @@ export default class AclEntryPage extends View {
   #isNew = this.path === NEW;
   #apiPath = this.#isNew ? this.#kind.path : `${this.#kind.path}/${encodePath(this.path)}`;
   #ruleCheck = new Debounced(checkRules);
+  #syntax = new Debounced(syntaxError);
+  #newSecret = created?.AccessorID === this.path ? created.SecretID : undefined;
 
   /** The changed fields, and the entry before the first change. @type {{ edits: Entry, base: Entry } | undefined} */
   #draft;
@@ -31,18 +40,29 @@ export default class AclEntryPage extends View {
     return this.#draft !== undefined;
   }
 
+  firstUpdated() {
+    created = undefined;
+    /** @type {HTMLElement | null} */ (this.querySelector(".new-secret button"))?.focus();
+  }
+
   render() {
     const { title, noun } = this.#kind;
     const above = html`<a href=${link(this.#section)}>${title}</a>`;
-    if (this.#isNew) return [heading(`New ${noun}`, { above }), this.#editor({})];
+    if (this.#isNew) return [heading(`New ${noun}`, { above }), this.#editor(this.#preset())];
     this.#live = this.watch({ path: this.#apiPath, needs: ACL_READ });
     const stored = this.#live.data;
     const actions =
       stored && this.mayWrite("acl") ? html`<button @click=${() => this.#delete(stored)}>Delete</button>` : nothing;
     return [
       heading(stored ? nameOf(stored) : this.path, { above, actions }),
+      this.#newSecret && stored !== null ? newSecret(this.#newSecret) : nothing,
       loaded(this.#live, (entry) => this.#editor(entry)),
     ];
+  }
+
+  /** @returns {Entry} */
+  #preset() {
+    return this.#section === "tokens" && param("policy") ? { Policies: [{ ID: param("policy"), Name: "" }] } : {};
   }
 
   /** @param {Entry} stored */
@@ -60,13 +80,13 @@ export default class AclEntryPage extends View {
       void this.act(() => this.#save(entry));
     };
     const save = html`<button class="primary" ?disabled=${!this.#isNew && !this.isDirty()}>Save</button>`;
+    const form = { entry, edit, isNew: this.#isNew, view: this, findings: this.#findings(entry) };
+    const hasTemplates = this.#isNew && this.#section === "policies" && writable !== false;
     return html`
-      ${this.#conflict(stored)}
+      ${this.#conflict(stored)} ${hasTemplates ? templatePicker(entry, edit) : nothing}
       <div class="grid two top">
         <form class="card stack" @submit=${onSubmit}>
-          <fieldset class="stack" ?disabled=${!writable}>
-            ${FORMS[this.#section]({ entry, edit, isNew: this.#isNew, view: this })}
-          </fieldset>
+          <fieldset class="stack" ?disabled=${!writable}>${FORMS[this.#section](form)}</fieldset>
           ${problem(this.failure)}
           <div>${writable === false ? readOnlyNote(ACL_WRITE) : save}</div>
         </form>
@@ -89,9 +109,19 @@ export default class AclEntryPage extends View {
   }
 
   /** @param {Entry} entry */
+  #findings(entry) {
+    if (this.#section === "policies") return ruleFindings(this.#ruleCheck.of(entry.Rules ?? ""));
+    return this.#section === "auth-methods" ? syntaxFindings(this.#syntax.of(configText(entry), "json")) : [];
+  }
+
+  /** @param {Entry} entry */
   #explanation(entry) {
     if (this.#section === "policies") {
-      return [policyEffect(this.#ruleCheck.of(entry.Rules ?? "")), problem(this.#ruleCheck.error)];
+      const effect = [policyEffect(this.#ruleCheck.of(entry.Rules ?? "")), problem(this.#ruleCheck.error)];
+      const newToken = html`<a class="button" href="${link("tokens", NEW)}?policy=${encodeURIComponent(this.path)}"
+        >New token with this policy</a
+      >`;
+      return [effect, !this.#isNew && this.mayWrite("acl") ? html`<div>${newToken}</div>` : nothing];
     }
     if (this.#isNew) return nothing;
     if (this.#section === "tokens") return [tokenDetails(entry), tokenEffect(this, this.path)];
@@ -116,7 +146,8 @@ export default class AclEntryPage extends View {
     await this.#live?.refresh();
     const hasTypedOn = this.#draft !== draft && !this.#isNew;
     this.#draft = hasTypedOn ? { edits: { ...this.#draft?.edits }, base: saved } : undefined;
-    toast("Saved");
+    if (this.#isNew && this.#section === "tokens") created = saved;
+    else toast("Saved");
     if (this.#isNew) leaveTo(link(this.#section, saved[this.#kind.id]));
   }
 
@@ -126,7 +157,9 @@ export default class AclEntryPage extends View {
       title: `Delete the ${this.#kind.noun} ${nameOf(entry)}`,
       action: "Delete",
       destructive: true,
-      content: () => html`<p>Everybody who depends on it loses that access at once. This cannot be undone.</p>`,
+      content: () =>
+        html`${entry.SecretID === ownSecret ? html`<p class="notice warning">You are logged in with this token.</p>` : nothing}
+          <p>Everybody who depends on it loses that access at once. This cannot be undone.</p>`,
       submit: async () => {
         await write({ path: this.#apiPath, method: "DELETE", needs: ACL_WRITE });
         this.#draft = undefined;

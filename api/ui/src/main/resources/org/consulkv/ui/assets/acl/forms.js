@@ -3,12 +3,13 @@ import { html, nothing } from "lit";
 import "../components/code-editor.js";
 import { checkbox } from "../components/lists.js";
 import { loaded, valueOf } from "../components/widgets.js";
-import { route } from "../core/router.js";
-import { ACL_READ } from "./kinds.js";
+import { link, route } from "../core/router.js";
+import { ACL_READ, NEW } from "./kinds.js";
 
 /** @import { Entry, Link } from "./kinds.js" */
 /** @import { View } from "../core/view.js" */
-/** @typedef {{ entry: Entry, edit: (edits: Entry) => void, isNew: boolean, view: View }} Form */
+/** @import { Finding } from "../components/code-editor.js" */
+/** @typedef {{ entry: Entry, edit: (edits: Entry) => void, isNew: boolean, view: View, findings: Finding[] }} Form */
 
 /** @type {Record<string, (form: Form) => unknown[]>} */
 export const FORMS = {
@@ -20,9 +21,8 @@ export const FORMS = {
     form.isNew ? newTokenFields(form) : nothing,
   ],
   policies: (form) => [
-    textField(form, "Name"),
-    textField(form, "Description"),
-    codeField("Rules", "hcl", form.entry.Rules ?? "", (Rules) => form.edit({ Rules })),
+    html`<div class="grid">${textField(form, "Name")}${textField(form, "Description")}</div>`,
+    codeField("Rules", "hcl", form.entry.Rules ?? "", form.findings, (Rules) => form.edit({ Rules })),
     listField("Only in datacenters", form.entry.Datacenters ?? [], (Datacenters) => form.edit({ Datacenters })),
   ],
   roles: (form) => [
@@ -75,20 +75,42 @@ function listField(label, names, change) {
  * @param {string} label
  * @param {string} language
  * @param {string} text
+ * @param {Finding[]} findings
  * @param {(text: string) => void} change
  */
-function codeField(label, language, text, change) {
+function codeField(label, language, text, findings, change) {
   /** @param {Event} event */
   const onInput = (event) => change(valueOf(event));
   return html`<div class="field">
-    ${label} <code-editor label=${label} language=${language} .value=${text} @input=${onInput}></code-editor>
+    ${label}
+    <code-editor
+      label=${label}
+      language=${language}
+      .value=${text}
+      .findings=${findings}
+      @input=${onInput}
+    ></code-editor>
+    <div role="status">${findings.map(finding)}</div>
   </div>`;
 }
 
+/** @param {Finding} finding */
+function finding({ status, text, line }) {
+  /** @param {{ target: HTMLElement }} event */
+  const onClick = ({ target }) =>
+    /** @type {any} */ (target.closest(".field")?.querySelector("code-editor")).selectLine(line);
+  return html`<div class="notice finding ${status}">
+    <p>${text}</p>
+    ${line ? html`<button type="button" class="small" @click=${onClick}>Go to line ${line}</button>` : nothing}
+  </div>`;
+}
+
+/** @param {Entry} method */
+export const configText = ({ Config = {} }) => (typeof Config === "string" ? Config : JSON.stringify(Config, null, 2));
+
 /** @param {Form} form */
-function configField({ entry: { Config = {} }, edit }) {
-  const text = typeof Config === "string" ? Config : JSON.stringify(Config, null, 2);
-  return codeField("Configuration", "json", text, (changed) => edit({ Config: changed }));
+function configField({ entry, edit, findings }) {
+  return codeField("Configuration", "json", configText(entry), findings, (Config) => edit({ Config }));
 }
 
 /**
@@ -99,16 +121,20 @@ function linkField({ entry, edit, view }, field) {
   const linked = entry[field] ?? [];
   /** @param {Link} candidate */
   const choice = ({ ID, Name }) => {
-    const others = linked.filter((link) => link.ID !== ID);
+    const others = linked.filter((other) => other.ID !== ID);
     const isLinked = others.length < linked.length;
     return checkbox(Name, isLinked, () => edit({ [field]: isLinked ? others : [...others, { ID, Name }] }));
   };
+  const none = html`<p class="muted">There are none yet. <a href=${link(field.toLowerCase(), NEW)}>Create one</a></p>`;
   const all = view.watch({ path: `acl/${field.toLowerCase()}`, needs: ACL_READ });
   return html`<fieldset>
     <legend>${field}</legend>
-    <div class="choices">${loaded(all, (links) => (links.length > 0 ? links.map(choice) : "There are none yet."))}</div>
+    <div class="choices">${loaded(all, (links) => (links.length > 0 ? links.toSorted(byName).map(choice) : none))}</div>
   </fieldset>`;
 }
+
+/** @type {(a: Link, b: Link) => number} */
+const byName = (a, b) => a.Name.localeCompare(b.Name);
 
 /**
  * Identities that stay keep their datacenters.

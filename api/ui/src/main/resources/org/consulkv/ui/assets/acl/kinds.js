@@ -31,6 +31,7 @@
  * @typedef {object} Kind
  * @property {string} title
  * @property {string} noun
+ * @property {string} purpose
  * @property {string} path of one entry in the API
  * @property {"ID" | "AccessorID" | "Name"} id
  * @property {string} labelsTitle the heading of the column with the results of labelsOf
@@ -38,12 +39,34 @@
 
 /** @type {Record<string, Kind>} */
 export const KINDS = {
-  tokens: { title: "Tokens", noun: "token", path: "acl/token", id: "AccessorID", labelsTitle: "Grants" },
-  policies: { title: "Policies", noun: "policy", path: "acl/policy", id: "ID", labelsTitle: "Only in datacenters" },
-  roles: { title: "Roles", noun: "role", path: "acl/role", id: "ID", labelsTitle: "Grants" },
+  tokens: {
+    title: "Tokens",
+    noun: "token",
+    purpose: "A token identifies a person or a program.",
+    path: "acl/token",
+    id: "AccessorID",
+    labelsTitle: "Grants",
+  },
+  policies: {
+    title: "Policies",
+    noun: "policy",
+    purpose: "A policy is a list of rules.",
+    path: "acl/policy",
+    id: "ID",
+    labelsTitle: "Only in datacenters",
+  },
+  roles: {
+    title: "Roles",
+    noun: "role",
+    purpose: "A role gives several tokens the same policies.",
+    path: "acl/role",
+    id: "ID",
+    labelsTitle: "Grants",
+  },
   "auth-methods": {
     title: "Auth methods",
     noun: "auth method",
+    purpose: "An auth method exchanges a login at your identity provider for a token.",
     path: "acl/auth-method",
     id: "Name",
     labelsTitle: "Type",

@@ -6,6 +6,15 @@ import { link, param, route } from "../core/router.js";
 import { agent } from "../core/state.js";
 import { View } from "../core/view.js";
 import { ACL_READ, KINDS, NEW, labelsOf, nameOf } from "./kinds.js";
+import { expiry } from "./secret.js";
+
+/** @type {import("../components/lists.js").Column<import("./kinds.js").Entry>} */
+const EXPIRES = {
+  title: "Expires",
+  style: "numeric",
+  cell: expiry,
+  sortBy: (token) => Date.parse(token.ExpirationTime ?? "9999"),
+};
 
 /** All tokens, policies, roles or auth methods. */
 export default class AclListPage extends View {
@@ -26,17 +35,23 @@ export default class AclListPage extends View {
 
   /** @param {import("./kinds.js").Entry[]} entries */
   #list(entries) {
-    const { id, title, labelsTitle } = this.#kind;
+    const { id, title, noun, purpose, labelsTitle } = this.#kind;
     const shown = entries
       .filter((entry) => matches(param("search"), [entry[id], entry.Name, entry.Description, ...labelsOf(entry)]))
       .sort((a, b) => nameOf(a).localeCompare(nameOf(b)));
-    if (shown.length === 0) return empty(`No ${title.toLowerCase()}`);
+    if (shown.length === 0)
+      return empty(entries.length > 0 ? `No ${noun} matches` : `No ${title.toLowerCase()} yet. ${purpose}`);
     return pagedTable(shown, (entry) => entry[id] ?? "", [
-      { title: "Name", cell: (entry) => html`<a href=${link(this.#section, entry[id])}>${nameOf(entry)}</a>` },
+      {
+        title: "Name",
+        sortBy: nameOf,
+        cell: (entry) => html`<a href=${link(this.#section, entry[id])}>${nameOf(entry)}</a>`,
+      },
       id === "AccessorID"
         ? { title: "Accessor ID", cell: (entry) => html`<code>${entry.AccessorID}</code>` }
         : { title: "Description", cell: (entry) => entry.Description || entry.DisplayName },
       { title: labelsTitle, cell: (entry) => tags(labelsOf(entry)) },
+      ...(id === "AccessorID" ? [EXPIRES] : []),
     ]);
   }
 }

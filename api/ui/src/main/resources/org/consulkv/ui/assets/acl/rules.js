@@ -1,8 +1,7 @@
 // Explains what policies and tokens allow. The server parses and decides, with the code that enforces the rules.
 import { html, nothing } from "lit";
-import { openDialog } from "../components/dialog.js";
 import { filterField, pagedTable } from "../components/lists.js";
-import { badge, empty, facts, loaded } from "../components/widgets.js";
+import { badge, empty, loaded } from "../components/widgets.js";
 import { fetchJson } from "../core/api.js";
 import { encodePath, param } from "../core/router.js";
 import { ACL_READ } from "./kinds.js";
@@ -19,33 +18,30 @@ const NAMED_RESOURCES = ["key", "service", "node", "agent", "session", "event", 
 export const checkRules = (text) =>
   fetchJson({ path: "internal/ui/check-rules", method: "POST", body: text, needs: ACL_READ });
 
-/** @param {RuleCheck | undefined} check */
-export function policyEffect(check) {
-  const verdict = check?.Error
-    ? html`<p class="notice critical">${check.Error}</p>`
-    : badge("passing", "The rules are valid");
-  const warnings = check?.Warnings?.map((warning) => html`<p class="notice warning">${warning}</p>`);
-  return html`
-    <h2>What this policy allows</h2>
-    <div class="stack" role="status">${warnings?.length ? warnings : check && html`<div>${verdict}</div>`}</div>
-    ${check?.Rules && ruleTable(check.Rules)}
-  `;
+/**
+ * @param {RuleCheck | undefined} check
+ * @returns {import("../components/code-editor.js").Finding[]}
+ */
+export function ruleFindings(check) {
+  if (check?.Error) return [{ status: "critical", text: check.Error, line: lineOf(check.Error) }];
+  return check?.Warnings?.map((text) => ({ status: "warning", text, line: lineOf(text) })) ?? [];
 }
 
-/** @param {import("./kinds.js").Entry} token */
-export function tokenDetails(token) {
-  const reveal = () =>
-    openDialog({ title: "Secret ID", content: () => html`<pre class="output secret">${token.SecretID}</pre>` });
-  const details = facts({
-    "Accessor ID": html`<code>${token.AccessorID}</code>`,
-    Scope: token.Local ? "local" : "global",
-    Expires: token.ExpirationTime ? new Date(token.ExpirationTime).toLocaleString() : "never",
-    "Auth method": token.AuthMethod,
-  });
-  return html`<div class="card stack">
-    ${details}
-    <div><button @click=${reveal}>Show secret ID</button></div>
-  </div>`;
+/** @param {string} message of the server, in which quoted text is the user's */
+function lineOf(message) {
+  return Number(/\b(?:At|line) (\d+)/.exec(message.replace(/"(?:[^"\\]|\\.)*"/g, ""))?.[1]) || undefined;
+}
+
+/** @param {RuleCheck | undefined} check */
+export function policyEffect(check) {
+  const isValid = check?.Rules?.length && !check.Warnings?.length;
+  return html`
+    <div class="row">
+      <h2 class="grow">What this policy allows</h2>
+      <span role="status">${isValid ? badge("passing", "The rules are valid") : nothing}</span>
+    </div>
+    ${check?.Error ? empty("Correct the rules to see their effect") : check?.Rules && ruleTable(check.Rules)}
+  `;
 }
 
 /**

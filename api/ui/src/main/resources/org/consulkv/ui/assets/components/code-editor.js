@@ -1,6 +1,8 @@
-import { LitElement, html } from "lit";
+import { LitElement, html, nothing } from "lit";
 import { live } from "lit/directives/live.js";
 import { highlight } from "./syntax.js";
+
+/** @typedef {{ status: "warning" | "critical", text: string, line?: number }} Finding */
 
 /** As in code.css. */
 const LINE_PIXELS = 20;
@@ -14,7 +16,7 @@ const MAX_LINE_CHARS = 2000;
  * readers work as usual, and the cost of highlighting does not depend on the length. Listen for "input".
  */
 class CodeEditor extends LitElement {
-  static properties = { value: {}, language: {}, label: {}, readonly: { type: Boolean } };
+  static properties = { value: {}, language: {}, label: {}, findings: {}, readonly: { type: Boolean } };
 
   #top = 0;
   #left = 0;
@@ -27,6 +29,8 @@ class CodeEditor extends LitElement {
     this.language = "text";
     this.label = "";
     this.readonly = false;
+    /** Their lines are marked. @type {Finding[]} */
+    this.findings = [];
   }
 
   createRenderRoot() {
@@ -36,6 +40,33 @@ class CodeEditor extends LitElement {
   /** @param {Map<string, unknown>} changed */
   willUpdate(changed) {
     if (changed.has("value")) this.#lines = this.value.split("\n");
+  }
+
+  /**
+   * Selects a line and scrolls to it.
+   * @param {number} line from 1
+   */
+  selectLine(line) {
+    const at = this.#clamp(line) - 1;
+    const start = this.#lines.slice(0, at).reduce((sum, text) => sum + text.length + 1, 0);
+    const field = /** @type {HTMLTextAreaElement} */ (this.querySelector("textarea"));
+    field.setSelectionRange(start, start + this.#lines[at].length);
+    field.focus();
+    if (field.wrap === "off") field.scrollTo(0, at * LINE_PIXELS - field.clientHeight / 2);
+  }
+
+  /** @param {number} line which may be after the last one, if the text ends too early */
+  #clamp(line) {
+    return Math.min(line, this.#lines.length);
+  }
+
+  /**
+   * @param {string} text
+   * @param {number} number
+   */
+  #line(text, number) {
+    const status = this.findings.find(({ line }) => line && this.#clamp(line) === number)?.status;
+    return html`<div data-line=${number} class=${status ?? nothing}>${highlight(text, this.language)}</div>`;
   }
 
   render() {
@@ -48,11 +79,12 @@ class CodeEditor extends LitElement {
         aria-hidden="true"
         .style=${`translate: ${-this.#left}px ${first * LINE_PIXELS - this.#top}px`}
       >
-        ${visible.map((line, at) => html`<div data-line=${first + at + 1}>${highlight(line, this.language)}</div>`)}
+        ${visible.map((line, at) => this.#line(line, first + at + 1))}
       </div>
       <textarea
         aria-label=${this.label}
         wrap=${plain ? "soft" : "off"}
+        aria-invalid=${this.findings.some(({ status }) => status === "critical")}
         spellcheck="false"
         autocapitalize="off"
         ?readonly=${this.readonly}

@@ -64,6 +64,44 @@ export async function syntaxError(text, language) {
     if (language === "yaml") (await import("js-yaml")).loadAll(text);
     return "";
   } catch (error) {
-    return /** @type {Error} */ (error).message.split("\n\n")[0];
+    const message = /** @type {Error} */ (error).message.split("\n\n")[0];
+    return language === "json" && !POSITION.test(message) ? `${message} (line ${jsonErrorLine(text)})` : message;
   }
+}
+
+/** As at the end of the messages of js-yaml, V8 and SpiderMonkey. */
+const POSITION = /(?:\((\d+):\d+\)|\(line (\d+)(?: column \d+)?\)|at line (\d+) column \d+ of the JSON data)$/;
+
+/**
+ * Some errors have no position. The line is the first one up to which the text fails with the same kind of error.
+ * @param {string} text that is not JSON
+ */
+function jsonErrorLine(text) {
+  const lines = text.trimEnd().split("\n");
+  /** @param {number} count */
+  const errorOf = (count) => {
+    try {
+      JSON.parse(lines.slice(0, count).join("\n"));
+      return "";
+    } catch (error) {
+      return /** @type {Error} */ (error).message.split(", ")[0]; // an excerpt follows
+    }
+  };
+  const wanted = errorOf(lines.length);
+  let [low, high] = [/\bend\b|EOF/.test(wanted) ? lines.length : 1, lines.length];
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if (errorOf(middle) === wanted) high = middle;
+    else low = middle + 1;
+  }
+  return low;
+}
+
+/**
+ * @param {string | undefined} error a result of syntaxError
+ * @returns {import("./code-editor.js").Finding[]}
+ */
+export function syntaxFindings(error) {
+  if (!error) return [];
+  return [{ status: "critical", text: error, line: Number(POSITION.exec(error)?.slice(1).join("")) || undefined }];
 }
