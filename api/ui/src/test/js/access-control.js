@@ -3,6 +3,7 @@ import { readFileSync, readdirSync } from "node:fs";
 import { accessibilityProblems } from "./shell.js";
 import { MANAGEMENT, REPOSITORY, until } from "./support/agent.js";
 import { field, follow, gone, press, row, see, submit } from "./support/browser.js";
+import { range } from "./support/data.js";
 import { agent, anonymousTest, browserTest, proxy, visit } from "./support/fixture.js";
 import { startIdentityProvider } from "./support/identity-provider.js";
 
@@ -185,6 +186,27 @@ export function accessControlTests() {
     assert.ok(!(await page.content()).includes(SecretID));
     await visit(page, "tokens");
     await agent.call("DELETE", `acl/token/${AccessorID}`);
+  });
+
+  browserTest("marks the line of an error in the value of a key", async (page) => {
+    await agent.put("kv/marked.yaml", "a: 1\nb: 2\nb: 3\nc: 4");
+    await visit(page, "kv/marked.yaml/edit");
+    await marked(page, "critical", 3);
+    await agent.call("DELETE", "kv/marked.yaml");
+  });
+
+  browserTest("searches among many roles, and keeps the chosen ones in view", async (page, test) => {
+    const roles = await Promise.all(range(30).map((at) => agent.put("acl/role", { Name: `many-${at}` })));
+    test.after(() => Promise.all(roles.map(({ ID }) => agent.call("DELETE", `acl/role/${ID}`))));
+    await visit(page, "tokens/~new");
+    const search = page.getByRole("searchbox", { name: /roles/ });
+    await search.fill("many-9");
+    await field(page, "many-9").click();
+    await search.fill("many-8");
+    await see(page, "many-8");
+    assert.ok(await field(page, "many-9").isChecked());
+    page.once("dialog", (question) => question.accept());
+    await visit(page, "tokens");
   });
 
   browserTest("does not report a malformed ID as a lost connection", async (page) => {

@@ -51,11 +51,12 @@ export default class AclEntryPage extends View {
     if (this.#isNew) return [heading(`New ${noun}`, { above }), this.#editor(this.#preset())];
     this.#live = this.watch({ path: this.#apiPath, needs: ACL_READ });
     const stored = this.#live.data;
+    const maySeeSecret = stored === undefined ? !this.#live.error : stored?.SecretID === this.#newSecret;
     const actions =
       stored && this.mayWrite("acl") ? html`<button @click=${() => this.#delete(stored)}>Delete</button>` : nothing;
     return [
       heading(stored ? nameOf(stored) : this.path, { above, actions }),
-      this.#newSecret && stored !== null ? newSecret(this.#newSecret) : nothing,
+      this.#newSecret && maySeeSecret ? newSecret(this.#newSecret) : nothing,
       loaded(this.#live, (entry) => this.#editor(entry)),
     ];
   }

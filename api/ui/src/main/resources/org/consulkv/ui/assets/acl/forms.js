@@ -1,15 +1,19 @@
 // The fields of each kind of entry.
 import { html, nothing } from "lit";
 import "../components/code-editor.js";
-import { checkbox } from "../components/lists.js";
+import { checkbox, filterField } from "../components/lists.js";
 import { loaded, valueOf } from "../components/widgets.js";
-import { link, route } from "../core/router.js";
+import { matches, number } from "../core/format.js";
+import { link, param, route } from "../core/router.js";
 import { ACL_READ, NEW } from "./kinds.js";
 
 /** @import { Entry, Link } from "./kinds.js" */
 /** @import { View } from "../core/view.js" */
 /** @import { Finding } from "../components/code-editor.js" */
 /** @typedef {{ entry: Entry, edit: (edits: Entry) => void, isNew: boolean, view: View, findings: Finding[] }} Form */
+
+/** More policies or roles than this are searched for. */
+const MAX_CHOICES = 20;
 
 /** @type {Record<string, (form: Form) => unknown[]>} */
 export const FORMS = {
@@ -21,7 +25,7 @@ export const FORMS = {
     form.isNew ? newTokenFields(form) : nothing,
   ],
   policies: (form) => [
-    html`<div class="grid">${textField(form, "Name")}${textField(form, "Description")}</div>`,
+    html`<div class="pair">${textField(form, "Name")}${textField(form, "Description")}</div>`,
     codeField("Rules", "hcl", form.entry.Rules ?? "", form.findings, (Rules) => form.edit({ Rules })),
     listField("Only in datacenters", form.entry.Datacenters ?? [], (Datacenters) => form.edit({ Datacenters })),
   ],
@@ -119,17 +123,28 @@ function configField({ entry, edit, findings }) {
  */
 function linkField({ entry, edit, view }, field) {
   const linked = entry[field] ?? [];
+  const kind = field.toLowerCase();
   /** @param {Link} candidate */
   const choice = ({ ID, Name }) => {
     const others = linked.filter((other) => other.ID !== ID);
     const isLinked = others.length < linked.length;
     return checkbox(Name, isLinked, () => edit({ [field]: isLinked ? others : [...others, { ID, Name }] }));
   };
-  const none = html`<p class="muted">There are none yet. <a href=${link(field.toLowerCase(), NEW)}>Create one</a></p>`;
-  const all = view.watch({ path: `acl/${field.toLowerCase()}`, needs: ACL_READ });
+  const none = html`<p class="muted">There are none yet. <a href=${link(kind, NEW)}>Create one</a></p>`;
+  /** @param {Link[]} links */
+  const choices = (links) => {
+    const sorted = links.toSorted(byName);
+    if (links.length <= MAX_CHOICES) return html`<div class="choices">${sorted.map(choice)}</div>`;
+    const ids = new Set(linked.map(({ ID }) => ID));
+    const chosen = sorted.filter(({ ID }) => ids.has(ID));
+    const found = sorted.filter(({ ID, Name }) => !ids.has(ID) && matches(param(kind), [Name]));
+    return html`${filterField(`Search ${number(links.length)} ${kind}`, kind)}
+      <div class="choices">${[...chosen, ...found.slice(0, MAX_CHOICES)].map(choice)}</div>`;
+  };
+  const all = view.watch({ path: `acl/${kind}`, needs: ACL_READ });
   return html`<fieldset>
     <legend>${field}</legend>
-    <div class="choices">${loaded(all, (links) => (links.length > 0 ? links.toSorted(byName).map(choice) : none))}</div>
+    ${loaded(all, (links) => (links.length > 0 ? choices(links) : none))}
   </fieldset>`;
 }
 

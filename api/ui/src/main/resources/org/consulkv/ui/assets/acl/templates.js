@@ -141,6 +141,7 @@ export function templatePicker(policy, edit) {
     html`<button
       type="button"
       class="small"
+      aria-pressed=${policy.Rules === candidate.Rules}
       title=${candidate.Description}
       @click=${() => edit(applied(policy, candidate))}
     >

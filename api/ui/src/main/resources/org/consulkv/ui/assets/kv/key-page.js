@@ -2,7 +2,7 @@ import { html, nothing } from "lit";
 import "../components/code-editor.js";
 import { download, openDialog, toast } from "../components/dialog.js";
 import { icon } from "../components/icons.js";
-import { detectLanguage, syntaxError } from "../components/syntax.js";
+import { detectLanguage, syntaxError, syntaxFindings } from "../components/syntax.js";
 import { tabs } from "../components/tabs.js";
 import { badge, empty, facts, heading, loaded, problem, readOnlyNote, valueOf } from "../components/widgets.js";
 import { rule, write } from "../core/api.js";
@@ -158,6 +158,7 @@ export default class KeyPage extends View {
         label="Value"
         .value=${this.#text}
         .language=${this.#language}
+        .findings=${this.#text ? syntaxFindings(this.#syntax.of(this.#text, this.#language)) : []}
         ?readonly=${!writable}
         @input=${this.#onInput}
         @keydown=${this.#onKeyDown}
