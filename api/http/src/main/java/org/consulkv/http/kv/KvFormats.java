@@ -14,6 +14,7 @@ import org.consulkv.server.kv.KvJson;
 import org.consulkv.server.kv.KvMappings;
 import org.consulkv.server.kv.KvPage;
 import org.consulkv.server.kv.ListCursor;
+import org.consulkv.server.kv.RollbackPreview;
 import org.consulkv.state.history.HistoryQueries;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvDetails;
@@ -50,10 +51,16 @@ final class KvFormats {
           change -> keyBytes(change.key()) + versionBytes(change.version()),
           true);
 
+  static final ResponseFormat<RollbackPreview.Result> PREVIEW = ResponseFormat.json(RollbackPreview.Result.JSON::write, preview -> 256 + preview.changes().stream().mapToLong(KvFormats::changeBytes).sum());
+
   private KvFormats() {}
 
   static long entryBytes(KvEntry entry) {
     return 256L + entry.key().encoded().length() + entry.value().length() * 4L / 3;
+  }
+
+  private static long changeBytes(RollbackPreview.Change change) {
+    return 256 + keyBytes(change.key()) + (change.oldValue().length() + change.value().length()) * 4L / 3;
   }
 
   private static long versionBytes(HistoryQueries.Version version) {

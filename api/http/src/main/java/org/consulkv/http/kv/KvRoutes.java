@@ -24,6 +24,7 @@ import org.consulkv.server.kv.KvPermissions;
 import org.consulkv.server.kv.KvReads;
 import org.consulkv.server.kv.KvWrites;
 import org.consulkv.server.kv.PrefixHistory;
+import org.consulkv.server.kv.RollbackPreview;
 import org.consulkv.server.operation.Action;
 import org.consulkv.server.operation.Read;
 import org.consulkv.server.text.GoNumberParser;
@@ -43,6 +44,9 @@ public final class KvRoutes {
       Guard.of(
           "key:write",
           call -> KvPermissions.write(new Key(call.rest()), call.query().has("recurse")));
+
+  private static final Guard PREVIEW =
+      Guard.of("key:read", call -> KvPermissions.read(new Key(call.rest()), call.query().has("recurse")));
 
   /// Denies a request before its body is parsed. The operation authorizes the checks.
   private static final Guard BIND =
@@ -76,7 +80,7 @@ public final class KvRoutes {
             routes.at("/v1/kv-heartbeat/").on("PUT", WRITE, KvRoutes::heartbeat),
             routes.at("/v1/kv-renew/").on("PUT", WRITE, KvRoutes::renew),
             routes.at("/v1/kv-history/").onBlockingGet(READ, this::history),
-            routes.at("/v1/kv-rollback/").on("PUT", ROLLBACK, this::rollback),
+            routes.at("/v1/kv-rollback/").on("GET", PREVIEW, this::preview).on("PUT", ROLLBACK, this::rollback),
             routes
                 .at("/v1/kv-purge/")
                 .on("PUT", Guard.byOperation("key:write and operator:write"), KvRoutes::purge))
@@ -246,14 +250,31 @@ public final class KvRoutes {
     }
   }
 
-  private void rollback(ApiCall call) {
-    boolean recurse = call.query().has("recurse");
-    Key key = recurse ? new Key(call.rest()) : required(call);
-    refuseUnsupported(
-        call.query(), "cas", "filter", "depth", "limit", "cursor", "count", "passing");
+  /// Returns the key or prefix of a rollback, and refuses parameters that seem to narrow it.
+  private static Key rollbackScope(ApiCall call) {
+    Key key = call.query().has("recurse") ? new Key(call.rest()) : required(call);
+    refuseUnsupported(call.query(), "filter", "depth", "limit", "cursor", "count", "passing");
     refuseBinding(call.query());
+    return key;
+  }
+
+  private void preview(ApiCall call) {
+    QueryString query = call.query();
+    Key key = rollbackScope(call);
+    refuseUnsupported(query, "cas", "index");
+    var preview = new RollbackPreview(key, query.has("recurse"), KvParameters.point(query, clock));
+    reading.answer(call, preview, KvFormats.PREVIEW);
+  }
+
+  private void rollback(ApiCall call) {
+    QueryString query = call.query();
+    Key key = rollbackScope(call);
+    long cas = query.value("cas").map(text -> GoNumberParser.unsigned("cas", text)).orElse(0L);
+    if (cas == 0 && query.has("cas")) {
+      throw ApiCall.badRequest("cas must be the Index of a preview of the rollback");
+    }
     call.run(
-        new KvWrites.Rollback(key, recurse, KvParameters.point(call.query(), clock)),
+        new KvWrites.Rollback(key, query.has("recurse"), KvParameters.point(query, clock), cas),
         restored ->
             call.json(json -> {
               json.writeStartObject();

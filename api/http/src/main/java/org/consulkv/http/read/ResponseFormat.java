@@ -77,6 +77,11 @@ public interface ResponseFormat<T> {
     return json(writer, _ -> true, _ -> JSON_BYTES);
   }
 
+  /// A JSON value with status 200 that can be large.
+  static <T> ResponseFormat<T> json(JsonWriter<T> writer, ToLongFunction<T> bytes) {
+    return json(writer, _ -> true, bytes);
+  }
+
   /// A JSON value; status 404 if nothing was found.
   private static <T> ResponseFormat<T> json(
       JsonWriter<T> writer, Predicate<T> isFound, ToLongFunction<T> bytes) {

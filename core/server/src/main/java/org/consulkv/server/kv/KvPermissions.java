@@ -32,6 +32,11 @@ public final class KvPermissions {
         : Permission.NONE;
   }
 
+  /// Reads one key, or all keys with this prefix without exception.
+  public static Permission read(Key key, boolean recurse) {
+    return recurse ? Permission.under(Access.READ, key) : Permission.of(Access.READ, key);
+  }
+
   /// Writes one key, or all keys with this prefix.
   public static Permission write(Key key, boolean recurse) {
     return recurse ? Permission.under(Access.WRITE, key) : Permission.of(Access.WRITE, key);

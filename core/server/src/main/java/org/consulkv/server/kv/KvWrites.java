@@ -132,17 +132,20 @@ public final class KvWrites {
   }
 
   /// Gives a key, or all keys with this prefix, the state of a point of the history.
-  public record Rollback(Key key, boolean recurse, HistoryPoint point)
+  ///
+  /// @param unchangedSince the index of a [RollbackPreview] that must still be true; 0 for none
+  public record Rollback(Key key, boolean recurse, HistoryPoint point, long unchangedSince)
       implements OfKey<HistoryOutcome.Restored> {
     @Override
     public CompletableFuture<HistoryOutcome.Restored> run(Context context) {
       // Which checks come back is known only when the command is applied.
       boolean startsChecks = context.caller().authorizer().allows(Resource.NODE, Access.WRITE);
       return context
-          .propose(new HistoryCommand.Rollback(key, recurse, point, startsChecks))
+          .propose(new HistoryCommand.Rollback(key, recurse, point, startsChecks, unchangedSince))
           .thenApply(outcome ->
               switch (outcome) {
                 case HistoryOutcome.Restored restored -> restored;
+                case HistoryOutcome.Conflict _ -> throw new ApiException(ErrorKind.CONFLICT, "Nothing was rolled back: a key has changed since the preview");
                 case HistoryOutcome.Unavailable(var reason) -> throw HistoryErrors.of(reason);
                 default ->
                     throw new IllegalStateException("unexpected outcome of a rollback: " + outcome);

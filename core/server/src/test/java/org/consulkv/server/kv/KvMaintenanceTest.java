@@ -208,7 +208,7 @@ class KvMaintenanceTest {
 
     node.server
         .operations()
-        .run(Caller.SYSTEM, new KvWrites.Rollback(Key.of(""), true, point))
+        .run(Caller.SYSTEM, new KvWrites.Rollback(Key.of(""), true, point, 0))
         .join();
 
     node.time.advance(ttl.minusNanos(1));

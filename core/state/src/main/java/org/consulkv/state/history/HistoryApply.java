@@ -111,28 +111,30 @@ public final class HistoryApply {
   }
 
   private static Outcome rollback(Transaction txn, HistoryCommand.Rollback command) {
-    List<KvCommand> deletions = new ArrayList<>();
-    List<ExtendedKvCommand.Write> writes = new ArrayList<>();
+    RollbackPlan plan;
     try {
-      long index = HistoryQueries.indexOf(txn, command.point());
-      List<Key> keys =
-          command.recurse() ? changedSince(txn, command.key(), index) : List.of(command.key());
-      for (Key key : keys) {
-        KvEntry past = HistoryQueries.get(txn, key, index).orElse(null);
-        KvEntry current = KvApply.entry(txn, key).orElse(null);
-        if (past == null && current != null) {
-          deletions.add(new KvCommand.Delete(key));
-        } else if (past != null
-            && (current == null || !current.hasContent(past.value(), past.flags()))) {
-          writes.add(
-              new ExtendedKvCommand.Write(
-                  new KvCommand.Set(key, past.value(), past.flags()),
-                  HistoryQueries.replacedTtl(txn, key, index),
-                  current == null ? HistoryQueries.deletedBinding(txn, key, index) : null));
-        }
+      plan = RollbackPlan.of(txn, command.key(), command.recurse(), command.point());
+      long since = command.unchangedSince();
+      if (since != 0 && RollbackPlan.hasChanged(txn, command.key(), command.recurse(), since)) {
+        return new HistoryOutcome.Conflict();
       }
     } catch (HistoryUnavailableException e) {
       return new HistoryOutcome.Unavailable(e.reason());
+    }
+    List<KvCommand> deletions = new ArrayList<>();
+    List<ExtendedKvCommand.Write> writes = new ArrayList<>();
+    for (RollbackPlan.Step step : plan.steps()) {
+      Key key = step.key();
+      KvEntry past = step.past();
+      if (past == null) {
+        deletions.add(new KvCommand.Delete(key));
+      } else {
+        writes.add(
+            new ExtendedKvCommand.Write(
+                new KvCommand.Set(key, past.value(), past.flags()),
+                step.ttl(),
+                step.current() == null ? HistoryQueries.deletedBinding(txn, key, plan.index()) : null));
+      }
     }
     deletions.forEach(deletion -> KvApply.apply(txn, deletion));
     for (ExtendedKvCommand.Write write : writes) {
@@ -142,18 +144,5 @@ public final class HistoryApply {
       }
     }
     return new HistoryOutcome.Restored(writes.size(), deletions.size());
-  }
-
-  private static List<Key> changedSince(StateView view, Key prefix, long index) {
-    HistoryQueries.requireAllChangedKeys(view, prefix, index);
-    TreeScan<UndoRecord> changes = view.everything(HistoryTables.LOG, WatchSet.NONE);
-    changes.skipTo(HistoryTables.indexKey(index + 1));
-    SortedSet<Key> keys = new TreeSet<>();
-    for (UndoRecord change = changes.next(); change != null; change = changes.next()) {
-      if (change.key().encoded().startsWith(prefix.encoded())) {
-        keys.add(change.key());
-      }
-    }
-    return List.copyOf(keys);
   }
 }

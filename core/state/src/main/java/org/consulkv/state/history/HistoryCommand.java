@@ -18,10 +18,11 @@ public sealed interface HistoryCommand extends Command {
   /// is created again gets the checks with which it was deleted; the others keep theirs.
   ///
   /// @param startsChecks whether agents run the own checks of the keys that are created again
-  record Rollback(Key key, boolean recurse, HistoryPoint point, boolean startsChecks)
+  /// @param unchangedSince an index after which none of the keys may have changed; 0 for none
+  record Rollback(Key key, boolean recurse, HistoryPoint point, boolean startsChecks, long unchangedSince)
       implements HistoryCommand {
     public Rollback(Key key, boolean recurse, HistoryPoint point) {
-      this(key, recurse, point, false);
+      this(key, recurse, point, false, 0);
     }
   }
 }

@@ -13,6 +13,9 @@ public sealed interface HistoryOutcome extends Outcome {
   /// The former values of the key, up to this index, must also leave the change log.
   record Purged(Key key, long index) implements HistoryOutcome {}
 
+  /// Nothing changed, because a key was changed after the index that the rollback names.
+  record Conflict() implements HistoryOutcome {}
+
   /// Nothing changed.
   record Unavailable(HistoryUnavailableException.Reason reason) implements HistoryOutcome {}
 }

@@ -208,7 +208,7 @@ class BindingApplyTest {
       Map<Key, Life> then = past.getOrDefault(index, Map.of());
       boolean startsChecks = gen.onceIn(2);
       store.apply(
-          new HistoryCommand.Rollback(Key.of(""), true, HistoryPoint.ofIndex(index), startsChecks));
+          new HistoryCommand.Rollback(Key.of(""), true, HistoryPoint.ofIndex(index), startsChecks, 0));
       keys.keySet().retainAll(then.keySet());
       then.forEach((key, ended) -> {
         if (!keys.containsKey(key)) {
@@ -319,7 +319,7 @@ class BindingApplyTest {
     applyAt(store, 5, new ExtendedKvCommand.Expire(10));
     assertThat(bound(store, KEY)).isEmpty();
 
-    applyAt(store, 6, new HistoryCommand.Rollback(KEY, false, written, true));
+    applyAt(store, 6, new HistoryCommand.Rollback(KEY, false, written, true, 0));
     assertThat(bound(store, KEY).map(BoundKey::binding)).contains(OWN);
   }
 
@@ -342,7 +342,7 @@ class BindingApplyTest {
                 new TxnOp.KvOp(KvVerb.SET, KEY, Bytes.utf8("other"), 0, 0, ""))));
     store.delete("a");
 
-    store.apply(new HistoryCommand.Rollback(KEY, false, written, true));
+    store.apply(new HistoryCommand.Rollback(KEY, false, written, true, 0));
 
     assertThat(bound(store, KEY).map(BoundKey::binding)).contains(OWN);
   }

@@ -1,0 +1,76 @@
+package org.consulkv.state.history;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.consulkv.state.StateView;
+import org.consulkv.state.kv.Key;
+import org.consulkv.state.kv.KvApply;
+import org.consulkv.state.kv.KvEntry;
+import org.consulkv.state.radix.TreeScan;
+import org.consulkv.state.radix.WatchSet;
+import org.jspecify.annotations.Nullable;
+
+/// The writes and deletions of a rollback, in the order of their keys. A rollback and its preview
+/// both use it. All methods throw [HistoryUnavailableException] unless they know the exact answer.
+///
+/// @param index the one whose state is restored
+public record RollbackPlan(long index, List<Step> steps) {
+  /// The change of one key.
+  ///
+  /// @param current null if the key is created
+  /// @param past null if the key is deleted
+  /// @param ttl the one that the key gets; zero for none
+  public record Step(Key key, @Nullable KvEntry current, @Nullable KvEntry past, Duration ttl) {}
+
+  public static RollbackPlan of(StateView view, Key scope, boolean recurse, HistoryPoint point) {
+    long index = HistoryQueries.indexOf(view, point);
+    List<Step> steps = new ArrayList<>();
+    for (Key key : recurse ? changedSince(view, scope, index) : List.of(scope)) {
+      KvEntry past = HistoryQueries.get(view, key, index).orElse(null);
+      KvEntry current = KvApply.entry(view, key).orElse(null);
+      if (past == null && current != null) {
+        steps.add(new Step(key, current, null, Duration.ZERO));
+      } else if (past != null
+          && (current == null || !current.hasContent(past.value(), past.flags()))) {
+        steps.add(new Step(key, current, past, HistoryQueries.replacedTtl(view, key, index)));
+      }
+    }
+    return new RollbackPlan(index, steps);
+  }
+
+  /// Whether the key, or any with the prefix, was changed after an index. True for one in the
+  /// future, which belongs to another state.
+  static boolean hasChanged(StateView view, Key scope, boolean recurse, long index) {
+    if (Long.compareUnsigned(index, view.index()) > 0) {
+      return true;
+    }
+    if (recurse) {
+      return !changedSince(view, scope, index).isEmpty();
+    }
+    return !HistoryQueries.get(view, scope, index).equals(KvApply.entry(view, scope));
+  }
+
+  public int deleted() {
+    return (int) steps.stream().filter(step -> step.past() == null).count();
+  }
+
+  public int written() {
+    return steps.size() - deleted();
+  }
+
+  private static List<Key> changedSince(StateView view, Key prefix, long index) {
+    HistoryQueries.requireAllChangedKeys(view, prefix, index);
+    TreeScan<UndoRecord> changes = view.everything(HistoryTables.LOG, WatchSet.NONE);
+    changes.skipTo(HistoryTables.indexKey(index + 1));
+    SortedSet<Key> keys = new TreeSet<>();
+    for (UndoRecord change = changes.next(); change != null; change = changes.next()) {
+      if (change.key().encoded().startsWith(prefix.encoded())) {
+        keys.add(change.key());
+      }
+    }
+    return List.copyOf(keys);
+  }
+}
