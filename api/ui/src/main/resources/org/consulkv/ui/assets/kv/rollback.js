@@ -1,0 +1,145 @@
+// The dialog that previews a rollback, and applies exactly what it shows.
+import { html, nothing } from "lit";
+import { repeat } from "lit/directives/repeat.js";
+import { openDialog } from "../components/dialog.js";
+import { problem, valueOf } from "../components/widgets.js";
+import { ApiError, rule, send, write } from "../core/api.js";
+import { count } from "../core/format.js";
+import { encodePath } from "../core/router.js";
+import { notify } from "../core/state.js";
+import { contentDiff } from "./diff.js";
+import { Disclosures, changeTag } from "./history.js";
+import { displayName, parseWithFlags } from "./keys.js";
+
+/**
+ * @typedef {object} Step
+ * @property {string} Key
+ * @property {import("./history.js").Change} Change
+ * @property {string | null} OldValue
+ * @property {string | null} Value
+ * @property {string} OldFlags
+ * @property {string} Flags
+ * @property {string} [TTL]
+ * @property {boolean} [ValuesOmitted]
+ */
+/** @typedef {{ At: number, Index: number, Written: number, Deleted: number, Changes: Step[] }} Preview */
+
+const OPEN_STEPS = 3;
+const VERBS = { created: "restore", updated: "change", deleted: "delete" };
+
+/**
+ * @param {{ key: string } | { folder: string }} scope
+ * @param {{ index: number, description: string } | { time: Date }} target the user can change a time
+ */
+export function openRollback(scope, target) {
+  const isFolder = "folder" in scope;
+  const name = isFolder ? scope.folder : scope.key;
+  const path = `kv-rollback/${encodePath(name)}`;
+  const recurse = isFolder ? "" : undefined;
+  /** @param {string} access */
+  const needs = (access) => rule(isFolder ? "key_prefix" : "key", name, access);
+  let at = "time" in target ? target.time.toISOString() : target.index;
+  /** The latest request; the answer to an earlier one is not shown. @type {{ preview?: Preview, error?: unknown }} */
+  let shown = {};
+  const disclosures = new Disclosures();
+
+  async function load() {
+    /** @type {typeof shown} */
+    const request = (shown = {});
+    notify();
+    try {
+      const response = await send({ path, params: { at, recurse }, needs: needs("read") });
+      request.preview = parseWithFlags(await response.text());
+    } catch (error) {
+      request.error = error;
+    }
+    notify();
+  }
+
+  /** @param {Event} event */
+  function onTime(event) {
+    at = new Date(valueOf(event)).toJSON() ?? "";
+    if (at) return load();
+    shown = { error: "Enter a date and a time." };
+    notify();
+  }
+
+  void load();
+  openDialog({
+    title: `Roll back ${displayName(name) || "all keys"}`,
+    destructive: true,
+    get action() {
+      return shown.preview?.Changes.length ? "Roll back" : undefined;
+    },
+    content: () =>
+      html`<div class="rollback stack">
+        ${"time" in target ? timeField(target.time, onTime) : html`<p>${target.description}</p>`}
+        ${shown.preview ? steps(shown.preview, isFolder ? name : "", disclosures) : nothing} ${problem(shown.error)}
+        ${shown.preview || shown.error ? nothing : html`<p class="loading" role="status">Loading…</p>`}
+      </div>`,
+    async submit() {
+      const { preview } = shown;
+      if (!preview?.Changes.length) throw new Error("There is nothing to roll back.");
+      try {
+        const params = { at: preview.At, cas: preview.Index, recurse };
+        const { Written, Deleted } = await write({ path, params, needs: needs("write") });
+        return `Rolled back ${count(Written + Deleted, "key")}`;
+      } catch (error) {
+        if (!(error instanceof ApiError && error.status === 409)) throw error;
+        await load();
+        throw new Error("Nothing was rolled back, because a key was changed meanwhile. Check the new preview.");
+      }
+    },
+  });
+}
+
+/**
+ * @param {Date} time
+ * @param {(event: Event) => void} onChange
+ */
+function timeField(time, onChange) {
+  const local = new Date(time.getTime() - time.getTimezoneOffset() * 60_000).toISOString().slice(0, 19);
+  /** Enter ends the input. It must not apply a preview that has just arrived. @param {KeyboardEvent} event */
+  const onKeyDown = (event) => event.key === "Enter" && event.preventDefault();
+  return html`<label>
+    To the state at (your local time)
+    <input type="datetime-local" step="1" value=${local} @input=${onChange} @keydown=${onKeyDown} />
+  </label>`;
+}
+
+/**
+ * @param {Preview} preview
+ * @param {string} folder
+ * @param {Disclosures} disclosures
+ */
+function steps({ At, Index, Written, Deleted, Changes }, folder, disclosures) {
+  if (Changes.length === 0) return html`<p class="notice">Nothing to roll back: values and flags are as they were then.</p>`;
+  /** @param {Step} step */
+  const idOf = ({ Key }) => `${At} ${Index} ${Key}`;
+  /** @type {(step: Step, at: number) => unknown} */
+  const item = (step, at) => {
+    const summary = html`${changeTag(step.Change, VERBS[step.Change])} ${displayName(step.Key.slice(folder.length) || step.Key)}
+    ${step.TTL ? html`<span class="muted">· expires after ${step.TTL}</span>` : nothing}`;
+    return html`<li>${disclosures.line(idOf(step), summary, () => difference(step), at < OPEN_STEPS)}</li>`;
+  };
+  const more = Written + Deleted - Changes.length;
+  const effects = [Written && `writes ${count(Written, "key")}`, Deleted && `deletes ${count(Deleted, "key")}`];
+  return html`
+    <ul>
+      ${repeat(Changes, idOf, item)} ${more > 0 ? html`<li class="muted">and ${count(more, "more key")}</li>` : nothing}
+    </ul>
+    <p>
+      <strong>This ${effects.filter(Boolean).join(" and ")}.</strong>
+      <span class="muted">It is one atomic change, which you can roll back, too.</span>
+    </p>
+  `;
+}
+
+/** @param {Step} step */
+function difference({ Change, OldValue, OldFlags, Value, Flags, ValuesOmitted }) {
+  if (ValuesOmitted) return html`<p class="muted">The values are too large for this preview. See the history of the key.</p>`;
+  return contentDiff(
+    Change === "created" ? null : { Value: OldValue, Flags: OldFlags },
+    Change === "deleted" ? null : { Value, Flags },
+  );
+}
