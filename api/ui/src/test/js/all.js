@@ -4,6 +4,7 @@ import { accessControlTests } from "./access-control.js";
 import { clusterTests } from "./cluster.js";
 import { healthTests } from "./health.js";
 import { identityTests } from "./identity.js";
+import { historyTests } from "./history.js";
 import { keyTests } from "./keys.js";
 import { onCallTests } from "./on-call.js";
 import { scaleTests } from "./scale.js";
@@ -16,6 +17,7 @@ describe("web interface", () => {
   describe("on call", onCallTests);
   describe("health", healthTests);
   describe("keys", keyTests);
+  describe("history", historyTests);
   describe("access control", accessControlTests);
   describe("service identity", identityTests);
   describe("cluster", clusterTests);

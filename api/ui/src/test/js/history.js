@@ -47,7 +47,10 @@ export function historyTests() {
     await agent.put("kv/undo/b", "needed");
     await visit(page, "kv/undo/?tab=changes");
     await see(page, "2 changes");
-    await agent.put("kv-sync/undo/?message=<b>release</b>", { Set: [{ Key: "undo/a", Value: "YmFk" }], Delete: ["undo/b"] });
+    await agent.put("kv-sync/undo/?message=<b>release</b>", {
+      Set: [{ Key: "undo/a", Value: "YmFk" }],
+      Delete: ["undo/b"],
+    });
     const release = row(page, "<b>release</b>");
     await release.locator("summary").click();
     await see(release, "− good");
@@ -61,7 +64,11 @@ export function historyTests() {
     await see(page, "This writes 2 keys and deletes 1 key.");
     await submit(page, "Roll back");
     await see(page, "Rolled back 3 keys");
-    assert.deepEqual(await Promise.all(["a", "b", "c"].map((name) => agent.value(`undo/${name}`))), ["good", "needed", null]);
+    assert.deepEqual(await Promise.all(["a", "b", "c"].map((name) => agent.value(`undo/${name}`))), [
+      "good",
+      "needed",
+      null,
+    ]);
 
     await press(page, "Roll back to a time");
     await page.getByLabel("To the state at").fill("2001-01-01T00:00");
@@ -74,7 +81,10 @@ export function historyTests() {
 
   anonymousTest("shows the history to a reader, without rollback and the names of other tokens", async (page) => {
     const { SecretID } = await agent.token("history-reader", 'key_prefix "shop/payments/" { policy = "read" }');
-    await page.addInitScript(([key, secret]) => sessionStorage.setItem(key, secret), [`${proxy.url}/v1/ token`, SecretID]);
+    await page.addInitScript(
+      ([key, secret]) => sessionStorage.setItem(key, secret),
+      [`${proxy.url}/v1/ token`, SecretID],
+    );
     await page.goto("#/dc1/kv/shop/payments/config.json/edit?tab=history");
     await see(page, 'key "shop/payments/config.json" { policy = "write" }');
     await see(versions(page).first(), /token [0-9a-f]{8}/);

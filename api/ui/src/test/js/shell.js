@@ -53,6 +53,11 @@ export function shellTests() {
     await press(page, "Rename");
     problems.push(...(await accessibilityProblems(page, "dialog")));
     await page.keyboard.press("Escape");
+    await visit(page, "kv/shop/payments/?tab=changes");
+    await press(page, "Roll back to a time");
+    await see(page, "It is one atomic change");
+    problems.push(...(await accessibilityProblems(page, "rollback")));
+    await page.keyboard.press("Escape");
     for (const [name, route, text] of pages) {
       await visit(page, route);
       await see(page, text);

@@ -1,6 +1,7 @@
 // Example data for tests, screenshots and measurements.
 import { generateKeyPairSync } from "node:crypto";
 import { addIntentions } from "./intentions.js";
+import { addHistory } from "./history-data.js";
 import { addOutage } from "./outage.js";
 
 export const range = (length) => Array.from({ length }, (_, at) => at);
@@ -104,6 +105,7 @@ export async function addShop(agent) {
     ["node-sessions", "nodes/server-1?tab=sessions", "checkout-election"],
     ["keys", "kv/shop/checkout/", "settings.json"],
     ["editor", "kv/shop/checkout/settings.json/edit", "Valid JSON"],
+    ...(await addHistory(agent)),
     ["servers", "servers", "Failure tolerance"],
     ["metrics", "metrics", "Mean latency"],
     ["latency", "latency", "From ams-app-1"],

@@ -28,7 +28,12 @@ export async function addHistory(agent) {
   }
   function deploy(message, values) {
     const Set = Object.entries(values).map(([name, text]) => ({ Key: `shop/payments/${name}`, Value: encode(text) }));
-    return as(pipeline, "PUT", `kv-sync/shop/payments/?message=${encodeURIComponent(message)}`, JSON.stringify({ Set }));
+    return as(
+      pipeline,
+      "PUT",
+      `kv-sync/shop/payments/?message=${encodeURIComponent(message)}`,
+      JSON.stringify({ Set }),
+    );
   }
   const first = { "config.json": settings({ currencies: ["EUR"], retries: 2 }), "flags/fallback": "true" };
   await deploy("Release 4.1.0", { ...first, version: "4.1.0" });

@@ -90,7 +90,7 @@ class KvRollbackTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"0, 400", "x, 400", "999999999, 409", "18446744073709551615, 409"})
+  @CsvSource({"0, 400", "x, 400", "999999999, 409", "18446744073709551615, 400"})
   void refusesAnIndexThatNoPreviewHad(String cas, int status) {
     assertThat(send("PUT", "kv-rollback/p/a?at=" + good + "&cas=" + cas, "").status())
         .isEqualTo(status);

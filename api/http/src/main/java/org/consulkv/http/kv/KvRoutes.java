@@ -269,10 +269,10 @@ public final class KvRoutes {
   private void rollback(ApiCall call) {
     QueryString query = call.query();
     Key key = rollbackScope(call);
-    long cas = query.value("cas").map(text -> GoNumberParser.unsigned("cas", text)).orElse(0L);
-    if (cas == 0 && query.has("cas")) {
+    if (query.has("cas") && !query.first("cas").matches("[1-9][0-9]{0,17}")) {
       throw ApiCall.badRequest("cas must be the Index of a preview of the rollback");
     }
+    long cas = query.value("cas").map(Long::parseLong).orElse(0L);
     call.run(
         new KvWrites.Rollback(key, query.has("recurse"), KvParameters.point(query, clock), cas),
         restored ->

@@ -36,7 +36,7 @@ function alignedLines(before, after) {
   /** @type {(at: number) => Line} */
   const same = (at) => ({ kind: "same", number: at + 1, text: after[at] });
   const lines = Array.from({ length: head }, (_, at) => same(at));
-  for (let i = 0, j = 0; i < a.length || j < b.length; ) {
+  for (let i = 0, j = 0; i < a.length || j < b.length;) {
     if (a[i] === b[j]) {
       lines.push(same(head + j++));
       i++;
@@ -121,7 +121,9 @@ const gap = (lines, noun) => (lines > 0 ? html`<p class="gap">${count(lines, nou
 function line({ kind, number, text, other }) {
   const shown = other === undefined ? cutEnd(text, SHOWN_CHARS) : marked(text, other);
   if (kind === "same") return html`<div class="same" data-line=${number}>${shown}</div>`;
-  return kind === "added" ? html`<ins data-line=${number}>+ ${shown}</ins>` : html`<del data-line=${number}>− ${shown}</del>`;
+  return kind === "added"
+    ? html`<ins data-line=${number}>+ ${shown}</ins>`
+    : html`<del data-line=${number}>− ${shown}</del>`;
 }
 
 /**

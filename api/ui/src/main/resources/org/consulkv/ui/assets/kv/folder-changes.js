@@ -64,7 +64,8 @@ export class FolderChanges extends View {
           ${rows.length === SHOWN_VERSIONS ? `The latest ${amount}` : amount} in this folder and below. The servers drop
           old changes.
         </p>
-        ${writable ? toTime : nothing} ${writable === false ? readOnlyNote(rule("key_prefix", folder, "write")) : nothing}
+        ${writable ? toTime : nothing}
+        ${writable === false ? readOnlyNote(rule("key_prefix", folder, "write")) : nothing}
       </div>
       ${table(rows, idOf, columns)}
     `;

@@ -28,12 +28,17 @@ export function loadedHistory(live, show, none) {
   if (live.error?.message.startsWith("History is disabled")) {
     return html`<div class="card empty">
       <strong>History is off</strong>
-      <p>To compare and roll back versions, add this to the configuration of each server and restart them one by one:</p>
+      <p>
+        To compare and roll back versions, add this to the configuration of each server and restart them one by one:
+      </p>
       <pre class="output">kv_history { enabled = true }</pre>
       <p>Changes are recorded from then on. A token that may read a key may also read its former values.</p>
     </div>`;
   }
-  const missing = html`<div class="card empty"><strong>No recorded changes</strong><p>${none}</p></div>`;
+  const missing = html`<div class="card empty">
+    <strong>No recorded changes</strong>
+    <p>${none}</p>
+  </div>`;
   return loaded(live, show, missing);
 }
 

@@ -42,7 +42,11 @@ export class KeyHistory extends View {
       <div class="history">
         <section class="card flush versions" aria-label="Versions">
           <ol>
-            ${repeat(all, ({ Index }) => Index, (each) => item(each, each === version, each === all[0]))}
+            ${repeat(
+              all,
+              ({ Index }) => Index,
+              (each) => item(each, each === version, each === all[0]),
+            )}
           </ol>
           ${isCut ? html`<p class="muted">For older versions, run <code>consul kv history</code>.</p>` : nothing}
         </section>
@@ -55,8 +59,7 @@ export class KeyHistory extends View {
             ${version === all[0] ? this.#rollback(previous, "Undo this change") : this.#rollback(version, "Roll back to this version")}
           </div>
           ${version.Message ? html`<p>${version.Message}</p>` : nothing}
-          ${all.length > 1 ? baseChoice(all, version, base) : nothing}
-          ${this.#difference(version, base)}
+          ${all.length > 1 ? baseChoice(all, version, base) : nothing} ${this.#difference(version, base)}
         </section>
       </div>
     `;
@@ -130,7 +133,11 @@ function baseChoice(all, version, base) {
     <label class="muted" for="base-version">Compared with</label>
     <select id="base-version" @change=${onChange}>
       ${version === all.at(-1) ? html`<option value="" .selected=${!base}>nothing</option>` : nothing}
-      ${repeat(all.filter((each) => each !== version), ({ Index }) => `${version.Index} ${Index}`, option)}
+      ${repeat(
+        all.filter((each) => each !== version),
+        ({ Index }) => `${version.Index} ${Index}`,
+        option,
+      )}
     </select>
     ${base && base.Index > version.Index ? html`<span class="muted">Shows what has changed since.</span>` : nothing}
   </div>`;

@@ -43,7 +43,8 @@ export function decodeBase64(base64) {
  * Parses JSON and returns flags as strings: they have 64 bits, and the numbers of JavaScript only 53.
  * @param {string} text
  */
-export const parseWithFlags = (text) => JSON.parse(text.replace(/("(?:old)?flags"\s*:\s*)(\d+)(?=\s*[,}])/gi, '$1"$2"'));
+export const parseWithFlags = (text) =>
+  JSON.parse(text.replace(/("(?:old)?flags"\s*:\s*)(\d+)(?=\s*[,}])/gi, '$1"$2"'));
 
 /**
  * The reverse of parseWithFlags.

@@ -113,12 +113,14 @@ function timeField(time, onChange) {
  * @param {Disclosures} disclosures
  */
 function steps({ At, Index, Written, Deleted, Changes }, folder, disclosures) {
-  if (Changes.length === 0) return html`<p class="notice">Nothing to roll back: values and flags are as they were then.</p>`;
+  if (Changes.length === 0)
+    return html`<p class="notice">Nothing to roll back: values and flags are as they were then.</p>`;
   /** @param {Step} step */
   const idOf = ({ Key }) => `${At} ${Index} ${Key}`;
   /** @type {(step: Step, at: number) => unknown} */
   const item = (step, at) => {
-    const summary = html`${changeTag(step.Change, VERBS[step.Change])} ${displayName(step.Key.slice(folder.length) || step.Key)}
+    const summary = html`${changeTag(step.Change, VERBS[step.Change])}
+    ${displayName(step.Key.slice(folder.length) || step.Key)}
     ${step.TTL ? html`<span class="muted">· expires after ${step.TTL}</span>` : nothing}`;
     return html`<li>${disclosures.line(idOf(step), summary, () => difference(step), at < OPEN_STEPS)}</li>`;
   };
@@ -137,7 +139,8 @@ function steps({ At, Index, Written, Deleted, Changes }, folder, disclosures) {
 
 /** @param {Step} step */
 function difference({ Change, OldValue, OldFlags, Value, Flags, ValuesOmitted }) {
-  if (ValuesOmitted) return html`<p class="muted">The values are too large for this preview. See the history of the key.</p>`;
+  if (ValuesOmitted)
+    return html`<p class="muted">The values are too large for this preview. See the history of the key.</p>`;
   return contentDiff(
     Change === "created" ? null : { Value: OldValue, Flags: OldFlags },
     Change === "deleted" ? null : { Value, Flags },
