@@ -46,7 +46,7 @@ export function historyTests() {
     await agent.put("kv/undo/a?ttl=1h", "good");
     await agent.put("kv/undo/b", "needed");
     await visit(page, "kv/undo/?tab=changes");
-    await see(page, "2 changes");
+    await see(page, "2 retained changes");
     await agent.put("kv-sync/undo/?message=<b>release</b>", {
       Set: [{ Key: "undo/a", Value: "YmFk" }],
       Delete: ["undo/b"],

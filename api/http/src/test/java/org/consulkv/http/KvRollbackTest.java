@@ -47,7 +47,8 @@ class KvRollbackTest {
   }
 
   private JsonNode preview(String scope) throws IOException {
-    return new ObjectMapper().readTree(send("GET", "kv-rollback/" + scope + "at=" + good, "").text());
+    return new ObjectMapper()
+        .readTree(send("GET", "kv-rollback/" + scope + "at=" + good, "").text());
   }
 
   private Answer apply(String scope, JsonNode preview) {

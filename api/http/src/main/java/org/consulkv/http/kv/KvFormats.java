@@ -51,7 +51,10 @@ final class KvFormats {
           change -> keyBytes(change.key()) + versionBytes(change.version()),
           true);
 
-  static final ResponseFormat<RollbackPreview.Result> PREVIEW = ResponseFormat.json(RollbackPreview.Result.JSON::write, preview -> 256 + preview.changes().stream().mapToLong(KvFormats::changeBytes).sum());
+  static final ResponseFormat<RollbackPreview.Result> PREVIEW =
+      ResponseFormat.json(
+          RollbackPreview.Result.JSON::write,
+          preview -> 256 + preview.changes().stream().mapToLong(KvFormats::changeBytes).sum());
 
   private KvFormats() {}
 
@@ -60,7 +63,9 @@ final class KvFormats {
   }
 
   private static long changeBytes(RollbackPreview.Change change) {
-    return 256 + keyBytes(change.key()) + (change.oldValue().length() + change.value().length()) * 4L / 3;
+    return 256
+        + keyBytes(change.key())
+        + (change.oldValue().length() + change.value().length()) * 4L / 3;
   }
 
   private static long versionBytes(HistoryQueries.Version version) {

@@ -46,7 +46,9 @@ public final class KvRoutes {
           call -> KvPermissions.write(new Key(call.rest()), call.query().has("recurse")));
 
   private static final Guard PREVIEW =
-      Guard.of("key:read", call -> KvPermissions.read(new Key(call.rest()), call.query().has("recurse")));
+      Guard.of(
+          "key:read",
+          call -> KvPermissions.read(new Key(call.rest()), call.query().has("recurse")));
 
   /// Denies a request before its body is parsed. The operation authorizes the checks.
   private static final Guard BIND =
@@ -80,7 +82,10 @@ public final class KvRoutes {
             routes.at("/v1/kv-heartbeat/").on("PUT", WRITE, KvRoutes::heartbeat),
             routes.at("/v1/kv-renew/").on("PUT", WRITE, KvRoutes::renew),
             routes.at("/v1/kv-history/").onBlockingGet(READ, this::history),
-            routes.at("/v1/kv-rollback/").on("GET", PREVIEW, this::preview).on("PUT", ROLLBACK, this::rollback),
+            routes
+                .at("/v1/kv-rollback/")
+                .on("GET", PREVIEW, this::preview)
+                .on("PUT", ROLLBACK, this::rollback),
             routes
                 .at("/v1/kv-purge/")
                 .on("PUT", Guard.byOperation("key:write and operator:write"), KvRoutes::purge))

@@ -145,7 +145,10 @@ public final class KvWrites {
           .thenApply(outcome ->
               switch (outcome) {
                 case HistoryOutcome.Restored restored -> restored;
-                case HistoryOutcome.Conflict _ -> throw new ApiException(ErrorKind.CONFLICT, "Nothing was rolled back: a key has changed since the preview");
+                case HistoryOutcome.Conflict _ ->
+                    throw new ApiException(
+                        ErrorKind.CONFLICT,
+                        "Nothing was rolled back: a key has changed since the preview");
                 case HistoryOutcome.Unavailable(var reason) -> throw HistoryErrors.of(reason);
                 default ->
                     throw new IllegalStateException("unexpected outcome of a rollback: " + outcome);

@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.consulkv.ports.Bytes;
-import org.consulkv.server.access.Access;
 import org.consulkv.server.access.Permission;
 import org.consulkv.server.access.ResultFilter;
 import org.consulkv.server.json.JsonMapping;

@@ -5,13 +5,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedSet;
-import java.util.TreeSet;
 import org.consulkv.ports.Bytes;
 import org.consulkv.state.Change;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.Stamp;
-import org.consulkv.state.StateView;
 import org.consulkv.state.Transaction;
 import org.consulkv.state.history.HistoryTables.Status;
 import org.consulkv.state.kv.BindingApply;
@@ -21,7 +18,6 @@ import org.consulkv.state.kv.KvApply;
 import org.consulkv.state.kv.KvCommand;
 import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.kv.KvTable;
-import org.consulkv.state.radix.TreeScan;
 import org.consulkv.state.radix.WatchSet;
 
 /// Records the changes of keys, and applies the commands of the history.
@@ -133,7 +129,9 @@ public final class HistoryApply {
             new ExtendedKvCommand.Write(
                 new KvCommand.Set(key, past.value(), past.flags()),
                 step.ttl(),
-                step.current() == null ? HistoryQueries.deletedBinding(txn, key, plan.index()) : null));
+                step.current() == null
+                    ? HistoryQueries.deletedBinding(txn, key, plan.index())
+                    : null));
       }
     }
     deletions.forEach(deletion -> KvApply.apply(txn, deletion));

@@ -19,7 +19,8 @@ public sealed interface HistoryCommand extends Command {
   ///
   /// @param startsChecks whether agents run the own checks of the keys that are created again
   /// @param unchangedSince an index after which none of the keys may have changed; 0 for none
-  record Rollback(Key key, boolean recurse, HistoryPoint point, boolean startsChecks, long unchangedSince)
+  record Rollback(
+      Key key, boolean recurse, HistoryPoint point, boolean startsChecks, long unchangedSince)
       implements HistoryCommand {
     public Rollback(Key key, boolean recurse, HistoryPoint point) {
       this(key, recurse, point, false, 0);

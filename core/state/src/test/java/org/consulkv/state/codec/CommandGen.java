@@ -67,7 +67,11 @@ public final class CommandGen {
         () -> new ExtendedKvCommand.Renew(kv.key(), Duration.ofMillis(gen.below(9))),
         () ->
             new HistoryCommand.Rollback(
-                kv.key(), gen.onceIn(2), new HistoryPoint(gen.onceIn(2), gen.number()), gen.onceIn(2), gen.onceIn(2) ? 0 : gen.number()),
+                kv.key(),
+                gen.onceIn(2),
+                new HistoryPoint(gen.onceIn(2), gen.number()),
+                gen.onceIn(2),
+                gen.onceIn(2) ? 0 : gen.number()),
         () ->
             new ExtendedKvCommand.Bind(
                 kv.key(),

@@ -208,7 +208,8 @@ class BindingApplyTest {
       Map<Key, Life> then = past.getOrDefault(index, Map.of());
       boolean startsChecks = gen.onceIn(2);
       store.apply(
-          new HistoryCommand.Rollback(Key.of(""), true, HistoryPoint.ofIndex(index), startsChecks, 0));
+          new HistoryCommand.Rollback(
+              Key.of(""), true, HistoryPoint.ofIndex(index), startsChecks, 0));
       keys.keySet().retainAll(then.keySet());
       then.forEach((key, ended) -> {
         if (!keys.containsKey(key)) {

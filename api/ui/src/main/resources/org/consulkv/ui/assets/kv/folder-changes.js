@@ -40,8 +40,7 @@ export class FolderChanges extends View {
     const firsts = new Set(rows.filter(({ Index }, at) => Index !== rows[at - 1]?.Index));
     /** @type {(cell: (row: Row) => unknown) => (row: Row) => unknown} */
     const once = (cell) => (row) => (firsts.has(row) ? cell(row) : nothing);
-    /** @param {Row} row */
-    const author = (row) => html`${authorOf(row)}${row.Message ? html`<p>${row.Message}</p>` : nothing}`;
+    const message = once(({ Message }) => (Message ? html`<p><strong>${Message}</strong></p>` : nothing));
     /** @param {Row} row */
     const rollback = (row) => {
       const description = `To the state before the change of ${timeOf(row)}. All later changes are undone, too.`;
@@ -51,18 +50,17 @@ export class FolderChanges extends View {
     /** @type {import("../components/lists.js").Column<Row>[]} */
     const columns = [
       { title: "When", style: "narrow", cell: once(ageOf) },
-      { title: "Change", style: "wide", cell: (row) => this.#change(row) },
-      { title: "By", cell: once(author) },
+      { title: "Change", style: "wide", cell: (row) => [message(row), this.#change(row)] },
+      { title: "By", cell: once(authorOf) },
     ];
     if (writable) columns.push({ title: "Undo", style: "narrow", cell: once(rollback) });
     const time = new Date(Math.floor((Date.parse(rows[0].Time ?? "") - 1) / 1000) * 1000);
     const toTime = html`<button @click=${() => openRollback({ folder }, { time })}>Roll back to a time</button>`;
-    const amount = count(rows.length, "change");
+    const amount = count(rows.length, "retained change");
     return html`
       <div class="row">
         <p class="grow muted">
-          ${rows.length === SHOWN_VERSIONS ? `The latest ${amount}` : amount} in this folder and below. The servers drop
-          old changes.
+          ${rows.length === SHOWN_VERSIONS ? `The latest ${amount}` : amount} in this folder and below.
         </p>
         ${writable ? toTime : nothing}
         ${writable === false ? readOnlyNote(rule("key_prefix", folder, "write")) : nothing}

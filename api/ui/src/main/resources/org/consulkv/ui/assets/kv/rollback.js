@@ -24,7 +24,6 @@ import { displayName, parseWithFlags } from "./keys.js";
  */
 /** @typedef {{ At: number, Index: number, Written: number, Deleted: number, Changes: Step[] }} Preview */
 
-const OPEN_STEPS = 3;
 const VERBS = { created: "restore", updated: "change", deleted: "delete" };
 
 /**
@@ -117,12 +116,12 @@ function steps({ At, Index, Written, Deleted, Changes }, folder, disclosures) {
     return html`<p class="notice">Nothing to roll back: values and flags are as they were then.</p>`;
   /** @param {Step} step */
   const idOf = ({ Key }) => `${At} ${Index} ${Key}`;
-  /** @type {(step: Step, at: number) => unknown} */
-  const item = (step, at) => {
+  /** @type {(step: Step) => unknown} */
+  const item = (step) => {
     const summary = html`${changeTag(step.Change, VERBS[step.Change])}
     ${displayName(step.Key.slice(folder.length) || step.Key)}
     ${step.TTL ? html`<span class="muted">· expires after ${step.TTL}</span>` : nothing}`;
-    return html`<li>${disclosures.line(idOf(step), summary, () => difference(step), at < OPEN_STEPS)}</li>`;
+    return html`<li>${disclosures.line(idOf(step), summary, () => difference(step), Changes.length === 1)}</li>`;
   };
   const more = Written + Deleted - Changes.length;
   const effects = [Written && `writes ${count(Written, "key")}`, Deleted && `deletes ${count(Deleted, "key")}`];
@@ -132,7 +131,7 @@ function steps({ At, Index, Written, Deleted, Changes }, folder, disclosures) {
     </ul>
     <p>
       <strong>This ${effects.filter(Boolean).join(" and ")}.</strong>
-      <span class="muted">It is one atomic change, which you can roll back, too.</span>
+      <span class="muted">It is one atomic change.</span>
     </p>
   `;
 }
