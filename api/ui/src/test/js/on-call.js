@@ -40,6 +40,15 @@ export function onCallTests() {
     assert.equal((await names(page)).length, 11);
   });
 
+  browserTest("puts a node before the services that are down only because of it", async (page, test) => {
+    test.after(() => agent.put("catalog/deregister", { Node: "lonely" }));
+    const Check = { Name: "Power", Status: "critical" };
+    await agent.put("catalog/register", { Node: "lonely", Address: "10.0.9.1", Service: { Service: "alone" }, Check });
+    await visit(page, "overview");
+    await see(page.locator(".problems > li").first(), "Node lonely fails “Power”; 1 service is affected");
+    assert.match(await page.locator(".problems > li").nth(1).innerText(), /down\s+alone\s+0 of 1/);
+  });
+
   browserTest("filters by the counts, and sorts by columns", async (page) => {
     await visit(page, "overview");
     await count(page, "maintenance").click();
@@ -66,9 +75,9 @@ export function onCallTests() {
     const latest = page.getByRole("region", { name: "Latest changes" }).getByRole("listitem").first();
     const lane = page.getByRole("region", { name: "Last hour" }).locator("li", { hasText: "blip" });
     await register(agent, "ams-app-1", "blip", "blip", "critical", "timed out");
-    await see(latest, "blip Readiness failed");
+    await see(latest, "blip failed a check");
     await register(agent, "ams-app-1", "blip", "blip", "passing", "OK");
-    await see(latest, "blip Readiness recovered after");
+    await see(latest, "blip recovered after");
     assert.match(await lane.getByRole("img").getAttribute("aria-label"), /^critical until/);
   });
 

@@ -149,8 +149,8 @@ public final class HealthSummary {
     }
 
     private static boolean isMaintenance(Check check) {
-      return check.id().equals(Check.NODE_MAINTENANCE)
-          || check.id().startsWith(Check.SERVICE_MAINTENANCE);
+      String id = FoldedName.fold(check.id());
+      return id.equals(Check.NODE_MAINTENANCE) || id.startsWith(Check.SERVICE_MAINTENANCE);
     }
   }
 

@@ -41,7 +41,7 @@ const nodeLink = ({ Name }) => html`<a href=${link("nodes", Name)}>${Name}</a>`;
  * Such as "11 services are affected", with a link to them.
  * @param {NodeRow} node
  */
-export function affected({ Name, Affected: { length } }) {
+function affected({ Name, Affected: { length } }) {
   if (length === 0) return "no service is affected";
   const target = `${link("services")}?${new URLSearchParams({ node: Name })}`;
   return html`<a href=${target}>${count(length, "service")}</a> ${length === 1 ? "is" : "are"} affected`;
@@ -57,8 +57,9 @@ export const since = ({ Since }) => (Since ? html`for ${elapsed(Since)}` : "sinc
  * Failures of the same check of a service, as one line with the output of the one that began first.
  * @param {Failure[]} failures
  * @param {(failures: Failure[]) => unknown} placeOf
+ * @param {(failure: Failure) => boolean} showsOutput
  */
-function cause(failures, placeOf) {
+function cause(failures, placeOf, showsOutput) {
   const began = (/** @type {Failure} */ { Since }) => (Since ? Date.parse(Since) : 0);
   const first = failures.reduce((a, b) => (began(b) < began(a) ? b : a));
   const name = isMaintenance(first) ? "Maintenance" : first.Name || first.CheckID;
@@ -66,7 +67,7 @@ function cause(failures, placeOf) {
     ${statusMark(first)}
     <div>
       ${name} <span class="muted">${placeOf(failures)} · ${since(first)}</span>
-      ${output(first)} ${notes(first)}
+      ${showsOutput(first) ? [output(first), notes(first)] : nothing}
     </div>
   </li>`;
 }
@@ -74,12 +75,13 @@ function cause(failures, placeOf) {
 /**
  * @param {Failure[]} failures the worst first
  * @param {(failures: Failure[]) => unknown} placeOf
+ * @param {(failure: Failure) => boolean} showsOutput
  */
-function causes(failures, placeOf) {
+function causes(failures, placeOf, showsOutput = () => true) {
   const ordered = failures.toSorted((a, b) => Number(isMaintenance(a)) - Number(isMaintenance(b)));
   const groups = [...Map.groupBy(ordered, (it) => JSON.stringify([it.ServiceName, it.Name, kindOf(it)])).values()];
   const more = groups.length - CAUSES_IN_A_ROW;
-  return html`${groups.slice(0, CAUSES_IN_A_ROW).map((group) => cause(group, placeOf))}
+  return html`${groups.slice(0, CAUSES_IN_A_ROW).map((group) => cause(group, placeOf, showsOutput))}
   ${more > 0 ? html`<li class="muted">and ${number(more)} more</li>` : nothing}`;
 }
 
@@ -110,19 +112,22 @@ export function serviceCauses({ Name, Own, Nodes, Condition, Sidecars }) {
         Node ${nodeLink(same[0])} ${predicate(same[0])}${same.length > 1 ? `, and ${number(same.length - 1)} more` : ""}
       </div>
     </li>`;
-  return html`<ul class="causes">
+  return html`<ul class="checks causes">
     ${causes(Own, placeOf)} ${[nodes.get("critical"), nodes.get("warning"), nodes.get("maintenance")].map(mention)}
   </ul>`;
 }
 
 /**
- * The failing checks of a node, and then those of its services.
+ * The failing checks of a node, and then those of its services in a few words.
  * @param {NodeRow} node
  */
 export function nodeCauses(node) {
   if (node.Failures.length === 0) return nothing;
   const failures = [...node.Own, ...node.Failures.filter((check) => check.ServiceID)];
-  return html`<ul class="causes">
-    ${causes(failures, ([{ ServiceName }]) => (ServiceName ? `of ${ServiceName}` : affected(node)))}
+  /** @param {Failure[]} failures */
+  const placeOf = ([{ ServiceName: name, ServiceID }]) =>
+    ServiceID ? html`of <a href=${instanceLink(name, node.Name, ServiceID)}>${name}</a>` : html`· ${affected(node)}`;
+  return html`<ul class="checks causes">
+    ${causes(failures, placeOf, (check) => !check.ServiceID)}
   </ul>`;
 }

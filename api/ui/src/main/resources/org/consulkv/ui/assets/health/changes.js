@@ -40,12 +40,11 @@ const clock = (millis) => new Date(millis).toLocaleTimeString([], { timeStyle: "
 
 /** @param {Change} change */
 function event(change) {
-  const name = change.Name || change.CheckID;
   if (kindOf(change) === "maintenance") return "went into maintenance";
   if (isUnreachable(change)) return "became unreachable";
-  if (change.Status !== "passing") return `${name} ${statusOf(change) === "warning" ? "warned" : "failed"}`;
+  if (change.Status !== "passing") return statusOf(change) === "warning" ? "got a warning" : "failed a check";
   const lasted = change.PreviousTime && duration(Date.parse(change.Time) - Date.parse(change.PreviousTime));
-  return `${name} recovered${lasted ? ` after ${lasted}` : ""}`;
+  return `recovered${lasted ? ` after ${lasted}` : ""}`;
 }
 
 /**
@@ -73,7 +72,7 @@ export function latestChanges(summary) {
       ${statusMark(change)}
       <div>
         ${subjectLink(subjectOf(change))} ${event(change)}
-        ${change.ServiceName ? html`<span class="muted">on ${place}</span>` : nothing}
+        <p class="muted">${change.Name || change.CheckID}${change.ServiceName && ` on ${place}`}</p>
       </div>
       <span class="muted">${elapsed(change.Time)} ago</span>
     </li>`;
@@ -165,6 +164,6 @@ export function timeline(summary) {
     </ul>
     <p class="muted footnote">
       Shows the last ten changes of each registered check.
-      ${isCut ? `There are too many: failures that ended before ${clock(oldest)} are missing.` : nothing}
+      ${isCut ? `Failures that ended before ${clock(oldest)} are left out.` : nothing}
     </p>`;
 }

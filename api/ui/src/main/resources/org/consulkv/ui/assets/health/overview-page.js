@@ -6,7 +6,7 @@ import { count, matches, number } from "../core/format.js";
 import { link, param, route } from "../core/router.js";
 import { agent } from "../core/state.js";
 import { View } from "../core/view.js";
-import { mainCause, nodeSentence, serviceCauses, since } from "./causes.js";
+import { kindOf, mainCause, nodeSentence, serviceCauses, since } from "./causes.js";
 import { latestChanges, timeline } from "./changes.js";
 import { notes, output } from "./checks.js";
 import { availability, conditionBadge, conditionCounts, hasChosenCondition } from "./conditions.js";
@@ -95,16 +95,18 @@ function problems({ Services, Nodes }) {
 }
 
 /**
- * A node that is down is as urgent as the worst service that fails only because of nodes. It never precedes a service
- * that is down, and is at least as urgent as a degraded one.
+ * A node is as urgent as the worst service that it alone explains, and precedes that. Without such a service, it is the
+ * last of those that are degraded, warn or are in maintenance.
  * @param {NodeRow} node
  */
 function rankAsCause(node) {
-  if (node.Condition !== "down")
-    return rank({ ...node, Condition: node.Condition === "maintenance" ? node.Condition : "warning" });
-  const worst = node.Affected.find((service) => service.Own.length === 0);
-  const degraded = CONDITIONS.indexOf("degraded");
-  return Math.max(degraded, Math.min(degraded + 0.5, worst ? rank(worst) : Infinity));
+  const kind = kindOf(mainCause(node));
+  const least = CONDITIONS.indexOf(kind === "critical" ? "degraded" : kind === "maintenance" ? kind : "warning") + 0.5;
+  /** @param {ServiceRow} service */
+  const isExplained = ({ Own, Condition }) =>
+    Own.length === 0 && (kind === "critical" || Condition === (kind === "warning" ? "warning" : "down"));
+  const worst = node.Affected.find(isExplained);
+  return Math.min(least, worst ? rank(worst) : least);
 }
 
 /** @param {ServiceRow} service */
@@ -134,7 +136,7 @@ function nodeItem(node) {
       <p class="grow">${nodeSentence(node)}</p>
       <span class="amount muted">${since(cause)}</span>
     </div>
-    <div>${output(cause)} ${notes(cause)}</div>
+    <div class="checks">${output(cause)} ${notes(cause)}</div>
     <div class="tags">
       ${node.Affected.slice(0, NAMED_SERVICES).map(chip)}
       ${more > 0 ? html`<span class="muted">and ${number(more)} more</span>` : nothing}
