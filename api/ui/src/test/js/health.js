@@ -8,7 +8,7 @@ export function healthTests() {
   browserTest("shows what fails, since when and why, on the first page", async (page) => {
     await page.goto("");
     await see(problem(page, "postgres"), "connection refused");
-    await problem(page, "checkout").getByText("503 Service Unavailable").click();
+    await problem(page, "checkout").getByText("503 Service Unavailable").first().click();
     await see(page, "connection pool exhausted");
 
     const before = Date.now();

@@ -66,8 +66,10 @@ export function latestChanges(summary) {
     else if (groups.length < LISTED_CHANGES) groups.push([change]);
   }
   /** @param {Change[]} group */
-  const item = ([change, ...others]) => {
-    const place = others.length > 0 ? count(others.length + 1, "instance") : change.Node;
+  const item = (group) => {
+    const [change] = group;
+    const instances = new Set(group.map(({ Node, ServiceID }) => `${Node} ${ServiceID}`)).size;
+    const place = instances > 1 ? count(instances, "instance") : change.Node;
     return html`<li title=${change.Output}>
       ${statusMark(change)}
       <div>
