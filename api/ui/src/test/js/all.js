@@ -7,6 +7,7 @@ import { identityTests } from "./identity.js";
 import { historyTests } from "./history.js";
 import { keyTests } from "./keys.js";
 import { onCallTests } from "./on-call.js";
+import { operatorTests } from "./operator.js";
 import { scaleTests } from "./scale.js";
 import { shellTests } from "./shell.js";
 import { start, stop } from "./support/fixture.js";
@@ -21,6 +22,7 @@ describe("web interface", () => {
   describe("access control", accessControlTests);
   describe("service identity", identityTests);
   describe("cluster", clusterTests);
+  describe("operator", operatorTests);
   describe("every page", shellTests);
   describe("scale", scaleTests);
 });

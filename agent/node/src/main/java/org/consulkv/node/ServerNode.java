@@ -271,18 +271,22 @@ final class ServerNode implements AutoCloseable {
   private static Optional<ScheduledSnapshots> snapshots(
       AgentConfig config, AgentDependencies dependencies, Server server) {
     SnapshotSchedule schedule = config.raft().schedule();
-    return schedule
-        .directory()
-        .or(() -> config.process().dataDir().map(data -> data.resolve("snapshots")))
-        .map(directory ->
-            ScheduledSnapshots.start(
-                schedule,
-                directory,
-                out -> server.snapshots().save().writeTo(out),
-                server::leads,
-                dependencies.clock(),
-                dependencies.timers(),
-                SnapshotOperations.THREADS));
+    Optional<ScheduledSnapshots> snapshots =
+        schedule
+            .directory()
+            .or(() -> config.process().dataDir().map(data -> data.resolve("snapshots")))
+            .map(directory ->
+                ScheduledSnapshots.start(
+                    schedule,
+                    directory,
+                    out -> server.snapshots().save().writeTo(out),
+                    server::leads,
+                    dependencies.clock(),
+                    dependencies.timers(),
+                    SnapshotOperations.THREADS));
+    snapshots.ifPresent(
+        started -> server.snapshots().reportSchedule(() -> started.status(config.node().name())));
+    return snapshots;
   }
 
   /// A server without a log on disk must listen for calls of other agents, too.

@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.DoubleSupplier;
+import org.consulkv.base.release.Release;
 import org.consulkv.checks.AliasSource;
 import org.consulkv.checks.CheckRunners;
 import org.consulkv.checks.CheckSettings;
@@ -195,7 +196,8 @@ final class FakeAgent implements Agent {
   }
 
   private static Member member(String name) {
-    return new Member(name, "127.0.0.1", 8301, new TreeMap<>(), 1, 1, 5, 2, 2, 5, 4);
+    return new Member(
+        name, "127.0.0.1", 8301, new TreeMap<>(), 1, 1, 5, 2, 2, 5, 4, Release.current());
   }
 
   @Override

@@ -134,6 +134,7 @@ class RoutePermissionsTest {
           Map.entry("/v1/internal/ui", "service"),
           Map.entry("/v1/internal/ui/catalog-overview", "operator"),
           Map.entry("/v1/internal/ui/check-rules", "acl"),
+          Map.entry("/v1/internal/ui/snapshot-schedule", "operator"),
           Map.entry("/v1/internal/ui/token-rules", "acl"),
           Map.entry("/v1/kv", "key"),
           Map.entry("/v1/operator", "operator"),

@@ -1,10 +1,12 @@
 package org.consulkv.node.cluster;
 
 import java.util.SortedMap;
+import org.consulkv.base.release.Release;
 
 /// A member of a gossip pool, as `/v1/agent/members` shows it.
 ///
 /// @param status 1 alive, 2 leaving, 3 left, 4 failed
+/// @param release not part of that response, which has the fields of Consul
 public record Member(
     String name,
     String address,
@@ -16,4 +18,5 @@ public record Member(
     int protocolCurrent,
     int delegateMin,
     int delegateMax,
-    int delegateCurrent) {}
+    int delegateCurrent,
+    Release release) {}

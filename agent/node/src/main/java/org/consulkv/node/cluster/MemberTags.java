@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.consulkv.base.release.Release;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.gossip.serf.Member;
@@ -27,6 +28,9 @@ public final class MemberTags {
   /// Consul's agents do not treat a member as a server if one of its tags `ft_…` is not a number.
   private static final String OWN_PROTOCOL = "ft_consul_kv";
 
+  /// The release and the commit of this program. The tag `build` has the version for clients.
+  private static final String RELEASE = "ckv";
+
   private MemberTags() {}
 
   /// The tags of this agent.
@@ -34,6 +38,7 @@ public final class MemberTags {
     SortedMap<String, String> tags = new TreeMap<>();
     tags.put("acls", config.acl().enabled() ? "1" : "0");
     tags.put("build", Version.NUMBER + ":");
+    tags.put(RELEASE, Release.current().number() + " " + Release.current().commit());
     tags.put("dc", config.node().datacenter());
     tags.put("id", nodeId);
     tags.put("role", config.role().server() ? SERVER : CLIENT);
@@ -90,7 +95,13 @@ public final class MemberTags {
   static SortedMap<String, String> shown(Map<String, String> tags) {
     SortedMap<String, String> shown = new TreeMap<>(tags);
     shown.remove(OWN_PROTOCOL);
+    shown.remove(RELEASE);
     return shown;
+  }
+
+  /// The build that a member runs; unknown for an agent of HashiCorp Consul.
+  static Release release(Map<String, String> tags) {
+    return Release.parse(tags.getOrDefault(RELEASE, ""));
   }
 
   /// Whether the member is a server of HashiCorp Consul.

@@ -265,7 +265,8 @@ final class Pool implements AutoCloseable {
         versions.protocol(),
         versions.delegateMin(),
         versions.delegateMax(),
-        versions.delegate());
+        versions.delegate(),
+        MemberTags.release(member.tags()));
   }
 
   @Override

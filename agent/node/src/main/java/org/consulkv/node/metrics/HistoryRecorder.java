@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.DoubleSupplier;
 
-/// Keeps 20 figures for the last 360 intervals in ring buffers of 32 kB in total.
+/// Keeps 22 figures for the last 360 intervals in ring buffers of 35 kB in total.
 ///
 /// Threading: guarded by [AgentMetrics].
 final class HistoryRecorder {
@@ -40,6 +40,8 @@ final class HistoryRecorder {
           new Figure("heap_used_bytes", Kind.GAUGE, GaugeMetric.RUNTIME_ALLOC_BYTES),
           new Figure("heap_bytes", Kind.GAUGE, GaugeMetric.RUNTIME_SYS_BYTES),
           new Figure("store_bytes", Kind.GAUGE, GaugeMetric.STATE_STORE_BYTES),
+          new Figure("store_capacity_bytes", Kind.GAUGE, GaugeMetric.STATE_STORE_CAPACITY_BYTES),
+          new Figure("keys", Kind.GAUGE, GaugeMetric.STATE_KV_ENTRIES),
           new Figure("log_bytes", Kind.GAUGE, GaugeMetric.RAFT_DISK_BYTES),
           new Figure("blocking_queries", Kind.GAUGE, GaugeMetric.RPC_QUERIES_BLOCKING),
           new Figure("threads", Kind.GAUGE, GaugeMetric.RUNTIME_NUM_GOROUTINES),

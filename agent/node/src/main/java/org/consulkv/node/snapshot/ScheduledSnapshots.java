@@ -3,11 +3,13 @@ package org.consulkv.node.snapshot;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -24,6 +26,7 @@ import org.consulkv.ports.Clock;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.Timers.Scheduled;
 import org.consulkv.server.error.ApiException;
+import org.consulkv.server.operator.ScheduleStatus;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,6 +48,8 @@ public final class ScheduledSnapshots implements AutoCloseable {
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
 
+  private static final int REPORTED_FILES = 100;
+
   private final SnapshotSchedule schedule;
   private final Path directory;
   private final Source source;
@@ -54,6 +59,8 @@ public final class ScheduledSnapshots implements AutoCloseable {
   private final Executor blockingExecutor;
   private boolean closed;
   private @Nullable Scheduled next;
+  private ScheduleStatus.@Nullable Attempt last;
+  private List<ScheduleStatus.File> saved = List.of();
 
   /// Writes the current state.
   @FunctionalInterface
@@ -92,9 +99,52 @@ public final class ScheduledSnapshots implements AutoCloseable {
     var snapshots =
         new ScheduledSnapshots(schedule, directory, source, leads, clock, timers, blockingExecutor);
     if (!schedule.interval().isZero()) {
-      snapshots.scheduleNext();
+      blockingExecutor.execute(() -> snapshots.endInterval(null));
     }
     return snapshots;
+  }
+
+  /// Returns the schedule and its results, without reading the disk.
+  ///
+  /// @param node the name of this server
+  public synchronized ScheduleStatus status(String node) {
+    return new ScheduleStatus(
+        node, schedule.interval(), schedule.retain(), directory.toString(), last, saved);
+  }
+
+  /// Publishes an attempt, if there was one, together with the files, and starts the next interval.
+  private void endInterval(ScheduleStatus.@Nullable Attempt attempt) {
+    List<ScheduleStatus.File> found = newestFiles();
+    synchronized (this) {
+      saved = found;
+      last = attempt == null ? last : attempt;
+    }
+    scheduleNext();
+  }
+
+  private List<ScheduleStatus.File> newestFiles() {
+    List<ScheduleStatus.File> found = new ArrayList<>();
+    try {
+      for (SnapshotFile file : files().reversed()) {
+        if (file.isComplete() && found.size() < REPORTED_FILES) {
+          Path path = file.path();
+          found.add(
+              new ScheduleStatus.File(
+                  path.getFileName().toString(),
+                  Files.size(path),
+                  Files.getLastModifiedTime(path).toInstant()));
+        }
+      }
+    } catch (IOException | UncheckedIOException e) {
+      LOG.atWarn().addKeyValue("error", describe(e)).log("failed to list the scheduled snapshots");
+    }
+    return List.copyOf(found);
+  }
+
+  /// The message of some errors of the file system is only the path.
+  private static String describe(Exception e) {
+    boolean isBare = e instanceof FileSystemException failed && failed.getReason() == null;
+    return isBare || e.getMessage() == null ? e.toString() : e.getMessage();
   }
 
   private synchronized void scheduleNext() {
@@ -104,16 +154,19 @@ public final class ScheduledSnapshots implements AutoCloseable {
   }
 
   private void saveIfLeader() {
+    ScheduleStatus.Attempt attempt = null;
     try {
       if (leads.getAsBoolean()) {
         save(clock.now());
+        attempt = new ScheduleStatus.Attempt(clock.now(), "");
       }
     } catch (IOException | UncheckedIOException | ApiException e) {
+      attempt = new ScheduleStatus.Attempt(clock.now(), describe(e));
       LOG.atError()
-          .addKeyValue("error", e.getMessage())
+          .addKeyValue("error", attempt.error())
           .log("failed to save a scheduled snapshot, will retry at the next interval");
     } finally {
-      scheduleNext();
+      endInterval(attempt);
     }
   }
 

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.consulkv.config.RaftConfig.SnapshotSchedule;
+import org.consulkv.server.operator.ScheduleStatus;
 import org.consulkv.testkit.time.VirtualTime;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -87,6 +88,30 @@ class ScheduledSnapshotsTest {
     diskFull = false;
     time.advance(HOUR);
     assertThat(names()).hasSize(1);
+  }
+
+  @Test
+  void reportsTheLastAttemptAndTheNewestFilesFirst() {
+    ScheduledSnapshots snapshots = start(HOUR, 2);
+    assertThat(snapshots.status("s1").last()).isNull();
+    time.advance(Duration.ofHours(3));
+    assertThat(snapshots.status("s1").last()).isEqualTo(new ScheduleStatus.Attempt(time.now(), ""));
+    diskFull = true;
+    time.advance(HOUR);
+    assertThat(snapshots.status("s1").last())
+        .isEqualTo(new ScheduleStatus.Attempt(time.now(), "no space left on device"));
+    assertThat(snapshots.status("s1").files())
+        .extracting(file -> file.name() + " " + file.bytes())
+        .containsExactly(
+            "consul-00000003-20260101T030000Z.snap 9", "consul-00000002-20260101T020000Z.snap 9");
+  }
+
+  @Test
+  void reportsTheFilesFromBeforeARestart() {
+    ScheduledSnapshots before = start(HOUR, 2);
+    time.advance(HOUR);
+    before.close();
+    assertThat(start(HOUR, 2).status("s1").files()).hasSize(1);
   }
 
   @Test

@@ -6,8 +6,10 @@ import static org.consulkv.server.json.JsonTypes.TEXT_MAP;
 import java.util.List;
 import org.consulkv.node.AgentSelf;
 import org.consulkv.node.cluster.Member;
+import org.consulkv.node.cluster.MemberTags;
 import org.consulkv.node.metrics.MetricsDump;
 import org.consulkv.server.json.JsonMapping;
+import org.consulkv.server.json.JsonTypes;
 
 /// The JSON of `/v1/agent/self`, `/members` and `/metrics`.
 public final class AgentJson {
@@ -24,6 +26,17 @@ public final class AgentJson {
           .field("DelegateMin")
           .field("DelegateMax")
           .field("DelegateCur", "delegateCurrent");
+
+  /// A member for the web interface.
+  static final JsonMapping<Member> MEMBER_SUMMARY =
+      JsonMapping.of(Member.class)
+          .field("Name")
+          .field("Address")
+          .field("Status")
+          .computed("Server", JsonTypes.FLAG, it -> MemberTags.isServer(it.tags()))
+          .computed("Version", JsonTypes.TEXT, it -> it.tags().getOrDefault("build", ""))
+          .computed("Release", JsonTypes.TEXT, it -> it.release().number())
+          .computed("Commit", JsonTypes.TEXT, it -> it.release().commit());
 
   public static final JsonMapping<AgentSelf> SELF =
       JsonMapping.of(AgentSelf.class)

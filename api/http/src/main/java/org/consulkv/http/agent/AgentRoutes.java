@@ -12,6 +12,7 @@ import org.consulkv.base.text.Ascii;
 import org.consulkv.http.acl.DisabledAclRoutes;
 import org.consulkv.http.call.ApiCall;
 import org.consulkv.http.call.Guard;
+import org.consulkv.http.call.Route;
 import org.consulkv.http.call.Routes;
 import org.consulkv.http.listener.Response;
 import org.consulkv.node.Agent;
@@ -31,13 +32,14 @@ import org.consulkv.server.json.JsonObject;
 import org.consulkv.server.json.JsonReader;
 
 /// The endpoints of `/v1/agent` that concern the agent itself: `self`, `members`, `metrics`,
-/// `host`, `version`, `reload`, `leave` and `token`.
+/// `host`, `version`, `reload`, `leave` and `token`; and the members for the web interface.
 public final class AgentRoutes {
   private static final String PROMETHEUS = "text/plain; version=0.0.4; charset=utf-8";
 
   private static final ResultFilter<List<Member>> READABLE = AgentPermissions.byNode(Member::name);
 
   private static final Selectors<Member> MEMBER = Selectors.of(AgentJson.MEMBER);
+  private static final Selectors<Member> SUMMARY = Selectors.of(AgentJson.MEMBER_SUMMARY);
 
   private final Agent agent;
   private final LocalFilters filters;
@@ -59,6 +61,10 @@ public final class AgentRoutes {
     routes.at("/v1/agent/reload").on("PUT", Guard.AGENT_WRITE, this::reload);
     routes.at("/v1/agent/leave").on("PUT", Guard.AGENT_WRITE, this::leave);
     routes.at("/v1/agent/token/").on("PUT", Guard.AGENT_WRITE, this::setToken);
+    routes
+        .at("/v1/internal/ui/agents")
+        .on("GET", Guard.FILTERED, this::agents)
+        .answeredBy(Route.Scope.DATACENTER);
   }
 
   private void self(ApiCall call) {
@@ -78,6 +84,15 @@ public final class AgentRoutes {
     call.follow(
         filters.select(call.query().first("filter"), text -> Filter.parse(text, MEMBER), members),
         selected -> call.json(json -> AgentJson.MEMBER.list().write(json, selected)));
+  }
+
+  /// Lists the members of a datacenter with their releases.
+  private void agents(ApiCall call) {
+    call.api().routing().require(call);
+    List<Member> members = call.caller().readable(READABLE, agent.members(false));
+    call.follow(
+        filters.select(call.query().first("filter"), text -> Filter.parse(text, SUMMARY), members),
+        selected -> call.json(json -> AgentJson.MEMBER_SUMMARY.list().write(json, selected)));
   }
 
   private void metrics(ApiCall call) {

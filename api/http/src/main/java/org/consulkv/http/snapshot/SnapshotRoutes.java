@@ -17,6 +17,7 @@ import org.consulkv.http.read.ReadOptions;
 import org.consulkv.server.json.JsonMapping;
 import org.consulkv.server.log.Consistency;
 import org.consulkv.server.migration.ConversionReport;
+import org.consulkv.server.operator.ScheduleStatus;
 import org.consulkv.server.operator.SnapshotOperations;
 
 /// `/v1/snapshot`: saves and restores the state as an archive, which is streamed in both
@@ -41,6 +42,14 @@ public record SnapshotRoutes(ReadHandler reading, Path spool) {
         .at("/v1/snapshot/follow")
         .on("PUT", Guard.ACL_WRITE, this::follow)
         .with(Route.Trait.STREAMS_BODY);
+    routes
+        .at("/v1/internal/ui/snapshot-schedule")
+        .on("GET", Guard.byOperation("operator:read"), SnapshotRoutes::schedule)
+        .answeredBy(Route.Scope.LEADER);
+  }
+
+  private static void schedule(ApiCall call) {
+    call.respond(new ScheduleStatus.Get(), ScheduleStatus.JSON);
   }
 
   private void save(ApiCall call) {

@@ -28,7 +28,8 @@ public record Release(String number, String commit) {
     return CURRENT;
   }
 
-  static Release parse(String line) {
+  /// Parses the number and the commit, separated by a space. Both are unknown for any other text.
+  public static Release parse(String line) {
     String[] words = line.strip().split(" ", -1);
     return words.length == 2 ? new Release(words[0], words[1]) : new Release(UNKNOWN, UNKNOWN);
   }

@@ -13,6 +13,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.ports.Bytes;
@@ -69,6 +70,7 @@ public final class SnapshotOperations {
   private final Clock clock;
   private final RandomSource randomSource;
   private final AtomicBoolean restoring = new AtomicBoolean();
+  private volatile Supplier<ScheduleStatus> schedule = () -> ScheduleStatus.OFF;
 
   public SnapshotOperations(
       ReplicatedLog<Outcome> log,
@@ -91,6 +93,15 @@ public final class SnapshotOperations {
   /// is sufficient.
   public SnapshotArchive save() {
     return archive(store.snapshot().index(), store.capture());
+  }
+
+  /// Sets the source of [ScheduleStatus.Get], which must not block.
+  public void reportSchedule(Supplier<ScheduleStatus> status) {
+    schedule = status;
+  }
+
+  ScheduleStatus schedule() {
+    return schedule.get();
   }
 
   /// An archive has all secrets, and replaces all tokens.

@@ -1,7 +1,7 @@
-import { html } from "lit";
-import { empty, heading, loaded } from "../components/widgets.js";
+import { html, nothing } from "lit";
+import { badge, empty, figure, heading, loaded } from "../components/widgets.js";
 import { rule } from "../core/api.js";
-import { bytes, rounded } from "../core/format.js";
+import { bytes, count, number, rounded } from "../core/format.js";
 import { agent } from "../core/state.js";
 import { View } from "../core/view.js";
 import "./time-chart.js";
@@ -13,6 +13,9 @@ const perSecond = (value) => `${rounded(value)}/s`;
 
 /** @param {number} value */
 const millis = (value) => `${rounded(value)} ms`;
+
+/** The share of the capacity from which operators should act. */
+const NEARLY_FULL = 0.8;
 
 /** @type {Chart[]} */
 const CHARTS = [
@@ -47,7 +50,25 @@ customElements.define("metrics-page", MetricsPage);
 /** @param {History} history */
 function charts(history) {
   if (history.Times.length === 0) return empty("The first values appear ten seconds after the agent's start");
-  return html`<div class="grid two">
-    ${CHARTS.map((chart) => html`<time-chart class="card" .chart=${chart} .history=${history}></time-chart>`)}
+  return html`${storedData(history)}
+    <div class="grid two">
+      ${CHARTS.map((chart) => html`<time-chart class="card" .chart=${chart} .history=${history}></time-chart>`)}
+    </div>`;
+}
+
+/**
+ * Only servers store data.
+ * @param {History} history
+ */
+function storedData({ Series }) {
+  /** @param {string} name */
+  const latest = (name) => Series[name].at(-1) ?? 0;
+  const [used, capacity] = [latest("store_bytes"), latest("store_capacity_bytes")];
+  if (used === 0) return nothing;
+  const room = html`${used >= capacity * NEARLY_FULL ? badge("warning", "Nearly full") : nothing} of ${bytes(capacity)};
+  then writes are refused`;
+  return html`<div class="grid">
+    ${figure("Stored data", bytes(used), room)} ${figure("Keys", number(latest("keys")), nothing)}
+    ${figure("Service instances", number(latest("service_instances")), `on ${count(latest("nodes"), "node")}`)}
   </div>`;
 }

@@ -1,9 +1,12 @@
 import { html, nothing } from "lit";
-import { table } from "../components/lists.js";
+import { pagedTable, table } from "../components/lists.js";
 import { badge, elapsed, figure, heading, loaded, tags } from "../components/widgets.js";
 import { count, number } from "../core/format.js";
 import { link } from "../core/router.js";
 import { View } from "../core/view.js";
+import { AGENTS, ALIVE, LEFT, release, releaseText } from "./agents.js";
+
+/** @import { Agent } from "./agents.js" */
 
 /**
  * @typedef {object} Server
@@ -11,7 +14,6 @@ import { View } from "../core/view.js";
  * @property {string} Name
  * @property {string} Address
  * @property {string} Status leader, voter, non-voter or staging
- * @property {string} Version
  * @property {boolean} Healthy
  * @property {number} LastIndex
  * @property {string} LastContact
@@ -24,10 +26,31 @@ const OPERATOR_QUERY = { needs: 'operator = "read"', pollMillis: 2000 };
 export default class ServersPage extends View {
   render() {
     const state = this.watch({ path: "operator/autopilot/state", ...OPERATOR_QUERY });
+    const agents = this.watch({ ...AGENTS, params: { filter: "Server == true" } }).data ?? [];
     return html`
       ${heading("Servers", { below: "The members of the Raft group, as the leader sees them" })}
-      ${loaded(state, servers)} ${state.error?.isTemporary ? this.#lastKnownMembers() : nothing}
+      ${loaded(state, (data) => servers(data, agents))} ${state.error?.isTemporary ? this.#lastKnownMembers() : nothing}
+      ${this.#datacenters()}
     `;
+  }
+
+  /** Only servers are members of the WAN pool, so a client agent shows nothing here. */
+  #datacenters() {
+    /** @type {{ Name: string, Status: number, Tags: { dc: string } }[]} */
+    const members =
+      this.watch({ path: "agent/members", params: { wan: 1, dc: undefined }, pollMillis: 5000 }).data ?? [];
+    const present = members.filter(({ Status }) => Status !== LEFT);
+    const rows = [...Map.groupBy(present, ({ Tags }) => Tags.dc)]
+      .map(([name, all]) => ({ name, total: all.length, alive: all.filter(({ Status }) => Status === ALIVE).length }))
+      .sort((a, b) => a.alive / a.total - b.alive / b.total || (a.name < b.name ? -1 : 1));
+    if (rows.length < 2) return nothing;
+    const list = pagedTable(rows, (row) => row.name, [
+      { title: "Status", style: "narrow", cell: reachability },
+      { title: "Datacenter", cell: ({ name }) => html`<a href=${link("servers", "", name)}>${name}</a>` },
+      { title: "Servers alive", style: "numeric", cell: ({ alive, total }) => `${alive} of ${total}` },
+    ]);
+    return html`<h2>Datacenters</h2>
+      ${list}`;
   }
 
   /** Without a leader, any server can still name the members. */
@@ -47,29 +70,44 @@ export default class ServersPage extends View {
 }
 customElements.define("servers-page", ServersPage);
 
-/** @param {{ Servers: Record<string, Server>, Leader: string, FailureTolerance: number }} state */
-function servers({ Servers, Leader, FailureTolerance }) {
-  const rows = Object.values(Servers).sort((a, b) => a.Name.localeCompare(b.Name));
+/** @param {{ alive: number, total: number }} datacenter */
+function reachability({ alive, total }) {
+  if (alive === 0) return badge("critical", "unreachable");
+  return alive < total ? badge("warning", "degraded") : badge("passing", "reachable");
+}
+
+/**
+ * @param {{ Servers: Record<string, Server>, Leader: string, FailureTolerance: number }} state
+ * @param {Agent[]} agents only those whose nodes the token may read
+ */
+function servers({ Servers, Leader, FailureTolerance }, agents) {
+  const rows = Object.values(Servers).sort(
+    (a, b) => Number(a.Healthy) - Number(b.Healthy) || a.Name.localeCompare(b.Name),
+  );
+  /** @param {Server} row */
+  const agentOf = (row) => agents.find(({ Name }) => Name === row.Name);
   const leader = rows.find((row) => row.ID === Leader);
-  const versions = [...new Set(rows.map((row) => row.Version))];
-  const version = versions.length > 1 ? badge("warning", "Mixed versions") : `version ${versions}`;
+  const known = rows.flatMap((row) => agentOf(row) ?? []);
+  const isMixed = new Set(known.map(releaseText)).size > 1;
+  const releases = isMixed ? badge("warning", "Mixed releases") : known[0] && html`release ${release(known[0])}`;
   const healthy = `${rows.filter((row) => row.Healthy).length} of ${rows.length}`;
   const tolerance = FailureTolerance > 0 ? "can fail without an outage" : badge("warning", "No redundancy");
   return html`
     <div class="grid">
       ${figure("Leader", leader?.Name ?? "None", leader && `at log index ${number(leader.LastIndex)}`)}
-      ${figure("Healthy servers", healthy, version)}
+      ${figure("Healthy servers", healthy, releases)}
       ${figure("Failure tolerance", count(FailureTolerance, "server"), tolerance)}
     </div>
-    ${table(rows, (row) => row.ID, columns(leader?.LastIndex ?? 0))}
+    ${table(rows, (row) => row.ID, columns(leader?.LastIndex ?? 0, agentOf))}
   `;
 }
 
 /**
  * @param {number} leaderIndex
+ * @param {(row: Server) => Agent | undefined} agentOf
  * @returns {import("../components/lists.js").Column<Server>[]}
  */
-function columns(leaderIndex) {
+function columns(leaderIndex, agentOf) {
   return [
     {
       title: "Status",
@@ -78,7 +116,13 @@ function columns(leaderIndex) {
     },
     { title: "Server", cell: (row) => html`<a href=${link("nodes", row.Name)}>${row.Name}</a> ${tags([row.Status])}` },
     { title: "Address", cell: (row) => html`<code>${row.Address}</code>` },
-    { title: "Version", style: "numeric", cell: (row) => row.Version },
+    {
+      title: "Release",
+      cell(row) {
+        const agent = agentOf(row);
+        return agent ? release(agent) : "–";
+      },
+    },
     { title: "Entries behind", style: "numeric", cell: (row) => number(Math.max(0, leaderIndex - row.LastIndex)) },
     { title: "Last contact", style: "numeric", cell: (row) => row.LastContact.replace(/(\.\d)\d+/, "$1") },
     { title: "Status for", style: "numeric", cell: (row) => elapsed(row.StableSince) },

@@ -1,42 +1,89 @@
-import { html } from "lit";
+import { html, nothing } from "lit";
+import { copyButton } from "../components/copy.js";
 import { download, openDialog, toast } from "../components/dialog.js";
-import { facts, heading, problem, readOnlyNote } from "../components/widgets.js";
+import { table } from "../components/lists.js";
+import { badge, elapsed, empty, facts, figure, heading, loaded, problem, readOnlyNote } from "../components/widgets.js";
 import { send, write } from "../core/api.js";
-import { bytes } from "../core/format.js";
+import { bytes, count } from "../core/format.js";
 import { route } from "../core/router.js";
 import { View } from "../core/view.js";
 
 const SNAPSHOT = { path: "snapshot", needs: 'acl = "write"' };
 
-/** Saves and restores the whole state of a datacenter. */
+const EXAMPLE = `snapshot_agent {
+  snapshot { interval = "1h", retain = 48 }
+  local_storage { path = "/var/backups/consul" }
+}`;
+
+/**
+ * @typedef {object} Schedule
+ * @property {string} Node the leader
+ * @property {string} Interval
+ * @property {number} Retain
+ * @property {string} Directory
+ * @property {{ Time: string, Error: string } | null} Last
+ * @property {{ Name: string, Bytes: number, Time: string }[]} Files newest first
+ */
+
+/** Shows the scheduled snapshots, and saves and restores the whole state of a datacenter. */
 export default class SnapshotsPage extends View {
   render() {
-    const restore = html`<button class="danger" @click=${openRestore}>Restore a snapshot</button>`;
+    const schedule = this.watch({
+      path: "internal/ui/snapshot-schedule",
+      needs: 'operator = "read"',
+      pollMillis: 3000,
+    });
+    const mayRestore = this.mayWrite("acl");
+    const actions = html`
+      ${mayRestore ? html`<button @click=${openRestore}>Restore a snapshot</button>` : nothing}
+      <button class="primary" ?disabled=${this.busy} @click=${() => this.act(save)}>Take and download</button>
+    `;
+    const below = `A snapshot has all data of ${route.datacenter}, including its secrets. Store it safely.`;
     return html`
-      ${heading("Snapshots", { below: "A snapshot contains all keys, services, sessions and tokens of a datacenter" })}
-      ${problem(this.failure)}
-      <div class="grid two">
-        <div class="card stack">
-          <h2>Save</h2>
-          <p class="grow">
-            Takes a snapshot of ${route.datacenter} and downloads it. The file contains secrets, so store it safely.
-          </p>
-          <div>
-            <button class="primary" ?disabled=${this.busy} @click=${() => this.act(save)}>Take and download</button>
-          </div>
-        </div>
-        <div class="card stack">
-          <h2>Restore</h2>
-          <p class="grow">
-            Replaces all data in ${route.datacenter} with that of a file. All changes since the snapshot are lost.
-          </p>
-          <div>${this.mayWrite("acl") === false ? readOnlyNote(SNAPSHOT.needs) : restore}</div>
-        </div>
-      </div>
+      ${heading("Snapshots", { below, actions })} ${problem(this.failure)}
+      ${mayRestore === false ? readOnlyNote(SNAPSHOT.needs) : nothing} ${loaded(schedule, scheduled)}
     `;
   }
 }
 customElements.define("snapshots-page", SnapshotsPage);
+
+/** @param {Schedule} schedule */
+function scheduled({ Node, Interval, Retain, Directory, Last, Files }) {
+  if (Interval === "0s") {
+    return html`<div class="card empty">
+      <strong>No snapshots are scheduled</strong>
+      <p>Add this to the configuration of every server, and restart them one after the other:</p>
+      <pre>${EXAMPLE}</pre>
+      ${copyButton("configuration", EXAMPLE)}
+    </div>`;
+  }
+  const [newest] = Files;
+  const result = Last && (Last.Error ? badge("critical", "failed") : badge("passing", "saved"));
+  const interval = [...Interval.matchAll(/([\d.]+)([hms])/g)]
+    .flatMap(([, amount, unit]) => (amount === "0" ? [] : [amount, unit === "m" ? "min" : unit]))
+    .join(" ");
+  const list = table(Files, (file) => file.Name, [
+    { title: "File", cell: (file) => html`<code>${file.Name}</code>` },
+    { title: "Size", style: "numeric", cell: (file) => bytes(file.Bytes) },
+    { title: "Age", style: "numeric", cell: (file) => elapsed(file.Time) },
+  ]);
+  return html`
+    ${Last?.Error ? problem(`The last scheduled snapshot failed on ${Node}: ${Last.Error}`) : nothing}
+    <div class="grid">
+      ${figure("Last attempt", Last ? ago(Last.Time) : "None yet", result ?? `since ${Node} started`)}
+      ${figure("Newest snapshot", newest ? ago(newest.Time) : "None", newest ? bytes(newest.Bytes) : `on ${Node}`)}
+      ${figure("Schedule", `Every ${interval}`, `keeps ${count(Retain, "snapshot")}`)}
+    </div>
+    <div>
+      <h2>Files on ${Node}</h2>
+      <p class="muted">In <code>${Directory}</code>. Other servers have those that they saved as the leader.</p>
+    </div>
+    ${newest ? list : empty("The leader has no scheduled snapshots")}
+  `;
+}
+
+/** @param {string} time */
+const ago = (time) => html`${elapsed(time)} ago`;
 
 async function save() {
   const name = `${route.datacenter}-${new Date().toISOString().replace(/[-:]|\.\d+/g, "")}.snap`;
@@ -56,6 +103,7 @@ function openRestore() {
     content(dialog) {
       const servers = dialog.watch({ path: "status/peers", pollMillis: 10_000 }).data?.join(", ");
       return html`
+        <p>All changes since the snapshot are lost.</p>
         <div class="notice warning">${facts({ Datacenter: datacenter, Agent: location.host, Servers: servers })}</div>
         <label>Snapshot file <input name="file" type="file" required /></label>
       `;

@@ -7,10 +7,37 @@ import uPlot from "uplot";
 const HEIGHT_PIXELS = 160;
 const MIN_SPAN_SECONDS = 120;
 
+/** The agent records a value every ten seconds. After a longer time, it was paused or its clock was set. */
+const GAP_SECONDS = 25;
+
 /** Solid, dashed and dotted, so that colour is not the only difference. */
 const DASHES = [[], [6, 4], [2, 3]];
 
 const darkScheme = matchMedia("(prefers-color-scheme: dark)");
+
+/**
+ * Adds an empty value wherever the agent recorded nothing, so that no line crosses that time.
+ * @param {History} history
+ * @param {string[]} names of series
+ * @returns {[number[], ...(number | null)[][]]}
+ */
+function withGaps({ Times, Series }, names) {
+  /** @param {number} at */
+  const isBeforeGap = (at) => Times[at + 1] - Times[at] > GAP_SECONDS;
+  return [
+    Times.flatMap((time, at) => (isBeforeGap(at) ? [time, time + 1] : [time])),
+    ...names.map((name) => Series[name].flatMap((value, at) => (isBeforeGap(at) ? [value, null] : [value]))),
+  ];
+}
+
+/**
+ * The positions of values between two gaps, which a line cannot show.
+ * @param {ArrayLike<number | null | undefined>} values
+ */
+const isolated = (values) =>
+  Array.from(values, (_, at) => at).filter(
+    (at) => values[at] != null && values[at - 1] == null && values[at + 1] == null,
+  );
 
 /** A line chart. Its legend has the latest values, or those under the pointer, as text. */
 class TimeChart extends LitElement {
@@ -55,23 +82,24 @@ class TimeChart extends LitElement {
 
   render() {
     const { title, format, series } = this.chart;
-    const legend = Object.entries(series).map(([name, label]) => {
-      const value = this.history.Series[name].at(this.#plot?.cursor.idx ?? -1);
+    const [, ...lines] = this.#data();
+    const legend = Object.values(series).map((label, at) => {
+      const value = lines[at].at(this.#plot?.cursor.idx ?? -1);
       return html`<li>${label} <strong>${typeof value === "number" ? format(value) : "–"}</strong></li>`;
     });
-    const peak = Math.max(0, ...Object.keys(series).flatMap((name) => this.history.Series[name].map(Number)));
+    const values = lines.flat().filter((value) => value !== null);
+    const summary = values.length > 0 ? `the highest value is ${format(Math.max(...values))}` : "no values";
     return html`
       <h2>${title}</h2>
-      <div class="plot" role="img" aria-label="${title}: the highest value is ${format(peak)}"></div>
+      <div class="plot" role="img" aria-label="${title}: ${summary}" ?data-empty=${values.length === 0}></div>
       <ul class="legend row">
         ${legend}
       </ul>
     `;
   }
 
-  /** @returns {uPlot.AlignedData} */
   #data() {
-    return [this.history.Times, ...Object.keys(this.chart.series).map((name) => this.history.Series[name])];
+    return withGaps(this.history, Object.keys(this.chart.series));
   }
 
   /** @returns {uPlot.Options} */
@@ -85,12 +113,17 @@ class TimeChart extends LitElement {
       ticks: { show: false },
       grid: { stroke: colour("--line"), width: 1 },
     };
+    /** @type {uPlot.Series[]} */
     const lines = Object.keys(this.chart.series).map((_, at) => ({
       stroke: colour(`--series-${at + 1}`),
       dash: DASHES[at],
       width: 2,
-      spanGaps: true,
-      points: { size: 3 },
+      points: {
+        show: false,
+        size: 5,
+        fill: colour(`--series-${at + 1}`),
+        filter: (plot, line) => isolated(plot.data[line]),
+      },
     }));
     return {
       width: 300,

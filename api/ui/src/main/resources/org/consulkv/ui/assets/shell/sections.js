@@ -45,6 +45,7 @@ export const SECTIONS = [
     group: "Cluster",
     load: () => import("../cluster/servers-page.js"),
   },
+  { id: "agents", title: "Agents", icon: "agents", load: () => import("../cluster/agents-page.js") },
   { id: "metrics", title: "Metrics", icon: "metrics", shortcut: "m", load: () => import("../cluster/metrics-page.js") },
   { id: "latency", title: "Latency", icon: "latency", load: () => import("../cluster/latency-page.js") },
   { id: "snapshots", title: "Snapshots", icon: "snapshots", load: () => import("../cluster/snapshots-page.js") },

@@ -1,0 +1,99 @@
+import assert from "node:assert/strict";
+import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { Agent, until } from "./support/agent.js";
+import { field, follow, gone, press, row, see, submit } from "./support/browser.js";
+import { agent, anonymousTest, browserTest, visit } from "./support/fixture.js";
+
+/** Answers the requests of a page for a path, for states that take a real cluster too long to reach. */
+async function answer(page, test, path, json) {
+  const matches = (url) => url.pathname.endsWith(`/v1/${path}`);
+  await page.route(matches, (route) => route.fulfill({ json }));
+  test.after(() => page.unroute(matches));
+}
+
+export function operatorTests() {
+  browserTest("shows the release of each agent, to tokens that may read its node", async (page) => {
+    const { Release, Commit } = (await agent.json("agent/self")).Config;
+    for (const route of ["agents", "servers"]) {
+      await visit(page, route);
+      await see(row(page, "server-1"), `${Release} ${Commit}`);
+    }
+    assert.deepEqual(await (await fetch(`${agent.url}/v1/internal/ui/agents`)).json(), []);
+  });
+
+  anonymousTest("shows scheduled snapshots with their last result, and removes a failed agent", async (page, test) => {
+    const data = await mkdtemp(`${tmpdir()}/ui-operator-`);
+    const [server, client] = [new Agent(), new Agent()];
+    test.after(() => {
+      [server, client].forEach((started) => started.stop());
+      return rm(data, { recursive: true, maxRetries: 5 });
+    });
+    const flags = ["-bind=127.0.0.1", "-hcl", "acl { enabled = false }"];
+    const schedule = `snapshot_agent { snapshot { interval = "10s" } local_storage { path = "${data}/saved" } }`;
+    await server.start([...flags, "-dev", "-node=saving", "-hcl", schedule]);
+    await server.ready();
+    await client.start([...flags, "-node=lost", `-data-dir=${data}/client`, `-retry-join=${server.lanAddress}`]);
+    await client.ready();
+    assert.equal((await client.json("internal/ui/snapshot-schedule")).Node, "saving");
+    assert.equal((await client.json("internal/ui/agents")).length, 2);
+    assert.deepEqual(await client.json("agent/members?wan=1"), []);
+    await page.goto(server.url);
+    await follow(page, "Snapshots");
+    await see(field(page, "Schedule"), "Every 10 s");
+    await see(field(page, "Last attempt"), "saved");
+    await see(row(page, "consul-00000001-"), /\d k?B/);
+    await rm(`${data}/saved`, { recursive: true });
+    await writeFile(`${data}/saved`, "no directory");
+
+    await follow(page, "Agents");
+    await see(row(page, "lost"), (await client.json("agent/self")).Config.Release);
+    client.stop();
+    await see(page.locator("tbody tr").first(), "failed");
+    await press(page, "Remove lost");
+    await submit(page, "Remove");
+    await see(row(page, "lost"), "left");
+    await until("its removal from the catalog", async () => (await server.json("catalog/nodes")).length === 1);
+
+    await follow(page, "Snapshots");
+    await see(page, /The last scheduled snapshot failed on saving: .*NotDirectory/);
+  });
+
+  browserTest("draws no line across a gap in a chart, and warns of a full store", async (page, test) => {
+    const { Series } = await agent.json("agent/metrics/history");
+    const Times = [0, 10, 20, 30, 40, 50, 60, 110, 120].map((seconds) => 1_800_000_000 + seconds);
+    for (const name of Object.keys(Series)) Series[name] = Times.map(() => null);
+    Series.log_bytes = [5, 5, null, null, 5, null, 5, 5, 5];
+    Object.assign(Series, { store_bytes: Times.map(() => 900), store_capacity_bytes: Times.map(() => 1000) });
+    await answer(page, test, "agent/metrics/history", { Node: "server-1", Times, Series });
+    await visit(page, "metrics");
+    await see(field(page, "Stored data"), "Nearly full");
+    await page.getByRole("img", { name: "Requests: no values" }).waitFor();
+    const isDrawn = (plot, times) => {
+      const canvas = plot.querySelector("canvas");
+      const { offsetLeft, offsetWidth } = plot.querySelector(".u-over");
+      return times.map((seconds) => {
+        const x = Math.round(offsetLeft + (offsetWidth * seconds) / 120);
+        const { data } = canvas.getContext("2d").getImageData(x, 0, 1, canvas.height);
+        return data.some((red, at) => at % 4 === 0 && data[at + 2] - red > 100); // only the line is blue
+      });
+    };
+    const chart = page.getByRole("img", { name: /Log size on disk/ });
+    await until("two lines and a point", async () => {
+      assert.deepEqual(await chart.evaluate(isDrawn, [5, 25, 40, 85, 115]), [true, false, true, false, true]);
+      return true;
+    });
+  });
+
+  browserTest("lists the datacenters, unreachable ones first", async (page, test) => {
+    await visit(page, "servers");
+    await see(page, "Failure tolerance");
+    await gone(page, "Datacenters");
+    const member = (dc, Status) => ({ Name: `server.${dc}`, Status, Tags: { dc } });
+    await answer(page, test, "agent/members", [member("dc1", 1), member("dc2", 1), member("dc2", 4), member("dc3", 4)]);
+    await visit(page, "overview");
+    await visit(page, "servers");
+    await see(row(page, "dc2"), "1 of 2");
+    await see(page.locator("table").last().locator("tbody tr").first(), "unreachable");
+  });
+}
