@@ -54,7 +54,7 @@ export function shellTests() {
     problems.push(...(await accessibilityProblems(page, "dialog")));
     await page.keyboard.press("Escape");
     await visit(page, "kv/shop/payments/?tab=changes");
-    await press(page, "Roll back to a time");
+    await page.getByRole("button", { name: "Roll back to before" }).first().click();
     await see(page, "It is one atomic change");
     problems.push(...(await accessibilityProblems(page, "rollback")));
     await page.keyboard.press("Escape");
