@@ -21,6 +21,7 @@ export function historyTests() {
     assert.deepEqual(await page.locator("mark").allInnerTexts(), ["20", "2"]);
     await press(page, "Undo this change");
     await see(page, "This writes 1 key.");
+    await page.getByRole("dialog").locator("ins").waitFor();
     assert.deepEqual(await changedLines(page.getByRole("dialog")), ["− size: 2", "+ size: 20"]);
     await submit(page, "Roll back");
     await versions(page).nth(2).waitFor();
