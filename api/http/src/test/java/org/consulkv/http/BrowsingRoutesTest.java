@@ -118,8 +118,11 @@ class BrowsingRoutesTest {
     String web = "service \"web\" { policy = \"read\" }";
     JsonNode health = json(api.token(web + " node \"N\" { policy = \"read\" }"), "health?stale");
     assertThat(health.path("Services").findValuesAsText("Warning")).containsExactly("1");
-    assertThat(health.findValuesAsText("Instances")).containsExactly("1");
-    assertThat(health.findValuesAsText("Output")).containsExactly("web is slow");
+    assertThat(health.path("Nodes").findValues("Instances"))
+        .map(JsonNode::toString)
+        .containsExactly("{\"Passing\":0,\"Warning\":1,\"Critical\":0,\"Maintenance\":0}");
+    assertThat(health.path("Failures").findValuesAsText("Output")).containsExactly("web is slow");
+    assertThat(health.path("Changes").findValuesAsText("Output")).containsExactly("web is slow");
     assertThat(json(api.token(web), "health?stale").findValuesAsText("Name")).isEmpty();
   }
 }
