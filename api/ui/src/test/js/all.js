@@ -5,6 +5,7 @@ import { clusterTests } from "./cluster.js";
 import { healthTests } from "./health.js";
 import { identityTests } from "./identity.js";
 import { historyTests } from "./history.js";
+import { instanceTests } from "./instances.js";
 import { keyTests } from "./keys.js";
 import { onCallTests } from "./on-call.js";
 import { operatorTests } from "./operator.js";
@@ -17,6 +18,7 @@ describe("web interface", () => {
   after(stop);
   describe("on call", onCallTests);
   describe("health", healthTests);
+  describe("instances and nodes", instanceTests);
   describe("keys", keyTests);
   describe("history", historyTests);
   describe("access control", accessControlTests);

@@ -53,7 +53,7 @@ function card(check, place) {
       <span class="muted">${status} for ${failingFor(check)}</span>
     </summary>
     <div class="stack">
-      ${notes(check)} ${check.Output.trim() ? wholeOutput(check.Output) : nothing} ${definition(check)}
+      ${notes(check)} ${definition(check)} ${check.Output.trim() ? wholeOutput(check.Output) : nothing}
       ${changes(check)}
     </div>
   </details>`;

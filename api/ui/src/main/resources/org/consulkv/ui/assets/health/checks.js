@@ -9,8 +9,8 @@ import { statusOf, worstFirst } from "./health.js";
 /** @import { Check, Failure } from "./types.js" */
 
 const FAILURES_IN_A_ROW = 3;
-const KEPT_START = 40;
-const KEPT_END = 90;
+const KEPT_START = 70;
+const KEPT_END = 80;
 /** Punctuation after an address belongs to the sentence. */
 const WEB_ADDRESS = /(\bhttps?:\/\/[^\s<>"]*[^\s<>"'.,;:!?)\]])/i;
 
@@ -25,10 +25,18 @@ export const failingFor = ({ Since }) => (Since ? elapsed(Since) : html`an unkno
  * @param {string} text
  */
 export function shortened(text) {
-  const line = text.trim().replace(/\s+/g, " ");
-  if (line.length <= KEPT_START + KEPT_END + 3) return line;
-  return `${line.slice(0, KEPT_START)} … ${line.slice(-KEPT_END)}`.toWellFormed();
+  const lines = text.trim().split("\n");
+  const whole = joined(text);
+  if (whole.length <= KEPT_START + KEPT_END) return whole;
+  const [first, last] = [joined(lines[0]), joined(lines[lines.length - 1])];
+  const start = first.length <= KEPT_START ? first : whole.slice(0, KEPT_START).replace(/ \S{0,20}$/, "");
+  const isOwnLine = last.length <= KEPT_END && /\w \w/.test(last); // not a closing bracket or tag
+  const end = isOwnLine ? last : whole.slice(-KEPT_END).replace(/^\S{0,20} /, "");
+  return `${start} … ${end}`.toWellFormed();
 }
+
+/** @param {string} text */
+const joined = (text) => text.trim().replace(/\s+/g, " ");
 
 /**
  * Text in which web addresses are links.
@@ -50,14 +58,17 @@ export function output({ Output }) {
   const text = Output.trim();
   const line = shortened(text);
   if (text === "") return nothing;
-  if (!line.includes(" … ") && !text.includes("\n")) return html`<pre class="output">${text}</pre>`;
+  if (line === text) return html`<pre class="output">${text}</pre>`;
   return html`<details class="output">
     <summary>${line}</summary>
     ${wholeOutput(Output)}
   </details>`;
 }
 
-/** @param {string} text */
+/**
+ * A long output is scrolled to its end.
+ * @param {string} text
+ */
 export const wholeOutput = (text) =>
   html`<div class="whole-output">
     <pre tabindex="0">${text.trim()}</pre>

@@ -2,7 +2,7 @@
 import { html, nothing } from "lit";
 import { badge, tags } from "../components/widgets.js";
 import { isMaintenance } from "./checks.js";
-import { statusOf, worstOf } from "./health.js";
+import { addressOf, statusOf, worstOf } from "./health.js";
 import { instanceLink } from "./links.js";
 
 /** @import { DetailedCheck, Instance, InstanceRow, Service } from "./types.js" */
@@ -80,6 +80,12 @@ export const INSTANCE_COLUMNS = [
     sortBy: (row) => row.Service.ID,
     cell: ({ Node, Service, Sidecars }) =>
       html`<a href=${instanceLink(Service.Service, Node.Node, Service.ID)}>${Service.ID}</a> ${tags(Service.Tags)}
-        ${Sidecars.length > 0 ? html`<p class="label">with sidecar</p>` : nothing}`,
+        ${Sidecars.length > 0 ? html`<span class="label">+&nbsp;sidecar</span>` : nothing}`,
   },
 ];
+
+/** @type {import("../components/lists.js").Column<InstanceRow>} */
+export const ADDRESS_COLUMN = {
+  title: "Address",
+  cell: ({ Node, Service }) => html`<code class="address muted">${addressOf(Service, Node.Address)}</code>`,
+};

@@ -9,9 +9,9 @@ import { encodePath, link, param } from "../core/router.js";
 import { View } from "../core/view.js";
 import { checkCards } from "./check-cards.js";
 import { checkList, isMaintenance } from "./checks.js";
-import { ANY_SERVER, addressOf, worstOf } from "./health.js";
+import { ANY_SERVER, worstOf } from "./health.js";
 import { metadata } from "./instance-page.js";
-import { INSTANCE_COLUMNS, placeIn, searchTexts, stateOf, withSidecars } from "./instances.js";
+import { ADDRESS_COLUMN, INSTANCE_COLUMNS, placeIn, searchTexts, stateOf, withSidecars } from "./instances.js";
 import { maintenanceButton, maintenanceNotice } from "./maintenance.js";
 import "./node-sessions.js";
 
@@ -23,19 +23,10 @@ const COLUMNS = [
   {
     title: "Service",
     sortBy: (row) => row.Service.Service,
-    cell: ({ Node, Service }) =>
-      html`<a href=${link("services", Service.Service)}>${Service.Service}</a>
-        <p><code class="muted">${addressOf(Service, Node.Address)}</code></p>`,
+    cell: ({ Service }) => html`<a href=${link("services", Service.Service)}>${Service.Service}</a>`,
   },
-  {
-    title: "Own checks",
-    style: "wide",
-    cell: (row) =>
-      checkList(
-        row.Checks.filter((check) => check.ServiceID),
-        placeIn(row),
-      ),
-  },
+  ADDRESS_COLUMN,
+  { title: "Checks", style: "wide", cell: ownChecks },
 ];
 
 /** One node with its service instances, checks and sessions. */
@@ -103,4 +94,14 @@ function instanceList(rows) {
   const shown = rows.filter((row) => matches(param("search"), searchTexts(row)));
   return html`<div class="row">${filterField("Search services and tags")}</div>
     ${shown.length > 0 ? pagedTable(shown, (row) => row.Service.ID, COLUMNS) : empty("No instance matches")}`;
+}
+
+/**
+ * The failures of the node are shown once, above the list.
+ * @param {InstanceRow} row
+ */
+function ownChecks(row) {
+  const own = row.Checks.filter((check) => check.ServiceID);
+  const isAffected = worstOf(own) === "passing" && row.State !== "passing";
+  return isAffected ? html`<span class="muted">Affected by this node</span>` : checkList(own, placeIn(row));
 }

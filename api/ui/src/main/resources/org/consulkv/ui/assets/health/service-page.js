@@ -8,9 +8,17 @@ import { encodePath, link, param } from "../core/router.js";
 import { View } from "../core/view.js";
 import "../identity/service-graph.js";
 import { checkList } from "./checks.js";
-import { ANY_SERVER, READ_NODES, addressOf } from "./health.js";
+import { ANY_SERVER, READ_NODES } from "./health.js";
 import { instanceCrumbs, instancePage } from "./instance-page.js";
-import { INSTANCE_COLUMNS, isAvailable, isSidecar, placeIn, searchTexts, withSidecars } from "./instances.js";
+import {
+  ADDRESS_COLUMN,
+  INSTANCE_COLUMNS,
+  isAvailable,
+  isSidecar,
+  placeIn,
+  searchTexts,
+  withSidecars,
+} from "./instances.js";
 
 /** @import { Instance, InstanceRow } from "./types.js" */
 
@@ -20,10 +28,9 @@ const COLUMNS = [
   {
     title: "Node",
     sortBy: (row) => row.Node.Node,
-    cell: ({ Node, Service }) =>
-      html`<a href=${link("nodes", Node.Node)}>${Node.Node}</a>
-        <p><code class="muted">${addressOf(Service, Node.Address)}</code></p>`,
+    cell: ({ Node }) => html`<a href=${link("nodes", Node.Node)}>${Node.Node}</a>`,
   },
+  ADDRESS_COLUMN,
   { title: "Checks", style: "wide", cell: (row) => checkList(row.Checks, placeIn(row)) },
 ];
 

@@ -1,0 +1,90 @@
+import assert from "node:assert/strict";
+import { until } from "./support/agent.js";
+import { button, follow, gone, press, row, see, submit } from "./support/browser.js";
+import { agent, browserTest, visit } from "./support/fixture.js";
+
+const NODE = "print-1";
+
+/** Registers an instance and its check on a node that is removed after the test. */
+function register(test, Service, Check) {
+  test.after(() => agent.put("catalog/deregister", { Node: NODE }));
+  const check = { CheckID: `check:${Service.ID}`, ServiceID: Service.ID, Name: "Ready", Status: "passing", ...Check };
+  return agent.put("catalog/register", { Node: NODE, Address: "10.2.0.1", Service, Check: check });
+}
+
+const printer = (number) => ({ ID: `printer-${number}`, Service: "printer", Port: 631 });
+
+export function instanceTests() {
+  browserTest("shows the notes, ID, type, target, whole output and last changes of a check", async (page, test) => {
+    const Output = `beginning ${"frame ".repeat(100)}hidden middle ${"frame ".repeat(100)}paper jam`;
+    const Notes = "See https://wiki.example.com/printer. Not javascript:alert(1) or <a href=//x>this</a>";
+    await register(test, printer(1), { Type: "tcp", Output: "TCP connect 10.2.0.1:631: Success" });
+    await register(test, printer(1), { Type: "tcp", Status: "critical", Output, Notes });
+    await visit(page, "services/printer");
+    assert.match(await row(page, "printer-1").locator("summary").innerText(), /^beginning .* … .* paper jam$/);
+
+    await follow(page, "printer-1");
+    const card = page.locator(".check-card");
+    assert.equal(await card.locator("pre").innerText(), Output);
+    assert.deepEqual(await card.locator("dd").allInnerTexts(), ["check:printer-1", "tcp", "10.2.0.1:631"]);
+    assert.deepEqual(await card.locator("li .badge").allInnerTexts(), ["critical", "passing"]);
+    const links = await card.getByRole("link").evaluateAll((all) => all.map(({ href, rel }) => [href, rel]));
+    assert.deepEqual(links, [["https://wiki.example.com/printer", "noopener noreferrer"]]);
+    await page.context().grantPermissions(["clipboard-read", "clipboard-write"]);
+    await press(card, "Copy the output");
+    await see(page, "Copied the output");
+    assert.equal(await page.evaluate(() => navigator.clipboard.readText()), Output);
+
+    await agent.put("catalog/deregister", { Node: NODE, ServiceID: "printer-1" });
+    await see(page, `No such instance on ${NODE}`);
+  });
+
+  browserTest("counts the checks of a sidecar for its instance", async (page, test) => {
+    const Proxy = { DestinationServiceName: "printer", DestinationServiceID: "printer-2" };
+    const sidecar = { ID: "envoy-2", Service: "printer-proxy", Kind: "connect-proxy", Port: 21_000, Proxy };
+    for (const number of [1, 2]) await register(test, printer(number));
+    await register(test, sidecar, { Status: "critical", Output: "listener is closed" });
+    for (const route of [`nodes/${NODE}`, "services/printer"]) {
+      await visit(page, route);
+      await see(row(page, "printer-2"), "listener is closed");
+      assert.deepEqual(await page.locator("tbody .badge").allInnerTexts(), ["critical", "passing"]);
+    }
+    await see(page, "1 of 2 instances available");
+    await follow(page, "printer-2");
+    await see(page.getByRole("region", { name: "Sidecar" }), "10.2.0.1:21000");
+  });
+
+  browserTest("lists the sessions of a node, and ends one", async (page, test) => {
+    await register(test, printer(1));
+    await visit(page, `nodes/${NODE}?tab=sessions`);
+    await see(page, "No sessions");
+    const { ID } = await agent.put("session/create", { Name: "spooler", Node: NODE, NodeChecks: [], TTL: "600s" });
+    await see(row(page, "spooler"), "600s");
+    await press(page, "End spooler");
+    await submit(page, "End session");
+    await see(page, "No sessions");
+    assert.deepEqual(await agent.json(`session/info/${ID}`), []);
+  });
+
+  browserTest("switches the maintenance mode of an instance and of a node", async (page, test) => {
+    const available = async () => (await agent.json("health/service/printer?passing")).length;
+    await register(test, printer(1));
+    for (const [route, subject] of [
+      [`services/printer?node=${NODE}&instance=printer-1`, "This instance"],
+      [`nodes/${NODE}`, "This node"],
+    ]) {
+      await visit(page, route);
+      await press(page, "Start maintenance");
+      if (subject === "This instance") await see(page, "This is the last available instance of printer");
+      await submit(page, "Start maintenance", { Reason: "toner & paper" });
+      await see(page, `${subject} is in maintenance`);
+      await see(page.getByRole("region", { name: "Maintenance" }), "toner & paper");
+      assert.equal(await available(), 0);
+      await press(page, "End maintenance");
+      await submit(page, "End maintenance");
+      await gone(page, "is in maintenance");
+      await until("the instance to return", available);
+      await button(page, "Start maintenance").waitFor();
+    }
+  });
+}
