@@ -36,7 +36,7 @@ export function healthTests() {
 
   browserTest("follows the instances of a service", async (page) => {
     await visit(page, "services/mailer");
-    await see(page, "3 passing");
+    await see(page, "3 of 3 instances available");
     await register(agent, "ams-app-1", "mailer", "mailer-new", "warning", "warming up");
     await see(row(page, "mailer-new"), "warming up");
     await follow(page, "ams-app-1");

@@ -66,6 +66,17 @@ export function instanceTests() {
     assert.deepEqual(await agent.json(`session/info/${ID}`), []);
   });
 
+  browserTest("switches the maintenance mode that the agent of a node keeps", async (page) => {
+    const check = async () => (await agent.json("agent/checks"))._node_maintenance;
+    await visit(page, "nodes/server-1");
+    await press(page, "Start maintenance");
+    await submit(page, "Start maintenance", { Reason: "new disk" });
+    await see(page, "This node is in maintenance");
+    assert.equal((await check()).Notes, "new disk");
+    await agent.put("agent/maintenance?enable=false");
+    await gone(page, "This node is in maintenance");
+  });
+
   browserTest("switches the maintenance mode of an instance and of a node", async (page, test) => {
     const available = async () => (await agent.json("health/service/printer?passing")).length;
     await register(test, printer(1));

@@ -63,6 +63,10 @@ export function shellTests() {
       await see(page, text);
       problems.push(...(await accessibilityProblems(page, name)));
     }
+    await visit(page, "nodes/lon-app-3");
+    await press(page, "Start maintenance");
+    problems.push(...(await accessibilityProblems(page, "maintenance")));
+    await page.keyboard.press("Escape");
     await visit(page, "intentions");
     for (const name of ["New intention", "Edit web → checkout"]) {
       await press(page, name);

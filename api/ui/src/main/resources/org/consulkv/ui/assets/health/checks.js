@@ -101,7 +101,7 @@ function failureItem(failure, place) {
  * @param {Failure[]} failures
  * @param {(failure: Failure) => string} placeOf
  */
-export function failureList(failures, placeOf) {
+function failureList(failures, placeOf) {
   if (failures.length === 0) return nothing;
   const more = failures.length - FAILURES_IN_A_ROW;
   return html`<ul class="checks">

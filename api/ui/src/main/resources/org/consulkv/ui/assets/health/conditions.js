@@ -16,7 +16,7 @@ const SHAPES = {
   healthy: "passing",
 };
 
-/** @param {Row} row */
+/** @param {{ Condition: Condition }} row */
 export const conditionBadge = ({ Condition }) =>
   html`<span class="badge ${Condition}">${icon(SHAPES[Condition])}${Condition}</span>`;
 

@@ -1,8 +1,5 @@
 // The statuses of checks, and what all pages of the catalog share.
-import { nothing } from "lit";
-import { badge } from "../components/widgets.js";
 import { rule } from "../core/api.js";
-import { number } from "../core/format.js";
 
 /** @import { Status } from "../components/widgets.js" */
 
@@ -32,17 +29,6 @@ export const worstOf = (items) =>
  */
 export const worstFirst = (items) =>
   items.toSorted((a, b) => WORST_FIRST.indexOf(statusOf(a)) - WORST_FIRST.indexOf(statusOf(b)));
-
-/**
- * A badge for each status, with the number of items that have it.
- * @param {{ Status: string }[]} items
- */
-export function tally(items) {
-  return WORST_FIRST.map((status) => {
-    const amount = items.filter((item) => statusOf(item) === status).length;
-    return amount > 0 ? badge(status, `${number(amount)} ${status}`) : nothing;
-  });
-}
 
 /**
  * @param {import("./types.js").Service} service

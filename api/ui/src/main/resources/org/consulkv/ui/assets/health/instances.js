@@ -10,10 +10,10 @@ import { instanceLink } from "./links.js";
 const STATES = ["critical", "warning", "maintenance", "passing"];
 
 /** @param {DetailedCheck[]} checks */
-export const stateOf = (checks) => (checks.some(isMaintenance) ? "maintenance" : worstOf(checks));
+const stateOf = (checks) => (checks.some(isMaintenance) ? "maintenance" : worstOf(checks));
 
 /** @param {InstanceRow} row */
-export const rankOf = (row) => STATES.indexOf(row.State);
+const rankOf = (row) => STATES.indexOf(row.State);
 
 /** @param {Service} service */
 export const isSidecar = ({ Kind }) => Kind === "connect-proxy";
@@ -34,19 +34,26 @@ export function withSidecars(instances) {
   for (const row of rows) {
     const { DestinationServiceName: name, DestinationServiceID: id } = row.Service.Proxy ?? {};
     const candidates = isSidecar(row.Service) ? owners.get(JSON.stringify([row.Node.Node, name])) : [];
-    const owner = candidates?.find((candidate) => !id || candidate.Service.ID === id);
-    if (owner) {
+    const served = candidates?.filter((candidate) => !id || candidate.Service.ID === id) ?? [];
+    for (const owner of served) {
       owner.Sidecars.push(row.Service);
       owner.Checks = [...owner.Checks, ...row.Checks.filter((check) => check.ServiceID)];
-    } else {
-      remaining.push(row);
     }
+    if (served.length === 0) remaining.push(row);
   }
   for (const row of remaining) {
     row.Checks = row.Checks.toSorted((a, b) => Number(!a.ServiceID) - Number(!b.ServiceID));
     row.State = stateOf(row.Checks);
   }
   return remaining.sort((a, b) => rankOf(a) - rankOf(b));
+}
+
+/** @param {InstanceRow[]} rows */
+export function countsOf(rows) {
+  const [Critical, Warning, Maintenance, Passing] = STATES.map(
+    (state) => rows.filter((row) => row.State === state).length,
+  );
+  return { Critical, Warning, Maintenance, Passing };
 }
 
 /** @param {InstanceRow} row */

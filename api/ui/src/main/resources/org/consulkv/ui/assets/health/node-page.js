@@ -2,18 +2,20 @@ import { html, nothing } from "lit";
 import { copyButton } from "../components/copy.js";
 import { filterField, pagedTable } from "../components/lists.js";
 import { tabs } from "../components/tabs.js";
-import { badge, empty, facts, heading, loaded } from "../components/widgets.js";
+import { empty, facts, heading, loaded } from "../components/widgets.js";
 import { rule } from "../core/api.js";
 import { matches } from "../core/format.js";
 import { encodePath, link, param } from "../core/router.js";
 import { View } from "../core/view.js";
 import { checkCards } from "./check-cards.js";
 import { checkList, isMaintenance } from "./checks.js";
+import { conditionBadge } from "./conditions.js";
 import { ANY_SERVER, worstOf } from "./health.js";
 import { metadata } from "./instance-page.js";
-import { ADDRESS_COLUMN, INSTANCE_COLUMNS, placeIn, searchTexts, stateOf, withSidecars } from "./instances.js";
+import { ADDRESS_COLUMN, INSTANCE_COLUMNS, countsOf, placeIn, searchTexts, withSidecars } from "./instances.js";
 import { maintenanceButton, maintenanceNotice } from "./maintenance.js";
 import "./node-sessions.js";
+import { nodeCondition } from "./summary.js";
 
 /** @import { DetailedCheck, InstanceRow, NodeDetails } from "./types.js" */
 
@@ -57,10 +59,10 @@ export default class NodePage extends View {
       })),
     );
     const actions = maintenanceButton(this, { node: node.Node, isOn: Boolean(maintenance) });
-    const status = worstOf(own);
-    const showsCause = status !== "passing" && param("tab") !== "checks";
+    const Condition = nodeCondition({ Own: all, Instances: countsOf(rows), Failures: checks });
+    const showsCause = worstOf(own) !== "passing" && param("tab") !== "checks";
     return html`
-      ${heading(html`${this.path} ${badge(stateOf(all))}`, { above: crumbs(), actions })}
+      ${heading(html`${this.path} ${conditionBadge({ Condition })}`, { above: crumbs(), actions })}
       ${maintenance ? maintenanceNotice(maintenance, "This node") : nothing}
       <div class="card stack">
         ${facts({

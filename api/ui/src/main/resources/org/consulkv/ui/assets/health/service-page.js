@@ -1,24 +1,27 @@
 import { html, nothing } from "lit";
 import { filterField, pagedTable } from "../components/lists.js";
 import { tabs } from "../components/tabs.js";
-import { badge, empty, heading, loaded } from "../components/widgets.js";
+import { empty, heading, loaded } from "../components/widgets.js";
 import { rule } from "../core/api.js";
 import { count, matches, number } from "../core/format.js";
 import { encodePath, link, param } from "../core/router.js";
 import { View } from "../core/view.js";
 import "../identity/service-graph.js";
 import { checkList } from "./checks.js";
+import { conditionBadge } from "./conditions.js";
 import { ANY_SERVER, READ_NODES } from "./health.js";
 import { instanceCrumbs, instancePage } from "./instance-page.js";
 import {
   ADDRESS_COLUMN,
   INSTANCE_COLUMNS,
+  countsOf,
   isAvailable,
   isSidecar,
   placeIn,
   searchTexts,
   withSidecars,
 } from "./instances.js";
+import { serviceCondition } from "./summary.js";
 
 /** @import { Instance, InstanceRow } from "./types.js" */
 
@@ -109,14 +112,8 @@ export default class ServicePage extends View {
 customElements.define("service-page", ServicePage);
 
 /** @param {InstanceRow[]} rows */
-function healthBadge(rows) {
-  if (rows.length === 0) return nothing;
-  const has = (/** @type {InstanceRow["State"]} */ state) => rows.some((row) => row.State === state);
-  if (!rows.some(isAvailable)) return has("critical") ? badge("critical", "down") : badge("maintenance");
-  if (has("critical")) return badge("warning", "degraded");
-  if (has("warning")) return badge("warning");
-  return badge(has("maintenance") ? "maintenance" : "passing");
-}
+const healthBadge = (rows) =>
+  rows.length > 0 ? conditionBadge({ Condition: serviceCondition(countsOf(rows)) }) : nothing;
 
 /** @param {InstanceRow[]} rows */
 function availability(rows) {

@@ -3,7 +3,8 @@ import { compare } from "../components/lists.js";
 import { isMaintenance } from "./checks.js";
 import { ANY_SERVER, statusOf, worstFirst } from "./health.js";
 
-/** @import { Condition, Failure, InstanceCounts, NodeRow, Row, Summary } from "./summary-types.js" */
+/** @import { Check } from "./types.js" */
+/** @import { Condition, Failure, InstanceCounts, Row, Summary } from "./summary-types.js" */
 
 /** The worst first. @type {Condition[]} */
 export const CONDITIONS = ["down", "degraded", "warning", "maintenance", "healthy"];
@@ -36,15 +37,15 @@ export function rank(row) {
 }
 
 /** @param {InstanceCounts} instances */
-function serviceCondition(instances) {
+export function serviceCondition(instances) {
   if (available(instances) === 0) return "down";
   if (instances.Critical > 0) return "degraded";
   if (instances.Warning > 0) return "warning";
   return instances.Maintenance > 0 ? "maintenance" : "healthy";
 }
 
-/** @param {NodeRow} node */
-function nodeCondition({ Own, Instances, Failures }) {
+/** @param {{ Own: Check[], Instances: InstanceCounts, Failures: Check[] }} node */
+export function nodeCondition({ Own, Instances, Failures }) {
   if (Own.some(isMaintenance)) return "maintenance";
   if (Own.some((check) => statusOf(check) === "critical")) return "down";
   if (Instances.Critical > 0) return "degraded";
