@@ -60,9 +60,10 @@ export function identityTests() {
 
   browserTest("keeps the graph of a service with many callers small", async (page, test) => {
     cleanUp(test, "popular");
-    const Sources = range(200).map((at) => ({ Name: `fan-${at}`, Action: "allow" }));
+    const Sources = range(200).map((at) => ({ Name: `fan-${at}`, Action: at === 99 ? "deny" : "allow" }));
     await agent.put("config", { Kind: "service-intentions", Name: "popular", Sources });
     await visit(page, "services/popular?tab=connections");
+    await button(page, "Denied: fan-99 → popular").waitFor();
     await press(page, "Show more (193)");
     await see(page, "153 more");
     assert.equal(await page.getByRole("list", { name: "Callers" }).getByRole("listitem").count(), 49);

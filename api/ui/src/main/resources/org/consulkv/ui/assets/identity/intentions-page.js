@@ -47,7 +47,7 @@ export default class IntentionsPage extends View {
     const nameField = (label, name) =>
       html`<input
           aria-label=${label}
-          placeholder=${label}
+          placeholder="service"
           autocomplete="off"
           list="names-${name}"
           .value=${live(param(name))}

@@ -124,7 +124,7 @@ class ServiceGraph extends View {
 customElements.define("service-graph", ServiceGraph);
 
 /**
- * The edges on one side of a service: denied upstreams first, then allowed calls, and the wildcard last.
+ * The edges on one side of a service: denied upstreams first, then other denied calls, and the wildcard last.
  * @param {string} service
  * @param {"SourceName" | "DestinationName"} end that of the other services
  * @param {Intention[]} intentions
@@ -153,7 +153,7 @@ function edges(service, end, intentions, configured, byDefault) {
   const rest = edgeTo(ANY);
   const names = [...intentions.map((intention) => intention[end]), ...configured.map(({ Name }) => Name)];
   /** @param {Edge} edge */
-  const rank = (edge) => (edge.isAllowed ? 1 : edge.isUpstream ? 0 : 2);
+  const rank = (edge) => (edge.isAllowed ? 2 : edge.isUpstream ? 0 : 1);
   const named = [...new Map(names.map((name) => [name.toLowerCase(), name])).values()]
     .filter((name) => name !== ANY)
     .map(edgeTo)
