@@ -6,6 +6,7 @@ import { healthTests } from "./health.js";
 import { identityTests } from "./identity.js";
 import { historyTests } from "./history.js";
 import { instanceTests } from "./instances.js";
+import { keyDetailTests } from "./key-details.js";
 import { keyTests } from "./keys.js";
 import { onCallTests } from "./on-call.js";
 import { operatorTests } from "./operator.js";
@@ -21,6 +22,7 @@ describe("web interface", () => {
   describe("instances and nodes", instanceTests);
   describe("keys", keyTests);
   describe("history", historyTests);
+  describe("TTL, health and locks of keys", keyDetailTests);
   describe("access control", accessControlTests);
   describe("service identity", identityTests);
   describe("cluster", clusterTests);

@@ -63,7 +63,7 @@ export function keyTests() {
     assert.ok((await agent.call("GET", "kv/shared")).includes(MAX_FLAGS));
   });
 
-  browserTest("keeps the TTL of keys that are saved, renamed, copied, exported and imported", async (page) => {
+  browserTest("keeps a TTL through an edit and a rename, a duplicate, an export and an import", async (page) => {
     const ttls = async (folder) => (await agent.json(`kv/${folder}?recurse&details`)).map(({ TTL }) => TTL);
     await agent.put("kv/expiring/a?ttl=1h", "first");
     await agent.put("kv/expiring/large?ttl=3h", LARGE_VALUE);
@@ -75,14 +75,14 @@ export function keyTests() {
     await saved(page, "expiring/a", "second");
     const expected = ["2h0m0s", "3h0m0s", undefined];
     assert.deepEqual(await ttls("expiring/"), expected);
-    await see(page, "2h0m0s");
+    await see(page, "TTL 2h");
 
     await press(page, "Rename");
     await submit(page, "Rename", { "New path": "expiring/b" });
     await see(page.locator("h1"), /^b$/);
     await visit(page, "kv/expiring/");
-    await press(page, "Copy");
-    await submit(page, "Copy", { "New path": "copied" });
+    await press(page, "Duplicate");
+    await submit(page, "Duplicate", { "New path": "copied" });
     await see(page.locator("h1"), "copied/");
     assert.deepEqual(await ttls("copied/"), expected);
 
@@ -93,21 +93,6 @@ export function keyTests() {
     await submit(page, "Import", { "Into folder": "again" });
     await gone(page, "Import keys");
     assert.deepEqual(await ttls("again/"), expected);
-  });
-
-  browserTest("refuses to copy or export a key without its checks", async (page) => {
-    await agent.put("kv/checked/a?check-ttl=1h", "");
-    for (const [path, action, values] of [
-      ["kv/checked/a/edit", "Rename", { "New path": "unchecked/a" }],
-      ["kv/checked/", "Copy", { "New path": "unchecked" }],
-      ["kv/checked/", "Export", {}],
-    ]) {
-      await visit(page, path);
-      await press(page, action);
-      await submit(page, action, values);
-      await see(page, "The key checked/a has health checks.");
-      await press(page.getByRole("dialog"), "Cancel");
-    }
   });
 
   browserTest("does not overwrite a change that has not reached the page yet", async (page, test) => {
@@ -143,11 +128,11 @@ export function keyTests() {
     const original = await contents("source/");
 
     await visit(page, "kv/source/");
-    await press(page, "Copy");
-    await submit(page, "Copy", { "New path": "taken" });
+    await press(page, "Duplicate");
+    await submit(page, "Duplicate", { "New path": "taken" });
     await see(page, "taken/binary exists already");
     assert.equal(await agent.value("taken/binary"), "kept");
-    await submit(page, "Copy", { "New path": "copy" });
+    await submit(page, "Duplicate", { "New path": "copy" });
     await see(page.locator("h1"), "copy/");
     await press(page, "Rename");
     await submit(page, "Rename", { "New path": "moved/" });

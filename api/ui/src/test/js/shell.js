@@ -58,6 +58,12 @@ export function shellTests() {
     await see(page, "It is one atomic change");
     problems.push(...(await accessibilityProblems(page, "rollback")));
     await page.keyboard.press("Escape");
+    await visit(page, "kv/backends/primary/edit?tab=health");
+    for (const action of ["Change TTL", "Attach a check"]) {
+      await press(page, action);
+      problems.push(...(await accessibilityProblems(page, action)));
+      await page.keyboard.press("Escape");
+    }
     for (const [name, route, text] of pages) {
       await visit(page, route);
       await see(page, text);

@@ -2,6 +2,7 @@
 import { generateKeyPairSync } from "node:crypto";
 import { addIntentions } from "./intentions.js";
 import { addHistory } from "./history-data.js";
+import { addBackends } from "./backends.js";
 import { addOutage } from "./outage.js";
 
 export const range = (length) => Array.from({ length }, (_, at) => at);
@@ -106,6 +107,7 @@ export async function addShop(agent) {
     ["keys", "kv/shop/checkout/", "settings.json"],
     ["editor", "kv/shop/checkout/settings.json/edit", "Valid JSON"],
     ...(await addHistory(agent)),
+    ...(await addBackends(agent)),
     ["servers", "servers", "Failure tolerance"],
     ["agents", "agents", "Servers alive"],
     ["metrics", "metrics", "Mean latency"],

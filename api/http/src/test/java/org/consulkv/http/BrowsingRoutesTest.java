@@ -43,7 +43,13 @@ class BrowsingRoutesTest {
 
   private void put(String path, String body) throws IOException {
     try (RawClient client = api.client()) {
-      assertThat(client.put(path + "?token=" + RunningApi.MANAGEMENT, body).answer().status())
+      assertThat(
+              client
+                  .put(
+                      path + (path.contains("?") ? "&" : "?") + "token=" + RunningApi.MANAGEMENT,
+                      body)
+                  .answer()
+                  .status())
           .isEqualTo(200);
     }
   }
@@ -99,6 +105,38 @@ class BrowsingRoutesTest {
     assertThat(json(token, "folder?search=value&values").path("Total").asInt()).isEqualTo(1);
     assertThat(json(token, "entries?prefix=").findValuesAsText("Key")).containsExactly("a/b/2");
     assertThat(json(token, "entries?index=1").findValuesAsText("Key")).containsExactly("a/b/2");
+  }
+
+  @Test
+  void showsTheChecksOfKeysOnlyAsFarAsTheCallerMaySeeThem() throws IOException {
+    put("/v1/kv/a/b/bound", "");
+    put("/v1/kv-renew/a/b/bound?ttl=1h", "");
+    put("/v1/kv-health/a/b/bound", "{\"Checks\": [{\"Node\": \"N\", \"CheckID\": \"db\"}]}");
+    try {
+      JsonNode all = json(RunningApi.MANAGEMENT, "folder?failing");
+      assertThat(all.findValuesAsText("Key")).containsExactly("a/b/bound");
+      assertThat(all.findValuesAsText("TTL")).containsExactly("1h0m0s");
+      assertThat(all.findValuesAsText("Cause")).containsExactly("db is slow");
+      assertThat(json(RunningApi.MANAGEMENT, "entries?prefix=").findValuesAsText("CheckID"))
+          .containsExactly("db");
+
+      String token = api.token("key_prefix \"\" { policy = \"read\" }");
+      JsonNode folder = json(token, "folder?prefix=a/b/");
+      assertThat(folder.findValuesAsText("Status")).containsExactly("warning");
+      assertThat(folder.findValuesAsText("Cause")).isEmpty();
+      JsonNode entries = json(token, "entries?prefix=");
+      assertThat(entries.findValuesAsText("CheckID")).isEmpty();
+      assertThat(entries.findValuesAsText("Filtered")).containsExactly("true");
+    } finally {
+      put("/v1/txn", "[{\"KV\": {\"Verb\": \"delete\", \"Key\": \"a/b/bound\"}}]");
+    }
+  }
+
+  @Test
+  void saysThatAFolderExistsOnlyIfTheCallerMayReadAKeyInIt() throws IOException {
+    String token = api.token("key \"a/\" { policy = \"read\" }");
+    assertThat(json(token, "folder?prefix=a/").path("Exists").asBoolean()).isTrue();
+    assertThat(json(token, "folder?prefix=a/b/").path("Exists").asBoolean()).isFalse();
   }
 
   @Test

@@ -87,7 +87,11 @@ public final class BrowsingRoutes {
     }
     var page =
         new FolderPage(
-            prefix(call), query.first("search"), query.has("values"), Long.parseLong(offset));
+            prefix(call),
+            query.first("search"),
+            query.has("values"),
+            query.has("failing"),
+            Long.parseLong(offset));
     reading.answer(call, page, FOLDER);
   }
 

@@ -1,6 +1,7 @@
 package org.consulkv.server.kv;
 
 import static org.consulkv.server.json.FieldOption.OMIT_EMPTY;
+import static org.consulkv.server.json.FieldOption.OMIT_NULL;
 import static org.consulkv.server.json.JsonTypes.BASE64;
 import static org.consulkv.server.json.JsonTypes.FLAG;
 import static org.consulkv.server.json.JsonTypes.TEXT;
@@ -16,13 +17,13 @@ import org.consulkv.server.operation.Read;
 import org.consulkv.server.operation.ReadContext;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.kv.BindingTables;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.kv.KvQueries;
 import org.consulkv.state.kv.KvTable;
 import org.consulkv.state.radix.TreeScan;
 import org.consulkv.state.radix.WatchSet;
+import org.jspecify.annotations.Nullable;
 
 /// Reads the next entries below a prefix with their values, so that a browser can copy or export a
 /// folder of any size in parts. An empty list is the end.
@@ -32,7 +33,8 @@ public record EntryBatch(Key prefix, Key after) implements Read<List<EntryBatch.
   private static final int MAX_ENTRIES = 2000;
   private static final long MAX_BYTES = 2L << 20;
 
-  public record Row(KvEntry entry, Duration ttl, boolean hasChecks) {
+  /// @param health null for a key without checks
+  public record Row(KvEntry entry, Duration ttl, KeyHealthJson.@Nullable KeyReport health) {
     /// The flags are a string, because the numbers of JavaScript have only 53 bits.
     public static final JsonMapping<Row> JSON =
         JsonMapping.of(Row.class)
@@ -42,7 +44,7 @@ public record EntryBatch(Key prefix, Key after) implements Read<List<EntryBatch.
             .field("ModifyIndex", "entry.modifyIndex")
             .computed("Locked", FLAG, row -> row.entry.session().isPresent())
             .field("TTL", OMIT_EMPTY)
-            .field("HasChecks", OMIT_EMPTY);
+            .field("Health", KeyHealthJson.KEY_REPORT, OMIT_NULL);
   }
 
   @Override
@@ -52,7 +54,7 @@ public record EntryBatch(Key prefix, Key after) implements Read<List<EntryBatch.
 
   @Override
   public ResultFilter<List<Row>> filter() {
-    return KvPermissions.whileReading();
+    return HealthVisibility.FULL.whileReading();
   }
 
   @Override
@@ -65,15 +67,17 @@ public record EntryBatch(Key prefix, Key after) implements Read<List<EntryBatch.
     scan.skipTo(after.successor().encoded());
     List<Row> rows = new ArrayList<>();
     long bytes = 0;
+    VisibleHealth health = VisibleHealth.under(context, prefix);
     while (rows.size() < MAX_ENTRIES && bytes < MAX_BYTES) {
       KvEntry entry = context.authorizer().nextReadable(scan);
       if (entry == null) {
         break;
       }
-      bytes += entry.value().length();
-      boolean hasChecks = state.first(BindingTables.ID, entry.key(), WatchSet.NONE).isPresent();
-      rows.add(new Row(entry, KvQueries.details(state, entry.key()).ttl(), hasChecks));
+      Key key = entry.key();
+      KeyHealthJson.KeyReport report = health.hasChecks(key) ? health.full(key) : null;
+      bytes += entry.value().length() + (report == null ? 0 : KeyHealthJson.bytes(report));
+      rows.add(new Row(entry, KvQueries.details(state, key).ttl(), report));
     }
-    return state.indexed(KvQueries.watch(state, context.watches(), prefix), rows);
+    return health.indexed(state.indexed(KvQueries.watch(state, context.watches(), prefix), rows));
   }
 }

@@ -5,6 +5,7 @@ import static org.consulkv.server.json.FieldOption.OMIT_NULL;
 import static org.consulkv.server.json.JsonTypes.FLAG;
 import static org.consulkv.server.json.JsonTypes.INT32;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.consulkv.base.text.Excerpts;
@@ -22,7 +23,9 @@ import org.consulkv.server.operation.Read;
 import org.consulkv.server.operation.ReadContext;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
+import org.consulkv.state.health.HealthReport;
 import org.consulkv.state.kv.Key;
+import org.consulkv.state.kv.KvDetails;
 import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.kv.KvQueries;
 import org.consulkv.state.kv.KvTable;
@@ -31,17 +34,19 @@ import org.consulkv.state.radix.WatchSet;
 import org.jspecify.annotations.Nullable;
 
 /// Reads one page of the keys and subfolders of a folder, or of the keys below it that contain a
-/// text.
+/// text or are not passing.
 ///
 /// @param search ignores case; empty to list the folder
 /// @param inValues whether values are searched, too
-public record FolderPage(Key prefix, String search, boolean inValues, long offset)
+/// @param failing whether to list only the keys below the folder that are not passing
+public record FolderPage(Key prefix, String search, boolean inValues, boolean failing, long offset)
     implements Read<FolderPage.Rows> {
   /// In the worst case, a search costs its length times the length of all values.
   private static final int MAX_SEARCH_CHARS = 256;
 
   private static final int ROWS = 100;
   private static final int PREVIEW_CHARS = 100;
+  private static final int CAUSE_CHARS = 160;
   private static final int CHARS_BEFORE_MATCH = 20;
 
   /// Searching so many bytes takes as long as visiting a row.
@@ -51,25 +56,42 @@ public record FolderPage(Key prefix, String search, boolean inValues, long offse
   private static final Bytes AFTER_SLASH = Bytes.utf8("0");
 
   /// A subfolder has only its key.
+  ///
+  /// @param status null for a key without checks
+  /// @param cause the end of the output of a check with that status, if the key is not passing and
+  ///   the caller may see one
   record Row(
       String key,
       boolean folder,
       @Nullable Integer size,
       @Nullable Boolean locked,
-      @Nullable String match) {}
+      @Nullable String match,
+      Duration ttl,
+      Duration expiresIn,
+      @Nullable String status,
+      String cause) {
+    static Row ofFolder(String key) {
+      return new Row(key, true, null, null, null, Duration.ZERO, Duration.ZERO, null, "");
+    }
+  }
 
   /// @param total the number of rows on all pages
-  public record Rows(List<Row> rows, long total) {
+  /// @param exists whether the caller may read any key with the prefix
+  public record Rows(List<Row> rows, long total, boolean exists) {
     private static final JsonMapping<Row> ROW =
         JsonMapping.of(Row.class)
             .field("Key")
             .field("Folder", OMIT_EMPTY)
             .field("Size", INT32, OMIT_NULL)
             .field("Locked", FLAG, OMIT_NULL)
-            .field("Match", OMIT_NULL);
+            .field("Match", OMIT_NULL)
+            .field("TTL", OMIT_EMPTY)
+            .field("ExpiresIn", OMIT_EMPTY)
+            .field("Status", OMIT_NULL)
+            .field("Cause", OMIT_EMPTY);
 
     public static final JsonMapping<Rows> JSON =
-        JsonMapping.of(Rows.class).field("Rows", ROW.list()).field("Total");
+        JsonMapping.of(Rows.class).field("Rows", ROW.list()).field("Total").field("Exists");
   }
 
   public FolderPage {
@@ -91,7 +113,7 @@ public record FolderPage(Key prefix, String search, boolean inValues, long offse
 
   @Override
   public ResultFilter<Rows> filter() {
-    return KvPermissions.whileReading();
+    return HealthVisibility.BRIEF.whileReading();
   }
 
   @Override
@@ -103,32 +125,36 @@ public record FolderPage(Key prefix, String search, boolean inValues, long offse
     }
     List<Row> rows = new ArrayList<>();
     long total = 0;
+    boolean exists = false;
+    VisibleHealth health = VisibleHealth.under(context, prefix);
     TreeScan<KvEntry> scan = state.prefix(KvTable.ID, prefix.encoded(), WatchSet.NONE);
     for (KvEntry entry = caller.nextReadable(scan);
         entry != null;
         entry = caller.nextReadable(scan)) {
+      exists = true;
       if (!search.isEmpty()) {
         state.visit(
             (entry.key().encoded().length() + (inValues ? entry.value().length() : 0))
                 / BYTES_PER_ROW);
       }
-      if (!matches(entry)) {
+      if (!matches(entry) || (failing && health.isPassing(entry.key()))) {
         continue;
       }
       boolean isOnPage = total >= offset && total - offset < ROWS;
       total++;
       Bytes key = entry.key().encoded();
-      int slash = search.isEmpty() ? nextSlash(key) : -1;
+      int slash = search.isEmpty() && !failing ? nextSlash(key) : -1;
       if (slash >= 0) {
         scan.skipTo(key.slice(0, slash).concat(AFTER_SLASH));
         if (isOnPage) {
-          rows.add(new Row(key.slice(0, slash + 1).toUtf8(), true, null, null, null));
+          rows.add(Row.ofFolder(key.slice(0, slash + 1).toUtf8()));
         }
       } else if (isOnPage) {
-        rows.add(keyRow(entry));
+        rows.add(keyRow(state, health, entry));
       }
     }
-    return state.indexed(KvQueries.watch(state, context.watches(), prefix), new Rows(rows, total));
+    long index = KvQueries.watch(state, context.watches(), prefix);
+    return health.indexed(state.indexed(index, new Rows(rows, total, exists)));
   }
 
   private boolean matches(KvEntry entry) {
@@ -155,13 +181,33 @@ public record FolderPage(Key prefix, String search, boolean inValues, long offse
   }
 
   /// Values may be secrets, so only a search in values shows a part of them.
-  private Row keyRow(KvEntry entry) {
+  private Row keyRow(Snapshot state, VisibleHealth health, KvEntry entry) {
     int match = inValues && !search.isEmpty() ? find(entry.value()) : -1;
     String excerpt =
         match < 0
             ? null
             : Excerpts.of(entry.value().toUtf8(), match - CHARS_BEFORE_MATCH, PREVIEW_CHARS);
+    Key key = entry.key();
+    KvDetails details = KvQueries.details(state, key);
     return new Row(
-        entry.key().text(), false, entry.value().length(), entry.session().isPresent(), excerpt);
+        key.text(),
+        false,
+        entry.value().length(),
+        entry.session().isPresent(),
+        excerpt,
+        details.ttl(),
+        details.expiresIn(),
+        health.hasChecks(key) ? health.status(key) : null,
+        health.isPassing(key) ? "" : health.brief(key).map(FolderPage::cause).orElse(""));
+  }
+
+  private static String cause(HealthReport report) {
+    return report.checks().stream()
+        .filter(check -> check.state().status().equals(report.status()))
+        .map(check -> check.output().strip())
+        .filter(output -> !output.isEmpty())
+        .findFirst()
+        .map(output -> Excerpts.of(output, output.length() - CAUSE_CHARS, CAUSE_CHARS))
+        .orElse("");
   }
 }

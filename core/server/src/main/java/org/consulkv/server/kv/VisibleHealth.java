@@ -33,6 +33,10 @@ final class VisibleHealth {
     return query.health(key).status();
   }
 
+  boolean hasChecks(Key key) {
+    return !query.health(key).checks().isEmpty();
+  }
+
   boolean isPassing(Key key) {
     return query.health(key).isPassing();
   }

@@ -1,11 +1,16 @@
 // Operations on many keys. They run in batches, so folders may have any size.
 import { ApiError, fetchJson, rule, write } from "../core/api.js";
 import { encodePath } from "../core/router.js";
+import { bindingOf, healthRequest } from "./bindings.js";
+import { isDuration } from "./expiry.js";
 import { decodeBase64, parseWithFlags, stringifyWithFlags } from "./keys.js";
 
-/** @typedef {{ TTL?: string, HasChecks?: boolean }} Details */
+/** @import { Binding, CheckAdoption, Health } from "./bindings.js" */
+/** @typedef {{ TTL?: string, Health?: Health }} Details */
 /** @typedef {Details & { Key: string, Value: string, Flags: string, ModifyIndex: number, Locked: boolean }} Entry */
-/** @typedef {{ Verb: string, Key: string, Value?: string, Flags?: string, TTL?: string, Index?: number }} Operation */
+/** @typedef {{ Value?: string, Flags?: string, TTL?: string, Binding?: Binding }} Content */
+/** @typedef {Content & { Verb: string, Key: string, Index?: number }} Operation */
+/** @typedef {{ from: string, to: string, move: boolean, adoption: CheckAdoption }} Transfer */
 /** @typedef {{ signal: AbortSignal, advance: (keys: number) => void }} Progress */
 
 /** Below the default limits of a transaction: 64 operations and 512 kB. */
@@ -39,7 +44,7 @@ export async function currentDetails(key) {
   try {
     const request = { path: `kv/${encodePath(key)}`, params: { details: "" }, needs: rule("key", key, "read") };
     const { TTL, Health } = (await fetchJson(request))[0];
-    return { TTL, HasChecks: Health !== undefined };
+    return { TTL, Health: Health && (await fetchJson(healthRequest(key)))[0] }; // only that has definitions
   } catch (error) {
     if (error instanceof ApiError && error.status === 404) return {}; // compare-and-set reports the deletion
     throw error;
@@ -56,10 +61,12 @@ export async function transact(operations) {
   } catch (error) {
     if (!(error instanceof ApiError && error.status === 409)) throw error;
     const { OpIndex, What } = JSON.parse(error.message).Errors[0];
-    const { Verb, Key } = operations[OpIndex];
+    const { Verb, Key, Binding } = operations[OpIndex];
     const reason = Verb === "delete-cas" ? "was changed meanwhile" : "exists already";
     const message = /index is stale| exists$/.test(What) ? `The key ${Key} ${reason}.` : What;
-    throw new ApiError(error.status, message, rule(Verb === "delete-tree" ? "key_prefix" : "key", Key, "write"));
+    const needs = rule(Verb === "delete-tree" ? "key_prefix" : "key", Key, "write");
+    const forChecks = "\n# and node:read and service:read for the checks that it names, node:write for its own";
+    throw new ApiError(error.status, message, Binding ? needs + forChecks : needs);
   }
 }
 
@@ -116,24 +123,44 @@ function requireUnlocked(entries) {
 }
 
 /**
- * Throws if a key has checks, because a copy without them would count as passing.
- * @param {{ Key: string, HasChecks?: boolean }[]} entries
+ * Adds checks to a write. They must be in the same transaction, because a key without them counts as passing.
+ * @param {Operation[]} step a write, and what belongs into the same transaction
+ * @param {string} source the name of the key in errors
+ * @param {Binding | undefined} binding
+ * @param {CheckAdoption} adoption
  */
-function requireNoChecks(entries) {
-  const bound = entries.find((entry) => entry.HasChecks);
-  if (bound) throw new Error(`The key ${bound.Key} has health checks. Use consul kv export and import to keep them.`);
+async function withBinding([first, ...rest], source, binding, adoption) {
+  if (!binding || Object.keys(binding).length === 0) return [first, ...rest];
+  const step = [{ ...first, Binding: await adoption.writable(source, binding) }, ...rest];
+  if (JSON.stringify(step).length > MAX_CHARS)
+    throw new Error(`The key ${source} is too large to be written with its checks. Use consul kv export and import.`);
+  return step;
+}
+
+/**
+ * @param {Entry[]} entries
+ * @param {Transfer} how
+ */
+async function transferSteps(entries, { from, to, move, adoption }) {
+  if (move) requireUnlocked(entries);
+  const steps = [];
+  for (const entry of entries) {
+    const { Key, Value, Flags, TTL, ModifyIndex } = entry;
+    const create = { Verb: "cas", Key: to + Key.slice(from.length), Value, Flags, TTL, Index: 0 };
+    const step = move ? [create, { Verb: "delete-cas", Key, Index: ModifyIndex }] : [create];
+    steps.push(await withBinding(step, Key, bindingOf(entry), adoption));
+  }
+  return steps;
 }
 
 /**
  * Throws if a lock, a check or an existing key would stop the transfer of a folder halfway. Changes nothing.
- * @param {{ from: string, to: string, move: boolean }} how
+ * @param {Transfer} how
  * @param {Progress} progress
  */
-export async function checkTransfer({ from, to, move }, progress) {
-  for await (const entries of entriesBelow(from, progress.signal)) {
-    if (move) requireUnlocked(entries);
-    requireNoChecks(entries);
-    const targets = entries.map(({ Key }) => to + Key.slice(from.length));
+export async function checkTransfer(how, progress) {
+  for await (const entries of entriesBelow(how.from, progress.signal)) {
+    const targets = (await transferSteps(entries, how)).map(([{ Key }]) => Key);
     await requireAbsent(targets, progress);
   }
 }
@@ -141,17 +168,11 @@ export async function checkTransfer({ from, to, move }, progress) {
 /**
  * Copies or moves entries. Never replaces a key, and never deletes one that was changed after it was read.
  * @param {Entry[]} entries
- * @param {{ from: string, to: string, move: boolean }} how
+ * @param {Transfer} how
  * @param {Progress} progress
  */
-export async function transfer(entries, { from, to, move }, progress) {
-  if (move) requireUnlocked(entries);
-  requireNoChecks(entries);
-  const steps = entries.map(({ Key, Value, Flags, TTL, ModifyIndex }) => {
-    const create = { Verb: "cas", Key: to + Key.slice(from.length), Value, Flags, TTL, Index: 0 };
-    return move ? [create, { Verb: "delete-cas", Key, Index: ModifyIndex }] : [create];
-  });
-  await apply(steps, progress);
+export async function transfer(entries, how, progress) {
+  await apply(await transferSteps(entries, how), progress);
 }
 
 /**
@@ -163,9 +184,8 @@ export async function exportFolder(prefix, progress) {
   /** @type {Blob[]} */
   const parts = [];
   for await (const batch of entriesBelow(prefix, progress.signal)) {
-    requireNoChecks(batch);
-    const lines = batch.map(({ Key, Flags, Value, TTL }) =>
-      stringifyWithFlags({ key: Key, flags: Flags, value: Value, ttl: TTL }),
+    const lines = batch.map(({ Key, Flags, Value, TTL, Health }) =>
+      stringifyWithFlags({ key: Key, flags: Flags, value: Value, ttl: TTL, binding: bindingOf({ Key, Health }) }),
     );
     parts.push(new Blob([parts.length > 0 ? ",\n" : "", lines.join(",\n")]));
     progress.advance(batch.length);
@@ -176,14 +196,15 @@ export async function exportFolder(prefix, progress) {
 /**
  * Checks a whole file in the format of `consul kv export`, and then writes its keys.
  * @param {string} text
- * @param {{ prefix: string, replace: boolean }} how
+ * @param {{ prefix: string, replace: boolean, adoption: CheckAdoption }} how
  * @param {Progress} checking
  * @param {Progress} writing
  */
-export async function importFile(text, { prefix, replace }, checking, writing) {
+export async function importFile(text, { prefix, replace, adoption }, checking, writing) {
   const keys = new Set();
   const verb = replace ? { Verb: "set" } : { Verb: "cas", Index: 0 };
-  const steps = parseExport(text).map((item, at) => {
+  const steps = [];
+  for (const [at, item] of parseExport(text).entries()) {
     const [key, Value, Flags] = [item.key, item.value ?? "", String(item.flags ?? 0)];
     const where = `Entry ${at + 1} of the file`;
     if (typeof key !== "string" || key === "") throw new Error(`${where}: "key" must be a string and not empty.`);
@@ -192,12 +213,14 @@ export async function importFile(text, { prefix, replace }, checking, writing) {
       throw new Error(`${where}: "flags" must be an unsigned 64-bit number.`);
     const TTL = item.ttl ?? undefined;
     if (TTL !== undefined && !isDuration(TTL)) throw new Error(`${where}: "ttl" must be a duration such as 30s.`);
-    requireNoChecks([{ Key: key, HasChecks: Object.keys(item.binding ?? {}).length > 0 }]);
+    const binding = item.binding ?? undefined;
+    if (binding !== undefined && binding.constructor !== Object)
+      throw new Error(`${where}: "binding" must be an object.`);
     const Key = prefix + key;
     if (!replace && keys.has(Key)) throw new Error(`${where} repeats the key ${key}.`);
     keys.add(Key);
-    return [{ ...verb, Key, Value, Flags, TTL }];
-  });
+    steps.push(await withBinding([{ ...verb, Key, Value, Flags, TTL }], key, binding, adoption));
+  }
   if (!replace) await requireAbsent([...keys], checking);
   await apply(steps, writing);
 }
@@ -219,9 +242,6 @@ function parseExport(text) {
     Object.fromEntries(Object.entries(item ?? {}).map(([name, value]) => [name.toLowerCase(), value])),
   );
 }
-
-/** @param {unknown} value */
-const isDuration = (value) => typeof value === "string" && /^(\d+(\.\d+)?(h|m|s|ms|us|µs|ns))+$/.test(value);
 
 /** @param {unknown} value */
 const isBase64 = (value) => typeof value === "string" && value.length % 4 === 0 && /^[A-Za-z0-9+/]*={0,2}$/.test(value);

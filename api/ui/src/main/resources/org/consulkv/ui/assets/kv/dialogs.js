@@ -4,6 +4,7 @@ import { download, openDialog } from "../components/dialog.js";
 import { urlOf } from "../core/api.js";
 import { count } from "../core/format.js";
 import { encodePath, leaveTo, link, route } from "../core/router.js";
+import { CheckAdoption } from "./bindings.js";
 import { checkTransfer, currentDetails, entriesBelow, exportFolder, importFile, transact, transfer } from "./bulk.js";
 import { asFolder, baseName, keyLink, parentOf } from "./keys.js";
 
@@ -52,32 +53,34 @@ export function openCreate(folder) {
 
 /**
  * @param {string | Entry} source a folder or a key
- * @param {"Copy" | "Rename"} action
+ * @param {"Duplicate" | "Rename"} action
  */
 export function openTransfer(source, action) {
   const isFolder = typeof source === "string";
   const from = isFolder ? source : source.Key;
   const move = action === "Rename";
+  const adoption = new CheckAdoption();
   openDialog({
     title: `${action} ${from}`,
     action,
     content: () => html`
       <label>New path <input name="to" value=${from} autocomplete="off" required /></label>
       <p class="muted">
-        Existing keys are never replaced.
+        Existing keys are never replaced. TTLs and checks are kept, and start again.
         ${isFolder ? "The keys that you may read are written in batches, so other clients can see a part of the result." : "End the path with a slash to keep the name of the key."}
       </p>
+      ${adoption.field()}
     `,
     async submit(form, dialog) {
       const name = checked(String(form.get("to")));
       const to = isFolder ? asFolder(name) : name + (name.endsWith("/") ? baseName(from) : "");
       if (isFolder && (to.startsWith(from) || from.startsWith(to)))
         throw new Error("Neither folder may contain the other.");
-      if (isFolder) await checkTransfer({ from, to, move }, progressIn(dialog, "Checked"));
-      const progress = progressIn(dialog, move ? "Renamed" : "Copied");
+      if (isFolder) await checkTransfer({ from, to, move, adoption }, progressIn(dialog, "Checked"));
+      const progress = progressIn(dialog, move ? "Renamed" : "Duplicated");
       const batches = isFolder ? entriesBelow(from, dialog.signal) : [[{ ...source, ...(await currentDetails(from)) }]];
       for await (const batch of batches) {
-        await transfer(batch, { from, to, move }, progress);
+        await transfer(batch, { from, to, move, adoption }, progress);
       }
       leaveTo(isFolder ? link("kv", to) : keyLink(to));
       return progress.summary();
@@ -121,6 +124,7 @@ export function openExport(folder) {
 }
 
 export function openImport() {
+  const adoption = new CheckAdoption();
   openDialog({
     title: "Import keys",
     action: "Import",
@@ -128,12 +132,18 @@ export function openImport() {
       <label>Exported file <input name="file" type="file" required /></label>
       <label>Into folder <input name="prefix" placeholder="Leave empty to keep the paths of the file" /></label>
       <label class="check"><input name="replace" type="checkbox" />Replace existing keys</label>
+      ${adoption.field()}
     `,
     async submit(form, dialog) {
       const text = await /** @type {File} */ (form.get("file")).text();
       const prefix = checked(asFolder(String(form.get("prefix"))));
       const progress = progressIn(dialog, "Imported");
-      await importFile(text, { prefix, replace: form.has("replace") }, progressIn(dialog, "Checked"), progress);
+      await importFile(
+        text,
+        { prefix, replace: form.has("replace"), adoption },
+        progressIn(dialog, "Checked"),
+        progress,
+      );
       return progress.summary();
     },
   });

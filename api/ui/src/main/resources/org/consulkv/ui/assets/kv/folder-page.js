@@ -2,7 +2,7 @@ import { html, nothing } from "lit";
 import { icon } from "../components/icons.js";
 import { filterField, filterToggle, pageOffset, pager, table } from "../components/lists.js";
 import { tabs } from "../components/tabs.js";
-import { empty, heading, loaded, tags } from "../components/widgets.js";
+import { badge, empty, heading, loaded, tags } from "../components/widgets.js";
 import { rule } from "../core/api.js";
 import { Debounced } from "../core/debounced.js";
 import { bytes } from "../core/format.js";
@@ -10,10 +10,14 @@ import { link, param } from "../core/router.js";
 import { prefers } from "../core/state.js";
 import { View } from "../core/view.js";
 import { openCreate, openDelete, openExport, openImport, openTransfer } from "./dialogs.js";
+import { countdown, followRenewals, withExpiry } from "./expiry.js";
 import "./folder-changes.js";
 import { asFolder, baseName, breadcrumbs, displayName, keyLink } from "./keys.js";
 
-/** @typedef {{ Key: string, Folder?: boolean, Size?: number, Locked?: boolean, Match?: string }} Row */
+/** @typedef {{ Key: string, Folder?: boolean, Size?: number, Locked?: boolean, Match?: string }} Name */
+/** @typedef {{ Status?: import("../components/widgets.js").Status, Cause?: string }} Health */
+/** @typedef {Name & Health & import("./expiry.js").Expiry} Row */
+/** @typedef {{ Rows: Row[], Total: number, Exists: boolean }} Page */
 
 /** One page of a folder, or of the results of a search below it. The server pages and searches. */
 export default class FolderPage extends View {
@@ -25,42 +29,62 @@ export default class FolderPage extends View {
 
   render() {
     const prefix = this.#folder;
+    const page = this.#watchPage();
     return [
       heading(displayName(baseName(prefix)) || "Keys", {
         above: prefix && breadcrumbs(prefix),
-        actions: this.#actions(),
+        actions: this.#actions(page.data?.Exists),
       }),
       tabs([
-        { id: "keys", title: "Keys", show: () => this.#keys() },
+        { id: "keys", title: "Keys", show: () => this.#keys(page) },
         { id: "changes", title: "Changes", show: () => html`<folder-changes .folder=${prefix}></folder-changes>` },
       ]),
     ];
   }
 
-  #keys() {
+  /** @returns {import("../core/live.js").Live<Page>} */
+  #watchPage() {
     const prefix = this.#folder;
     const search = this.#search.of(param("search")) ?? this.#firstSearch;
+    const failing = param("failing") || undefined;
     const page = this.watch({
       path: "internal/ui/folder",
-      params: { prefix, search, values: param("values") || undefined, offset: pageOffset(this.#total) },
+      params: { prefix, search, values: param("values") || undefined, failing, offset: pageOffset(this.#total) },
       needs: rule("key_prefix", prefix, "list"),
-      pauseMillis: search ? 3000 : 1000,
+      pauseMillis: search || failing ? 3000 : 1000,
+      parse: parsePage,
     });
     if (page.data && page.data.Total !== this.#total) {
       this.#total = page.data.Total;
       queueMicrotask(() => this.requestUpdate());
     }
-    const none = search ? empty("No key matches") : empty("No keys here", rule("key_prefix", prefix, "read"));
+    if (page.data) followRenewals(page, page.data.Rows);
+    return page;
+  }
+
+  /** @param {import("../core/live.js").Live<Page>} page */
+  #keys(page) {
+    const none = param("search")
+      ? empty("No key matches")
+      : param("failing")
+        ? empty("No key here or below is failing")
+        : empty("No keys here", rule("key_prefix", this.#folder, "read"));
     return html`
-      <div class="row">${filterField("Search this folder and below")} ${filterToggle("Also in values", "values")}</div>
+      <div class="row">
+        ${filterField("Search this folder and below")} ${filterToggle("Also in values", "values")}
+        ${filterToggle("Only failing", "failing")}
+      </div>
       ${loaded(page, ({ Rows, Total }) => (Total > 0 ? [this.#table(Rows), pager(Total)] : none))}
     `;
   }
 
-  /** Copies, imports and new keys may go to paths with other permissions, so they are always offered. */
-  #actions() {
+  /**
+   * Duplicates, imports and new keys may go to paths with other permissions, so they need no permission here.
+   * @param {boolean | undefined} exists
+   */
+  #actions(exists) {
     const folder = this.#folder;
-    const exportButton = html`<button @click=${() => openExport(folder)}>Export</button>`;
+    const exportButton = exists ? html`<button @click=${() => openExport(folder)}>Export</button>` : nothing;
     if (prefers("read-only")) return exportButton;
     const changes = html`
       <button @click=${() => openTransfer(folder, "Rename")}>Rename</button>
@@ -69,8 +93,8 @@ export default class FolderPage extends View {
     return html`
       ${exportButton}
       <button @click=${openImport}>Import</button>
-      ${folder ? html`<button @click=${() => openTransfer(folder, "Copy")}>Copy</button>` : nothing}
-      ${folder && this.mayWrite("key", folder) ? changes : nothing}
+      ${folder && exists ? html`<button @click=${() => openTransfer(folder, "Duplicate")}>Duplicate</button>` : nothing}
+      ${folder && this.mayWrite("key", folder) && exists ? changes : nothing}
       <button class="primary" @click=${() => openCreate(folder)}>New key</button>
     `;
   }
@@ -85,10 +109,27 @@ export default class FolderPage extends View {
       ${Locked ? tags(["locked"]) : nothing}
       ${Match ? html`<pre class="output">${Match.replace(/\s+/g, " ")}</pre>` : nothing}
     `;
-    return table(rows, (row) => row.Key, [
-      { title: "Name", cell: name },
-      { title: "Size", style: "numeric", cell: ({ Size }) => (Size === undefined ? nothing : bytes(Size)) },
-    ]);
+    /** @param {Row} row */
+    const health = ({ Key, Status, Cause }) =>
+      Status
+        ? html`<div class="key-status">
+            <a href="${keyLink(Key)}?tab=health">${badge(Status)}</a
+            >${Cause ? html`<code class="muted">${Cause.replace(/\s+/g, " ")}</code>` : nothing}
+          </div>`
+        : nothing;
+    /** @type {import("../components/lists.js").Column<Row>[]} */
+    const columns = [{ title: "Name", cell: name }];
+    if (rows.some((row) => row.Status)) columns.push({ title: "Health", style: "wide", cell: health });
+    if (rows.some((row) => row.TTL))
+      columns.push({ title: "Expires in", style: "numeric", cell: (row) => (row.TTL ? countdown(row) : nothing) });
+    columns.push({ title: "Size", style: "numeric", cell: ({ Size }) => (Size === undefined ? nothing : bytes(Size)) });
+    return table(rows, (row) => row.Key, columns);
   }
 }
 customElements.define("folder-page", FolderPage);
+
+/** @param {string} text */
+function parsePage(text) {
+  const page = JSON.parse(text);
+  return { ...page, Rows: page.Rows.map(withExpiry) };
+}

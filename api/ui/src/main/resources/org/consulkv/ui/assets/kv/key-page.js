@@ -1,19 +1,21 @@
 import { html, nothing } from "lit";
 import "../components/code-editor.js";
 import { download, openDialog, toast } from "../components/dialog.js";
-import { icon } from "../components/icons.js";
 import { detectLanguage, syntaxError, syntaxFindings } from "../components/syntax.js";
 import { tabs } from "../components/tabs.js";
 import { badge, empty, facts, heading, loaded, problem, readOnlyNote, valueOf } from "../components/widgets.js";
 import { rule, write } from "../core/api.js";
 import { Debounced } from "../core/debounced.js";
 import { bytes } from "../core/format.js";
-import { encodePath, link } from "../core/router.js";
+import { encodePath, link, route } from "../core/router.js";
 import { View } from "../core/view.js";
 import { currentDetails } from "./bulk.js";
 import { openDelete, openTransfer } from "./dialogs.js";
 import { diff } from "./diff.js";
+import { countdown, followRenewals, openTtl, shortDuration, withExpiry } from "./expiry.js";
+import "./key-health.js";
 import "./key-history.js";
+import "./key-lock.js";
 import { baseName, breadcrumbs, decodeBase64, displayName, parseWithFlags } from "./keys.js";
 
 /** @import { Language } from "../components/syntax.js" */
@@ -23,8 +25,9 @@ const LANGUAGES = { text: "Plain text", json: "JSON", yaml: "YAML", hcl: "HCL" }
 
 /** Shows and edits one value. It follows the stored value until the user types; later changes are a conflict. */
 export default class KeyPage extends View {
-  #key = this.path.slice(0, -"/edit".length);
+  #key = this.path.replace(/\/edit$/, "");
   #apiPath = `kv/${encodePath(this.#key)}`;
+  #isKey = this.path.endsWith("/edit");
   #syntax = new Debounced(syntaxError);
 
   /**
@@ -69,14 +72,30 @@ export default class KeyPage extends View {
       parse: parseEntry,
     });
     if (this.#draft?.text === this.#storedText) this.#draft = undefined;
+    if (this.#live.data) followRenewals(this.#live, [this.#live.data]);
+  }
+
+  /** An address without "/edit" means the folder if there is no such key. Returns true until that is decided. */
+  #mayBeFolder() {
+    if (this.#isKey || this.#live?.data === undefined) return false;
+    if (this.#live.data === null) {
+      const prefix = `${this.#key}/`;
+      const { data, error } = this.watch({ path: "internal/ui/folder", params: { prefix }, pauseMillis: 1000 });
+      if (data?.Exists && route.path === this.path)
+        location.replace(link("kv", prefix) + (route.params.size > 0 ? `?${route.params}` : ""));
+      if (data ? data.Exists : !error) return true;
+    }
+    this.#isKey = true;
+    return false;
   }
 
   render() {
+    if (this.#mayBeFolder()) return html`<p class="loading" role="status">Loading…</p>`;
     const stored = this.#live?.data;
     const writable = this.mayWrite("key", this.#key);
     const title = heading(displayName(baseName(this.#key)), {
       above: breadcrumbs(this.#key),
-      below: stored === null && "This key does not exist. Saving creates it.",
+      below: stored === null ? "This key does not exist. Saving creates it." : stored && summary(stored),
       actions: stored && this.#actions(stored, writable),
     });
     if (this.#live && stored === undefined) return [title, loaded(this.#live, () => nothing)];
@@ -85,6 +104,15 @@ export default class KeyPage extends View {
       tabs([
         { id: "value", title: "Value", show: () => this.#value(stored, writable) },
         { id: "history", title: "History", show: () => html`<key-history .key=${this.#key}></key-history>` },
+        ...(stored
+          ? [
+              {
+                id: "health",
+                title: "Health",
+                show: () => html`<key-health class="stack" .key=${this.#key}></key-health>`,
+              },
+            ]
+          : []),
       ]),
     ];
   }
@@ -96,7 +124,7 @@ export default class KeyPage extends View {
   #value(stored, writable) {
     const isBinary = stored?.isBinary && !this.#draft;
     return html`
-      ${stored?.Session ? this.#lock(stored.Session) : nothing}
+      ${stored?.Session ? html`<key-lock .session=${stored.Session}></key-lock>` : nothing}
       ${this.#hasConflict && !this.busy ? this.#conflict() : nothing} ${problem(this.failure)}
       ${isBinary ? empty("This value is binary and cannot be edited here") : this.#editor(writable)}
       ${stored?.hasMixedLineEnds && this.#draft ? lineEndWarning(stored) : nothing}
@@ -110,7 +138,10 @@ export default class KeyPage extends View {
    */
   #actions(stored, writable) {
     const changes = html`
-      <button ?disabled=${this.isDirty()} @click=${() => openTransfer(stored, "Copy")}>Copy</button>
+      <button @click=${() => openTtl(stored, () => this.#live?.refresh())}>
+        ${stored.TTL ? "Change TTL" : "Set TTL"}
+      </button>
+      <button ?disabled=${this.isDirty()} @click=${() => openTransfer(stored, "Duplicate")}>Duplicate</button>
       <button ?disabled=${this.isDirty()} @click=${() => openTransfer(stored, "Rename")}>Rename</button>
       <button @click=${() => openDelete(stored)}>Delete</button>
     `;
@@ -118,16 +149,6 @@ export default class KeyPage extends View {
       <button @click=${() => download(baseName(this.#key), [stored.content])}>Download</button>
       ${writable ? changes : nothing}
     `;
-  }
-
-  /** @param {string} id */
-  #lock(id) {
-    const session = this.watch({ path: `session/info/${id}` }).data?.[0];
-    const node = session && html`<a href=${link("nodes", session.Node)}>${session.Node}</a>`;
-    return html`<section class="notice" aria-label="Lock">
-      <strong class="row">${icon("lock")} Locked by a session</strong>
-      ${facts({ Name: session?.Name, Node: node, TTL: session?.TTL, "When it ends": session?.Behavior, ID: id })}
-    </section>`;
   }
 
   #conflict() {
@@ -244,12 +265,25 @@ function lineEndWarning({ hasCrLf }) {
   return html`<p class="notice warning">Saving changes all line ends of this value to ${hasCrLf ? "CRLF" : "LF"}.</p>`;
 }
 
+/**
+ * The health and the expiry of the key, if it has any.
+ * @param {Stored} stored
+ */
+function summary(stored) {
+  const { Health, TTL } = stored;
+  if (!Health && !TTL) return undefined;
+  return html`<span class="key-summary">
+    ${Health ? html`<a href="#/${route.id}?tab=health">${badge(Health.Status)}</a>` : nothing}
+    ${TTL ? html`<span>Expires in <strong>${countdown(stored)}</strong> · TTL ${shortDuration(TTL)}</span>` : nothing}
+  </span>`;
+}
+
 /** @param {Stored} stored */
-function details({ content, Flags, TTL, CreateIndex, ModifyIndex }) {
+function details({ content, Flags, Fence, CreateIndex, ModifyIndex }) {
   return facts({
     Size: bytes(content.length),
     Flags,
-    TTL,
+    "Fencing number": Fence,
     "Created at index": CreateIndex,
     "Modified at index": ModifyIndex,
   });
@@ -257,12 +291,12 @@ function details({ content, Flags, TTL, CreateIndex, ModifyIndex }) {
 
 /** @param {string} response of GET /v1/kv/:key */
 function parseEntry(response) {
-  /** @type {import("./bulk.js").Entry & { Session?: string, CreateIndex: number }} */
+  /** @type {import("./bulk.js").Entry & { Session?: string, Fence?: number, CreateIndex: number }} */
   const entry = parseWithFlags(response)[0];
   const content = decodeBase64(entry.Value ?? "");
   const text = new TextDecoder("utf-8", { ignoreBOM: true }).decode(content);
   return {
-    ...entry,
+    ...withExpiry(entry),
     Locked: Boolean(entry.Session),
     content,
     text: text.replace(/\r\n?/g, "\n"), // as text areas do

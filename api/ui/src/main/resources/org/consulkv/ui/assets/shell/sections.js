@@ -36,7 +36,7 @@ export const SECTIONS = [
     title: "Keys",
     icon: "folder",
     shortcut: "k",
-    load: (path) => (path.endsWith("/edit") ? import("../kv/key-page.js") : import("../kv/folder-page.js")),
+    load: (path) => (path && !path.endsWith("/") ? import("../kv/key-page.js") : import("../kv/folder-page.js")),
   },
   {
     id: "servers",

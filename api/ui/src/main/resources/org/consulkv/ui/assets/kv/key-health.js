@@ -1,0 +1,251 @@
+// The checks of a key, and the dialogs that attach and remove them.
+import { html, nothing } from "lit";
+import { openDialog } from "../components/dialog.js";
+import { table } from "../components/lists.js";
+import { badge, elapsed, loaded, readOnlyNote, valueOf } from "../components/widgets.js";
+import { fetchJson, rule, write } from "../core/api.js";
+import { matches } from "../core/format.js";
+import { encodePath, link, route } from "../core/router.js";
+import { agent } from "../core/state.js";
+import { View } from "../core/view.js";
+import { output } from "../health/checks.js";
+import { statusOf, worstFirst } from "../health/health.js";
+import { CheckAdoption, bindingOf, healthRequest } from "./bindings.js";
+import { durationField, shortDuration } from "./expiry.js";
+
+/** @import { FormDialog } from "../components/dialog.js" */
+/** @import { Binding, Health, KeyCheck } from "./bindings.js" */
+
+const SUGGESTIONS = 100;
+
+/** The kinds of own checks, by their field in a definition. @type {Record<string, string[]>} */
+const OWN_KINDS = {
+  HTTP: ["HTTP request", "URL", "http://10.0.0.7:8080/health"],
+  TCP: ["TCP connection", "Host and port", "10.0.0.7:5432"],
+  GRPC: ["gRPC health check", "Host and port", "10.0.0.7:9090"],
+  TTL: ["Heartbeats"],
+};
+
+class KeyHealth extends View {
+  key = "";
+
+  render() {
+    const writable = this.mayWrite("key", this.key);
+    const live = this.watch(healthRequest(this.key));
+    return loaded(live, (/** @type {Health[]} */ [health]) => {
+      const attach = writable
+        ? html`<button class="primary" @click=${() => openAttach(this.key, health)}>Attach a check</button>`
+        : writable === false
+          ? readOnlyNote(rule("key", this.key, "write"))
+          : nothing;
+      if (health.Checks.length > 0 || health.Filtered) return this.#checks(health, writable, attach);
+      return html`<div class="card empty">
+        <strong>This key has no checks</strong>
+        <p>With checks, clients that ask for passing keys see it only while all of them pass.</p>
+        ${attach}
+      </div>`;
+    });
+  }
+
+  /**
+   * @param {Health} health
+   * @param {boolean | undefined} writable
+   * @param {unknown} attach
+   */
+  #checks({ Status, Since, DeleteAfter, Filtered, Checks }, writable, attach) {
+    /** @param {KeyCheck} check */
+    const remove = (check) =>
+      writable && !Filtered && check.Role !== "inherited"
+        ? html`<button class="small" aria-label="Remove ${nameOf(check)}" @click=${() => openRemove(this.key, check)}>
+            Remove
+          </button>`
+        : nothing;
+    const rows = table(worstFirst(Checks), (check) => `${check.Role} ${check.Node} ${check.CheckID}`, [
+      { title: "Status", style: "narrow", cell: (check) => badge(statusOf(check)) },
+      { title: "Check", cell: describe },
+      { title: "For", style: "narrow", cell: (check) => (check.Since ? elapsed(check.Since) : nothing) },
+      { title: "Output", style: "wide", cell: (check) => output(/** @type {any} */ ({ ...check, Notes: "" })) },
+      { title: "Actions", style: "narrow", cell: remove },
+    ]);
+    return html`
+      <div class="row">
+        <p class="grow">
+          Clients that ask for passing keys ${Status === "passing" ? "see" : html`<strong>do not see</strong>`} this
+          key.
+          ${Since ? html`It has been ${Status === "warning" ? "in warning" : Status} for ${elapsed(Since)}.` : nothing}
+          ${DeleteAfter ? `It is deleted if it stays critical for ${shortDuration(DeleteAfter)}.` : nothing}
+        </p>
+        ${writable && Filtered ? html`<button @click=${() => openRemoveAll(this.key)}>Remove all checks</button>` : attach}
+      </div>
+      ${Filtered ? html`<p class="notice">Your token may not see all checks of this key, or not their definition.</p>` : nothing}
+      ${Checks.length > 0 ? rows : nothing}
+    `;
+  }
+}
+customElements.define("key-health", KeyHealth);
+
+/** @param {KeyCheck} check */
+const nameOf = ({ Role, Type, Target, CheckID, Node }) =>
+  Role !== "own" ? CheckID || Node : Type === "ttl" ? "Heartbeats" : `${Type.toUpperCase()} ${Target ?? ""}`;
+
+/** @param {KeyCheck} check */
+function describe(check) {
+  const { Role, Node, Definition } = check;
+  const period = Definition?.[check.Type === "ttl" ? "TTL" : "Interval"];
+  const origin = { own: "Own check on", named: "Check on", inherited: "Inherited from" }[Role];
+  return html`${nameOf(check)}
+    <div class="muted">
+      ${origin} <a href=${link("nodes", Node)}>${Node}</a>${period ? `, every ${shortDuration(period)}` : nothing}
+    </div>`;
+}
+
+/**
+ * Changes a part of the binding. The API has no compare-and-set for it, so it is read just before the write.
+ * @param {string} Key
+ * @param {CheckAdoption} adoption
+ * @param {(binding: Binding) => Binding} change
+ */
+async function rebind(Key, adoption, change) {
+  const [Health] = await fetchJson(healthRequest(Key));
+  const binding = await adoption.writable(Key, change(bindingOf({ Key, Health }) ?? {}));
+  const needs = [
+    rule("key", Key, "write"),
+    ...(binding.Check ? [`${rule("node", "NODE", "write")} # of this agent`] : []),
+    ...(binding.Checks ?? []).flatMap(({ Node, CheckID }) => [
+      rule("node", Node, "read"),
+      `${rule("service", "SERVICE", "read")} # of ${JSON.stringify(CheckID)}`,
+    ]),
+  ].join("\n");
+  const body = JSON.stringify(binding.Check || binding.Checks?.length ? binding : {});
+  if (!(await write({ ...healthRequest(Key), body, needs }))) throw new Error("The key was deleted meanwhile.");
+}
+
+/**
+ * @param {string} key
+ * @param {Health} health
+ */
+function openAttach(key, health) {
+  const adoption = new CheckAdoption();
+  const own = health.Checks.find(({ Role }) => Role === "own");
+  const ownKinds = route.datacenter === agent.datacenter ? Object.keys(OWN_KINDS) : [];
+  const choice = { kind: own || ownKinds.length === 0 ? "" : "HTTP", node: "" };
+  /** @param {FormDialog} dialog */
+  const content = (dialog) => {
+    /** @param {"kind" | "node"} name */
+    const onInput = (name) => (/** @type {Event} */ event) => {
+      choice[name] = valueOf(event);
+      dialog.requestUpdate();
+    };
+    return html`
+      <label>
+        Kind
+        <select @change=${onInput("kind")}>
+          ${ownKinds.map((kind) => html`<option value=${kind} .selected=${kind === choice.kind}>${OWN_KINDS[kind][0]}</option>`)}
+          <option value="" .selected=${!choice.kind}>Existing check of a node or service</option>
+        </select>
+      </label>
+      ${choice.kind ? ownFields(choice.kind) : namedFields(dialog, choice.node, onInput("node"))}
+      ${durationField("Delete the key if it stays critical for", "deleteAfter", { value: health.DeleteAfter, placeholder: "Never" })}
+      ${choice.kind && own ? html`<p class="notice warning">This replaces the key's own check: ${nameOf(own)}</p>` : nothing}
+      ${adoption.field()}
+    `;
+  };
+  openDialog({
+    title: `Attach a check to ${key}`,
+    action: "Attach",
+    content,
+    async submit(form) {
+      const { kind } = choice;
+      const text = (/** @type {string} */ name) => String(form.get(name) ?? "").trim() || undefined;
+      const Check = kind === "TTL" ? { TTL: text("ttl") } : { [kind]: text("target"), Interval: text("interval") };
+      const named = { Node: text("node") ?? "", CheckID: text("check") ?? "" };
+      await rebind(key, adoption, (binding) => ({
+        ...binding,
+        ...(kind ? { Check, CheckNode: undefined } : { Checks: [...(binding.Checks ?? []), named] }),
+        DeleteAfter: text("deleteAfter"),
+      }));
+      return "Attached the check";
+    },
+  });
+}
+
+/** @param {string} kind */
+function ownFields(kind) {
+  const [, label, example] = OWN_KINDS[kind];
+  if (kind === "TTL")
+    return html`${durationField("Critical without a heartbeat for", "ttl", { value: "30s" })}
+      <p class="muted">The key is critical until the first <code>consul kv heartbeat</code>.</p>`;
+  return html`
+    <label>${label} <input name="target" placeholder=${example} autocomplete="off" required /></label>
+    ${durationField("Interval", "interval", { value: "10s" })}
+    <p class="muted">The agent that serves this page runs the check. The key is critical until its first result.</p>
+  `;
+}
+
+/**
+ * @param {FormDialog} dialog
+ * @param {string} node as typed so far
+ * @param {(event: Event) => void} onNode
+ */
+function namedFields(dialog, node, onNode) {
+  /** @type {string[]} */
+  const nodes =
+    dialog.watch({ path: "catalog/nodes", pollMillis: 60_000 }).data?.map((/** @type {any} */ { Node }) => Node) ?? [];
+  /** @type {{ CheckID: string, Name: string }[]} */
+  const checks =
+    (nodes.includes(node) && dialog.watch({ path: `health/node/${encodePath(node)}`, pollMillis: 60_000 }).data) || [];
+  return html`
+    <label>Node <input name="node" list="check-nodes" autocomplete="off" required @input=${onNode} /></label>
+    <label>Check ID <input name="check" list="check-ids" autocomplete="off" required /></label>
+    <datalist id="check-nodes">
+      ${nodes
+        .filter((name) => matches(node, [name]))
+        .slice(0, SUGGESTIONS)
+        .map((name) => html`<option value=${name}></option>`)}
+    </datalist>
+    <datalist id="check-ids">
+      ${checks.slice(0, SUGGESTIONS).map(({ CheckID, Name }) => html`<option value=${CheckID}>${Name}</option>`)}
+    </datalist>
+  `;
+}
+
+/**
+ * @param {string} key
+ * @param {KeyCheck} check
+ */
+function openRemove(key, check) {
+  const adoption = new CheckAdoption();
+  openDialog({
+    title: `Remove a check from ${key}`,
+    action: "Remove",
+    destructive: true,
+    content: () =>
+      html`<p><strong>${nameOf(check)}</strong> stops counting for this key. A key without checks is passing.</p>
+        ${adoption.field()}`,
+    async submit() {
+      await rebind(key, adoption, (binding) =>
+        check.Role === "own"
+          ? { ...binding, Check: undefined }
+          : {
+              ...binding,
+              Checks: binding.Checks?.filter(({ Node, CheckID }) => Node !== check.Node || CheckID !== check.CheckID),
+            },
+      );
+      return "Removed the check";
+    },
+  });
+}
+
+/** @param {string} key */
+function openRemoveAll(key) {
+  openDialog({
+    title: `Remove all checks from ${key}`,
+    action: "Remove",
+    destructive: true,
+    content: () => html`<p>This includes the checks that you cannot see. A key without checks is passing.</p>`,
+    async submit() {
+      await write({ ...healthRequest(key), method: "DELETE", needs: rule("key", key, "write") });
+      return "Removed all checks";
+    },
+  });
+}
