@@ -7,7 +7,11 @@ import { Agent, REPOSITORY } from "./support/agent.js";
 import { launchBrowser, newProfile, see } from "./support/browser.js";
 import { addShop, range } from "./support/data.js";
 
-const MAIN_PAGES = ["overview", "services", "keys", "editor", "servers", "metrics", "latency", "policy"];
+const MAIN_PAGES = [
+  ...["overview", "services", "instance", "connections"],
+  ...["keys", "editor", "history"],
+  ...["servers", "agents", "metrics", "latency", "policy"],
+];
 const TRAFFIC_SECONDS = 130;
 
 const reviewDirectory = process.argv[2];
@@ -25,6 +29,7 @@ for (const name of ["server-1", "server-2", "server-3"]) {
   servers.push(
     await new Agent().start([
       ...flags,
+      "-hcl=kv_history { enabled = true }",
       ...servers.map((other) => `-retry-join=${other.lanAddress}`),
       "-retry-interval=1s",
     ]),
@@ -46,6 +51,7 @@ for (const second of range(TRAFFIC_SECONDS)) {
 const browser = await launchBrowser();
 const page = await (await newProfile(browser, leader.url)).newPage();
 page.on("console", (message) => console.error(message.text(), message.location().url));
+await page.route(/internal\/ui\/health/, spreadOverAnHour);
 const variants = [
   ["light", "light", 1280],
   ["dark", "dark", 1280],
@@ -64,3 +70,16 @@ for (const [name, route, text] of pages.filter(([name]) => reviewDirectory || MA
 await browser.close();
 servers.forEach((server) => server.stop());
 await rm(data, { recursive: true, maxRetries: 5 });
+
+/** Moves the times of the example's changes, which all happen within seconds, apart, so that the timeline shows them. */
+async function spreadOverAnHour(route) {
+  if (/index=[1-9]/.test(route.request().url())) return; // a blocking query stays open
+  const response = await route.fetch();
+  const health = await response.json();
+  const times = [...new Set(health.Changes.map((change) => change.Time))].sort((a, b) => Date.parse(b) - Date.parse(a));
+  const moved = (time) => time && new Date(Date.now() - (times.indexOf(time) + 1 || 30) * 190_000).toISOString();
+  for (const change of health.Changes)
+    [change.Time, change.PreviousTime] = [change.Time, change.PreviousTime].map(moved);
+  for (const failure of health.Failures) failure.Since = moved(failure.Since);
+  await route.fulfill({ response, json: health });
+}
