@@ -33,6 +33,34 @@ export function keyDetailTests() {
     await see(row(page, "a").getByRole("timer"), /min/);
   });
 
+  browserTest("creates a key with a TTL, and restores it after its deletion", async (page) => {
+    await visit(page, "kv/short-lived");
+    await field(page, "Value").fill("first");
+    await field(page, "TTL").fill("45m");
+    await press(page, "Save");
+    await see(page, "TTL 45m");
+    await agent.put("txn", [{ KV: { Verb: "delete", Key: "short-lived" } }]);
+    await see(page, /it was deleted .+ ago/);
+    assert.equal(await field(page, "TTL").inputValue(), "45m");
+    await follow(page, "restore a version");
+    await press(page, "Undo this change");
+    await submit(page, "Roll back");
+    await see(page, "TTL 45m");
+    assert.equal(await agent.value("short-lived"), "first");
+  });
+
+  browserTest("shows why a key fails, and the notes and last changes of its check", async (page) => {
+    await agent.put("kv/explained", "");
+    await agent.put("kv-health/explained", { Check: { TTL: "1h", Notes: "Runbook: https://wiki.example.com/queue" } });
+    await agent.put("kv-heartbeat/explained?status=warning&note=queue+is+long", "");
+    await agent.put("kv-heartbeat/explained?status=critical&note=queue+is+full", "");
+    await visit(page, "kv/explained");
+    await see(page.locator("main .heading"), "queue is full");
+    await follow(page, "Health");
+    await page.getByRole("link", { name: "https://wiki.example.com/queue" }).waitFor();
+    await see(page.locator(".check-changes"), "queue is long");
+  });
+
   browserTest("attaches and removes checks of a key, and shows its health in lists", async (page) => {
     await agent.put("kv/probed/deep/a", "");
     await agent.put("kv/probed/plain", "");
@@ -40,7 +68,7 @@ export function keyDetailTests() {
     await press(page, "Attach a check");
     await page.getByLabel("Kind").selectOption("TTL");
     await submit(page, "Attach", { "without a heartbeat": "1h", "stays critical": "2h" });
-    await see(row(page, "Heartbeats"), "critical");
+    await see(page.locator(".check-card", { hasText: "Heartbeats" }), /critical\s+for/);
     await press(page, "Attach a check");
     await page.getByRole("dialog").locator("[name=node]").fill(SERF.Node);
     await submit(page, "Attach", { "Check ID": SERF.CheckID });

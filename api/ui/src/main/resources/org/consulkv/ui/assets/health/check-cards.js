@@ -32,7 +32,7 @@ export function checkCards(checks, placeOf) {
   const cards = repeat(
     shown,
     (check) => check.CheckID,
-    (check) => card(check, placeOf(check)),
+    (check) => checkCard(check, placeOf(check)),
   );
   return html`<div class="card flush">${cards}</div>
     ${pager(checks.length)}`;
@@ -41,11 +41,12 @@ export function checkCards(checks, placeOf) {
 /**
  * @param {DetailedCheck} check
  * @param {string} place
+ * @param {unknown} [footer] a card that has one starts open
  */
-function card(check, place) {
+export function checkCard(check, place, footer) {
   const status = statusOf(check);
   const isFlapping = check.Flapping && Date.now() - Date.parse(check.Since ?? "") < FLAPPING_MILLIS;
-  return html`<details class="check-card" ?open=${status !== "passing"}>
+  return html`<details class="check-card" ?open=${status !== "passing" || footer !== undefined}>
     <summary>
       ${statusMark(check)}
       <span class="grow"><strong>${check.Name || check.CheckID}</strong> <span class="muted">${place}</span></span>
@@ -54,7 +55,7 @@ function card(check, place) {
     </summary>
     <div class="stack">
       ${notes(check)} ${definition(check)} ${check.Output.trim() ? wholeOutput(check.Output) : nothing}
-      ${changes(check)}
+      ${changes(check)} ${footer}
     </div>
   </details>`;
 }
@@ -66,7 +67,7 @@ function definition(check) {
   /** @param {"Interval" | "Timeout"} name */
   const duration = (name) => [check[name], Definition[name]].find((text) => text && text !== "0s");
   return facts({
-    ID: html`<code>${CheckID}</code>`,
+    ID: CheckID && html`<code>${CheckID}</code>`,
     Type: Type || (CheckID === "serfHealth" ? "gossip" : ""),
     Target: target && html`<code>${target}</code>`,
     Interval: duration("Interval"),

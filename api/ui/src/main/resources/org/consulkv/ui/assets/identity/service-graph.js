@@ -178,7 +178,7 @@ function node(edge, isAlone) {
   const word = isAllowed === undefined ? "Default" : isAllowed ? "Allowed" : "Denied";
   const label =
     name === ANY
-      ? html`<span>${isAlone ? "All services" : "All other services"}</span>`
+      ? html`<span>${isAlone ? "All services" : "All others"}</span>`
       : html`<a href="${link("services", name)}?tab=connections" title=${name}>${name}</a>`;
   return html`<li class="${toneOf(edge)} ${name === ANY ? "rest" : ""}">
     <div>${label}${note ? html`<small class="muted" title=${note}>${note}</small>` : nothing}</div>

@@ -14,6 +14,8 @@ import { agent } from "../core/state.js";
  * @property {string} Output
  * @property {string} [Target]
  * @property {string} [Since]
+ * @property {number} ChangeCount
+ * @property {boolean} Flapping
  * @property {Record<string, any>} [Definition]
  * @property {{ Time?: string, Status: string, Output: string }[]} [Changes]
  */

@@ -115,8 +115,11 @@ export function openTtl({ Key, TTL, Flags, ModifyIndex, content }, refresh) {
     title: `TTL of ${Key}`,
     action: "Apply",
     content: () => html`
-      ${durationField("Delete the key after", "ttl", { value: TTL, placeholder: "30s, 15m, 24h" })}
-      <p class="muted">The time starts now, and again when you save the value. Leave it empty to keep the key.</p>
+      ${durationField("Delete the key after", "ttl", { value: TTL, placeholder: "Never" })}
+      <p class="muted">
+        For example 30s, 15m or 48h. The time starts now, and again when you save the value. Leave the field empty to
+        keep the key.
+      </p>
     `,
     async submit(form) {
       const ttl = String(form.get("ttl"));

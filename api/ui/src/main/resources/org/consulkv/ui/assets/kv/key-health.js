@@ -1,15 +1,15 @@
 // The checks of a key, and the dialogs that attach and remove them.
 import { html, nothing } from "lit";
+import { repeat } from "lit/directives/repeat.js";
 import { openDialog } from "../components/dialog.js";
-import { table } from "../components/lists.js";
-import { badge, elapsed, loaded, readOnlyNote, valueOf } from "../components/widgets.js";
+import { elapsed, loaded, readOnlyNote, valueOf } from "../components/widgets.js";
 import { fetchJson, rule, write } from "../core/api.js";
 import { matches } from "../core/format.js";
 import { encodePath, link, route } from "../core/router.js";
 import { agent } from "../core/state.js";
 import { View } from "../core/view.js";
-import { output } from "../health/checks.js";
-import { statusOf, worstFirst } from "../health/health.js";
+import { checkCard } from "../health/check-cards.js";
+import { worstFirst } from "../health/health.js";
 import { CheckAdoption, bindingOf, healthRequest } from "./bindings.js";
 import { durationField, shortDuration } from "./expiry.js";
 
@@ -53,20 +53,11 @@ class KeyHealth extends View {
    * @param {unknown} attach
    */
   #checks({ Status, Since, DeleteAfter, Filtered, Checks }, writable, attach) {
-    /** @param {KeyCheck} check */
-    const remove = (check) =>
-      writable && !Filtered && check.Role !== "inherited"
-        ? html`<button class="small" aria-label="Remove ${nameOf(check)}" @click=${() => openRemove(this.key, check)}>
-            Remove
-          </button>`
-        : nothing;
-    const rows = table(worstFirst(Checks), (check) => `${check.Role} ${check.Node} ${check.CheckID}`, [
-      { title: "Status", style: "narrow", cell: (check) => badge(statusOf(check)) },
-      { title: "Check", cell: describe },
-      { title: "For", style: "narrow", cell: (check) => (check.Since ? elapsed(check.Since) : nothing) },
-      { title: "Output", style: "wide", cell: (check) => output(/** @type {any} */ ({ ...check, Notes: "" })) },
-      { title: "Actions", style: "narrow", cell: remove },
-    ]);
+    const cards = repeat(
+      worstFirst(Checks),
+      (check) => `${check.Role} ${check.Node} ${check.CheckID}`,
+      (check) => card(check, writable && !Filtered ? () => openRemove(this.key, check) : undefined),
+    );
     return html`
       <div class="row">
         <p class="grow">
@@ -78,7 +69,7 @@ class KeyHealth extends View {
         ${writable && Filtered ? html`<button @click=${() => openRemoveAll(this.key)}>Remove all checks</button>` : attach}
       </div>
       ${Filtered ? html`<p class="notice">Your token may not see all checks of this key, or not their definition.</p>` : nothing}
-      ${Checks.length > 0 ? rows : nothing}
+      ${Checks.length > 0 ? html`<div class="card flush">${cards}</div>` : nothing}
     `;
   }
 }
@@ -88,15 +79,30 @@ customElements.define("key-health", KeyHealth);
 const nameOf = ({ Role, Type, Target, CheckID, Node }) =>
   Role !== "own" ? CheckID || Node : Type === "ttl" ? "Heartbeats" : `${Type.toUpperCase()} ${Target ?? ""}`;
 
-/** @param {KeyCheck} check */
-function describe(check) {
+/**
+ * @param {KeyCheck} check
+ * @param {(() => void) | undefined} remove undefined if the user may not
+ */
+function card(check, remove) {
   const { Role, Node, Definition } = check;
-  const period = Definition?.[check.Type === "ttl" ? "TTL" : "Interval"];
+  const Name = nameOf(check);
+  const detailed = /** @type {import("../health/types.js").DetailedCheck} */ ({
+    ...check,
+    Name,
+    ServiceName: "",
+    Notes: Definition?.Notes ?? "",
+  });
+  if (Role === "inherited" && check.Status === "passing") return checkCard(detailed, `inherited from ${Node}`);
   const origin = { own: "Own check on", named: "Check on", inherited: "Inherited from" }[Role];
-  return html`${nameOf(check)}
-    <div class="muted">
-      ${origin} <a href=${link("nodes", Node)}>${Node}</a>${period ? `, every ${shortDuration(period)}` : nothing}
-    </div>`;
+  const footer = html`<div class="row">
+    <p class="grow muted">
+      ${origin}
+      <a href="${link("nodes", Node)}?tab=checks">${Node}</a
+      >${Definition?.TTL ? `. It needs a heartbeat every ${shortDuration(Definition.TTL)}.` : nothing}
+    </p>
+    ${remove && Role !== "inherited" ? html`<button class="small" aria-label="Remove ${Name}" @click=${remove}>Remove</button>` : nothing}
+  </div>`;
+  return checkCard(detailed, "", footer);
 }
 
 /**

@@ -9,10 +9,12 @@ import { Debounced } from "../core/debounced.js";
 import { bytes } from "../core/format.js";
 import { encodePath, link, route } from "../core/router.js";
 import { View } from "../core/view.js";
+import { shortened } from "../health/checks.js";
 import { currentDetails } from "./bulk.js";
 import { openDelete, openTransfer } from "./dialogs.js";
 import { diff } from "./diff.js";
 import { countdown, followRenewals, openTtl, shortDuration, withExpiry } from "./expiry.js";
+import { ageOf } from "./history.js";
 import "./key-health.js";
 import "./key-history.js";
 import "./key-lock.js";
@@ -37,6 +39,8 @@ export default class KeyPage extends View {
   #draft;
   /** @type {Language | undefined} */
   #chosenLanguage;
+  /** The TTL with which a missing key is created. A key that expires during an edit keeps its own. */
+  #newTtl = "";
   /** @type {import("../core/live.js").Live<Stored> | undefined} */
   #live;
 
@@ -72,7 +76,9 @@ export default class KeyPage extends View {
       parse: parseEntry,
     });
     if (this.#draft?.text === this.#storedText) this.#draft = undefined;
-    if (this.#live.data) followRenewals(this.#live, [this.#live.data]);
+    if (!this.#live.data) return;
+    followRenewals(this.#live, [this.#live.data]);
+    this.#newTtl = shortDuration(this.#live.data.TTL ?? "");
   }
 
   /** An address without "/edit" means the folder if there is no such key. Returns true until that is decided. */
@@ -95,7 +101,7 @@ export default class KeyPage extends View {
     const writable = this.mayWrite("key", this.#key);
     const title = heading(displayName(baseName(this.#key)), {
       above: breadcrumbs(this.#key),
-      below: stored === null ? "This key does not exist. Saving creates it." : stored && summary(stored),
+      below: stored === null ? this.#absence() : stored && summary(stored),
       actions: stored && this.#actions(stored, writable),
     });
     if (this.#live && stored === undefined) return [title, loaded(this.#live, () => nothing)];
@@ -115,6 +121,16 @@ export default class KeyPage extends View {
           : []),
       ]),
     ];
+  }
+
+  /** Says when a missing key was deleted, if its history has that. */
+  #absence() {
+    /** @type {import("./history.js").Version | undefined} */
+    const last = this.watch({ path: `kv-history/${encodePath(this.#key)}`, params: { limit: 1 }, pollMillis: 60_000 })
+      .data?.[0];
+    if (!last?.Time || last.KV) return "This key does not exist. Saving creates it.";
+    return html`This key does not exist: it was deleted ${ageOf(last)}. Saving creates it, or
+      <a href="#/${route.id}?tab=history">restore a version</a>.`;
   }
 
   /**
@@ -170,7 +186,12 @@ export default class KeyPage extends View {
     const options = Object.entries(LANGUAGES).map(
       ([id, name]) => html`<option value=${id} .selected=${id === this.#language}>${name}</option>`,
     );
+    const onTtl = (/** @type {Event} */ event) => (this.#newTtl = valueOf(event).trim());
+    const ttl = html`<label class="new-ttl">
+      TTL <input placeholder="None, or 30s, 15m, 24h" autocomplete="off" .value=${this.#newTtl} @input=${onTtl} />
+    </label>`;
     const buttons = html`
+      ${this.#live?.data === null ? ttl : nothing}
       <button ?disabled=${!this.isDirty()} @click=${this.#discard}>Discard</button>
       <button class="primary" ?disabled=${!this.#canSave} @click=${this.#save}>Save</button>
     `;
@@ -247,7 +268,7 @@ export default class KeyPage extends View {
       params: {
         cas: seen?.ModifyIndex ?? 0,
         flags: seen?.Flags,
-        ttl: seen ? (await currentDetails(this.#key)).TTL : undefined,
+        ttl: seen ? (await currentDetails(this.#key)).TTL : this.#newTtl || undefined,
       },
       body: seen?.hasCrLf ? text.replaceAll("\n", "\r\n") : text,
       needs: rule("key", this.#key, "write"),
@@ -266,15 +287,17 @@ function lineEndWarning({ hasCrLf }) {
 }
 
 /**
- * The health and the expiry of the key, if it has any.
+ * The health of the key with the cause of a failure, and its expiry, if it has any.
  * @param {Stored} stored
  */
 function summary(stored) {
   const { Health, TTL } = stored;
   if (!Health && !TTL) return undefined;
+  const cause = Health?.Checks.find(({ Status }) => Status !== "passing" && Status === Health.Status)?.Output.trim();
   return html`<span class="key-summary">
     ${Health ? html`<a href="#/${route.id}?tab=health">${badge(Health.Status)}</a>` : nothing}
     ${TTL ? html`<span>Expires in <strong>${countdown(stored)}</strong> · TTL ${shortDuration(TTL)}</span>` : nothing}
+    ${cause ? html`<code>${shortened(cause)}</code>` : nothing}
   </span>`;
 }
 

@@ -8,6 +8,7 @@ import { count } from "../core/format.js";
 import { encodePath } from "../core/router.js";
 import { notify } from "../core/state.js";
 import { contentDiff } from "./diff.js";
+import { shortDuration } from "./expiry.js";
 import { Disclosures, changeTag } from "./history.js";
 import { displayName, parseWithFlags } from "./keys.js";
 
@@ -120,7 +121,7 @@ function steps({ At, Index, Written, Deleted, Changes }, folder, disclosures) {
   const item = (step) => {
     const summary = html`${changeTag(step.Change, VERBS[step.Change])}
     ${displayName(step.Key.slice(folder.length) || step.Key)}
-    ${step.TTL ? html`<span class="muted">· expires after ${step.TTL}</span>` : nothing}`;
+    ${step.TTL ? html`<span class="muted">· expires after ${shortDuration(step.TTL)}</span>` : nothing}`;
     return html`<li>${disclosures.line(idOf(step), summary, () => difference(step), Changes.length === 1)}</li>`;
   };
   const more = Written + Deleted - Changes.length;
