@@ -147,6 +147,7 @@ export function identityTests() {
     const Gauges = [{ Name: "consul.server-1.agent.tls.cert.expiry", Value: -3.5 * 3600 }];
     await page.route("**/v1/agent/metrics", (route) => route.fulfill({ json: { Gauges } })); // the agent has no TLS
     test.after(() => page.unrouteAll());
+    await visit(page, "intentions"); // a page of certificates that is open already keeps its metrics for a minute
     await visit(page, "certificates");
     await see(row(page, "Agent server-1"), "Expired");
     await see(row(page, "Agent server-1"), "3 hours ago");

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { mkdtemp, rename, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { Agent, until } from "./support/agent.js";
 import { field, follow, gone, press, row, see, submit } from "./support/browser.js";
@@ -24,28 +24,28 @@ export function operatorTests() {
 
   anonymousTest("shows scheduled snapshots with their last result, and removes a failed agent", async (page, test) => {
     const data = await mkdtemp(`${tmpdir()}/ui-operator-`);
-    const [server, client] = [new Agent(), new Agent()];
+    const [server, failing, client] = [new Agent(), new Agent(), new Agent()];
     test.after(() => {
-      [server, client].forEach((started) => started.stop());
+      [server, failing, client].forEach((started) => started.stop());
       return rm(data, { recursive: true, maxRetries: 5 });
     });
     const flags = ["-bind=127.0.0.1", "-hcl", "acl { enabled = false }"];
-    const schedule = `snapshot_agent { snapshot { interval = "10s" } local_storage { path = "${data}/saved" } }`;
-    await server.start([...flags, "-dev", "-node=saving", "-hcl", schedule]);
+    const schedule = (name) =>
+      `snapshot_agent { snapshot { interval = "10s" } local_storage { path = "${data}/${name}" } }`;
+    // No interval is shorter. It passes once for both servers, while the client fails and is removed.
+    await server.start([...flags, "-dev", "-node=saving", "-hcl", schedule("saving")]);
     await server.ready();
+    await failing.start([...flags, "-dev", "-node=failing", "-hcl", schedule("failing")]);
     await client.start([...flags, "-node=lost", `-data-dir=${data}/client`, `-retry-join=${server.lanAddress}`]);
+    await failing.ready();
+    await rename(`${data}/failing`, `${data}/moved`);
+    await writeFile(`${data}/failing`, "no directory");
     await client.ready();
     assert.equal((await client.json("internal/ui/snapshot-schedule")).Node, "saving");
     assert.equal((await client.json("internal/ui/agents")).length, 2);
     assert.deepEqual(await client.json("agent/members?wan=1"), []);
-    await page.goto(server.url);
-    await follow(page, "Snapshots");
-    await see(field(page, "Schedule"), "Every 10 s");
-    await see(field(page, "Last attempt"), "saved");
-    await see(row(page, "consul-00000001-"), /\d k?B/);
-    await rm(`${data}/saved`, { recursive: true });
-    await writeFile(`${data}/saved`, "no directory");
 
+    await page.goto(server.url);
     await follow(page, "Agents");
     await see(row(page, "lost"), (await client.json("agent/self")).Config.Release);
     client.stop();
@@ -56,7 +56,13 @@ export function operatorTests() {
     await until("its removal from the catalog", async () => (await server.json("catalog/nodes")).length === 1);
 
     await follow(page, "Snapshots");
-    await see(page, /The last scheduled snapshot failed on saving: .*NotDirectory/);
+    await see(field(page, "Schedule"), "Every 10s");
+    await see(field(page, "Last attempt"), "saved");
+    await see(row(page, "consul-00000001-"), /\d k?B/);
+    await until("the failure", async () => (await failing.json("internal/ui/snapshot-schedule")).Last.Error);
+    await page.goto(failing.url);
+    await follow(page, "Snapshots");
+    await see(page, /The last scheduled snapshot failed on failing: .*NotDirectory/);
   });
 
   browserTest("draws no line across a gap in a chart, and warns of a full store", async (page, test) => {

@@ -3,14 +3,13 @@ import { html } from "lit";
 import { copyButton } from "../components/copy.js";
 import { openDialog } from "../components/dialog.js";
 import { badge, facts } from "../components/widgets.js";
+import { DAY_MILLIS } from "../core/format.js";
 import { ACL_WRITE } from "./kinds.js";
 
 /** @import { Entry } from "./kinds.js" */
 
 /** Stands for the secret in answers to callers that may only read tokens. */
 const HIDDEN = "<hidden>";
-
-const SOON_MILLIS = 24 * 3600 * 1000;
 
 /** @param {string} secret */
 const secretText = (secret) =>
@@ -33,7 +32,7 @@ export function expiry({ ExpirationTime }) {
   if (!ExpirationTime) return html`<span class="muted">never</span>`;
   const time = new Date(ExpirationTime);
   const text = time.toLocaleString([], { dateStyle: "medium", timeStyle: "short" });
-  return time.getTime() - Date.now() < SOON_MILLIS ? badge("warning", text) : text;
+  return time.getTime() - Date.now() < DAY_MILLIS ? badge("warning", text) : text;
 }
 
 /** @param {Entry} token */

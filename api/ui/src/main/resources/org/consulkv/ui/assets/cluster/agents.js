@@ -20,7 +20,7 @@ export const [ALIVE, LEAVING, LEFT, FAILED] = [1, 2, 3, 4];
  * Agents of HashiCorp Consul announce only their version.
  * @param {Agent} agent
  */
-export function releaseOf({ Release, Commit, Version }) {
+function releaseOf({ Release, Commit, Version }) {
   if (Release !== "unknown") return { number: Release, commit: Commit };
   return { number: Version ? `Consul API ${Version.split(":")[0]}` : "unknown", commit: "" };
 }

@@ -4,7 +4,7 @@ import { download, openDialog, toast } from "../components/dialog.js";
 import { table } from "../components/lists.js";
 import { badge, elapsed, empty, facts, figure, heading, loaded, problem, readOnlyNote } from "../components/widgets.js";
 import { send, write } from "../core/api.js";
-import { bytes, count } from "../core/format.js";
+import { bytes, count, shortDuration } from "../core/format.js";
 import { route } from "../core/router.js";
 import { View } from "../core/view.js";
 
@@ -59,9 +59,6 @@ function scheduled({ Node, Interval, Retain, Directory, Last, Files }) {
   }
   const [newest] = Files;
   const result = Last && (Last.Error ? badge("critical", "failed") : badge("passing", "saved"));
-  const interval = [...Interval.matchAll(/([\d.]+)([hms])/g)]
-    .flatMap(([, amount, unit]) => (amount === "0" ? [] : [amount, unit === "m" ? "min" : unit]))
-    .join(" ");
   const list = table(Files, (file) => file.Name, [
     { title: "File", cell: (file) => html`<code>${file.Name}</code>` },
     { title: "Size", style: "numeric", cell: (file) => bytes(file.Bytes) },
@@ -72,7 +69,7 @@ function scheduled({ Node, Interval, Retain, Directory, Last, Files }) {
     <div class="grid">
       ${figure("Last attempt", Last ? ago(Last.Time) : "None yet", result ?? `since ${Node} started`)}
       ${figure("Newest snapshot", newest ? ago(newest.Time) : "None", newest ? bytes(newest.Bytes) : `on ${Node}`)}
-      ${figure("Schedule", `Every ${interval}`, `keeps ${count(Retain, "snapshot")}`)}
+      ${figure("Schedule", `Every ${shortDuration(Interval)}`, `keeps ${count(Retain, "snapshot")}`)}
     </div>
     <div>
       <h2>Files on ${Node}</h2>

@@ -1,5 +1,9 @@
 // Numbers and times as text.
 
+export const MINUTE_MILLIS = 60_000;
+export const HOUR_MILLIS = 60 * MINUTE_MILLIS;
+export const DAY_MILLIS = 24 * HOUR_MILLIS;
+
 /** @param {number} value */
 export const number = (value) => String(value).replace(/\B(?=(\d{3})+$)/g, ",");
 
@@ -30,6 +34,9 @@ export function duration(millis) {
   if (hours === 0) return `${minutes} min`;
   return hours < 48 ? `${hours} h ${minutes % 60} min` : `${Math.floor(hours / 24)} days`;
 }
+
+/** @param {string} text a duration of the API such as 1h0m0s, which becomes 1h */
+export const shortDuration = (text) => text.replace(/(?<=[hm])0[ms](?!s)/g, "");
 
 /**
  * Whether one of the texts contains the search text, without regard to case.

@@ -3,7 +3,7 @@ import { html, nothing } from "lit";
 import { elapsed } from "../components/widgets.js";
 import { count, number } from "../core/format.js";
 import { link } from "../core/router.js";
-import { isMaintenance, notes, output, statusMark } from "./checks.js";
+import { checkName, isMaintenance, kindOf, notes, output, statusMark } from "./checks.js";
 import { statusOf } from "./health.js";
 import { instanceLink } from "./links.js";
 
@@ -13,9 +13,6 @@ const CAUSES_IN_A_ROW = 3;
 
 /** The checks with which gossip, and Consul's monitor of external nodes, report whether a node answers. */
 const LIVENESS_CHECKS = ["serfHealth", "externalNodeHealth"];
-
-/** @param {{ CheckID: string, Status: string }} check */
-export const kindOf = (check) => (isMaintenance(check) ? "maintenance" : statusOf(check));
 
 /** @param {{ CheckID: string, Status: string }} check */
 export const isUnreachable = (check) => LIVENESS_CHECKS.includes(check.CheckID) && statusOf(check) === "critical";
@@ -62,11 +59,10 @@ export const since = ({ Since }) => (Since ? html`for ${elapsed(Since)}` : "sinc
 function cause(failures, placeOf, showsOutput) {
   const began = (/** @type {Failure} */ { Since }) => (Since ? Date.parse(Since) : 0);
   const first = failures.reduce((a, b) => (began(b) < began(a) ? b : a));
-  const name = isMaintenance(first) ? "Maintenance" : first.Name || first.CheckID;
   return html`<li>
     ${statusMark(first)}
     <div>
-      ${name} <span class="muted">${placeOf(failures)} · ${since(first)}</span>
+      ${checkName(first)} <span class="muted">${placeOf(failures)} · ${since(first)}</span>
       ${showsOutput(first) ? [output(first), notes(first)] : nothing}
     </div>
   </li>`;

@@ -1,18 +1,16 @@
 // The recorded changes of checks: as a list, and as a timeline of the last hour.
 import { html, nothing, svg } from "lit";
 import { elapsed } from "../components/widgets.js";
-import { count, duration, number } from "../core/format.js";
+import { HOUR_MILLIS, MINUTE_MILLIS, count, duration, number } from "../core/format.js";
 import { link } from "../core/router.js";
-import { isUnreachable, kindOf } from "./causes.js";
-import { statusMark } from "./checks.js";
+import { isUnreachable } from "./causes.js";
+import { kindOf, statusMark } from "./checks.js";
 import { statusOf } from "./health.js";
 
 /** @import { Change, Summary } from "./summary-types.js" */
 /** @typedef {{ name: string, href: string, isNode: boolean }} Subject */
 /** @typedef {{ kind: string, from: number, to: number }} Period */
 
-const HOUR_MILLIS = 3_600_000;
-const MINUTE_MILLIS = 60_000;
 const LANES = 8;
 const LISTED_CHANGES = 12;
 /** In per cent of the hour, so that the shortest failure can be seen. */

@@ -17,6 +17,12 @@ const WEB_ADDRESS = /(\bhttps?:\/\/[^\s<>"]*[^\s<>"'.,;:!?)\]])/i;
 /** @param {{ CheckID: string }} check */
 export const isMaintenance = ({ CheckID }) => /^(_node_maintenance$|_service_maintenance:)/i.test(CheckID);
 
+/** @param {{ CheckID: string, Status: string }} check */
+export const kindOf = (check) => (isMaintenance(check) ? "maintenance" : statusOf(check));
+
+/** @param {{ CheckID: string, Name: string }} check */
+export const checkName = (check) => (isMaintenance(check) ? "Maintenance" : check.Name || check.CheckID);
+
 /** @param {Failure} failure */
 export const failingFor = ({ Since }) => (Since ? elapsed(Since) : html`an unknown time`);
 
@@ -42,7 +48,7 @@ const joined = (text) => text.trim().replace(/\s+/g, " ");
  * Text in which web addresses are links.
  * @param {string} text
  */
-export const withLinks = (text) =>
+const withLinks = (text) =>
   text
     .split(WEB_ADDRESS)
     .map((part, at) => (at % 2 ? html`<a href=${part} target="_blank" rel="noopener noreferrer">${part}</a>` : part));
@@ -80,7 +86,7 @@ export const wholeOutput = (text) =>
  * @param {{ CheckID: string, Status: string }} check
  */
 export function statusMark(check) {
-  const status = isMaintenance(check) ? "maintenance" : statusOf(check);
+  const status = kindOf(check);
   return html`<span class="mark ${status}" role="img" aria-label=${status}>${icon(status)}</span>`;
 }
 
@@ -90,7 +96,7 @@ export function statusMark(check) {
  */
 function failureItem(failure, place) {
   return html`<li>
-    ${statusMark(failure)} ${isMaintenance(failure) ? "Maintenance" : failure.Name || failure.CheckID}
+    ${statusMark(failure)} ${checkName(failure)}
     <span class="muted">${place} · for ${failingFor(failure)}</span>
     ${output(failure)} ${notes(failure)}
   </li>`;

@@ -1,24 +1,13 @@
 import { html } from "lit";
-import { openDialog } from "../components/dialog.js";
 import { filterField, pagedTable } from "../components/lists.js";
 import { empty, loaded, tags } from "../components/widgets.js";
-import { rule, write } from "../core/api.js";
+import { rule } from "../core/api.js";
 import { matches } from "../core/format.js";
 import { encodePath, param } from "../core/router.js";
 import { View } from "../core/view.js";
+import { effectOnKeys, lockDelay, openEndSession } from "./sessions.js";
 
-/**
- * @typedef {object} Session
- * @property {string} ID
- * @property {string} Name
- * @property {string} Node
- * @property {string} TTL
- * @property {string} Behavior
- * @property {number} LockDelay in nanoseconds
- * @property {string[]} [Checks]
- * @property {string[] | null} NodeChecks
- * @property {{ ID: string }[] | null} ServiceChecks
- */
+/** @import { Session } from "./sessions.js" */
 
 /** @type {import("../components/lists.js").Column<Session>[]} */
 const COLUMNS = [
@@ -30,9 +19,9 @@ const COLUMNS = [
         <code class="muted">${ID}</code>`,
   },
   { title: "Depends on checks", cell: (session) => tags(checksOf(session)) },
-  { title: "When it ends", cell: (session) => `Its keys are ${fateOfKeys(session)}` },
+  { title: "When it ends", cell: (session) => `Its keys are ${effectOnKeys(session)}` },
   { title: "TTL", style: "numeric", cell: ({ TTL }) => TTL || "none" },
-  { title: "Lock delay", style: "numeric", cell: ({ LockDelay }) => `${LockDelay / 1e9}s` },
+  { title: "Lock delay", style: "numeric", cell: lockDelay },
 ];
 
 /** @type {import("../components/lists.js").Column<Session>} */
@@ -40,7 +29,7 @@ const END = {
   title: "Action",
   style: "narrow",
   cell: (session) =>
-    html`<button aria-label="End ${session.Name || session.ID}" @click=${() => openEnd(session)}>End</button>`,
+    html`<button aria-label="End ${session.Name || session.ID}" @click=${() => openEndSession(session)}>End</button>`,
 };
 
 /** The sessions of the node that the route names. */
@@ -60,23 +49,6 @@ class NodeSessions extends View {
 customElements.define("node-sessions", NodeSessions);
 
 /** @param {Session} session */
-const fateOfKeys = ({ Behavior }) => (Behavior === "delete" ? "deleted" : "unlocked");
-
-/** @param {Session} session */
 const checksOf = ({ Checks, NodeChecks, ServiceChecks }) => [
   ...new Set([...(Checks ?? []), ...(NodeChecks ?? []), ...(ServiceChecks ?? []).map(({ ID }) => ID)]),
 ];
-
-/** @param {Session} session */
-function openEnd(session) {
-  openDialog({
-    title: `End the session ${session.Name || session.ID}`,
-    content: () => html`<p>All keys that it holds are ${fateOfKeys(session)}. Its owner may still be running.</p>`,
-    action: "End session",
-    destructive: true,
-    async submit() {
-      await write({ path: `session/destroy/${session.ID}`, needs: rule("session", session.Node, "write") });
-      return "Ended the session";
-    },
-  });
-}

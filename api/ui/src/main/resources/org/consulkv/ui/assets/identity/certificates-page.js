@@ -2,7 +2,7 @@ import { html, nothing } from "lit";
 import { download } from "../components/dialog.js";
 import { table } from "../components/lists.js";
 import { badge, facts, heading, loaded, problem } from "../components/widgets.js";
-import { count } from "../core/format.js";
+import { DAY_MILLIS, HOUR_MILLIS, MINUTE_MILLIS, count } from "../core/format.js";
 import { route } from "../core/router.js";
 import { agent } from "../core/state.js";
 import { View } from "../core/view.js";
@@ -26,9 +26,6 @@ import { parseCertificate } from "./x509.js";
  * @property {string} [pem]
  */
 
-const MINUTE_MILLIS = 60_000;
-const HOUR_MILLIS = 60 * MINUTE_MILLIS;
-const DAY_MILLIS = 24 * HOUR_MILLIS;
 const WARNING_MILLIS = 30 * DAY_MILLIS;
 /** With auto_encrypt, the certificate of a client agent lasts three days, and is renewed 21 hours early or more. */
 const CLIENT_WARNING_MILLIS = 18 * HOUR_MILLIS;

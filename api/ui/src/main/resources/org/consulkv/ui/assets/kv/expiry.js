@@ -2,6 +2,7 @@
 import { html } from "lit";
 import { openDialog } from "../components/dialog.js";
 import { rule, write } from "../core/api.js";
+import { shortDuration } from "../core/format.js";
 import { encodePath } from "../core/router.js";
 
 /** @typedef {{ TTL?: string, ExpiresIn?: string, expiresAt?: number }} Expiry */
@@ -14,9 +15,6 @@ const MOST_REFRESH_MILLIS = 15_000;
 
 /** @param {unknown} value */
 export const isDuration = (value) => typeof value === "string" && new RegExp(`^${DURATION}$`).test(value);
-
-/** @param {string} duration such as 1h0m0s, which becomes 1h */
-export const shortDuration = (duration) => duration.replace(/(?<=[hm])0[ms](?!s)/g, "");
 
 /**
  * @param {string} label

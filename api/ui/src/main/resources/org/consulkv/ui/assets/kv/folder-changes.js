@@ -16,7 +16,7 @@ import { openRollback } from "./rollback.js";
 const idOf = ({ Index, Key }) => `${Index} ${Key}`;
 
 /** The latest changes below a folder, live. */
-export class FolderChanges extends View {
+class FolderChanges extends View {
   folder = "";
   #disclosures = new Disclosures();
 

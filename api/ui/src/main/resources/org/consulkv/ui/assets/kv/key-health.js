@@ -4,14 +4,14 @@ import { repeat } from "lit/directives/repeat.js";
 import { openDialog } from "../components/dialog.js";
 import { elapsed, loaded, readOnlyNote, valueOf } from "../components/widgets.js";
 import { fetchJson, rule, write } from "../core/api.js";
-import { matches } from "../core/format.js";
+import { matches, shortDuration } from "../core/format.js";
 import { encodePath, link, route } from "../core/router.js";
 import { agent } from "../core/state.js";
 import { View } from "../core/view.js";
 import { checkCard } from "../health/check-cards.js";
 import { worstFirst } from "../health/health.js";
 import { CheckAdoption, bindingOf, healthRequest } from "./bindings.js";
-import { durationField, shortDuration } from "./expiry.js";
+import { durationField } from "./expiry.js";
 
 /** @import { FormDialog } from "../components/dialog.js" */
 /** @import { Binding, Health, KeyCheck } from "./bindings.js" */

@@ -12,7 +12,7 @@ import { openRollback } from "./rollback.js";
 /** @import { Version } from "./history.js" */
 
 /** The versions of a key, and the difference between the two that the parameters `version` and `base` name. */
-export class KeyHistory extends View {
+class KeyHistory extends View {
   key = "";
   /** Large values take too long to compare for each rendering. @type {{ id: string, shown: unknown } | undefined} */
   #compared;

@@ -1,12 +1,12 @@
 import { html, nothing } from "lit";
-import { openDialog } from "../components/dialog.js";
 import { icon } from "../components/icons.js";
 import { facts, readOnlyNote } from "../components/widgets.js";
-import { rule, write } from "../core/api.js";
+import { rule } from "../core/api.js";
 import { link } from "../core/router.js";
 import { View } from "../core/view.js";
+import { effectOnKeys, openEndSession } from "../health/sessions.js";
 
-/** @typedef {{ ID: string, Name: string, Node: string, TTL: string, Behavior: string, LockDelay: number }} Session */
+/** @import { Session } from "../health/sessions.js" */
 
 /** The session that holds the lock of a key. */
 class KeyLock extends View {
@@ -31,7 +31,7 @@ class KeyLock extends View {
       ${facts({
         Node: session && html`<a href=${link("nodes", session.Node)}>${session.Node}</a>`,
         "TTL of the session": session?.TTL,
-        "When it ends": session && `The key is ${effectOf(session)}`,
+        "When it ends": session && `The key is ${effectOnKeys(session)}`,
         Session: html`<code>${this.session}</code>`,
       })}
       ${isHidden ? html`<p class="muted">To see the holder, you need <code>session:read</code> on its node.</p>` : nothing}
@@ -41,32 +41,8 @@ class KeyLock extends View {
   /** @param {Session} session */
   #action(session) {
     const writable = this.mayWrite("session", session.Node);
-    if (writable) return html`<button @click=${() => openEnd(session)}>End session</button>`;
+    if (writable) return html`<button @click=${() => openEndSession(session)}>End session</button>`;
     return writable === false ? readOnlyNote(rule("session", session.Node, "write")) : nothing;
   }
 }
 customElements.define("key-lock", KeyLock);
-
-/** @param {Session} session */
-const effectOf = ({ Behavior }) => (Behavior === "delete" ? "deleted" : "released");
-
-/** @param {Session} session */
-function openEnd(session) {
-  const { ID, Name, Node, LockDelay } = session;
-  openDialog({
-    title: `End the session ${Name || ID}`,
-    action: "End session",
-    destructive: true,
-    content: () => html`
-      <p>
-        <strong>All keys that this session has locked are ${effectOf(session)}.</strong>
-        ${LockDelay > 0 ? `Nobody can lock them for ${LockDelay / 1e9} s.` : nothing}
-      </p>
-      <p>This does not stop the program that holds the lock. It may continue until it notices the loss.</p>
-    `,
-    async submit() {
-      await write({ path: `session/destroy/${ID}`, needs: rule("session", Node, "write") });
-      return "Ended the session";
-    },
-  });
-}

@@ -1,0 +1,44 @@
+// Sessions, as the pages of a node and of a locked key show and end them.
+import { html, nothing } from "lit";
+import { openDialog } from "../components/dialog.js";
+import { rule, write } from "../core/api.js";
+
+/**
+ * @typedef {object} Session
+ * @property {string} ID
+ * @property {string} Name
+ * @property {string} Node
+ * @property {string} TTL
+ * @property {string} Behavior
+ * @property {number} LockDelay in nanoseconds
+ * @property {string[]} [Checks]
+ * @property {string[] | null} NodeChecks
+ * @property {{ ID: string }[] | null} ServiceChecks
+ */
+
+/** @param {Session} session */
+export const effectOnKeys = ({ Behavior }) => (Behavior === "delete" ? "deleted" : "released");
+
+/** @param {Session} session */
+export const lockDelay = ({ LockDelay }) => `${LockDelay / 1e9}s`;
+
+/** @param {Session} session */
+export function openEndSession(session) {
+  const { ID, Name, Node, LockDelay } = session;
+  openDialog({
+    title: `End the session ${Name || ID}`,
+    action: "End session",
+    destructive: true,
+    content: () => html`
+      <p>
+        <strong>All keys that this session has locked are ${effectOnKeys(session)}.</strong>
+        ${LockDelay > 0 ? `Nobody can lock them for ${lockDelay(session)}.` : nothing}
+      </p>
+      <p>This does not stop the program that holds the session. It may continue until it notices the loss.</p>
+    `,
+    async submit() {
+      await write({ path: `session/destroy/${ID}`, needs: rule("session", Node, "write") });
+      return "Ended the session";
+    },
+  });
+}
