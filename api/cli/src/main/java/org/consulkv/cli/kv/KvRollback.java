@@ -1,6 +1,7 @@
 package org.consulkv.cli.kv;
 
 import java.util.List;
+import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.PercentEncoding;
@@ -17,6 +18,11 @@ import org.consulkv.cli.json.JsonObject;
 public final class KvRollback extends ClientCommand {
   private final Flag at =
       flags.string("at", "POINT", "Point whose values become current; required");
+  private final Flag dryRun =
+      flags.toggle("dry-run", "Only prints the plan, and exits with 2 if it has changes");
+  private final Flag index =
+      flags.string(
+          "index", "INDEX", "Writes only if no key has changed since this index of -dry-run");
   private final Flag recurse =
       flags.toggle("recurse", "Restores all keys that start with KEY, which may then be omitted");
 
@@ -33,10 +39,14 @@ public final class KvRollback extends ClientCommand {
         A single transaction brings back the values and flags of that point, and removes
         keys that were created later. Locks are not restored.
 
+        The plan of -dry-run names the first 100 keys and counts all. To apply exactly
+        that plan, use the -at and -index that it prints.
+
         A POINT is an index, a time in RFC 3339 format, an age such as 5m, or "now".
         The servers need kv_history, which -dev enables.
         """,
         "consul kv rollback -at=42 app/color",
+        "consul kv rollback -recurse -at=10m -dry-run app/",
         "consul kv rollback -recurse -at=2026-01-31T08:00:00Z app/");
   }
 
@@ -51,13 +61,22 @@ public final class KvRollback extends ClientCommand {
     if (!at.isSet()) {
       return terminal.fail("Error! Missing -at");
     }
-    Request request =
-        client.put("/v1/kv-rollback/" + PercentEncoding.key(key)).param("at", at.text());
+    if (index.isSet() && (dryRun.isOn() || !index.text().matches("[1-9][0-9]*"))) {
+      return terminal.fail("Error! -index needs a positive number, and excludes -dry-run");
+    }
+    String path = "/v1/kv-rollback/" + PercentEncoding.key(key);
+    Request request = (dryRun.isOn() ? client.get(path) : client.put(path)).param("at", at.text());
+    if (index.isSet()) {
+      request.param("cas", index.text());
+    }
     if (recurse.isOn()) {
       request.param("recurse", "");
     }
     if (!(request.sendOk().json() instanceof JsonObject result)) {
       throw new ClientError("the response is not a JSON object");
+    }
+    if (dryRun.isOn()) {
+      return printPlan(result, terminal);
     }
     terminal.print(
         "Success! Rolled back "
@@ -68,5 +87,31 @@ public final class KvRollback extends ClientCommand {
             + result.number("Deleted")
             + " deleted");
     return ExitCode.OK;
+  }
+
+  private static int printPlan(JsonObject preview, Terminal terminal) {
+    List<JsonObject> changes = preview.objects("Changes");
+    if (changes.isEmpty()) {
+      terminal.print("No changes at index " + preview.number("Index"));
+      return ExitCode.OK;
+    }
+    for (JsonObject change : changes) {
+      String verb =
+          switch (change.text("Change")) {
+            case "created" -> "create";
+            case "deleted" -> "delete";
+            default -> "change";
+          };
+      terminal.print(verb + " " + Quoting.printable(change.text("Key")));
+    }
+    long written = preview.number("Written");
+    long deleted = preview.number("Deleted");
+    if (written + deleted > changes.size()) {
+      terminal.print("and " + (written + deleted - changes.size()) + " more");
+    }
+    terminal.print("Plan: " + written + " to write, " + deleted + " to delete");
+    terminal.print(
+        "To apply it, use -at=" + preview.number("At") + " -index=" + preview.number("Index"));
+    return ExitCode.NO_MATCH;
   }
 }
