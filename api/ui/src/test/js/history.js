@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { saved } from "./keys.js";
 import { button, field, follow, press, row, see, submit } from "./support/browser.js";
-import { agent, anonymousTest, browserTest, proxy, visit } from "./support/fixture.js";
+import { agent, anonymousTest, browserTest, useToken, visit } from "./support/fixture.js";
 
 const changedLines = (scope) => scope.locator("del, ins").allInnerTexts();
 const versions = (page) => field(page, "Versions").getByRole("button");
@@ -81,11 +81,7 @@ export function historyTests() {
   });
 
   anonymousTest("shows the history to a reader, without rollback and the names of other tokens", async (page) => {
-    const { SecretID } = await agent.token("history-reader", 'key_prefix "shop/payments/" { policy = "read" }');
-    await page.addInitScript(
-      ([key, secret]) => sessionStorage.setItem(key, secret),
-      [`${proxy.url}/v1/ token`, SecretID],
-    );
+    await useToken(page, await agent.token("history-reader", 'key_prefix "shop/payments/" { policy = "read" }'));
     await page.goto("#/dc1/kv/shop/payments/config.json/edit?tab=history");
     await see(page, 'key "shop/payments/config.json" { policy = "write" }');
     await see(versions(page).first(), /token [0-9a-f]{8}/);

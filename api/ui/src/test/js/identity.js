@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { X509Certificate } from "node:crypto";
 import { button, field, press, row, see, submit } from "./support/browser.js";
 import { range } from "./support/data.js";
-import { agent, anonymousTest, browserTest, proxy, visit } from "./support/fixture.js";
+import { agent, anonymousTest, browserTest, useToken, visit } from "./support/fixture.js";
 import { putIntention } from "./support/intentions.js";
 
 const stored = (source, destination) =>
@@ -107,11 +107,7 @@ export function identityTests() {
   });
 
   anonymousTest("names the rule that a token lacks to change an intention", async (page) => {
-    const { SecretID } = await agent.token("intention-reader", 'service "checkout" { policy = "write" }');
-    await page.addInitScript(
-      ([key, secret]) => sessionStorage.setItem(key, secret),
-      [`${proxy.url}/v1/ token`, SecretID],
-    );
+    await useToken(page, await agent.token("intention-reader", 'service "checkout" { policy = "write" }'));
     await visit(page, "services/checkout?tab=connections");
     await press(page, "Allowed: web → checkout");
     await see(page, 'service "checkout" { policy = "read" intentions = "write" }');
@@ -134,10 +130,7 @@ export function identityTests() {
     const { Roots } = await agent.json("connect/ca/roots");
     const expiry = Date.parse(Roots.find((root) => root.Active).NotAfter);
     await page.clock.setFixedTime(expiry - 10.5 * 86_400_000);
-    await page.addInitScript(
-      ([key, secret]) => sessionStorage.setItem(key, secret),
-      [`${proxy.url}/v1/ token`, (await agent.put("acl/token", {})).SecretID],
-    );
+    await useToken(page, await agent.put("acl/token", {}));
     await visit(page, "certificates");
     await see(row(page, "Active root"), "Expires soon");
     await see(row(page, "Active root"), "in 10 days");

@@ -54,6 +54,16 @@ export function instanceTests() {
     await see(page.getByRole("region", { name: "Sidecar" }), "10.2.0.1:21000");
   });
 
+  browserTest("finds the instance of a sidecar without regard to case, as the overview does", async (page, test) => {
+    const Proxy = { DestinationServiceName: "Printer", DestinationServiceID: "PRINTER-1" };
+    const sidecar = { ID: "envoy-1", Service: "printer-proxy", Kind: "connect-proxy", Port: 21_000, Proxy };
+    await register(test, printer(1));
+    await register(test, sidecar, { Status: "critical", Output: "listener is closed" });
+    await visit(page, `nodes/${NODE}`);
+    await see(page, "listener is closed");
+    assert.deepEqual(await page.locator("tbody .badge").allInnerTexts(), ["critical"]);
+  });
+
   browserTest("lists the sessions of a node, and ends one", async (page, test) => {
     await register(test, printer(1));
     await visit(page, `nodes/${NODE}?tab=sessions`);

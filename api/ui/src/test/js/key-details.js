@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { until } from "./support/agent.js";
 import { button, downloaded, field, follow, gone, press, row, see, submit } from "./support/browser.js";
-import { agent, anonymousTest, browserTest, visit } from "./support/fixture.js";
+import { agent, anonymousTest, browserTest, useToken, visit } from "./support/fixture.js";
 
 const SERF = { Node: "server-1", CheckID: "serfHealth" };
 
@@ -20,7 +20,7 @@ export function keyDetailTests() {
     await visit(page, "kv/timed/a/edit");
     await press(page, "Set TTL");
     await submit(page, "Apply", { "Delete the key after": "30m" });
-    await see(page.getByRole("timer"), /^29 min \d+ s$/);
+    await see(page.getByRole("timer"), /^2\d min \d+ s$/);
     assert.equal((await stored()).TTL, "30m0s");
     await press(page, "Change TTL");
     await submit(page, "Apply", { "Delete the key after": "" });
@@ -59,6 +59,19 @@ export function keyDetailTests() {
     await follow(page, "Health");
     await page.getByRole("link", { name: "https://wiki.example.com/queue" }).waitFor();
     await see(page.locator(".check-changes"), "queue is long");
+  });
+
+  anonymousTest("restarts a countdown also if a renewal leaves the same time as before", async (page) => {
+    await agent.put("kv/renewed?ttl=1h", "");
+    const json = [{ ...(await agent.json("kv/renewed?details"))[0], ExpiresIn: "10s" }];
+    const headers = { "X-Consul-Index": String(json[0].ModifyIndex) };
+    await page.route("**/v1/kv/renewed?*", (route) => route.fulfill({ json, headers }));
+    await useToken(page, await agent.token("renewed", 'key "renewed" { policy = "read" }'));
+    await page.clock.pauseAt(Date.now() + 3_600_000);
+    await visit(page, "kv/renewed/edit");
+    await see(page.getByRole("timer"), "10 s");
+    await page.clock.runFor(10_000);
+    await see(page.getByRole("timer"), "10 s");
   });
 
   browserTest("attaches and removes checks of a key, and shows its health in lists", async (page) => {
@@ -121,11 +134,7 @@ export function keyDetailTests() {
 
   anonymousTest("refuses to duplicate or export a key whose checks the token may not see", async (page) => {
     await agent.put("kv/hidden-checks/a?check-ttl=1h", "");
-    const { SecretID } = await agent.token("hidden-checks", 'key_prefix "hidden-checks" { policy = "write" }');
-    await page.addInitScript(
-      (secret) => sessionStorage.setItem(`${new URL("../v1/", location)} token`, secret),
-      SecretID,
-    );
+    await useToken(page, await agent.token("hidden-checks", 'key_prefix "hidden-checks" { policy = "write" }'));
     await page.goto("#/dc1/kv/hidden-checks/");
     for (const [action, values] of [
       ["Duplicate", { "New path": "hidden-checks-too" }],

@@ -1,9 +1,11 @@
 import assert from "node:assert/strict";
-import { mkdtemp, rename, rm, writeFile } from "node:fs/promises";
+import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { Agent, until } from "./support/agent.js";
 import { field, follow, gone, press, row, see, submit } from "./support/browser.js";
 import { agent, anonymousTest, browserTest, visit } from "./support/fixture.js";
+
+const QUICK_PROBES = 'gossip_lan { probe_interval = "500ms" probe_timeout = "250ms" suspicion_mult = 2 }';
 
 /** Answers the requests of a page for a path, for states that take a real cluster too long to reach. */
 async function answer(page, test, path, json) {
@@ -33,13 +35,11 @@ export function operatorTests() {
     const schedule = (name) =>
       `snapshot_agent { snapshot { interval = "10s" } local_storage { path = "${data}/${name}" } }`;
     // No interval is shorter. It passes once for both servers, while the client fails and is removed.
-    await server.start([...flags, "-dev", "-node=saving", "-hcl", schedule("saving")]);
-    await server.ready();
-    await failing.start([...flags, "-dev", "-node=failing", "-hcl", schedule("failing")]);
-    await client.start([...flags, "-node=lost", `-data-dir=${data}/client`, `-retry-join=${server.lanAddress}`]);
-    await failing.ready();
-    await rename(`${data}/failing`, `${data}/moved`);
     await writeFile(`${data}/failing`, "no directory");
+    await failing.start([...flags, "-dev", "-node=failing", "-hcl", schedule("failing")]);
+    await server.start([...flags, "-dev", "-node=saving", "-hcl", schedule("saving"), "-hcl", QUICK_PROBES]);
+    await server.ready();
+    await client.start([...flags, "-node=lost", `-data-dir=${data}/client`, `-retry-join=${server.lanAddress}`]);
     await client.ready();
     assert.equal((await client.json("internal/ui/snapshot-schedule")).Node, "saving");
     assert.equal((await client.json("internal/ui/agents")).length, 2);

@@ -67,6 +67,10 @@ export function browserTest(name, body, { anonymous = false } = {}) {
 
 export const anonymousTest = (name, body) => browserTest(name, body, { anonymous: true });
 
+/** Logs the tab of an anonymous test in, before it opens its first page. */
+export const useToken = (page, { SecretID }) =>
+  page.addInitScript(([key, secret]) => sessionStorage.setItem(key, secret), [`${proxy.url}/v1/ token`, SecretID]);
+
 /** Opens a route in dc1, and waits until the previous page is gone. */
 export async function visit(page, route) {
   const target = `#/dc1/${route}`;

@@ -104,6 +104,7 @@ export class Live {
     this.pause();
     if (!liveQueries.has(this)) return;
     this.#running = new AbortController();
+    this.#text = ""; // parsed again even if it is the same, because remaining times count from the response
     await this.#read(null, this.#running.signal);
   }
 

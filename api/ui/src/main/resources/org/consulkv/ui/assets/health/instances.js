@@ -18,6 +18,9 @@ const rankOf = (row) => STATES.indexOf(row.State);
 /** @param {Service} service */
 export const isSidecar = ({ Kind }) => Kind === "connect-proxy";
 
+/** The catalog ignores the case of names. @param {(string | undefined)[]} names */
+const keyOf = (...names) => JSON.stringify(names).toLowerCase();
+
 /**
  * Moves each sidecar into the row of its instance, for which its checks count. One without an instance keeps its row.
  * @param {Instance[]} instances
@@ -28,13 +31,13 @@ export function withSidecars(instances) {
   const rows = instances.map((instance) => ({ ...instance, Sidecars: [], State: "passing" }));
   const owners = Map.groupBy(
     rows.filter((row) => !isSidecar(row.Service)),
-    (row) => JSON.stringify([row.Node.Node, row.Service.Service]),
+    (row) => keyOf(row.Node.Node, row.Service.Service),
   );
   const remaining = [];
   for (const row of rows) {
     const { DestinationServiceName: name, DestinationServiceID: id } = row.Service.Proxy ?? {};
-    const candidates = isSidecar(row.Service) ? owners.get(JSON.stringify([row.Node.Node, name])) : [];
-    const served = candidates?.filter((candidate) => !id || candidate.Service.ID === id) ?? [];
+    const candidates = isSidecar(row.Service) ? owners.get(keyOf(row.Node.Node, name)) : [];
+    const served = candidates?.filter((candidate) => !id || keyOf(candidate.Service.ID) === keyOf(id)) ?? [];
     for (const owner of served) {
       owner.Sidecars.push(row.Service);
       owner.Checks = [...owner.Checks, ...row.Checks.filter((check) => check.ServiceID)];
