@@ -4,11 +4,10 @@ import { repeat } from "lit/directives/repeat.js";
 import { openDialog } from "../components/dialog.js";
 import { problem, valueOf } from "../components/widgets.js";
 import { ApiError, rule, send, write } from "../core/api.js";
-import { count } from "../core/format.js";
+import { count, shortDuration } from "../core/format.js";
 import { encodePath } from "../core/router.js";
 import { notify } from "../core/state.js";
 import { contentDiff } from "./diff.js";
-import { shortDuration } from "./expiry.js";
 import { Disclosures, changeTag } from "./history.js";
 import { displayName, parseWithFlags } from "./keys.js";
 
