@@ -80,6 +80,20 @@ export function historyTests() {
     await press(page, "Close");
   });
 
+  browserTest("warns that a rollback deletes a locked key and removes a TTL", async (page, test) => {
+    const { ID } = await agent.put("session/create", {});
+    test.after(() => Promise.all([agent.put(`session/destroy/${ID}`), agent.call("DELETE", "kv/held/?recurse")]));
+    await agent.put("kv/held/lease", "kept");
+    await agent.put("kv/held/lease?ttl=1h", "temporary");
+    await agent.put(`kv/held/leader?acquire=${ID}`, "me");
+    await visit(page, "kv/held/?tab=changes");
+    await see(page, "3 retained changes");
+    await press(row(page, "lease").first(), "Roll back to before");
+    await see(page.getByRole("dialog"), "1 key is locked");
+    await see(page.getByRole("dialog"), "loses its TTL of 1h");
+    await press(page, "Cancel");
+  });
+
   anonymousTest("shows the history to a reader, without rollback and the names of other tokens", async (page) => {
     await useToken(page, await agent.token("history-reader", 'key_prefix "shop/payments/" { policy = "read" }'));
     await page.goto("#/dc1/kv/shop/payments/config.json/edit?tab=history");

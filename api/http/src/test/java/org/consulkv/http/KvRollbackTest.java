@@ -71,6 +71,28 @@ class KvRollbackTest {
     assertThat(preview("p/?recurse&").path("Changes")).isEmpty();
   }
 
+  @Test
+  void showsTheEffectsOnLocksTtlsAndChecks() throws IOException {
+    send("PUT", "catalog/register", "{\"Node\":\"n\",\"Address\":\"10.0.0.1\"}");
+    String session =
+        new ObjectMapper()
+            .readTree(send("PUT", "session/create", "{\"Node\":\"n\",\"Checks\":[]}").text())
+            .path("ID")
+            .asText();
+    send("PUT", "kv-health/p/a", "{\"Checks\":[{\"Node\":\"n\",\"CheckID\":\"disk\"}]}");
+    good = api.index();
+    send("DELETE", "kv/p/a", "");
+    send("PUT", "kv/p/b?acquire=" + session, "");
+    send("PUT", "kv/p/c?ttl=2h", "temporary");
+
+    JsonNode preview = preview("p/?recurse&");
+    assertThat(preview.at("/Changes/0/RestoresChecks").asBoolean()).isTrue();
+    assertThat(preview.at("/Changes/1/Locked").asBoolean()).isTrue();
+    assertThat(preview.at("/Changes/2/OldTTL").asText()).isEqualTo("2h0m0s");
+    assertThat(preview.at("/Changes/2/TTL").isMissingNode()).isTrue();
+    assertThat(preview.path("Locked").asInt()).isEqualTo(1);
+  }
+
   @ParameterizedTest
   @CsvSource({
     "p/?recurse&, PUT, p/same, 409",

@@ -20,6 +20,7 @@ import org.consulkv.state.Snapshot;
 import org.consulkv.state.history.HistoryPoint;
 import org.consulkv.state.history.HistoryUnavailableException;
 import org.consulkv.state.history.RollbackPlan;
+import org.consulkv.state.kv.Binding;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.kv.KvQueries;
@@ -39,7 +40,10 @@ public record RollbackPreview(Key key, boolean recurse, HistoryPoint point)
       Bytes value,
       long oldFlags,
       long flags,
+      Duration oldTtl,
       Duration ttl,
+      boolean locked,
+      boolean restoresChecks,
       boolean valuesOmitted) {
     static final JsonMapping<Change> JSON =
         JsonMapping.of(Change.class)
@@ -49,7 +53,10 @@ public record RollbackPreview(Key key, boolean recurse, HistoryPoint point)
             .computed("Value", BASE64, Change::value)
             .computed("OldFlags", UNSIGNED, Change::oldFlags)
             .computed("Flags", UNSIGNED, Change::flags)
+            .field("OldTTL", OMIT_EMPTY)
             .field("TTL", OMIT_EMPTY)
+            .field("Locked", OMIT_EMPTY)
+            .field("RestoresChecks", OMIT_EMPTY)
             .field("ValuesOmitted", OMIT_EMPTY);
   }
 
@@ -57,13 +64,16 @@ public record RollbackPreview(Key key, boolean recurse, HistoryPoint point)
   ///
   /// @param at the index whose state is restored
   /// @param index that of the compared state
-  public record Result(long at, long index, int written, int deleted, List<Change> changes) {
+  /// @param locked the number of changed keys that a session has locked
+  public record Result(
+      long at, long index, int written, int deleted, int locked, List<Change> changes) {
     public static final JsonMapping<Result> JSON =
         JsonMapping.of(Result.class)
             .field("At")
             .field("Index")
             .field("Written")
             .field("Deleted")
+            .field("Locked")
             .field("Changes", Change.JSON.list());
   }
 
@@ -89,10 +99,16 @@ public record RollbackPreview(Key key, boolean recurse, HistoryPoint point)
     }
     return state.indexed(
         KvQueries.watch(state, context.watches(), key),
-        new Result(plan.index(), state.index(), plan.written(), plan.deleted(), first(plan)));
+        new Result(
+            plan.index(),
+            state.index(),
+            plan.written(),
+            plan.deleted(),
+            plan.locked(),
+            first(state, plan)));
   }
 
-  private static List<Change> first(RollbackPlan plan) {
+  private static List<Change> first(Snapshot state, RollbackPlan plan) {
     List<Change> changes = new ArrayList<>();
     long room = MAX_VALUE_BYTES;
     for (RollbackPlan.Step step : plan.steps().stream().limit(MAX_CHANGES).toList()) {
@@ -109,7 +125,10 @@ public record RollbackPreview(Key key, boolean recurse, HistoryPoint point)
               valueOf(fits ? past : null),
               current == null ? 0 : current.flags(),
               past == null ? 0 : past.flags(),
+              KvQueries.details(state, step.key()).ttl(),
               step.ttl(),
+              step.isLocked(),
+              step.binding() != null && !step.binding().equals(Binding.NONE),
               !fits));
     }
     return changes;

@@ -127,11 +127,7 @@ public final class HistoryApply {
       } else {
         writes.add(
             new ExtendedKvCommand.Write(
-                new KvCommand.Set(key, past.value(), past.flags()),
-                step.ttl(),
-                step.current() == null
-                    ? HistoryQueries.deletedBinding(txn, key, plan.index())
-                    : null));
+                new KvCommand.Set(key, past.value(), past.flags()), step.ttl(), step.binding()));
       }
     }
     deletions.forEach(deletion -> KvApply.apply(txn, deletion));

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.consulkv.state.StateView;
+import org.consulkv.state.kv.Binding;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvApply;
 import org.consulkv.state.kv.KvEntry;
@@ -23,7 +24,17 @@ public record RollbackPlan(long index, List<Step> steps) {
   /// @param current null if the key is created
   /// @param past null if the key is deleted
   /// @param ttl the one that the key gets; zero for none
-  public record Step(Key key, @Nullable KvEntry current, @Nullable KvEntry past, Duration ttl) {}
+  /// @param binding the checks of a key that is created; null for the others, which keep theirs
+  public record Step(
+      Key key,
+      @Nullable KvEntry current,
+      @Nullable KvEntry past,
+      Duration ttl,
+      @Nullable Binding binding) {
+    public boolean isLocked() {
+      return current != null && current.session().isPresent();
+    }
+  }
 
   public static RollbackPlan of(StateView view, Key scope, boolean recurse, HistoryPoint point) {
     long index = HistoryQueries.indexOf(view, point);
@@ -32,10 +43,12 @@ public record RollbackPlan(long index, List<Step> steps) {
       KvEntry past = HistoryQueries.get(view, key, index).orElse(null);
       KvEntry current = KvApply.entry(view, key).orElse(null);
       if (past == null && current != null) {
-        steps.add(new Step(key, current, null, Duration.ZERO));
+        steps.add(new Step(key, current, null, Duration.ZERO, null));
       } else if (past != null
           && (current == null || !current.hasContent(past.value(), past.flags()))) {
-        steps.add(new Step(key, current, past, HistoryQueries.replacedTtl(view, key, index)));
+        Duration ttl = HistoryQueries.replacedTtl(view, key, index);
+        Binding binding = current == null ? HistoryQueries.deletedBinding(view, key, index) : null;
+        steps.add(new Step(key, current, past, ttl, binding));
       }
     }
     return new RollbackPlan(index, steps);
@@ -55,6 +68,10 @@ public record RollbackPlan(long index, List<Step> steps) {
 
   public int deleted() {
     return (int) steps.stream().filter(step -> step.past() == null).count();
+  }
+
+  public int locked() {
+    return (int) steps.stream().filter(Step::isLocked).count();
   }
 
   public int written() {

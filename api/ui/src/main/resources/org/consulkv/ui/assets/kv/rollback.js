@@ -19,10 +19,13 @@ import { displayName, parseWithFlags } from "./keys.js";
  * @property {string | null} Value
  * @property {string} OldFlags
  * @property {string} Flags
+ * @property {string} [OldTTL]
  * @property {string} [TTL]
+ * @property {boolean} [Locked]
+ * @property {boolean} [RestoresChecks]
  * @property {boolean} [ValuesOmitted]
  */
-/** @typedef {{ At: number, Index: number, Written: number, Deleted: number, Changes: Step[] }} Preview */
+/** @typedef {{ At: number, Index: number, Written: number, Deleted: number, Locked: number, Changes: Step[] }} Preview */
 
 const VERBS = { created: "restore", updated: "change", deleted: "delete" };
 
@@ -111,7 +114,7 @@ function timeField(time, onChange) {
  * @param {string} folder
  * @param {Disclosures} disclosures
  */
-function steps({ At, Index, Written, Deleted, Changes }, folder, disclosures) {
+function steps({ At, Index, Written, Deleted, Locked, Changes }, folder, disclosures) {
   if (Changes.length === 0)
     return html`<p class="notice">Nothing to roll back: values and flags are as they were then.</p>`;
   /** @param {Step} step */
@@ -120,7 +123,7 @@ function steps({ At, Index, Written, Deleted, Changes }, folder, disclosures) {
   const item = (step) => {
     const summary = html`${changeTag(step.Change, VERBS[step.Change])}
     ${displayName(step.Key.slice(folder.length) || step.Key)}
-    ${step.TTL ? html`<span class="muted">· expires after ${shortDuration(step.TTL)}</span>` : nothing}`;
+    ${sideEffects(step).map((text) => html`<span class="muted">· ${text} </span>`)}`;
     return html`<li>${disclosures.line(idOf(step), summary, () => difference(step), Changes.length === 1)}</li>`;
   };
   const more = Written + Deleted - Changes.length;
@@ -129,11 +132,29 @@ function steps({ At, Index, Written, Deleted, Changes }, folder, disclosures) {
     <ul>
       ${repeat(Changes, idOf, item)} ${more > 0 ? html`<li class="muted">and ${count(more, "more key")}</li>` : nothing}
     </ul>
+    ${Locked > 0 ? lockWarning(Locked) : nothing}
     <p>
       <strong>This ${effects.filter(Boolean).join(" and ")}.</strong>
       <span class="muted">It is one atomic change.</span>
     </p>
   `;
+}
+
+/** @param {number} keys */
+const lockWarning = (keys) =>
+  html`<p class="notice warning">
+    ${count(keys, "key")} ${keys === 1 ? "is" : "are"} locked. A rollback ignores locks, and deleting a key ends its
+    lock.
+  </p>`;
+
+/** @param {Step} step */
+function sideEffects({ Change, OldTTL, TTL, Locked, RestoresChecks }) {
+  return [
+    Locked && "locked",
+    TTL && `expires after ${shortDuration(TTL)}`,
+    OldTTL && !TTL && Change === "updated" && `loses its TTL of ${shortDuration(OldTTL)}`,
+    RestoresChecks && "gets its checks back",
+  ].filter(Boolean);
 }
 
 /** @param {Step} step */
