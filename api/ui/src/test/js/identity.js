@@ -106,6 +106,19 @@ export function identityTests() {
     assert.equal((await stored("guest", "portal")).Action, "deny");
   });
 
+  browserTest("does not change the intention of web in place of that of default/web", async (page, test) => {
+    cleanUp(test, "lookalike");
+    const Sources = ["default/web", "web"].map((Name) => ({ Name, Action: "deny" }));
+    await agent.put("config", { Kind: "service-intentions", Name: "lookalike", Sources });
+    await visit(page, "intentions");
+    await press(page, "Edit default/web → lookalike");
+    await button(page, "Save").waitFor();
+    assert.equal(await button(page, "Delete…").count(), 0);
+    assert.ok(await button(page, "Save").isDisabled());
+    await see(page, "consul config write");
+    await press(page, "Cancel");
+  });
+
   anonymousTest("names the rule that a token lacks to change an intention", async (page) => {
     await useToken(page, await agent.token("intention-reader", 'service "checkout" { policy = "write" }'));
     await visit(page, "services/checkout?tab=connections");

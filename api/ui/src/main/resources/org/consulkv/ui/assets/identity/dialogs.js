@@ -123,8 +123,14 @@ export function openCreate(source = "", destination = "", action = "allow") {
 export function openEdit(intention) {
   const { ID, Meta, Permissions, SourceName, DestinationName } = intention;
   const { needs } = exact(intention);
+  // The API takes "default/web" for the service web, so a change would affect another intention.
+  const hasSlash = (SourceName + DestinationName).includes("/");
+  const refusal = () =>
+    hasSlash
+      ? html`<p class="muted">To change an intention with a slash in a name, use <code>consul config write</code>.</p>`
+      : readOnlyNote(needs);
   /** @param {FormDialog} dialog */
-  const isRefused = (dialog) => dialog.mayWrite("intention", DestinationName) === false;
+  const isRefused = (dialog) => hasSlash || dialog.mayWrite("intention", DestinationName) === false;
   openDialog({
     title: titleOf(intention),
     action: "Save",
@@ -139,7 +145,7 @@ export function openEdit(intention) {
         <fieldset class="stack" ?disabled=${isRefused(dialog)}>
           ${actionFields(intention.Action ?? "", intention)}
         </fieldset>
-        ${isRefused(dialog) ? readOnlyNote(needs) : remove}
+        ${isRefused(dialog) ? refusal() : remove}
       `;
     },
     async submit(form) {
