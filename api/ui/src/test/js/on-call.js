@@ -81,6 +81,20 @@ export function onCallTests() {
     assert.match(await lane.getByRole("img").getAttribute("aria-label"), /^critical until/);
   });
 
+  browserTest("offers neither a shortened output to copy nor a shortened address as a link", async (page, test) => {
+    test.after(() => agent.put("catalog/deregister", { Node: "wordy" }));
+    const Output = `${"start ".repeat(200)}MIDDLE${" end".repeat(200)}`;
+    const Notes = `https://example.com/whole ${"a".repeat(470)} https://example.com/cut ${"b ".repeat(400)}`;
+    const Check = { Name: "Log", ServiceID: "wordy", Status: "critical", Output, Notes };
+    await agent.put("catalog/register", { Node: "wordy", Address: "10.0.9.2", Service: { Service: "wordy" }, Check });
+    await visit(page, "services?search=wordy");
+    await row(page, "wordy").locator("summary").click();
+    assert.equal(await row(page, "wordy").getByRole("button").count(), 0);
+    assert.deepEqual(await page.locator(".notes a").allInnerTexts(), ["https://example.com/whole"]);
+    await follow(page, "Show the whole output");
+    await see(page, "MIDDLE");
+  });
+
   browserTest("lists a failing sidecar with its service", async (page, test) => {
     const Proxy = { DestinationServiceName: "meshed", DestinationServiceID: "meshed" };
     for (const ServiceID of ["meshed", "envoy"]) {

@@ -1,5 +1,6 @@
 package org.consulkv.server.overview;
 
+import static org.consulkv.server.json.FieldOption.OMIT_EMPTY;
 import static org.consulkv.server.json.FieldOption.OMIT_NULL;
 import static org.consulkv.server.json.JsonTypes.FLAG;
 import static org.consulkv.server.json.JsonTypes.INT32;
@@ -94,6 +95,11 @@ public final class HealthSummary {
           .field("ServiceID", "check.serviceId")
           .field("Notes", "check.notes", EXCERPT)
           .field("Output", "check.output", EXCERPT)
+          .computed(
+              "OutputShortened",
+              FLAG,
+              it -> it.check().output().length() > OUTPUT_CHARS,
+              OMIT_EMPTY)
           .computed("Since", TIME, it -> StatusHistoryJson.time(it.sinceMillis()), OMIT_NULL);
 
   private static final JsonMapping<Change> CHANGE =

@@ -70,7 +70,7 @@ class HealthSummaryTest {
     register(1, Service.of("n", "a", "a", 1), Check.CRITICAL, "start" + "x".repeat(3000) + "cause");
 
     assertThat(summary(Authorizer.UNRESTRICTED))
-        .containsPattern("\"startx{507}…x{507}cause\",\"Since");
+        .containsPattern("\"startx{507}…x{507}cause\",\"OutputShortened\":true,\"Since");
   }
 
   @Test

@@ -4,7 +4,9 @@ import { copyButton } from "../components/copy.js";
 import { icon } from "../components/icons.js";
 import { elapsed } from "../components/widgets.js";
 import { count, number } from "../core/format.js";
+import { link } from "../core/router.js";
 import { statusOf, worstFirst } from "./health.js";
+import { instanceLink } from "./links.js";
 
 /** @import { Check, Failure } from "./types.js" */
 
@@ -45,30 +47,45 @@ export function shortened(text) {
 const joined = (text) => text.trim().replace(/\s+/g, " ");
 
 /**
- * Text in which web addresses are links.
+ * Text in which web addresses are links, except one that the summary has cut.
  * @param {string} text
  */
 const withLinks = (text) =>
   text
     .split(WEB_ADDRESS)
-    .map((part, at) => (at % 2 ? html`<a href=${part} target="_blank" rel="noopener noreferrer">${part}</a>` : part));
+    .map((part, at) =>
+      at % 2 && !part.includes("…")
+        ? html`<a href=${part} target="_blank" rel="noopener noreferrer">${part}</a>`
+        : part,
+    );
 
 /** @param {Check} check */
 export const notes = ({ Notes }) => (Notes.trim() ? html`<p class="notes">${withLinks(Notes.trim())}</p>` : nothing);
 
 /**
  * The output as one line. If that is not all of it, it opens to the whole text.
- * @param {{ Output: string }} check
+ * @param {Failure} check
  */
-export function output({ Output }) {
+export function output(check) {
+  const { Output, OutputShortened } = check;
   const text = Output.trim();
   const line = shortened(text);
   if (text === "") return nothing;
-  if (line === text) return html`<pre class="output">${text}</pre>`;
+  if (line === text && !OutputShortened) return html`<pre class="output">${text}</pre>`;
   return html`<details class="output">
     <summary>${line}</summary>
-    ${wholeOutput(Output)}
+    ${OutputShortened ? outputEnds(check) : wholeOutput(Output)}
   </details>`;
+}
+
+/**
+ * The summary has only the ends of a long output. A copy of them would pass for the whole.
+ * @param {Failure} check
+ */
+function outputEnds({ Output, Node, ServiceName, ServiceID }) {
+  const page = ServiceID ? instanceLink(ServiceName, Node, ServiceID) : `${link("nodes", Node)}?tab=checks`;
+  return html`<div class="whole-output"><pre tabindex="0">${Output.trim()}</pre></div>
+    <a href=${page}>Show the whole output</a>`;
 }
 
 /**

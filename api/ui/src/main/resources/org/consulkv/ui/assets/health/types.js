@@ -14,7 +14,7 @@
  * @property {string} [ServiceID]
  */
 
-/** @typedef {Check & { Since?: string }} Failure */
+/** @typedef {Check & { Since?: string, OutputShortened?: boolean }} Failure */
 
 /** @typedef {Record<string, string> | null} Meta */
 /** @typedef {{ ID: string, Node: string, Address: string, Meta: Meta }} Node */
