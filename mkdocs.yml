@@ -58,6 +58,7 @@ nav:
       - Configuration: reference/configuration.md
       - Metrics: reference/metrics.md
       - Compatibility with Consul: reference/compatibility.md
+      - Additions in Consul's releases: reference/consul-releases.md
       - OpenAPI: reference/openapi.md
       - Glossary: reference/glossary.md
   - Internals:
