@@ -18,7 +18,8 @@ import org.junit.jupiter.api.Test;
 class TestTiersTest {
   private static final Pattern TEST =
       Pattern.compile("@(Test|ParameterizedTest|SeededTest|RepeatedTest|TestFactory)\\b");
-  private static final Pattern TIER = Pattern.compile("@(ProcessTier|FaultTier|Benchmark)\\b");
+  private static final Pattern TIER =
+      Pattern.compile("@(ProcessTier|ProgramTier|FaultTier|Benchmark)\\b");
   private static final Pattern FAULT_TIER = Pattern.compile("@(FaultTier|LongFaultsOnly)\\b");
   private static final Pattern SKIPS =
       Pattern.compile(
@@ -61,6 +62,17 @@ class TestTiersTest {
         .isEmpty();
   }
 
+  /// `tests/run programs` builds only `app` and the modules below it.
+  @Test
+  void theProgramTierFindsAllItsTests() {
+    assertThat(SOURCES)
+        .filteredOn(source -> source.text().contains("@ProgramTier"))
+        .filteredOn(source -> source.module().matches(".*\\b(tests|sdk)/[a-z]+"))
+        .map(Source::name)
+        .as("tests of programs that no tier runs")
+        .isEmpty();
+  }
+
   /// `mvn verify` does not build that module, so a unit test in it would never run.
   @Test
   void allInteropTestsAreInTheProcessTier() {
@@ -85,7 +97,7 @@ class TestTiersTest {
     assertThat(starting)
         .filteredOn(test -> !test.contains(TIER) && !test.name().equals("DistributionSmokeIT"))
         .map(Source::name)
-        .as("tests that need @ProcessTier or @FaultTier")
+        .as("tests that need @ProcessTier, @ProgramTier or @FaultTier")
         .isEmpty();
   }
 
