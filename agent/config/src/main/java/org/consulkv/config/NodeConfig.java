@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.FoldedName;
+import org.consulkv.state.catalog.Locality;
 
 /// Identity of the node.
 ///
@@ -24,6 +25,7 @@ public record NodeConfig(
     String primaryDatacenter,
     String domain,
     Map<String, String> meta,
+    Locality locality,
     boolean disableHostNodeId,
     boolean disableCoordinates) {
 
@@ -62,6 +64,7 @@ public record NodeConfig(
             "primary_datacenter", values.optionalText("primary_datacenter").orElse(datacenter)),
         domain.endsWith(".") ? domain : domain + ".",
         validMeta(values.map("node_meta")),
+        new Locality(values.text("locality.region"), values.text("locality.zone")),
         values.flag("disable_host_node_id"),
         values.flag("disable_coordinates"));
   }

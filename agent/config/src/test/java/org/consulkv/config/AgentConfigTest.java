@@ -17,6 +17,7 @@ import org.consulkv.config.AgentConfig.SessionConfig;
 import org.consulkv.config.RaftConfig.SnapshotSchedule;
 import org.consulkv.config.definition.Definitions;
 import org.consulkv.state.autopilot.AutopilotConfig;
+import org.consulkv.state.catalog.Locality;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,7 +30,16 @@ class AgentConfigTest {
     AgentConfig config = new ConfigFiles(folder).check("x.hcl", "");
     assertThat(config.node())
         .isEqualTo(
-            new NodeConfig("n", Optional.empty(), "dc1", "dc1", "consul.", Map.of(), true, false));
+            new NodeConfig(
+                "n",
+                Optional.empty(),
+                "dc1",
+                "dc1",
+                "consul.",
+                Map.of(),
+                Locality.NONE,
+                true,
+                false));
     assertThat(config.role()).isEqualTo(new RoleConfig(false, false, false, 0, false));
     assertThat(config.addresses())
         .isEqualTo(

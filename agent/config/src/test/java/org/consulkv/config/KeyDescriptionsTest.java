@@ -27,6 +27,9 @@ class KeyDescriptionsTest {
           "audit.sink", "audit { sink \"main\" { path = \"audit.json\" %s } }",
           "check", "check { %s }",
           "service", "service { name = \"web\" %s }",
+          "service.ports",
+              "service { name = \"web\" ports = [{ name = \"a\" port = 1 default = true }, { name ="
+                  + " \"b\" port = 2 %s }] }",
           "watches", "watches = [{ type = \"nodes\" %s }]");
 
   private enum Role {

@@ -21,6 +21,7 @@ final class NodeRegistration {
         config.node().datacenter(),
         taggedAddresses(config),
         nodeMeta(config),
+        config.node().locality(),
         0,
         0);
   }
@@ -36,10 +37,11 @@ final class NodeRegistration {
     return tagged;
   }
 
-  /// The node's metadata: what the user configured, and the network segment.
+  /// The node's metadata: what the user configured, the network segment and the version.
   static Map<String, String> nodeMeta(AgentConfig config) {
     Map<String, String> meta = new TreeMap<>(config.node().meta());
     meta.put("consul-network-segment", "");
+    meta.put("consul-version", Version.NUMBER);
     return meta;
   }
 

@@ -137,7 +137,7 @@ class AgentServiceRoutesTest {
         .isEqualTo(
             "Request decode failed: json: unknown field \"Colour\"; expected Address, Check,"
                 + " Checks, Connect, EnableTagOverride, ID, Kind, Locality, Meta, Name, Port,"
-                + " Proxy, SocketPath, TaggedAddresses, Tags, Token or Weights");
+                + " Ports, Proxy, SocketPath, TaggedAddresses, Tags, Token or Weights");
     assertThat(
             put(REGISTER, "{\"Name\":\"p\",\"Connect\":{\"SidecarService\":{\"ID\":\"x\"}}}")
                 .text())

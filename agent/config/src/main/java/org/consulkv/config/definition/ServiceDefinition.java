@@ -41,7 +41,7 @@ public record ServiceDefinition(
       List<CheckDefinition> checks,
       Optional<Sidecar> sidecar,
       Optional<String> fieldError) {
-    Service service = complete(definition);
+    Service service = complete(definition.withDefaultPort());
     List<CheckDefinition> named = new ArrayList<>();
     for (int i = 0; i < checks.size(); i++) {
       named.add(complete(checks.get(i), service, checks.size() > 1 ? ":" + (i + 1) : ""));

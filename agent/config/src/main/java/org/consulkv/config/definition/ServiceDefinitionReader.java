@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.consulkv.checks.CheckDefinition;
 import org.consulkv.server.catalog.CatalogJson;
+import org.consulkv.server.catalog.RegistrationValidator;
 import org.consulkv.server.json.FieldSource;
 import org.consulkv.server.json.JsonDecodeException;
 import org.consulkv.server.json.JsonMapping;
@@ -27,6 +28,7 @@ public final class ServiceDefinitionReader {
               alias("tagged_addresses"),
               readBy(ServiceDefinitionReader::addresses))
           .change("Weights", readBy(ServiceDefinitionReader::weights))
+          .change("SocketPath", alias("socket_path"))
           .change("EnableTagOverride", alias("enable_tag_override"))
           .accepts("Token", "Check", "Checks");
 
@@ -63,10 +65,13 @@ public final class ServiceDefinitionReader {
             : sidecars(fields).isEmpty()
                 ? fieldError(fields)
                 : Optional.of("A SidecarService cannot have a nested SidecarService");
-    return new Sidecar(service, fields.text("Token"), checks(fields), fieldError);
+    return new Sidecar(service.withDefaultPort(), fields.text("Token"), checks(fields), fieldError);
   }
 
   private static Optional<String> fieldError(FieldSource fields) throws JsonDecodeException {
+    if (fields.int32("Port") != 0 && !fields.objects("Ports").isEmpty()) {
+      return Optional.of(RegistrationValidator.PORT_AND_PORTS);
+    }
     for (FieldSource check : checkFields(fields)) {
       if (CheckJson.hasInvalidStatus(check)) {
         return Optional.of("Status for checks must 'passing', 'warning', 'critical'");

@@ -31,6 +31,7 @@ final class ServiceValidator {
         () -> meta(service.meta() == null ? Map.of() : service.meta()),
         () -> MeshValidator.problem(service),
         () -> RegistrationValidator.tagsProblem(service),
+        () -> RegistrationValidator.portsProblem(service),
         () -> checks(definition),
         () -> sidecar(definition));
   }

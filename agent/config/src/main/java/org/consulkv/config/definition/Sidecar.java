@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.consulkv.base.text.AddressFormat;
 import org.consulkv.checks.CheckDefinition;
+import org.consulkv.state.catalog.Locality;
 import org.consulkv.state.catalog.MeshSettings;
 import org.consulkv.state.catalog.Proxy;
 import org.consulkv.state.catalog.ProxyBuilder;
@@ -50,6 +51,7 @@ public record Sidecar(
   /// @param port the port that it listens on
   public ServiceDefinition toDefinition(ServiceDefinition parent, int port) {
     Service parentService = parent.service();
+    boolean inheritsAddress = service.address().isEmpty() && service.socketPath().isEmpty();
     Service completed =
         service.toBuilder()
             .id(idFor(parentService.id()))
@@ -57,6 +59,11 @@ public record Sidecar(
             .kind(Service.PROXY)
             .tags(isEmpty(service.tags()) ? parentService.tags() : service.tags())
             .meta(isEmpty(service.meta()) ? parentService.meta() : service.meta())
+            .address(inheritsAddress ? parentService.address() : service.address())
+            .locality(
+                service.locality().equals(Locality.NONE)
+                    ? parentService.locality()
+                    : service.locality())
             .port(port)
             .mesh(new MeshSettings(service.mesh().connectNative(), proxy(parentService)))
             .build();

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.consulkv.config.NodeConfig;
 import org.consulkv.ports.SystemRandomSource;
+import org.consulkv.state.catalog.Locality;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -55,6 +56,6 @@ class NodeIdTest {
   }
 
   private static NodeConfig config(Optional<String> id) {
-    return new NodeConfig("n", id, "dc1", "dc1", "consul.", Map.of(), true, false);
+    return new NodeConfig("n", id, "dc1", "dc1", "consul.", Map.of(), Locality.NONE, true, false);
   }
 }

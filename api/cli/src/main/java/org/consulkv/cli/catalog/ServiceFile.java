@@ -145,7 +145,7 @@ final class ServiceFile {
             case "Weights" -> value instanceof JsonObject weights ? weights(weights) : value;
             case "TaggedAddresses" -> convertValues(value);
             case "SidecarService" -> value instanceof JsonObject sidecar ? asInApi(sidecar) : value;
-            case "Upstreams", "Paths" -> convert(value == null ? null : asList(value));
+            case "Upstreams", "Paths", "Ports" -> convert(value == null ? null : asList(value));
             default -> convert(value);
           });
     }

@@ -2,9 +2,11 @@ package org.consulkv.dns.lookup;
 
 import java.net.Inet4Address;
 import java.net.InetAddress;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import org.consulkv.base.text.FoldedName;
 import org.consulkv.config.address.IpAddresses;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
@@ -48,6 +50,25 @@ final class AddressSelector {
             .filter(port -> port != 0)
             .orElse(service.port())
         : service.port();
+  }
+
+  /// The instance as seen by clients of a named port; empty if it has none of that name. The ports
+  /// of tagged addresses apply only to the default port.
+  static Optional<Service> atPort(Service service, String name) {
+    return service.ports().stream()
+        .filter(named -> FoldedName.same(named.name(), name))
+        .findFirst()
+        .map(named -> named.isDefault() ? service : withPort(service, named.port()));
+  }
+
+  private static Service withPort(Service service, int port) {
+    Map<String, Service.Address> tagged = new HashMap<>();
+    if (service.taggedAddresses() != null) {
+      service
+          .taggedAddresses()
+          .forEach((tag, at) -> tagged.put(tag, new Service.Address(at.address(), port)));
+    }
+    return service.toBuilder().port(port).taggedAddresses(tagged).build();
   }
 
   private static String own(Service service, int type, boolean otherDatacenter) {

@@ -3,6 +3,7 @@ package org.consulkv.dns.lookup;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -12,6 +13,7 @@ import org.consulkv.dns.lookup.Answer.RecordGroup;
 import org.consulkv.dns.lookup.ParsedName.Apex;
 import org.consulkv.dns.lookup.ParsedName.OfAddress;
 import org.consulkv.dns.lookup.ParsedName.OfConnect;
+import org.consulkv.dns.lookup.ParsedName.OfIngress;
 import org.consulkv.dns.lookup.ParsedName.OfNode;
 import org.consulkv.dns.lookup.ParsedName.OfQuery;
 import org.consulkv.dns.lookup.ParsedName.OfService;
@@ -74,7 +76,7 @@ public final class Lookup {
     return zone.contains(question.name())
         && !isAboutZone(question.type())
         && ParsedName.of(zone.labels(question.name()), question.type())
-            instanceof OfService(var _, var _, var datacenter)
+            instanceof OfService(var _, var _, var _, var datacenter)
         && !isElsewhere(datacenter);
   }
 
@@ -90,8 +92,9 @@ public final class Lookup {
     Optional<String> asked =
         switch (ParsedName.of(zone.labels(question.name()), question.type())) {
           case OfNode(var _, var datacenter) -> datacenter;
-          case OfService(var _, var _, var datacenter) -> datacenter;
+          case OfService(var _, var _, var _, var datacenter) -> datacenter;
           case OfConnect(var _, var datacenter) -> datacenter;
+          case OfIngress(var _, var datacenter) -> datacenter;
           case OfQuery(var _, var datacenter) -> datacenter;
           case Apex _, Unknown _, OfAddress _ -> Optional.empty();
         };
@@ -134,23 +137,30 @@ public final class Lookup {
     return switch (subject) {
       case Apex _, Unknown _ -> missing();
       case OfNode(var _, var datacenter) when isElsewhere(datacenter) -> missing();
-      case OfService(var _, var _, var datacenter) when isElsewhere(datacenter) -> missing();
+      case OfService(var _, var _, var _, var datacenter) when isElsewhere(datacenter) -> missing();
       case OfConnect(var _, var datacenter) when isElsewhere(datacenter) -> missing();
+      case OfIngress(var _, var datacenter) when isElsewhere(datacenter) -> missing();
       case OfQuery(var _, var datacenter) when isElsewhere(datacenter) -> missing();
       case OfNode(var name, var _) ->
           catalogReader
               .node(name)
               .map(node -> new NodeAnswers(zone, aliases).answer(node, question))
               .orElseGet(this::missing);
-      case OfService(var service, var tag, var _) ->
+      case OfService(var service, var tag, var port, var _) ->
           instances.answer(
-              usable(catalogReader.health(service), tag),
+              atPort(usable(catalogReader.health(service), tag), port),
               question,
               zone.serviceTtl(service),
               Order.ANY);
       case OfConnect(var service, var _) ->
           instances.answer(
               usable(catalogReader.connectHealth(service), Optional.empty()),
+              question,
+              zone.serviceTtl(service),
+              Order.ANY);
+      case OfIngress(var service, var _) ->
+          instances.answer(
+              usable(catalogReader.ingressHealth(service), Optional.empty()),
               question,
               zone.serviceTtl(service),
               Order.ANY);
@@ -173,6 +183,19 @@ public final class Lookup {
         .filter(instance -> tag.isEmpty() || hasTag(instance.service(), tag.get()))
         .filter(instance -> InstanceAnswers.isUsable(instance, onlyPassing))
         .toList();
+  }
+
+  /// The instances that have a port of this name, with it as their port; all if no port is named.
+  private static List<Health> atPort(List<Health> instances, Optional<String> port) {
+    if (port.isEmpty()) {
+      return instances;
+    }
+    List<Health> selected = new ArrayList<>();
+    for (Health one : instances) {
+      AddressSelector.atPort(one.service(), port.get())
+          .ifPresent(service -> selected.add(new Health(one.node(), service, one.checks())));
+    }
+    return selected;
   }
 
   private static boolean hasTag(Service service, String tag) {

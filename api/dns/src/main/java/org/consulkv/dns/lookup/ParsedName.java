@@ -1,6 +1,8 @@
 package org.consulkv.dns.lookup;
 
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.xbill.DNS.Type;
 
@@ -13,11 +15,17 @@ sealed interface ParsedName {
   record OfNode(String node, Optional<String> datacenter) implements ParsedName {}
 
   /// `web.service.consul`, `primary.web.service.consul`, or `_web._primary.service.consul`.
-  record OfService(String service, Optional<String> tag, Optional<String> datacenter)
+  ///
+  /// @param port the name of a port, as in `web.service.http.port.consul`
+  record OfService(
+      String service, Optional<String> tag, Optional<String> port, Optional<String> datacenter)
       implements ParsedName {}
 
   /// `web.connect.consul`: the instances through which the service mesh reaches a service.
   record OfConnect(String service, Optional<String> datacenter) implements ParsedName {}
+
+  /// `web.ingress.consul`: the ingress gateways in front of a service.
+  record OfIngress(String service, Optional<String> datacenter) implements ParsedName {}
 
   /// `nearest-web.query.consul`.
   record OfQuery(String nameOrId, Optional<String> datacenter) implements ParsedName {}
@@ -36,19 +44,55 @@ sealed interface ParsedName {
     if (labels.isEmpty()) {
       return new Apex();
     }
+    // Pairs such as `http.port` and `dc1.dc` follow the subject, in any order.
+    Map<String, String> pairs = new HashMap<>();
+    List<String> rest = labels;
+    while (endsWithPair(rest)) {
+      if (pairs.put(rest.getLast(), rest.get(rest.size() - 2)) != null) {
+        return UNKNOWN;
+      }
+      rest = rest.subList(0, rest.size() - 2);
+    }
+    int word = lastWord(rest);
+    boolean implied = word < 0 && type == Type.SRV && startsAsRfc2782(rest);
+    if (word < 1 && !implied) {
+      return UNKNOWN;
+    }
+    List<String> after = rest.subList(implied ? 2 : word + 1, rest.size());
+    if (after.size() > (pairs.containsKey("dc") ? 0 : 1)
+        || !pairs.getOrDefault("ns", "default").equals("default")
+        || !pairs.getOrDefault("ap", "default").equals("default")) {
+      return UNKNOWN;
+    }
+    Optional<String> datacenter =
+        Optional.ofNullable(after.isEmpty() ? pairs.get("dc") : after.getFirst());
+    Optional<String> port = Optional.ofNullable(pairs.get("port"));
+    if (implied || rest.get(word).equals("service")) {
+      return service(rest.subList(0, implied ? 2 : word), port, datacenter);
+    }
+    return port.isPresent() ? UNKNOWN : about(rest.get(word), rest.subList(0, word), datacenter);
+  }
+
+  /// In `web.service.dc`, the last label is the name of a datacenter and does not end a pair.
+  private static boolean endsWithPair(List<String> labels) {
+    if (labels.size() < 4) {
+      return false;
+    }
+    List<String> before = labels.subList(0, labels.size() - 2);
+    return switch (labels.getLast()) {
+      case "dc", "port", "ns", "ap" ->
+          lastWord(before) > 0 || (startsAsRfc2782(before) && lastWord(labels) < 0);
+      default -> false;
+    };
+  }
+
+  /// The position of the last label that says what the name is about; -1 if there is none.
+  private static int lastWord(List<String> labels) {
     int word = labels.size() - 1;
     while (word >= 0 && !isWord(labels.get(word))) {
       word--;
     }
-    if (word < 0) {
-      return type == Type.SRV ? withoutWord(labels) : UNKNOWN;
-    }
-    List<String> after = labels.subList(word + 1, labels.size());
-    boolean one = after.size() <= 1 || (after.size() == 2 && after.get(1).equals("dc"));
-    if (word == 0 || !one) {
-      return UNKNOWN;
-    }
-    return about(labels.get(word), labels.subList(0, word), after.stream().findFirst());
+    return word;
   }
 
   private static boolean isWord(String label) {
@@ -61,26 +105,29 @@ sealed interface ParsedName {
   private static ParsedName about(String word, List<String> before, Optional<String> datacenter) {
     return switch (word) {
       case "node" -> new OfNode(String.join(".", before), datacenter);
-      case "service" -> service(before, datacenter);
       case "query" -> new OfQuery(query(before), datacenter);
       case "addr" -> before.size() == 1 ? new OfAddress(before.getFirst()) : UNKNOWN;
       case "connect" -> before.size() == 1 ? new OfConnect(before.getFirst(), datacenter) : UNKNOWN;
-      default -> UNKNOWN; // `ingress` and `virtual` are not supported.
+      case "ingress" -> before.size() == 1 ? new OfIngress(before.getFirst(), datacenter) : UNKNOWN;
+      default -> UNKNOWN; // Only Envoy can route the addresses of `virtual`.
     };
   }
 
-  private static ParsedName service(List<String> before, Optional<String> datacenter) {
+  private static ParsedName service(
+      List<String> before, Optional<String> port, Optional<String> datacenter) {
     if (isRfc2782(before)) {
       String tag = before.get(1).substring(1);
       return new OfService(
           before.getFirst().substring(1),
           Optional.of(tag).filter(text -> !text.equals("tcp")),
+          port,
           datacenter);
     }
     List<String> tag = before.subList(0, before.size() - 1);
     return new OfService(
         before.getLast(),
         tag.isEmpty() ? Optional.empty() : Optional.of(String.join(".", tag)),
+        port,
         datacenter);
   }
 
@@ -90,12 +137,8 @@ sealed interface ParsedName {
         : String.join(".", before);
   }
 
-  /// `_web._tcp.consul` and `_web._tcp.dc1.consul`.
-  private static ParsedName withoutWord(List<String> labels) {
-    if (labels.size() > 3 || labels.size() < 2 || !isRfc2782(labels.subList(0, 2))) {
-      return UNKNOWN;
-    }
-    return service(labels.subList(0, 2), labels.stream().skip(2).findFirst());
+  private static boolean startsAsRfc2782(List<String> labels) {
+    return labels.size() >= 2 && isRfc2782(labels.subList(0, 2));
   }
 
   /// Whether the labels are a service and a protocol, such as `_web._tcp`.

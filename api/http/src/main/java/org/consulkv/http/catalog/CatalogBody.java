@@ -35,7 +35,11 @@ public final class CatalogBody {
   public static Service service(@Nullable FieldSource fields, String node)
       throws JsonDecodeException {
     Service service = SERVICE.read(orEmpty(fields));
-    return service.toBuilder().node(node).id(or(service.id(), service.name())).build();
+    return service.toBuilder()
+        .node(node)
+        .id(or(service.id(), service.name()))
+        .build()
+        .withDefaultPort();
   }
 
   /// @param fields null for an empty check

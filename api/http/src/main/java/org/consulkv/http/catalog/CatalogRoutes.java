@@ -130,8 +130,12 @@ public final class CatalogRoutes {
   private void services(ApiCall call) {
     ReadOptions options = reading.options(call);
     Map<String, String> meta = CatalogParameters.nodeMeta(call.query());
+    String filter = call.query().first("filter");
     CatalogRead<Map<String, SortedSet<String>>> read =
-        meta.isEmpty() ? new CatalogReads.Services() : new CatalogReads.ServicesOfNodes(meta);
+        meta.isEmpty() && filter.isEmpty()
+            ? new CatalogReads.Services()
+            : new CatalogReads.SelectedServices(
+                meta, Filter.parse(filter, CatalogSelectors.INSTANCE));
     reading.answer(call, reading.cached(call, options, read), read, SERVICES);
   }
 

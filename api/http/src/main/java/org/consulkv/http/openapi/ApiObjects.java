@@ -53,6 +53,8 @@ final class ApiObjects {
     add("ServiceSettings", ServiceDefinitionReader.SERVICE);
     add("ServiceAddress", CatalogJson.ADDRESS);
     add("Weights", CatalogJson.WEIGHTS);
+    add("NamedPort", CatalogJson.NAMED_PORT);
+    add("Locality", CatalogJson.LOCALITY);
     add("Proxy", ProxyJson.PROXY);
     add("Upstream", ProxyJson.UPSTREAM);
     add("Check", CatalogJson.CHECK, HealthDetails.DetailedCheck.JSON);

@@ -15,6 +15,7 @@ import java.time.Duration;
 import org.consulkv.server.json.JsonMapping;
 import org.consulkv.server.json.JsonType;
 import org.consulkv.state.catalog.Check;
+import org.consulkv.state.catalog.Locality;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Proxy;
 import org.consulkv.state.catalog.Service;
@@ -26,6 +27,15 @@ public final class CatalogJson {
   private static final JsonType<Long> GO_DURATION =
       DURATION.as(Duration::ofNanos, Duration::toNanos);
 
+  public static final JsonMapping<Locality> LOCALITY =
+      JsonMapping.of(Locality.class).field("Region").field("Zone");
+
+  public static final JsonMapping<Service.NamedPort> NAMED_PORT =
+      JsonMapping.of(Service.NamedPort.class)
+          .field("Name")
+          .field("Port")
+          .field("Default", "isDefault");
+
   public static final JsonMapping<Node> NODE =
       JsonMapping.of(Node.class)
           .field("ID")
@@ -34,6 +44,7 @@ public final class CatalogJson {
           .field("Datacenter")
           .field("TaggedAddresses", NULLABLE)
           .field("Meta", NULLABLE)
+          .field("Locality", LOCALITY, orElse(Locality.NONE), OMIT_EMPTY, AFTER_CONSUL_1_10)
           .field("CreateIndex", NO_FILTER, OUTPUT_ONLY)
           .field("ModifyIndex", UNSIGNED, NO_FILTER);
 
@@ -64,14 +75,15 @@ public final class CatalogJson {
           .field("TaggedAddresses", ADDRESS.map(), NULLABLE, OMIT_EMPTY)
           .field("Meta", NULLABLE)
           .field("Port", OMIT_EMPTY)
+          .field("Ports", NAMED_PORT.list(), OMIT_EMPTY, AFTER_CONSUL_1_10)
           .field("SocketPath", OMIT_EMPTY)
           .field("Weights", WEIGHTS, orElse(Service.Weights.EQUAL))
           .field("EnableTagOverride")
           .field("Proxy", "mesh.proxy", ProxyJson.PROXY, orElse(Proxy.NONE))
           .group("Connect", CONNECT)
+          .field("Locality", LOCALITY, orElse(Locality.NONE), OMIT_EMPTY, AFTER_CONSUL_1_10)
           .field("CreateIndex", NO_FILTER, OUTPUT_ONLY)
-          .field("ModifyIndex", UNSIGNED, NO_FILTER)
-          .accepts("Locality");
+          .field("ModifyIndex", UNSIGNED, NO_FILTER);
 
   /// A service as most reads return it.
   public static final JsonMapping<Service> SERVICE = STORED_SERVICE.change("Tags", NULL_AS_EMPTY);

@@ -9,6 +9,7 @@ import org.consulkv.server.operation.ReadContext;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.catalog.CatalogTables;
+import org.consulkv.state.configentry.ConfigTable;
 import org.consulkv.state.query.QueryTable;
 
 /// Several reads of one state that depend on each other, such as those for a DNS question with
@@ -49,12 +50,12 @@ public record CatalogLookup<T>(Function<CatalogReader, T> lookup) implements Rea
     @Override
     public Indexed<Long> evaluate(ReadContext context) {
       Snapshot state = context.snapshot();
-      return new Indexed<>(
-          Math.max(
-              Math.max(
-                  state.lastIndex(CatalogTables.NODES), state.lastIndex(CatalogTables.SERVICES)),
-              Math.max(state.lastIndex(CatalogTables.CHECKS), state.lastIndex(QueryTable.TABLE))),
-          state.restoreIndex());
+      long index =
+          Math.max(state.lastIndex(CatalogTables.NODES), state.lastIndex(CatalogTables.SERVICES));
+      index = Math.max(index, state.lastIndex(CatalogTables.CHECKS));
+      index = Math.max(index, state.lastIndex(QueryTable.TABLE));
+      index = Math.max(index, state.lastIndex(ConfigTable.TABLE));
+      return new Indexed<>(index, state.restoreIndex());
     }
   }
 }

@@ -13,6 +13,8 @@ import org.consulkv.state.catalog.CatalogQueries.Health;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
+import org.consulkv.state.configentry.ConfigTable;
+import org.consulkv.state.configentry.GatewayQueries;
 import org.consulkv.state.radix.TreeScan;
 import org.consulkv.state.radix.WatchSet;
 
@@ -88,6 +90,13 @@ public final class CatalogReader {
   public List<Health> connectHealth(String service) {
     List<Health> proxies = readable(CatalogQueries.connectHealth(snapshot, watches, service));
     return caller.allows(Resource.SERVICE, Access.READ, service) ? proxies : List.of();
+  }
+
+  /// The instances of the ingress gateways in front of a service.
+  public List<Health> ingressHealth(String service) {
+    seen(snapshot.lastIndex(ConfigTable.TABLE));
+    List<Health> gateways = readable(GatewayQueries.ingressHealth(snapshot, watches, service));
+    return caller.allows(Resource.SERVICE, Access.READ, service) ? gateways : List.of();
   }
 
   private List<Health> readable(Indexed<List<Health>> found) {

@@ -1,5 +1,6 @@
 package org.consulkv.server.catalog;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -89,29 +90,41 @@ public final class CatalogReads {
     }
   }
 
-  /// The services on nodes with some metadata. The result does not name the nodes, so those that
-  /// the caller may not read are skipped here. Otherwise it could guess their metadata.
-  public record ServicesOfNodes(Map<String, String> meta)
+  /// The services that have a selected instance, with the tags of those instances. The result does
+  /// not name the nodes, so a caller could guess what it may not read. Of an instance on a hidden
+  /// node, the selection therefore sees only the name and the tags.
+  ///
+  /// @param meta key-value pairs that the node must have
+  public record SelectedServices(Map<String, String> meta, Filter<Instance> selection)
       implements CatalogRead<Map<String, SortedSet<String>>> {
+    private static final Node HIDDEN = new Node("", "", "", "", null, null, 0, 0);
+
     @Override
     public Indexed<Map<String, SortedSet<String>>> evaluate(ReadContext context) {
       Snapshot snapshot = context.snapshot();
       WatchSet watches = context.watches();
       Authorizer caller = context.authorizer();
-      long index =
-          Math.max(
-              CatalogQueries.services(snapshot, watches).index(),
-              ListOptions.watchNodeMeta(snapshot, watches, meta));
-      Map<String, SortedSet<String>> services = new TreeMap<>();
-      for (Node node : CatalogQueries.nodes(snapshot, watches).value()) {
-        if (ListOptions.hasAll(node, meta) && CatalogPermissions.mayRead(caller, node)) {
-          CatalogQueries.node(snapshot, watches, node.name()).value().stream()
+      Indexed<List<Node>> nodes = CatalogQueries.nodes(snapshot, watches);
+      long index = Math.max(CatalogQueries.services(snapshot, watches).index(), nodes.index());
+      List<Instance> visible = new ArrayList<>();
+      for (Node node : nodes.value()) {
+        boolean readable = CatalogPermissions.mayRead(caller, node);
+        if (ListOptions.hasAll(readable ? node : HIDDEN, meta)) {
+          CatalogQueries.node(snapshot, WatchSet.NONE, node.name()).value().stream()
               .flatMap(found -> found.services().stream())
               .filter(service -> CatalogPermissions.mayRead(caller, service))
-              .forEach(service -> add(services, service));
+              .map(service -> readable ? new Instance(node, service) : onHiddenNode(service))
+              .forEach(visible::add);
         }
       }
+      Map<String, SortedSet<String>> services = new TreeMap<>();
+      selection.of(visible).forEach(instance -> add(services, instance.service()));
       return new Indexed<>(index, services);
+    }
+
+    private static Instance onHiddenNode(Service service) {
+      return new Instance(
+          HIDDEN, Service.of("", "", service.name(), 0).toBuilder().tags(service.tags()).build());
     }
 
     @Override

@@ -2,9 +2,11 @@ package org.consulkv.server.catalog;
 
 import static org.consulkv.server.error.ApiException.refused;
 
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.FoldedName;
@@ -20,11 +22,14 @@ import org.consulkv.state.catalog.Service;
 /// Validates registrations and adds default values.
 public final class RegistrationValidator {
   private static final int MAX_WEIGHT = 65_535;
+  private static final int MAX_PORT = 65_535;
 
   /// Limits for the name and tags of a service, which are stored again with each of its checks.
   private static final int MAX_TAGS = 1_024;
 
   private static final int MAX_NAME_AND_TAG_CHARACTERS = 65_536;
+
+  public static final String PORT_AND_PORTS = "Port and Ports cannot both be set";
 
   private RegistrationValidator() {}
 
@@ -160,13 +165,39 @@ public final class RegistrationValidator {
         : Optional.empty();
   }
 
-  /// @throws ApiException if the service's tags, metadata or mesh configuration is invalid
+  /// Returns the error for invalid named ports. `Port` may repeat the default one, as reads do.
+  public static Optional<String> portsProblem(Service service) {
+    if (service.ports().size() > Service.MAX_PORTS) {
+      return Optional.of("Ports: a service may have at most " + Service.MAX_PORTS + " ports");
+    }
+    Set<FoldedName> names = new HashSet<>();
+    int defaults = 0;
+    for (Service.NamedPort named : service.ports()) {
+      if (named.name().isBlank() || !names.add(FoldedName.of(named.name()))) {
+        return Optional.of("Ports: each port needs a name of its own");
+      }
+      if (named.port() < 1 || named.port() > MAX_PORT) {
+        return Optional.of("Ports: each port needs a number from 1 to " + MAX_PORT);
+      }
+      if (named.isDefault()
+          && ++defaults == 1
+          && named.port() != service.withDefaultPort().port()) {
+        return Optional.of(PORT_AND_PORTS);
+      }
+    }
+    return names.isEmpty() || defaults == 1
+        ? Optional.empty()
+        : Optional.of("Ports: exactly one port must be the default");
+  }
+
+  /// @throws ApiException if the service's tags, ports, metadata or mesh configuration is invalid
   public static void requireService(Service service) {
     MeshValidator.problem(service)
         .ifPresent(problem -> {
           throw refused(problem);
         });
     tagsProblem(service)
+        .or(() -> portsProblem(service))
         .ifPresent(problem -> {
           throw new ApiException(ErrorKind.BAD_REQUEST, problem);
         });

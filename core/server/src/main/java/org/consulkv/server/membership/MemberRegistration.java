@@ -13,6 +13,7 @@ import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.CatalogTables.NodeScopedId;
 import org.consulkv.state.catalog.Check;
+import org.consulkv.state.catalog.Locality;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
 import org.consulkv.state.radix.WatchSet;
@@ -134,6 +135,7 @@ final class MemberRegistration {
             ? known.taggedAddresses()
             : member.taggedAddresses(),
         member.meta() == null && known != null ? known.meta() : member.meta(),
+        known == null ? Locality.NONE : known.locality(),
         known == null ? 0 : known.createIndex(),
         known == null ? 0 : known.modifyIndex());
   }

@@ -30,7 +30,8 @@ final class CatalogRecords {
     in.ignore("LocallyRegisteredAsSidecar");
     return MappedRecords.read(CatalogJson.SERVICE, in, "ID", "Service").toBuilder()
         .node(node)
-        .build();
+        .build()
+        .withDefaultPort();
   }
 
   static RecordBuilder write(Service service) {

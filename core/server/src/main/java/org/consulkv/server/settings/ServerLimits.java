@@ -14,7 +14,7 @@ import org.consulkv.state.history.HistoryRetention;
 public record ServerLimits(
     int parked, int held, int lockDelays, int txnOperations, Optional<HistoryRetention> history) {
   public static final ServerLimits DEFAULT =
-      new ServerLimits(1_000_000, 10_000, 100_000, 64, Optional.empty());
+      new ServerLimits(1_000_000, 10_000, 100_000, 128, Optional.empty());
 
   public ServerLimits withKv(int maxTxnOperations, Optional<HistoryRetention> retention) {
     return new ServerLimits(parked, held, lockDelays, maxTxnOperations, retention);

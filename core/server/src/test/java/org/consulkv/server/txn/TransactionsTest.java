@@ -31,11 +31,11 @@ class TransactionsTest {
   private final Transactions transactions = node.server.transactions();
 
   @Test
-  void transactionMayHave64OperationsAndNoMore() {
-    assertThat(transactions.check(new TxnCommand(Collections.nCopies(64, set("a")))).operations())
-        .hasSize(64);
-    assertThatThrownBy(() -> transactions.check(new TxnCommand(Collections.nCopies(65, set("a")))))
-        .hasMessage("Transaction contains too many operations (65 > 64)")
+  void transactionMayHave128OperationsAndNoMore() {
+    assertThat(transactions.check(new TxnCommand(Collections.nCopies(128, set("a")))).operations())
+        .hasSize(128);
+    assertThatThrownBy(() -> transactions.check(new TxnCommand(Collections.nCopies(129, set("a")))))
+        .hasMessage("Transaction contains too many operations (129 > 128)")
         .isInstanceOfSatisfying(
             ApiException.class,
             refused -> assertThat(refused.kind()).isEqualTo(ErrorKind.TOO_LARGE));

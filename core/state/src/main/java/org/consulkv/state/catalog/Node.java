@@ -1,6 +1,7 @@
 package org.consulkv.state.catalog;
 
 import java.util.Map;
+import java.util.Objects;
 import org.consulkv.state.ImmutableCopies;
 import org.jspecify.annotations.Nullable;
 
@@ -17,22 +18,50 @@ public record Node(
     String datacenter,
     @Nullable Map<String, String> taggedAddresses,
     @Nullable Map<String, String> meta,
+    Locality locality,
     long createIndex,
     long modifyIndex) {
   public Node {
     taggedAddresses = ImmutableCopies.ordered(taggedAddresses);
     meta = ImmutableCopies.ordered(meta);
+    // Most nodes share this instance.
+    locality = Objects.equals(locality, Locality.NONE) ? Locality.NONE : locality;
+  }
+
+  /// A node without a locality.
+  public Node(
+      String id,
+      String name,
+      String address,
+      String datacenter,
+      @Nullable Map<String, String> taggedAddresses,
+      @Nullable Map<String, String> meta,
+      long createIndex,
+      long modifyIndex) {
+    this(
+        id,
+        name,
+        address,
+        datacenter,
+        taggedAddresses,
+        meta,
+        Locality.NONE,
+        createIndex,
+        modifyIndex);
   }
 
   public Node withAddress(String other) {
-    return new Node(id, name, other, datacenter, taggedAddresses, meta, createIndex, modifyIndex);
+    return new Node(
+        id, name, other, datacenter, taggedAddresses, meta, locality, createIndex, modifyIndex);
   }
 
   public Node withDatacenter(String other) {
-    return new Node(id, name, address, other, taggedAddresses, meta, createIndex, modifyIndex);
+    return new Node(
+        id, name, address, other, taggedAddresses, meta, locality, createIndex, modifyIndex);
   }
 
   public Node withIndexes(long created, long modified) {
-    return new Node(id, name, address, datacenter, taggedAddresses, meta, created, modified);
+    return new Node(
+        id, name, address, datacenter, taggedAddresses, meta, locality, created, modified);
   }
 }

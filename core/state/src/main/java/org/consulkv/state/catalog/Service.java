@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// @param tags null if not given
 /// @param taggedAddresses null if not given
 /// @param meta null if not given
+/// @param port the default one of `ports`, if there are any
 /// @param mesh its settings for the service mesh
 public record Service(
     String node,
@@ -28,10 +29,12 @@ public record Service(
     @Nullable Map<String, Address> taggedAddresses,
     @Nullable Map<String, String> meta,
     int port,
+    List<NamedPort> ports,
     String socketPath,
     Weights weights,
     boolean enableTagOverride,
     MeshSettings mesh,
+    Locality locality,
     long createIndex,
     long modifyIndex) {
 
@@ -42,8 +45,15 @@ public record Service(
   public static final String TERMINATING_GATEWAY = "terminating-gateway";
   public static final String MESH_GATEWAY = "mesh-gateway";
 
+  public static final int MAX_PORTS = 1_024;
+
   /// Where a service accepts connections.
   public record Address(String address, int port) {}
+
+  /// One of several ports of an instance.
+  ///
+  /// @param isDefault whether clients that name no port get this one
+  public record NamedPort(String name, int port, boolean isDefault) {}
 
   /// Weights in DNS answers, by the status of the checks.
   public record Weights(int passing, int warning) {
@@ -54,7 +64,9 @@ public record Service(
     tags = ImmutableCopies.copy(tags);
     taggedAddresses = ImmutableCopies.ordered(taggedAddresses);
     meta = ImmutableCopies.ordered(meta);
+    ports = List.copyOf(ports);
     // Most services share these instances.
+    locality = Objects.equals(locality, Locality.NONE) ? Locality.NONE : locality;
     weights = Objects.equals(weights, Weights.EQUAL) ? Weights.EQUAL : weights;
     mesh = Objects.equals(mesh, MeshSettings.NONE) ? MeshSettings.NONE : mesh;
   }
@@ -88,6 +100,16 @@ public record Service(
     return toBuilder().id(newId).build();
   }
 
+  /// Takes a missing port from the default one of the named ports, for clients that know only one.
+  public Service withDefaultPort() {
+    for (NamedPort named : ports) {
+      if (port == 0 && named.isDefault()) {
+        return toBuilder().port(named.port()).build();
+      }
+    }
+    return this;
+  }
+
   public Service withMesh(MeshSettings newMesh) {
     return toBuilder().mesh(newMesh).build();
   }
@@ -118,6 +140,8 @@ public record Service(
     private @Nullable Map<String, Address> taggedAddresses;
     private @Nullable Map<String, String> meta;
     private int port;
+    private List<NamedPort> ports = List.of();
+    private Locality locality = Locality.NONE;
     private String socketPath = "";
     private Weights weights = Weights.EQUAL;
     private boolean enableTagOverride;
@@ -137,6 +161,8 @@ public record Service(
       taggedAddresses = from.taggedAddresses();
       meta = from.meta();
       port = from.port();
+      ports = from.ports();
+      locality = from.locality();
       socketPath = from.socketPath();
       weights = from.weights();
       enableTagOverride = from.enableTagOverride();
@@ -190,6 +216,16 @@ public record Service(
       return this;
     }
 
+    public Builder ports(List<NamedPort> value) {
+      ports = value;
+      return this;
+    }
+
+    public Builder locality(Locality value) {
+      locality = value;
+      return this;
+    }
+
     public Builder socketPath(String value) {
       socketPath = value;
       return this;
@@ -227,10 +263,12 @@ public record Service(
           taggedAddresses,
           meta,
           port,
+          ports,
           socketPath,
           weights,
           enableTagOverride,
           mesh,
+          locality,
           createIndex,
           modifyIndex);
     }

@@ -13,7 +13,7 @@ import { decodeBase64, parseWithFlags, stringifyWithFlags } from "./keys.js";
 /** @typedef {{ from: string, to: string, move: boolean, adoption: CheckAdoption }} Transfer */
 /** @typedef {{ signal: AbortSignal, advance: (keys: number) => void }} Progress */
 
-/** Below the default limits of a transaction: 64 operations and 512 kB. */
+/** Below the default limits of a transaction: 128 operations and 512 kB. */
 const MAX_OPERATIONS = 64;
 const MAX_CHARS = 256 * 1024;
 
