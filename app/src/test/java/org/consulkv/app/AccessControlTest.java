@@ -28,7 +28,7 @@ class AccessControlTest {
   private static final String ACL =
       " acl { enabled = true default_policy = \"deny\" token_ttl = \"1s\" tokens { %s } }";
 
-  private static final String DENIED = "403 Permission denied";
+  private static final String DENIED = "403 Permission denied: ";
 
   @TempDir Path folder;
 
@@ -93,11 +93,16 @@ class AccessControlTest {
     for (TestAgent agent : cluster.agents()) {
       assertThat(agent.put("/v1/kv/web/a?token=" + WEB, "1")).isEqualTo("200 true");
       assertThat(agent.get("/v1/kv/web/a?raw&token=" + WEB)).isEqualTo("200 1");
-      assertThat(agent.put("/v1/kv/db?token=" + WEB, "1")).isEqualTo(DENIED);
-      assertThat(agent.put("/v1/kv/web/a", "1")).isEqualTo(DENIED);
+      assertThat(agent.put("/v1/kv/db?token=" + WEB, "1"))
+          .matches(
+              DENIED
+                  + "token with AccessorID '[-0-9a-f]{36}' lacks permission 'key:write' on \"db\"");
+      assertThat(agent.put("/v1/kv/web/a", "1"))
+          .isEqualTo(DENIED + "anonymous token lacks permission 'key:write' on \"web/a\"");
       assertThat(agent.get("/v1/kv/web/a?token=" + UNKNOWN)).isEqualTo("403 ACL not found");
       assertThat(agent.get("/v1/agent/self?token=" + UNKNOWN)).isEqualTo("403 ACL not found");
-      assertThat(agent.get("/v1/agent/self")).isEqualTo(DENIED);
+      assertThat(agent.get("/v1/agent/self"))
+          .startsWith(DENIED + "anonymous token lacks permission 'agent:read' on ");
       assertThat(agent.get("/v1/agent/self?token=" + ROOT)).startsWith("200");
       assertThat(agent.get("/v1/agent/self?token=" + WEB))
           .startsWith(agent == client ? "200" : DENIED);

@@ -190,7 +190,7 @@ class AclReplicationTest {
     assertThat(write(replica, token)).isEqualTo("200 true");
     assertThat(write(primary, token)).isEqualTo(NOT_FOUND);
     assertThat(replica.put(path(token) + AS_ROOT, "{\"Local\":true}")).startsWith("200");
-    assertThat(write(replica, token)).isEqualTo("403 Permission denied");
+    assertThat(write(replica, token)).startsWith("403 Permission denied: token");
     assertThat(replica.answer("DELETE", path(token) + AS_ROOT, "")).isEqualTo("200 true");
     assertThat(write(replica, token)).isEqualTo(NOT_FOUND);
     assertThat(createToken(client, true)).startsWith("500 Local tokens are disabled");

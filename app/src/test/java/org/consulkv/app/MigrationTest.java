@@ -138,14 +138,16 @@ class MigrationTest {
     return status + " " + out.toString(UTF_8);
   }
 
-  /// The elements of an answer, without the agent's own node and the recorded token that has
-  /// expired since.
+  /// The elements of an answer, without the agent's own node, the recorded token that has expired
+  /// since, and the built-in policy that the leader adds to the recorded ones.
   private static List<JsonNode> elements(String answer) throws IOException {
     JsonNode json = JSON.readTree(answer);
     List<JsonNode> elements = new ArrayList<>();
     (json.isArray() ? json : List.of(json)).forEach(elements::add);
-    elements.removeIf(
-        one -> one.path("Node").asText().equals("new-1") || one.has("ExpirationTime"));
+    elements.removeIf(one ->
+        one.path("Node").asText().equals("new-1")
+            || one.has("ExpirationTime")
+            || one.path("Name").asText().equals("builtin/global-read-only"));
     return elements;
   }
 

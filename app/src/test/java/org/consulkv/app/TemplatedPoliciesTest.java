@@ -175,6 +175,19 @@ class TemplatedPoliciesTest {
   }
 
   @Test
+  void setsEachTokenOfTheAgent() {
+    for (String type : List.of("dns", "agent", "replication", "config_file_service_registration")) {
+      assertThat(acl("set-agent-token " + type + " root")).contains("set successfully");
+    }
+  }
+
+  @Test
+  void findsBuiltInPoliciesByTheirNamesAsIds() {
+    assertThat(acl("policy read -id=builtin/global-read-only")).contains("acl = \"read\"");
+    assertThat(acl("policy read -id=0000")).contains("acl = \"write\"");
+  }
+
+  @Test
   void clonesAndDeletesByAccessorId() {
     String token = token("-service-identity=original");
     assertThat(acl("token clone " + token)).contains("original");

@@ -132,7 +132,8 @@ class AclRoutesTest {
     String body = method.equals("PUT") ? "{}" : "";
     Answer anonymous = send("", method, path, body);
     assertThat(anonymous.status()).isEqualTo(403);
-    assertThat(anonymous.text()).isEqualTo("Permission denied");
+    assertThat(anonymous.text())
+        .matches("Permission denied: .*token lacks permission 'acl:(read|write)'");
     Answer unknown = send(NOBODY, method, path, body);
     assertThat(unknown.status()).isEqualTo(403);
     assertThat(unknown.text()).isEqualTo("ACL not found");

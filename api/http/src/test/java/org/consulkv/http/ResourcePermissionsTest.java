@@ -288,6 +288,79 @@ class ResourcePermissionsTest {
         .contains(asked + " is already in use");
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          key:a:read | PUT kv/a | x | 'key:write' on "a"
+          key:a:write | DELETE kv/a?recurse | `` | 'key:write' on "a" and all names with this prefix
+          key:a:read | GET acl/tokens | `` | 'acl:read'
+          key:a:read | PUT catalog/register | {'Node':'x','Address':'a'} | 'node:write' on "x"
+          key:a:read | GET connect/intentions/match?by=source&name=s | `` | 'intention:read' on "s"
+          """)
+  void namesTheMissingPermission(String rules, String request, String body, String missing) {
+    assertThat(send(token(rules), request, body).text())
+        .startsWith("Permission denied: token with AccessorID '")
+        .endsWith("' lacks permission " + missing);
+  }
+
+  @Test
+  void namesAStoredResourceOnlyToCallersThatMayReadIt() {
+    manage(
+        "PUT catalog/register",
+        "{'Node':'vault','Address':'a','Service':{'ID':'id7','Service':'payroll'}}");
+    String replace = "{'Node':'vault','SkipNodeUpdate':true,'Service':{'ID':'id7','Service':'w'}}";
+    assertThat(send(token("service:w:write"), "PUT catalog/register", replace).text())
+        .endsWith("lacks permission 'service:write'");
+    String reader = token("service:w:write service:payroll:read");
+    assertThat(send(reader, "PUT catalog/register", replace).text())
+        .endsWith("lacks permission 'service:write' on \"payroll\"");
+
+    String outsider = token("service:w:write");
+    assertThat(
+            send(outsider, "PUT catalog/deregister", "{'Node':'vault','ServiceID':'id7'}").text())
+        .isEqualTo(
+            send(outsider, "PUT catalog/deregister", "{'Node':'vault','ServiceID':'no'}").text());
+    manage("PUT catalog/deregister", "{'Node':'vault'}");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "GET acl/token/ID, ACL not found",
+    "GET acl/token/ID?expanded=true, ACL not found",
+    "GET acl/policy/ID, Requested policy does not exist: ACL not found",
+    "GET acl/policy/name/no/such, Requested policy does not exist: ACL not found",
+    "DELETE acl/token/ID, Cannot find token to delete",
+    "DELETE acl/policy/ID, Cannot find policy to delete",
+    "DELETE acl/role/ID, Cannot find role to delete"
+  })
+  void reportsAMissingEntryOnlyToPermittedCallers(String pattern, String text) {
+    String request = pattern.replace("ID", "8b2e5c7a-1111-2222-3333-444455556666");
+    RawClient.Answer answer = send(RunningApi.MANAGEMENT, request, "");
+    assertThat(answer.status() + " " + answer.text()).isEqualTo("404 " + text);
+    assertThat(send("", request, "").status()).isEqualTo(403);
+  }
+
+  @Test
+  void findsAPolicyByANameWithASlash() {
+    assertThat(manage("GET acl/policy/name/builtin/global-read-only", ""))
+        .contains("00000000-0000-0000-0000-000000000002");
+    assertThat(manage("GET acl/policy/name/builtin%2Fglobal-read-only", "")).contains("keyring");
+  }
+
+  @Test
+  void listsTokensByTheServiceOfATemplatedPolicy() {
+    String grant =
+        "'TemplatedPolicies':[{'TemplateName':'builtin/%s','TemplateVariables':{'Name':'t'}}]}";
+    manage("PUT acl/token", "{'Description':'of the service'," + grant.replace("%s", "service"));
+    manage("PUT acl/token", "{'Description':'of the node'," + grant.replace("%s", "node"));
+    assertThat(manage("GET acl/tokens?servicename=t", ""))
+        .contains("of the service")
+        .doesNotContain("of the node");
+  }
+
   /// @param rules like `service:web:read`, separated by spaces
   private static String token(String rules) {
     return API.token(rules.replaceAll("(\\w+):(\\S*):(\\w+)", "$1 \"$2\" { policy = \"$3\" }"));

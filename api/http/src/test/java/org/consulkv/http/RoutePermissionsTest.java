@@ -316,6 +316,9 @@ class RoutePermissionsTest {
     Answer answer = send(one, token);
     if (!STREAMS.contains(one.route.path())) {
       assertThat(answer.text()).contains(message);
+      if (answer.text().contains("Permission denied")) {
+        assertThat(answer.text()).containsPattern("Permission denied: .*[a-z]:(read|list|write)");
+      }
     }
     assertThat(answer.status()).isEqualTo(statusOfRefusal(one, message));
     assertThat(tokens()).isEqualTo(tokens);
@@ -469,7 +472,9 @@ class RoutePermissionsTest {
                     path + (path.equals("/v1/config/") ? "service-defaults/" : "") + UNKNOWN,
                     "",
                     "");
-            assertThat(missing.status() + missing.text().replace(UNKNOWN, "x"))
+            assertThat(
+                    missing.status()
+                        + missing.text().replace(UNKNOWN, path.equals("/v1/config/") ? "web" : "x"))
                 .isEqualTo(existing.status() + existing.text());
           }
         });

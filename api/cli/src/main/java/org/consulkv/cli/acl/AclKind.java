@@ -1,5 +1,6 @@
 package org.consulkv.cli.acl;
 
+import java.util.Map;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.PercentEncoding;
@@ -18,6 +19,10 @@ enum AclKind {
 
   private static final int ID_LENGTH = 36;
   private static final String ANONYMOUS_ID = "00000000-0000-0000-0000-000000000002";
+  private static final String MANAGEMENT_ID = "00000000-0000-0000-0000-000000000001";
+  private static final String READ_ONLY_ID = "00000000-0000-0000-0000-000000000002";
+  private static final Map<String, String> BUILT_IN_POLICIES =
+      Map.of("global-management", MANAGEMENT_ID, "builtin/global-read-only", READ_ONLY_ID);
 
   private final String label;
   private final String title;
@@ -78,13 +83,17 @@ enum AclKind {
     if (this == TOKEN && start.equals("anonymous")) {
       return ANONYMOUS_ID;
     }
+    if (this == POLICY && BUILT_IN_POLICIES.containsKey(start)) {
+      return BUILT_IN_POLICIES.get(start);
+    }
     if (start.length() >= ID_LENGTH || this == AUTH_METHOD) {
       return start;
     }
     String found = "";
     for (JsonObject entry : all(client)) {
       String id = entry.text(idField);
-      if (id.startsWith(start)) {
+      // Each prefix of the read-only policy's ID is also one of global-management, and means that.
+      if (id.startsWith(start) && !(this == POLICY && id.equals(READ_ONLY_ID))) {
         if (!found.isEmpty()) {
           throw unknownId("Partial " + label + " ID is not unique");
         }
@@ -122,7 +131,7 @@ enum AclKind {
   /// Returns the stored entry.
   JsonObject read(Client client, String id) {
     Response response = client.get(path(id)).send();
-    if (response.status() == 404) {
+    if (response.status() == 404 && this != TOKEN && this != POLICY) {
       response.close();
       String by = this == AUTH_METHOD ? "name" : "ID";
       throw new CommandError(title + " not found with " + by + " \"" + id + '"');

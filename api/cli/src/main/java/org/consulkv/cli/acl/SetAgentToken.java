@@ -29,6 +29,7 @@ public final class SetAgentToken extends ClientCommand {
 
           agent        for the agent's own requests, such as registering its node
           default      for HTTP and DNS requests that have no token
+          dns          for DNS questions, instead of default
           recovery     gives access to this agent even while servers are unreachable
           master       another name for recovery
           replication  for servers that copy data from the primary datacenter
@@ -56,7 +57,7 @@ public final class SetAgentToken extends ClientCommand {
     String type = arguments.getFirst();
     String path =
         switch (type) {
-          case "default", "agent", "replication", "config_file_service_registration" -> type;
+          case "default", "agent", "dns", "replication", "config_file_service_registration" -> type;
           case "master" -> "agent_master";
           case "recovery" -> "agent_recovery";
           default -> "";

@@ -77,18 +77,23 @@ final class ClusterComparison {
               Kind.of(
                   "token",
                   "AccessorID",
-                  "Policies Roles ServiceIdentities NodeIdentities Local ModifyIndex")),
+                  "Policies Roles ServiceIdentities NodeIdentities TemplatedPolicies Local"
+                      + " ModifyIndex")),
           Map.entry("/v1/acl/policies", Kind.of("policy", "ID", "Name Datacenters Hash")),
           Map.entry(
               "/v1/acl/roles",
-              Kind.of("role", "ID", "Name Policies ServiceIdentities NodeIdentities ModifyIndex")),
+              Kind.of(
+                  "role",
+                  "ID",
+                  "Name Policies ServiceIdentities NodeIdentities TemplatedPolicies ModifyIndex")),
           Map.entry("/v1/acl/auth-methods", Kind.of("auth method", "Name", "Type ModifyIndex")),
           Map.entry(
               "/v1/acl/binding-rules",
-              Kind.of("binding rule", "ID", "AuthMethod Selector BindType BindName")));
+              Kind.of("binding rule", "ID", "AuthMethod Selector BindType BindName BindVars")));
 
-  /// Each release has its own rules for this policy.
-  private static final String GLOBAL_MANAGEMENT = "00000000-0000-0000-0000-000000000001";
+  /// Each release has its own rules for these policies, and old ones lack the second.
+  private static final Set<String> BUILT_IN_POLICIES =
+      Set.of("00000000-0000-0000-0000-000000000001", "00000000-0000-0000-0000-000000000002");
 
   private final Client source;
   private final Client target;
@@ -184,7 +189,7 @@ final class ClusterComparison {
     return members.contains(entry.text("Node"))
         || entry.text("CheckID").equals("serfHealth")
         || !entry.text("Session").isEmpty()
-        || entry.text("ID").equals(GLOBAL_MANAGEMENT);
+        || BUILT_IN_POLICIES.contains(entry.text("ID"));
   }
 
   /// Both clusters list keys in the order of their bytes.

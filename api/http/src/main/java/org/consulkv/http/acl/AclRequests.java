@@ -12,7 +12,6 @@ import org.consulkv.http.listener.Response;
 import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.server.access.Access;
 import org.consulkv.server.access.Resource;
-import org.consulkv.server.acl.AclResolver;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
 import org.consulkv.server.json.Json;
@@ -32,12 +31,21 @@ final class AclRequests {
 
   /// The response with one entry.
   ///
-  /// @param missingStatus 404 without a body, or 403 with the message for an unknown secret
-  record Entry<T>(JsonMapping<T> mapping, int missingStatus)
+  /// @param missingText the body if the entry does not exist
+  record Entry<T>(JsonMapping<T> mapping, int missingStatus, String missingText)
       implements ResponseFormat<Optional<T>> {
+    Entry(JsonMapping<T> mapping, String missingText) {
+      this(mapping, 404, missingText);
+    }
+
     @Override
     public int status(Optional<T> found) {
       return found.isPresent() ? 200 : missingStatus;
+    }
+
+    @Override
+    public boolean hasBody(Optional<T> found) {
+      return found.isPresent() || !missingText.isEmpty();
     }
 
     @Override
@@ -55,7 +63,7 @@ final class AclRequests {
       if (found.isPresent()) {
         Json.write(out, pretty, json -> mapping.write(json, found.get()));
       } else {
-        out.write(AclResolver.NOT_FOUND.getBytes(UTF_8));
+        out.write(missingText.getBytes(UTF_8));
       }
     }
   }

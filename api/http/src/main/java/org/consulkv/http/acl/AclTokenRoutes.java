@@ -14,6 +14,7 @@ import org.consulkv.http.call.Routes;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.server.acl.AclJson;
+import org.consulkv.server.acl.AclResolver;
 import org.consulkv.server.acl.NewToken;
 import org.consulkv.server.acl.TokenReads;
 import org.consulkv.server.acl.TokenReads.AgentPolicy;
@@ -27,7 +28,9 @@ record AclTokenRoutes(ReadHandler reading, AgentPolicy agent) {
   private static final String LOOKUP =
       "Failed acl token lookup by accessor: failed acl token lookup";
   private static final String CLONE = "/clone";
-  private static final Entry<TokenView> TOKEN = new Entry<>(AclJson.TOKEN, 403);
+  private static final Entry<TokenView> TOKEN = new Entry<>(AclJson.TOKEN, AclResolver.NOT_FOUND);
+  private static final Entry<TokenView> OWN_TOKEN =
+      new Entry<>(AclJson.TOKEN, 403, AclResolver.NOT_FOUND);
   private static final ResponseFormat<List<TokenView>> TOKENS =
       ResponseFormat.list(AclJson.TOKEN::write);
 
@@ -40,7 +43,7 @@ record AclTokenRoutes(ReadHandler reading, AgentPolicy agent) {
     Route.Endpoint delete =
         call -> AclRequests.delete(call, new TokenWrites.Delete(pathId(call, "token")));
     Route.Endpoint readOwn =
-        call -> reading.answerOwnToken(call, new TokenReads.Own(call.effectiveToken()), TOKEN);
+        call -> reading.answerOwnToken(call, new TokenReads.Own(call.effectiveToken()), OWN_TOKEN);
     routes.at("/v1/acl/token").on("PUT", Guard.ACL_WRITE, create);
     routes
         .at("/v1/acl/token/")
@@ -84,7 +87,9 @@ record AclTokenRoutes(ReadHandler reading, AgentPolicy agent) {
     AclId accessor = pathId(call, "token");
     if (call.query().has("expanded")) {
       reading.answer(
-          call, new TokenReads.Expand(accessor, agent), new Entry<>(AclJson.EXPANDED_TOKEN, 403));
+          call,
+          new TokenReads.Expand(accessor, agent),
+          new Entry<>(AclJson.EXPANDED_TOKEN, AclResolver.NOT_FOUND));
     } else {
       reading.answer(call, new TokenReads.Get(accessor), TOKEN);
     }

@@ -24,10 +24,10 @@ import org.consulkv.state.acl.BindingRule;
 /// `/v1/acl/auth-method`, `/v1/acl/auth-methods`, `/v1/acl/binding-rule` and
 /// `/v1/acl/binding-rules`.
 record AuthMethodRoutes(ReadHandler reading) {
-  private static final Entry<AuthMethod> METHOD = new Entry<>(AclJson.AUTH_METHOD, 404);
+  private static final Entry<AuthMethod> METHOD = new Entry<>(AclJson.AUTH_METHOD, "");
   private static final ResponseFormat<List<AuthMethod>> METHODS =
       ResponseFormat.list(AclJson.LISTED_AUTH_METHOD::write);
-  private static final Entry<BindingRule> RULE = new Entry<>(AclJson.BINDING_RULE, 404);
+  private static final Entry<BindingRule> RULE = new Entry<>(AclJson.BINDING_RULE, "");
   private static final ResponseFormat<List<BindingRule>> RULES =
       ResponseFormat.list(AclJson.BINDING_RULE::write);
 

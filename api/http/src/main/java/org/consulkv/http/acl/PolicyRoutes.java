@@ -21,6 +21,7 @@ import org.consulkv.http.listener.Response;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.server.acl.AclJson;
+import org.consulkv.server.acl.AclResolver;
 import org.consulkv.server.acl.PolicyOperations;
 import org.consulkv.server.acl.RoleOperations;
 import org.consulkv.server.acl.RoleView;
@@ -33,10 +34,11 @@ import org.slf4j.LoggerFactory;
 record PolicyRoutes(ReadHandler reading, RequestRouting routing) {
   private static final Logger LOG = LoggerFactory.getLogger(PolicyRoutes.class);
   private static final Response.HeaderName WARNING = Response.HeaderName.of("X-Consul-Warning");
-  private static final Entry<Policy> POLICY = new Entry<>(AclJson.POLICY, 403);
+  private static final Entry<Policy> POLICY =
+      new Entry<>(AclJson.POLICY, "Requested policy does not exist: " + AclResolver.NOT_FOUND);
   private static final ResponseFormat<List<Policy>> POLICIES =
       ResponseFormat.list(AclJson.LISTED_POLICY::write);
-  private static final Entry<RoleView> ROLE = new Entry<>(AclJson.ROLE, 404);
+  private static final Entry<RoleView> ROLE = new Entry<>(AclJson.ROLE, "");
   private static final ResponseFormat<List<RoleView>> ROLES =
       ResponseFormat.list(AclJson.ROLE::write);
 

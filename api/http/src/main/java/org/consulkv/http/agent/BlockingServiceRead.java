@@ -78,7 +78,7 @@ final class BlockingServiceRead implements PendingResponse {
   }
 
   private void send(Service service) {
-    call.caller().require(AgentPermissions.toReadService(service.name()));
+    call.caller().require(AgentPermissions.toReadService(service.name()).concealingName());
     String hash = serviceJson.hash(service);
     call.json(
         call.reply(200).header(Headers.CONTENT_HASH, hash),

@@ -48,7 +48,7 @@ public final class LocalHealthRoutes {
       unknownId(call, "ServiceId " + id + " not found");
       return;
     }
-    call.caller().require(AgentPermissions.toReadService(service.get().name()));
+    call.caller().require(AgentPermissions.toReadService(service.get().name()).concealingName());
     LocalHealth health = LocalHealth.of(state, service.get());
     if (wantsText(call)) {
       text(call, httpStatus(health.status()), health.status().text());

@@ -198,7 +198,12 @@ final class CachingForwarder {
           if (permitted) {
             call.send(reply(kept));
           } else {
-            call.sendError(new ApiException(ErrorKind.FORBIDDEN, Denial.PHRASE));
+            call.sendError(
+                new ApiException(
+                    ErrorKind.FORBIDDEN,
+                    Denial.PHRASE
+                        + ": acl.down_policy forbids this cached response while no server"
+                        + " answers"));
           }
         });
   }

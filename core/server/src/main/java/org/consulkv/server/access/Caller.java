@@ -61,7 +61,7 @@ public final class Caller {
     Optional<Denial> denial = permission.denial(authorizer());
     if (denial.isPresent()) {
       audit.denied();
-      throw new PermissionDeniedException(denial.get());
+      throw new PermissionDeniedException(denial.get(), accessor());
     }
   }
 

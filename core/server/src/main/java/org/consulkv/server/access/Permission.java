@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import org.consulkv.ports.Bytes;
+import org.consulkv.server.access.Denial.Scope;
 import org.consulkv.server.error.ErrorKind;
 import org.consulkv.state.kv.Key;
 import org.jspecify.annotations.Nullable;
@@ -30,14 +31,16 @@ public final class Permission {
 
   /// Access to a resource without names, or to all resources of a kind.
   public static Permission of(Resource resource, Access access) {
-    return new Permission(
-        rules -> rules.allows(resource, access) ? null : new Denial(resource, access, ""));
+    return new Permission(rules ->
+        rules.allows(resource, access) ? null : new Denial(resource, access, Scope.ALL, ""));
   }
 
-  /// Access to the resource of this name.
+  /// Access to the resource of this name. A denial repeats the name; see [#concealingName].
   public static Permission of(Resource resource, Access access, String name) {
-    return new Permission(
-        rules -> rules.allows(resource, access, name) ? null : new Denial(resource, access, name));
+    return new Permission(rules ->
+        rules.allows(resource, access, name)
+            ? null
+            : new Denial(resource, access, Scope.NAME, name));
   }
 
   /// Access to one key, or with [Access#LIST] to the list of a prefix.
@@ -45,7 +48,7 @@ public final class Permission {
     return new Permission(rules ->
         rules.allows(Resource.KEY, access, key.encoded())
             ? null
-            : new Denial(Resource.KEY, access, key.text()));
+            : new Denial(Resource.KEY, access, Scope.NAME, key.text()));
   }
 
   /// Access to every key with this prefix, whether it exists or not.
@@ -53,7 +56,7 @@ public final class Permission {
     return new Permission(rules ->
         rules.allowsUnder(Resource.KEY, access, prefix.encoded())
             ? null
-            : new Denial(Resource.KEY, access, prefix.text()));
+            : new Denial(Resource.KEY, access, Scope.PREFIX, prefix.text()));
   }
 
   /// Access to every resource whose name has this prefix, whether it exists or not.
@@ -61,7 +64,7 @@ public final class Permission {
     return new Permission(rules ->
         rules.allowsUnder(resource, access, Bytes.utf8(prefix))
             ? null
-            : new Denial(resource, access, prefix));
+            : new Denial(resource, access, Scope.PREFIX, prefix));
   }
 
   /// Access to at least one resource of a kind.
@@ -69,7 +72,7 @@ public final class Permission {
     return new Permission(rules ->
         (resource.isNamed() ? rules.allowsAny(resource, access) : rules.allows(resource, access))
             ? null
-            : new Denial(resource, access, ""));
+            : new Denial(resource, access, Scope.UNSPECIFIED, ""));
   }
 
   /// All of these permissions. A denial names the first that is missing.
@@ -94,6 +97,17 @@ public final class Permission {
     return new Permission(rules -> other.isGrantedBy(rules) ? null : check.apply(rules));
   }
 
+  /// The same permission, for a name that comes from stored data instead of the request. Its denial
+  /// has the name only if the caller may read that resource.
+  public Permission concealingName() {
+    return new Permission(rules -> {
+      Denial denial = check.apply(rules);
+      return denial == null || rules.allows(denial.resource(), Access.READ, denial.name())
+          ? denial
+          : new Denial(denial.resource(), denial.access(), Scope.UNSPECIFIED, "");
+    });
+  }
+
   /// The same permission, whose denial has the text that Consul's clients expect of an endpoint.
   public Permission deniedWith(String message) {
     return deniedWith(ErrorKind.FORBIDDEN, message);
@@ -105,7 +119,8 @@ public final class Permission {
       Denial denial = check.apply(rules);
       return denial == null
           ? null
-          : new Denial(denial.resource(), denial.access(), denial.name(), kind, message);
+          : new Denial(
+              denial.resource(), denial.access(), denial.scope(), denial.name(), kind, message);
     });
   }
 
@@ -124,7 +139,7 @@ public final class Permission {
   public void require(Authorizer rules) {
     Denial denial = check.apply(rules);
     if (denial != null) {
-      throw new PermissionDeniedException(denial);
+      throw new PermissionDeniedException(denial, "");
     }
   }
 }

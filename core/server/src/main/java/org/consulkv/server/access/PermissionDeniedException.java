@@ -5,15 +5,9 @@ import org.consulkv.server.error.ErrorKind;
 
 /// Ends a request because of a [Denial].
 public final class PermissionDeniedException extends ApiException {
-  private final transient Denial denial;
-
-  public PermissionDeniedException(Denial denial) {
-    super(denial.kind(), denial.message());
-    this.denial = denial;
-  }
-
-  public Denial denial() {
-    return denial;
+  /// @param accessor of the caller's token; empty if it is unknown
+  PermissionDeniedException(Denial denial, String accessor) {
+    super(denial.kind(), denial.message(accessor));
   }
 
   /// Whether a request failed for lack of a permission or of a valid token.

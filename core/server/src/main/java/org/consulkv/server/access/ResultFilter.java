@@ -72,7 +72,8 @@ public record ResultFilter<T>(Predicate<Authorizer> passesAll, BiFunction<Author
 
   /// Refuses a whole result unless the caller may read all of these services.
   public static void requireServices(Authorizer caller, List<String> services) {
-    services.forEach(name -> Permission.of(Resource.SERVICE, Access.READ, name).require(caller));
+    services.forEach(name ->
+        Permission.of(Resource.SERVICE, Access.READ, name).concealingName().require(caller));
   }
 
   private static boolean mayReadAll(Authorizer caller, List<Resource> resources) {

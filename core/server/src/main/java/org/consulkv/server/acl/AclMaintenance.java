@@ -27,10 +27,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The leader's task for access control. It creates the built-in policy, the configured management
-/// token and the anonymous token where they are missing, also after a snapshot was restored, and
-/// deletes tokens when they expire. Every server refuses an expired token by its own clock at once;
-/// deleting it ends the requests that wait with it.
+/// The leader's task for access control. It creates the built-in policies, the configured
+/// management token and the anonymous token where they are missing, also after a snapshot was
+/// restored, and deletes tokens when they expire. Every server refuses an expired token by its own
+/// clock at once; deleting it ends the requests that wait with it.
 ///
 /// Threading: guarded by its own lock.
 public final class AclMaintenance {
@@ -140,13 +140,13 @@ public final class AclMaintenance {
 
   private List<AclCommand> missingBuiltIns(Snapshot snapshot, Instant now) {
     List<AclCommand> due = new ArrayList<>();
-    Policy management = Policy.globalManagement();
-    Optional<Policy> stored =
-        AclQueries.policy(snapshot, WatchSet.NONE, Policy.GLOBAL_MANAGEMENT).value();
-    if (stored.isEmpty()) {
-      due.add(new AclCommand.Create(management));
-    } else if (!stored.get().rules().equals(management.rules())) {
-      due.add(new AclCommand.Update(stored.get().withRules(management.rules())));
+    for (Policy builtIn : Policy.builtIn()) {
+      Optional<Policy> stored = AclQueries.policy(snapshot, WatchSet.NONE, builtIn.id()).value();
+      if (stored.isEmpty()) {
+        due.add(new AclCommand.Create(builtIn));
+      } else if (!stored.get().rules().equals(builtIn.rules())) {
+        due.add(new AclCommand.Update(stored.get().withRules(builtIn.rules())));
+      }
     }
     String initialManagement = settings.initialManagement();
     if (!initialManagement.isEmpty() && !exists(snapshot, initialManagement)) {

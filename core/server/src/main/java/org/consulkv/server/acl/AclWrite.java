@@ -3,6 +3,7 @@ package org.consulkv.server.acl;
 import static org.consulkv.server.error.ApiException.refused;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.ports.RandomSource;
@@ -13,6 +14,7 @@ import org.consulkv.server.error.ErrorKind;
 import org.consulkv.server.operation.Action;
 import org.consulkv.server.operation.Context;
 import org.consulkv.server.settings.AclSettings;
+import org.consulkv.state.Indexed;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.acl.AclCommand;
 import org.consulkv.state.acl.AclEntry;
@@ -27,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A write of a token, policy, role, auth method or binding rule. It checks everything that the
 /// client sent against the leader's current state, and chooses ids, secrets and times, before it
-/// proposes a command. Deleting an entry that does not exist succeeds.
+/// proposes a command.
 public interface AclWrite<R extends @Nullable Object> extends Action<R> {
   @Override
   default Permission permission(Context context) {
@@ -89,6 +91,13 @@ public interface AclWrite<R extends @Nullable Object> extends Action<R> {
       case Outcome.Failed failed -> throw refused(failed.message());
       default -> throw new IllegalStateException("not an outcome of access control: " + outcome);
     };
+  }
+
+  /// Refuses to delete a missing entry. Nomad and Vault recognize the text.
+  static void requireExisting(Indexed<? extends Optional<?>> entry, String kind) {
+    if (entry.value().isEmpty()) {
+      throw new ApiException(ErrorKind.NOT_FOUND, "Cannot find " + kind + " to delete");
+    }
   }
 
   static CompletableFuture<Void> delete(Context context, AclCommand command) {

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.state.acl.AuthMethod;
 import org.consulkv.state.acl.BindingRule;
@@ -30,8 +31,12 @@ public final class EntryValidator {
 
   private EntryValidator() {}
 
-  static void policyName(String name) {
-    name("Invalid Policy", name, LONGEST_NAME);
+  /// The name may have one inner slash.
+  static void policyName(String name, boolean builtIn) {
+    name("Invalid Policy", name.replaceFirst("(?<=.)/(?=.)", "-"), LONGEST_NAME);
+    if (!builtIn && Ascii.lower(name).startsWith("builtin/")) {
+      throw refused("Invalid Policy: invalid Name. The prefix 'builtin/' is reserved");
+    }
   }
 
   static void roleName(String name) {

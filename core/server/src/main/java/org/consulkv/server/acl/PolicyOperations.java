@@ -15,9 +15,13 @@ import org.consulkv.state.radix.WatchSet;
 
 /// The operations on policies.
 public final class PolicyOperations {
-  private static final String BUILT_IN = "the builtin global-management policy";
-
   private PolicyOperations() {}
+
+  private static String builtIn(AclId id) {
+    return id.equals(Policy.GLOBAL_MANAGEMENT)
+        ? "the builtin global-management policy"
+        : "the builtin/global-read-only policy";
+  }
 
   /// A policy as a client sends it. Texts that it left out are empty.
   ///
@@ -42,11 +46,11 @@ public final class PolicyOperations {
     @Override
     public CompletableFuture<Policy> run(Context context) {
       String name = policy.name();
-      EntryValidator.policyName(name);
       if (AclQueries.policy(context.snapshot(), WatchSet.NONE, name).value().isPresent()) {
         throw ApiException.refused(
             "Invalid Policy: A Policy with Name \"" + name + "\" already exists");
       }
+      EntryValidator.policyName(name, false);
       return AclWrite.store(context, policy.validated(AclWrite.newId(context)), true);
     }
   }
@@ -63,16 +67,16 @@ public final class PolicyOperations {
           AclQueries.policy(context.snapshot(), WatchSet.NONE, id)
               .value()
               .orElseThrow(() -> ApiException.refused("cannot find policy " + id));
-      if (id.equals(Policy.GLOBAL_MANAGEMENT)) {
+      if (Policy.isBuiltIn(id)) {
         if (!policy.rules().equals(before.rules())) {
-          throw ApiException.refused("Changing the Rules for " + BUILT_IN + " is not permitted");
+          throw ApiException.refused("Changing the Rules for " + builtIn(id) + " is not permitted");
         }
         if (!policy.datacenters().equals(before.datacenters())) {
           throw ApiException.refused(
-              "Changing the Datacenters of " + BUILT_IN + " is not permitted");
+              "Changing the Datacenters of " + builtIn(id) + " is not permitted");
         }
       }
-      EntryValidator.policyName(policy.name());
+      EntryValidator.policyName(policy.name(), Policy.isBuiltIn(id));
       return AclWrite.store(context, policy.validated(id), false);
     }
   }
@@ -80,9 +84,10 @@ public final class PolicyOperations {
   public record Delete(AclId id) implements AclWrite<Void> {
     @Override
     public CompletableFuture<Void> run(Context context) {
-      if (id.equals(Policy.GLOBAL_MANAGEMENT)) {
-        throw ApiException.refused("Delete operation not permitted on " + BUILT_IN);
+      if (Policy.isBuiltIn(id)) {
+        throw ApiException.refused("Delete operation not permitted on " + builtIn(id));
       }
+      AclWrite.requireExisting(AclQueries.policy(context.snapshot(), WatchSet.NONE, id), "policy");
       return AclWrite.delete(context, new AclCommand.DeletePolicy(id));
     }
   }

@@ -11,6 +11,7 @@ import org.consulkv.state.acl.AclId;
 import org.consulkv.state.acl.AclQueries;
 import org.consulkv.state.acl.Grants;
 import org.consulkv.state.acl.Role;
+import org.consulkv.state.radix.WatchSet;
 
 /// The operations on roles.
 public final class RoleOperations {
@@ -55,6 +56,7 @@ public final class RoleOperations {
   public record Delete(AclId id) implements AclWrite<Void> {
     @Override
     public CompletableFuture<Void> run(Context context) {
+      AclWrite.requireExisting(AclQueries.role(context.snapshot(), WatchSet.NONE, id), "role");
       return AclWrite.delete(context, new AclCommand.DeleteRole(id));
     }
   }

@@ -21,6 +21,7 @@ import org.consulkv.state.StateView;
 import org.consulkv.state.acl.AclId;
 import org.consulkv.state.acl.AclQueries;
 import org.consulkv.state.acl.AclQueries.TokenFilter;
+import org.consulkv.state.acl.Grants;
 import org.consulkv.state.acl.Policy;
 import org.consulkv.state.acl.Token;
 import org.consulkv.state.radix.WatchSet;
@@ -111,7 +112,8 @@ public final class TokenReads {
     }
   }
 
-  /// @param service only tokens with an identity for this service; empty for all
+  /// @param service only tokens with an identity or a templated policy for this service; empty for
+  ///   all
   public record All(TokenFilter links, String service) implements AclRead<List<TokenView>> {
     @Override
     public Indexed<List<TokenView>> evaluate(ReadContext context) {
@@ -124,7 +126,12 @@ public final class TokenReads {
     }
 
     private boolean isForService(Token token) {
-      return token.grants().services().stream().anyMatch(it -> FoldedName.same(it.name(), service));
+      return Stream.concat(
+              token.grants().services().stream().map(Grants.ServiceIdentity::name),
+              token.grants().templates().stream()
+                  .filter(policy -> policy.template().equals(IdentityRules.SERVICE))
+                  .map(Grants.TemplatedPolicy::name))
+          .anyMatch(name -> FoldedName.same(name, service));
     }
 
     @Override

@@ -22,6 +22,7 @@ import org.consulkv.state.acl.BindingRule;
 import org.consulkv.state.acl.Grants;
 import org.consulkv.state.acl.Policy;
 import org.consulkv.state.acl.Token;
+import org.consulkv.state.radix.WatchSet;
 import org.consulkv.state.store.Store;
 
 /// The operations that create, change and delete tokens. Their results show the secret.
@@ -68,6 +69,8 @@ public final class TokenWrites {
       if (accessor.equals(Token.ANONYMOUS)) {
         throw ApiException.refused("Delete operation not permitted on the anonymous token");
       }
+      AclWrite.requireExisting(
+          AclQueries.token(context.snapshot(), WatchSet.NONE, accessor), "token");
       return AclWrite.delete(context, new AclCommand.DeleteToken(accessor));
     }
   }

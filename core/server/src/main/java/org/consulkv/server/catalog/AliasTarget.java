@@ -43,8 +43,8 @@ public record AliasTarget(String node, String serviceId) implements Read<Optiona
     var checks = CatalogQueries.nodeChecks(state, context.watches(), node);
     var service =
         state.first(CatalogTables.SERVICE_ID, new NodeScopedId(node, serviceId), WatchSet.NONE);
-    service.ifPresent(
-        it -> AgentPermissions.toReadService(it.name()).require(context.authorizer()));
+    service.ifPresent(it ->
+        AgentPermissions.toReadService(it.name()).concealingName().require(context.authorizer()));
     boolean exists = serviceId.isEmpty() ? found.value().isPresent() : service.isPresent();
     return state.indexed(
         Math.max(found.index(), checks.index()),

@@ -54,7 +54,8 @@ public final class CatalogWriteAccess {
   /// service can be written without permission for its node if the node exists and stays the same.
   boolean keepsNode(Register request) {
     return (request.skipNodeUpdate() || isStored(request.node()))
-        && !(node(request.node().name()).isGrantedBy(caller) && mayWrite(request.node()));
+        && !(node(request.node().name()).isGrantedBy(caller)
+            && toWrite(request.node()).isGrantedBy(caller));
   }
 
   /// Only decides whether the node is written, so a later change of it does not matter.
@@ -94,45 +95,40 @@ public final class CatalogWriteAccess {
     return serviceOrNode(service.orElse(""), request.node());
   }
 
-  public boolean mayWrite(Node node) {
-    return toWrite(node).isGrantedBy(caller);
-  }
-
-  public boolean mayWrite(String node, Service service) {
-    return toWrite(node, service).isGrantedBy(caller);
-  }
-
-  public boolean mayWrite(String node, Check check) {
-    return toWrite(node, check).isGrantedBy(caller);
-  }
-
   /// Another node with the same id would be renamed, and lose its services, checks and sessions.
-  private Permission toWrite(Node node) {
+  public Permission toWrite(Node node) {
     Optional<String> renamed =
         node.id().isEmpty() ? Optional.empty() : owner(Ownership.Kind.NODE_ID, "", node.id());
-    return node(node.name()).and(renamed.map(CatalogWriteAccess::node).orElse(Permission.NONE));
+    return node(node.name())
+        .and(renamed.map(name -> node(name).concealingName()).orElse(Permission.NONE));
   }
 
   /// Includes the service with the same id that is replaced. One that does not exist, and is named
   /// by its id only, needs permission for the node.
-  private Permission toWrite(String node, Service service) {
+  public Permission toWrite(String node, Service service) {
     Optional<String> known = owner(Ownership.Kind.SERVICE, node, idOf(service));
     if (service.name().isEmpty() && known.isEmpty()) {
       return node(node);
     }
     return Permission.all(
-        Stream.of(
-                Optional.of(service.name()).filter(name -> !name.isEmpty()),
-                CatalogPermissions.proxiedBy(service),
-                known)
-            .flatMap(Optional::stream)
-            .map(CatalogWriteAccess::service)
-            .toList());
+            Stream.of(
+                    Optional.of(service.name()).filter(name -> !name.isEmpty()),
+                    CatalogPermissions.proxiedBy(service))
+                .flatMap(Optional::stream)
+                .map(CatalogWriteAccess::service)
+                .toList())
+        .and(
+            known
+                .map(name ->
+                    service.name().isEmpty()
+                        ? serviceOrNode(name, node)
+                        : service(name).concealingName())
+                .orElse(Permission.NONE));
   }
 
   /// Includes the check with the same id that is replaced. A check needs permission for its service
   /// or, without one, for the node.
-  private Permission toWrite(String node, Check check) {
+  public Permission toWrite(String node, Check check) {
     String service =
         check.serviceId().isEmpty()
             ? ""
@@ -150,8 +146,14 @@ public final class CatalogWriteAccess {
     return service.id().isEmpty() ? service.name() : service.id();
   }
 
-  private static Permission serviceOrNode(String service, String node) {
-    return service.isEmpty() ? node(node) : service(service);
+  /// A caller that may not read the stored service is first denied as if there were none.
+  private Permission serviceOrNode(String service, String node) {
+    if (service.isEmpty()) {
+      return node(node);
+    }
+    return caller.allows(Resource.SERVICE, Access.READ, service)
+        ? service(service)
+        : node(node).and(service(service).concealingName());
   }
 
   private static Permission node(String name) {

@@ -104,7 +104,8 @@ public final class Maintenance {
         return Permission.of(Resource.NODE, Access.WRITE, node);
       }
       return instance(context.snapshot())
-          .map(service -> Permission.of(Resource.SERVICE, Access.WRITE, service.name()))
+          .map(service ->
+              Permission.of(Resource.SERVICE, Access.WRITE, service.name()).concealingName())
           .orElseGet(() -> Permission.any(Resource.SERVICE, Access.WRITE));
     }
 

@@ -47,7 +47,7 @@ public record Intention(String destination, Fields fields, long createIndex, lon
 
   /// Either end's permission suffices.
   Permission toRead() {
-    return toRead(destination).or(toRead(source()));
+    return toRead(destination).or(toRead(source())).concealingName();
   }
 
   /// The permission to read the intentions of a service or of the wildcard.

@@ -132,7 +132,7 @@ public final class IntentionWrites {
     default Permission permission(Context context) {
       String destination = stored(context, this).destination();
       context.caller().audit().concerns(() -> List.of(SERVICE_INTENTIONS + ":" + destination));
-      return ConfigPermissions.toWrite(SERVICE_INTENTIONS, destination);
+      return ConfigPermissions.toWrite(SERVICE_INTENTIONS, destination).concealingName();
     }
   }
 

@@ -47,17 +47,12 @@ public final class KvPermissions {
   public static Permission bind(StateView state, Binding binding) {
     List<Permission> needed = new ArrayList<>();
     for (Binding.CheckRef check : binding.checks()) {
-      needed.add(
-          Permission.of(Resource.NODE, Access.READ, check.node())
-              .deniedWith(Denial.PHRASE + ": naming a check needs node:read on its node"));
+      needed.add(Permission.of(Resource.NODE, Access.READ, check.node()));
       needed.add(readServiceOf(state, check));
     }
     Binding.OwnCheck own = binding.own();
     if (own != null) {
-      needed.add(
-          Permission.of(Resource.NODE, Access.WRITE, own.node())
-              .deniedWith(
-                  Denial.PHRASE + ": a key's own check needs node:write on the agent's node"));
+      needed.add(Permission.of(Resource.NODE, Access.WRITE, own.node()));
     }
     return Permission.all(needed);
   }

@@ -132,7 +132,7 @@ final class AclRecords {
     try {
       RuleParser.parse(policy.rules()).forEach(names::add);
       for (String name : RuleParser.ignoredNames(policy.rules())) {
-        if (SCOPES.contains(Ascii.lower(name)) && !policy.id().equals(Policy.GLOBAL_MANAGEMENT)) {
+        if (SCOPES.contains(Ascii.lower(name)) && !Policy.isBuiltIn(policy.id())) {
           report.omitProtection(what, name + " has no effect");
         } else {
           report.omit(what, name + " has no effect");

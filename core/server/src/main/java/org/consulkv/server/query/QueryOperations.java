@@ -46,7 +46,7 @@ public final class QueryOperations {
       new ResultFilter<>(
           Permission.ACL_WRITE::isGrantedBy,
           (caller, found) -> {
-            found.forEach(query -> to(Access.READ, query).require(caller));
+            found.forEach(query -> to(Access.READ, query).concealingName().require(caller));
             return hidingTokens(found);
           });
 
@@ -132,7 +132,7 @@ public final class QueryOperations {
                       .value()
                       .orElseThrow(
                           () -> refused("Cannot modify non-existent prepared query: '" + id + "'"));
-              context.caller().require(to(Access.WRITE, stored));
+              context.caller().require(to(Access.WRITE, stored).concealingName());
               Ownership name = Ownership.of(state, Ownership.Kind.QUERY, "", id.text());
               return context
                   .component(CommandProposer.class)

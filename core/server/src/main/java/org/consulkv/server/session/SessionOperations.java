@@ -95,7 +95,8 @@ public final class SessionOperations {
   /// A session never moves to another node, and its id is never used again.
   private static Permission toWrite(Context context, String id) {
     return find(context, id)
-        .map(session -> Permission.of(Resource.SESSION, Access.WRITE, session.node()))
+        .map(session ->
+            Permission.of(Resource.SESSION, Access.WRITE, session.node()).concealingName())
         .orElse(Permission.NONE);
   }
 

@@ -2,10 +2,11 @@ package org.consulkv.server.txn;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.consulkv.ports.Bytes;
+import java.util.Optional;
 import org.consulkv.server.access.Access;
 import org.consulkv.server.access.Authorizer;
 import org.consulkv.server.access.Denial;
+import org.consulkv.server.access.Permission;
 import org.consulkv.server.access.Resource;
 import org.consulkv.server.catalog.CatalogPermissions;
 import org.consulkv.server.catalog.CatalogWriteAccess;
@@ -24,7 +25,6 @@ import org.consulkv.state.txn.TxnOutcome;
 import org.consulkv.state.txn.TxnOutcome.Committed;
 import org.consulkv.state.txn.TxnOutcome.Failure;
 import org.consulkv.state.txn.TxnOutcome.Result;
-import org.jspecify.annotations.Nullable;
 
 /// Authorizes the operations of a transaction. A denied write or comparison fails the transaction.
 /// Reads are not refused, but results that the caller may not read are left out.
@@ -45,8 +45,9 @@ final class TxnPermissions {
   List<Failure> denied(TxnCommand transaction) {
     List<Failure> failures = new ArrayList<>();
     for (int i = 0; i < transaction.operations().size(); i++) {
-      if (!allows(transaction.operations().get(i))) {
-        failures.add(new Failure(i, Denial.PHRASE));
+      Optional<Denial> denial = permission(transaction.operations().get(i)).denial(caller);
+      if (denial.isPresent()) {
+        failures.add(new Failure(i, denial.get().message("")));
       }
     }
     return failures;
@@ -57,15 +58,19 @@ final class TxnPermissions {
     return catalog.owners();
   }
 
-  private boolean allows(TxnOp operation) {
+  private Permission permission(TxnOp operation) {
     return switch (operation) {
-      case TxnOp.KvOp kv -> allows(kv) && mayBind(kv.binding());
-      case TxnOp.NodeOp(var verb, var node) -> !verb.writes() || catalog.mayWrite(node);
+      case TxnOp.KvOp kv -> {
+        Binding binding = kv.binding();
+        yield binding == null ? onKey(kv) : onKey(kv).and(KvPermissions.bind(state, binding));
+      }
+      case TxnOp.NodeOp(var verb, var node) ->
+          verb.writes() ? catalog.toWrite(node) : Permission.NONE;
       case TxnOp.ServiceOp(var verb, var service) ->
-          !verb.writes() || catalog.mayWrite(service.node(), service);
+          verb.writes() ? catalog.toWrite(service.node(), service) : Permission.NONE;
       case TxnOp.CheckOp(var verb, var check) ->
-          !verb.writes() || catalog.mayWrite(check.node(), check);
-      case TxnOp.UnknownVerb _ -> true;
+          verb.writes() ? catalog.toWrite(check.node(), check) : Permission.NONE;
+      case TxnOp.UnknownVerb _ -> Permission.NONE;
     };
   }
 
@@ -83,25 +88,20 @@ final class TxnPermissions {
     return binding == null ? kv : kv.withBinding(KvPermissions.confined(caller, state, binding));
   }
 
-  private boolean mayBind(@Nullable Binding binding) {
-    return binding == null || KvPermissions.bind(state, binding).isGrantedBy(caller);
-  }
-
-  private boolean allows(TxnOp.KvOp kv) {
-    Bytes key = kv.key().encoded();
+  private static Permission onKey(TxnOp.KvOp kv) {
     return switch (kv.verb()) {
-      case GET, GET_OR_EMPTY, GET_TREE -> true;
-      case CHECK_INDEX, CHECK_SESSION, CHECK_LOCK -> caller.allows(Resource.KEY, Access.READ, key);
-      case DELETE_TREE -> caller.allowsUnder(Resource.KEY, Access.WRITE, key);
+      case GET, GET_OR_EMPTY, GET_TREE -> Permission.NONE;
+      case CHECK_INDEX, CHECK_SESSION, CHECK_LOCK -> Permission.of(Access.READ, kv.key());
+      case DELETE_TREE -> Permission.under(Access.WRITE, kv.key());
       // Consul treats check-not-exists as a write.
       case SET, CAS, LOCK, UNLOCK, DELETE, DELETE_CAS, RENEW, BIND, CHECK_NOT_EXISTS ->
-          caller.allows(Resource.KEY, Access.WRITE, key);
+          Permission.of(Access.WRITE, kv.key());
     };
   }
 
   /// Whether the failures are those of [#denied].
   static boolean isDenial(List<Failure> failures) {
-    return failures.stream().anyMatch(failure -> failure.reason().equals(Denial.PHRASE));
+    return failures.stream().anyMatch(failure -> failure.reason().startsWith(Denial.PHRASE));
   }
 
   /// Passes on the results that the caller may read, one at a time. Any thread may call it, and

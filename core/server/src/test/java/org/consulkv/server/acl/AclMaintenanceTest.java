@@ -18,10 +18,10 @@ class AclMaintenanceTest {
   private final AclServer server = new AclServer();
 
   @Test
-  void createsThePolicyThenTheManagementTokenThenTheAnonymousOne() {
-    assertThat(policy().createIndex()).isEqualTo(4);
+  void createsThePoliciesThenTheManagementTokenThenTheAnonymousOne() {
+    assertThat(policy().createIndex()).isEqualTo(5);
     assertThat(tokens()).extracting(Token::secret).containsExactly("anonymous", "management");
-    assertThat(tokens()).extracting(Token::createIndex).containsExactly(6L, 5L);
+    assertThat(tokens()).extracting(Token::createIndex).containsExactly(7L, 6L);
   }
 
   @Test

@@ -188,7 +188,7 @@ class AclReplicatorTest {
     var pair = new ReplicatedServers(false, "deny");
     pair.replicationToken = pair.token("acl = \"read\"").secret();
     pair.advanceSeconds(1);
-    assertThat(globalEntries(pair.secondary)).hasSize(2).allMatch(Policy.class::isInstance);
+    assertThat(globalEntries(pair.secondary)).hasSize(3).allMatch(Policy.class::isInstance);
     AclServer.assertRefused(
         ReplicatedServers.localToken(pair.secondary),
         "Local tokens are disabled: set acl.enable_token_replication");

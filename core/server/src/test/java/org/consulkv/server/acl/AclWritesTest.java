@@ -13,6 +13,8 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.server.TestServer;
 import org.consulkv.server.access.Access;
+import org.consulkv.server.access.Authorizer;
+import org.consulkv.server.access.Permission;
 import org.consulkv.server.access.Resource;
 import org.consulkv.server.acl.NewGrants.Link;
 import org.consulkv.state.acl.AclId;
@@ -40,8 +42,8 @@ class AclWritesTest {
   void refusesToBootstrapWhenThereIsAManagementToken() {
     assertRefused(
         writes.bootstrap(0, ""),
-        "Permission denied: ACL bootstrap no longer allowed (reset index: 5)");
-    Token token = writes.bootstrap(5, "").join();
+        "Permission denied: ACL bootstrap no longer allowed (reset index: 6)");
+    Token token = writes.bootstrap(6, "").join();
     assertThat(
             server
                 .resolver
@@ -108,8 +110,37 @@ class AclWritesTest {
         writes.updateToken(UNKNOWN, AclServer.newToken("x", NewGrants.NONE)),
         "Cannot find token \"" + UNKNOWN + "\"");
     assertRefused(writes.cloneToken(UNKNOWN, ""), "ACL not found");
-    writes.deleteToken(UNKNOWN).join();
-    writes.deletePolicy(UNKNOWN).join();
+    assertRefused(writes.deleteToken(UNKNOWN), "Cannot find token to delete");
+    assertRefused(writes.deletePolicy(UNKNOWN), "Cannot find policy to delete");
+  }
+
+  @Test
+  void acceptsOneInnerSlashInTheNameOfAPolicy() {
+    assertThat(policy("team/web", "").join().name()).isEqualTo("team/web");
+    for (String name : List.of("/web", "web/", "a/b/c", "a//b", "/")) {
+      assertRefused(
+          policy(name, ""),
+          "Invalid Policy: invalid Name. Only alphanumeric characters, '-' and '_' are allowed");
+    }
+    assertRefused(
+        policy("Builtin/mine", ""),
+        "Invalid Policy: invalid Name. The prefix 'builtin/' is reserved");
+  }
+
+  @Test
+  void hasAProtectedPolicyThatReadsEverythingAndWritesNothing() {
+    Token token =
+        writes.createToken(AclServer.newToken("", policies("builtin/global-read-only"))).join();
+    Authorizer rules = server.resolver.resolve(server.state(), token.secret()).authorizer();
+    assertThat(Resource.values())
+        .allMatch(resource -> rules.allows(resource, Access.READ))
+        .noneMatch(resource -> Permission.any(resource, Access.WRITE).isGrantedBy(rules));
+    assertRefused(
+        writes.deletePolicy(Policy.GLOBAL_READ_ONLY),
+        "Delete operation not permitted on the builtin/global-read-only policy");
+    assertRefused(
+        writes.updatePolicy(Policy.GLOBAL_READ_ONLY, "a", "", "acl = \"write\"", List.of()),
+        "Changing the Rules for the builtin/global-read-only policy is not permitted");
   }
 
   @Test

@@ -25,7 +25,7 @@ class ReplicaDigestTest {
 
     assertThat(entries)
         .map(entry -> entry instanceof Token token ? token.secret() : "policy")
-        .containsExactly("policy", AclServer.MANAGEMENT, Token.ANONYMOUS_SECRET);
+        .containsExactly("policy", "policy", AclServer.MANAGEMENT, Token.ANONYMOUS_SECRET);
   }
 
   @Test

@@ -155,7 +155,10 @@ class ChangedOwnerTest {
 
     assertThat(transactions.write(WEB, new TxnCommand(List.of(delete)), () -> "").join())
         .isEqualTo(
-            new TxnOutcome.RolledBack(List.of(new TxnOutcome.Failure(0, "Permission denied"))));
+            new TxnOutcome.RolledBack(
+                List.of(
+                    new TxnOutcome.Failure(
+                        0, "Permission denied: token lacks permission 'service:write'"))));
   }
 
   @Test

@@ -17,7 +17,6 @@ import org.consulkv.server.TestServer;
 import org.consulkv.server.access.Access;
 import org.consulkv.server.access.Authorizer;
 import org.consulkv.server.access.Caller;
-import org.consulkv.server.access.Denial;
 import org.consulkv.server.access.Permission;
 import org.consulkv.server.access.PermissionDeniedException;
 import org.consulkv.server.access.ResolvedToken;
@@ -114,8 +113,8 @@ class OperationExecutorTest {
         .isInstanceOfSatisfying(
             PermissionDeniedException.class,
             denied ->
-                assertThat(denied.denial())
-                    .isEqualTo(new Denial(Resource.KEY, Access.WRITE, "a/1")));
+                assertThat(denied.getMessage())
+                    .endsWith("lacks permission 'key:write' on \"a/1\""));
     assertThat(executor.index()).isEqualTo(index);
     assertThat(audited).containsExactly("key:a/1", "denied");
   }

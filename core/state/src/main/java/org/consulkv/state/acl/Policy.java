@@ -20,7 +20,10 @@ public record Policy(
   /// The id of the policy that allows everything.
   public static final AclId GLOBAL_MANAGEMENT = new AclId(new UUID(0, 1));
 
-  /// Its rules: `mesh` and `peering` follow from `operator`.
+  /// The id of the policy that allows all reads.
+  public static final AclId GLOBAL_READ_ONLY = new AclId(new UUID(0, 2));
+
+  /// The rules that allow everything: `mesh` and `peering` follow from `operator`.
   private static final String MANAGEMENT_RULES =
       """
 
@@ -65,6 +68,24 @@ public record Policy(
         List.of(),
         0,
         0);
+  }
+
+  /// The policies that always exist, as they are created. Their rules and datacenters are fixed.
+  public static List<Policy> builtIn() {
+    return List.of(
+        new Policy(
+            GLOBAL_READ_ONLY,
+            "builtin/global-read-only",
+            "Builtin Policy that grants read access to everything",
+            MANAGEMENT_RULES.replace("write", "read"),
+            List.of(),
+            0,
+            0),
+        globalManagement());
+  }
+
+  public static boolean isBuiltIn(AclId id) {
+    return id.equals(GLOBAL_MANAGEMENT) || id.equals(GLOBAL_READ_ONLY);
   }
 
   /// The same policy with other rules.

@@ -24,7 +24,7 @@ export class ApiError extends Error {
     this.status = status;
     this.needs = needs;
     this.isDenied = /Permission denied/.test(message);
-    this.isUnknownToken = /ACL not found/.test(message);
+    this.isUnknownToken = status !== 404 && /ACL not found/.test(message);
     const isInvalid = /UUID must be|Connect must be enabled/.test(message); // these have status 500, as in Consul
     this.isTemporary =
       (status === 0 || status === 429 || status >= 500) && !this.isDenied && !this.isUnknownToken && !isInvalid;
