@@ -27,7 +27,7 @@ final class PoolMember {
             "wan_join_port",
             "8302",
             "build",
-            "1.10.100:"));
+            "1.22.100:"));
   }
 
   static PoolEvent joined(String name, String ip, Map<String, String> tags) {
