@@ -52,6 +52,7 @@ nav:
       - Sizing: guides/sizing.md
       - Security: guides/security.md
       - Service identity: guides/service-identity.md
+      - Integrations: guides/integrations.md
       - Migration: guides/migration.md
   - Reference:
       - Commands: reference/commands.md

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { readFileSync, readdirSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { accessibilityProblems } from "./shell.js";
 import { MANAGEMENT, REPOSITORY, until } from "./support/agent.js";
 import { field, follow, gone, press, row, see, submit } from "./support/browser.js";
@@ -16,7 +16,7 @@ const marked = (page, status, line) =>
     return marks.join() === `${status} ${line}`;
   });
 
-/** The rules of each policy in the security guide, and of each tested policy that it links to. */
+/** The rules of each policy in the guides for security and for integrations. */
 function documentedPolicies() {
   const section = readFileSync(`${REPOSITORY}docs/guides/security.md`, "utf8")
     .split("## Policies for common uses")[1]
@@ -25,8 +25,9 @@ function documentedPolicies() {
     .split("\n")
     .filter((line) => line.startsWith("|"))
     .map((line) => line.match(/(?<=`)\w+ (?:= "|")[^`]*/g));
-  const directory = `${REPOSITORY}api/http/src/test/resources/org/consulkv/http/policies/`;
-  const files = readdirSync(directory).map((name) => readFileSync(directory + name, "utf8").match(/(?<=^rule ).*/gm));
+  const files = readFileSync(`${REPOSITORY}docs/guides/integrations.md`, "utf8")
+    .match(/^# [\w-]+-policy\.hcl\n[^`]*/gm)
+    .map((file) => file.match(/^\w.*/gm));
   return [...rows.filter(Boolean), ...files].map((rules) => rules.join("\n"));
 }
 
@@ -133,7 +134,7 @@ export function accessControlTests() {
     assert.ok((await agent.json("acl/tokens")).every((token) => token.Description !== "Ada"));
   });
 
-  browserTest("offers the policies of the security guide as templates", async (page) => {
+  browserTest("offers the policies of the guides as templates", async (page) => {
     await visit(page, "policies/~new");
     const offered = [];
     for (const template of await page.getByRole("region", { name: "Templates" }).getByRole("button").all()) {

@@ -10,13 +10,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.consulkv.http.listener.RawClient;
+import org.consulkv.testkit.docs.IntegrationsGuide;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The policies of programs that use Consul, with their requests.
+/// The policies of docs/guides/integrations.md, with the requests of their programs.
 ///
-/// A line of a file in `policies/` is `rule RULE` or `EXPECTED METHOD TARGET [BODY]`. `EXPECTED` is
-/// `denied`, `ok`, or text that a response with status 200 must contain.
+/// A line of a file in `policies/` is `EXPECTED METHOD TARGET [BODY]`. `EXPECTED` is `denied`,
+/// `ok`, or text that a response with status 200 must contain.
 class ProgramPoliciesTest {
   private static final List<String> FIXTURE =
       """
@@ -44,13 +45,9 @@ class ProgramPoliciesTest {
         ProgramPoliciesTest.class.getResourceAsStream("policies/" + program + ".txt")) {
       lines = new String(Objects.requireNonNull(file).readAllBytes(), UTF_8).lines().toList();
     }
-    List<String> rules =
-        lines.stream()
-            .filter(line -> line.startsWith("rule "))
-            .map(line -> line.substring("rule ".length()))
-            .toList();
-    List<String> requests = lines.stream().filter(line -> !line.matches("(#|rule ).*")).toList();
-    String policy = String.join("\n", rules);
+    List<String> requests = lines.stream().filter(line -> !line.startsWith("#")).toList();
+    String policy = IntegrationsGuide.policy(program);
+    List<String> rules = policy.lines().toList();
     try (RunningApi api = RunningApi.secured()) {
       assertThat(failures(api, RunningApi.MANAGEMENT, FIXTURE)).isEmpty();
       String token = api.token(policy);

@@ -1,4 +1,5 @@
-// The policies of docs/guides/security.md, "Policies for common uses". A test compares the two.
+// The policies of docs/guides/security.md, "Policies for common uses", and of docs/guides/integrations.md.
+// A test compares them with the guides.
 import { html } from "lit";
 import { rule } from "../core/api.js";
 
@@ -76,13 +77,31 @@ const PROGRAMS = [
     SESSIONS,
   ),
   template(
-    "Nomad",
-    "Servers of Nomad",
-    AGENTS,
-    rule("node_prefix", "", "write"),
-    rule("service_prefix", "", "write"),
+    "Vault secrets",
+    "Secrets engine of Vault",
+    "# With this rule, a token can give itself every permission.",
     'acl = "write"',
-    'mesh = "write"',
+  ),
+  template("Nomad", "Servers and clients of Nomad", AGENTS, NODES, rule("service_prefix", "", "write")),
+  template(
+    "Nomad tasks",
+    "Templates in the jobs of Nomad",
+    '# Replace "config/" with the folder.',
+    rule("key_prefix", "config/", "read"),
+    NODES,
+    SERVICES,
+  ),
+  template("Terraform state", "State and locks of Terraform", rule("key_prefix", "terraform/", "write"), SESSIONS),
+  template(
+    "Terraform provider",
+    "Resources that Terraform manages",
+    "# Keep only the rules for your resources. With the last one,",
+    "# a token can give itself every permission.",
+    rule("key_prefix", "config/", "write"),
+    rule("node_prefix", "", "write"),
+    'service_prefix "" { policy = "write" intentions = "write" }',
+    rule("query_prefix", "", "write"),
+    'acl = "write"',
   ),
   template(
     "Patroni",
