@@ -13,7 +13,9 @@ public record TelemetryConfig(
     boolean disableHostname,
     Duration prometheusRetention,
     List<String> prefixFilter,
-    boolean filterDefault) {
+    boolean filterDefault,
+    boolean hostMetrics,
+    StatsdConfig collectors) {
 
   public static final TelemetryConfig DEFAULT = of(ConfigValues.defaults());
 
@@ -27,6 +29,14 @@ public record TelemetryConfig(
         values.flag("telemetry.disable_hostname"),
         values.duration("telemetry.prometheus_retention_time"),
         values.texts("telemetry.prefix_filter"),
-        values.flag("telemetry.filter_default"));
+        values.flag("telemetry.filter_default"),
+        values.flag("telemetry.enable_host_metrics"),
+        StatsdConfig.of(values));
+  }
+
+  /// Whether the names of gauges contain the node's name. As in Consul, they do so only if metrics
+  /// are exported.
+  public boolean namesNode() {
+    return !disableHostname && (prometheusRetention.isPositive() || collectors.isEnabled());
   }
 }

@@ -148,7 +148,9 @@ class AgentConfigTest {
         .isEqualTo(
             new LogConfig(LogLevel.INFO, false, "", 0, Duration.ofHours(24), 0, false, "LOCAL0"));
     assertThat(config.telemetry())
-        .isEqualTo(new TelemetryConfig("consul", false, Duration.ZERO, List.of(), true));
+        .isEqualTo(
+            new TelemetryConfig(
+                "consul", false, Duration.ZERO, List.of(), true, false, StatsdConfig.NONE));
     assertThat(config.leave()).isEqualTo(new LeaveConfig(true, false));
     assertThat(config.process())
         .isEqualTo(

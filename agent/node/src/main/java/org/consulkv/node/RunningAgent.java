@@ -33,6 +33,7 @@ import org.consulkv.node.maintenance.MaintenanceRelay;
 import org.consulkv.node.metrics.AgentMetrics;
 import org.consulkv.node.metrics.DirectorySizeGauge;
 import org.consulkv.node.metrics.GaugeMetric;
+import org.consulkv.node.metrics.HostGauges;
 import org.consulkv.node.metrics.Metrics;
 import org.consulkv.node.metrics.ProcessGauges;
 import org.consulkv.node.router.Router;
@@ -267,6 +268,10 @@ public final class RunningAgent implements Agent {
           metrics.gauge(GaugeMetric.LEADER_REPLICATION_CONFIG_ENTRIES_INDEX, replicator::index);
         });
     ProcessGauges.register(metrics);
+    if (config().telemetry().hostMetrics()) {
+      Path disk = config().process().dataDir().orElse(Path.of("/"));
+      new HostGauges(metrics, Path.of("/proc"), disk, Thread::startVirtualThread).start();
+    }
     metrics.gauge(GaugeMetric.VERSION, () -> 1, Version.NUMBER, "");
     metrics.gauge(GaugeMetric.CACHE_ENTRIES_COUNT, node.router()::cachedAnswers);
     registerExpiryGauge(GaugeMetric.AGENT_TLS_CERT_EXPIRY, node.tls()::certificateExpiry);

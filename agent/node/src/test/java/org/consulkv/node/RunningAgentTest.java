@@ -112,15 +112,15 @@ class RunningAgentTest {
     try (RunningAgent agent = start()) {
       assertThat(agent.metrics().dump().gauges().stream().map(MetricsDump.Gauge::name))
           .contains(
-              "consul.node1.runtime.alloc_bytes",
-              "consul.node1.runtime.max_heap_bytes",
-              "consul.node1.server.isLeader",
-              "consul.node1.raft.peers",
-              "consul.node1.members.clients",
-              "consul.node1.session_ttl.active",
-              "consul.node1.state.nodes",
-              "consul.node1.state.services",
-              "consul.node1.state.service_instances");
+              "consul.runtime.alloc_bytes",
+              "consul.runtime.max_heap_bytes",
+              "consul.server.isLeader",
+              "consul.raft.peers",
+              "consul.members.clients",
+              "consul.session_ttl.active",
+              "consul.state.nodes",
+              "consul.state.services",
+              "consul.state.service_instances");
       assertThat(agent.metrics().prometheus()).isEmpty();
     }
   }
@@ -129,7 +129,7 @@ class RunningAgentTest {
   void countsNodesAndServicesInTheCatalog() {
     try (RunningAgent agent = start()) {
       for (String of : List.of("nodes", "services", "service_instances")) {
-        Await.until(() -> gauge(agent, "consul.node1.state." + of) == 1);
+        Await.until(() -> gauge(agent, "consul.state." + of) == 1);
       }
     }
   }

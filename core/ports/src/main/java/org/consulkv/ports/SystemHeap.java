@@ -2,6 +2,7 @@ package org.consulkv.ports;
 
 import com.sun.management.GarbageCollectorMXBean;
 import com.sun.management.GcInfo;
+import com.sun.management.ThreadMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryType;
@@ -76,6 +77,11 @@ public final class SystemHeap implements Heap {
   public Duration totalPauses() {
     return Duration.ofMillis(
         Beans.PAUSING.stream().mapToLong(GarbageCollectorMXBean::getCollectionTime).sum());
+  }
+
+  /// Returns the size of all objects that were created since the start.
+  public long allocatedBytes() {
+    return ((ThreadMXBean) ManagementFactory.getThreadMXBean()).getTotalThreadAllocatedBytes();
   }
 
   /// Returns how often garbage collections have stopped all threads since the start.

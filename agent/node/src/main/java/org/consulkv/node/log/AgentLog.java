@@ -7,6 +7,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.UnsynchronizedAppenderBase;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.file.Path;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
@@ -19,9 +20,9 @@ import org.consulkv.ports.Clock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
-/// The agent's log: writes everything that is logged through SLF4J to standard output, a file and
-/// live streams. Loggers are named after Consul's modules, as `agent.server`, or after classes,
-/// which are shown as the module that they belong to.
+/// The agent's log: writes everything that is logged through SLF4J to standard output, a file,
+/// syslog and live streams. Loggers are named after Consul's modules, as `agent.server`, or after
+/// classes, which are shown as the module that they belong to.
 ///
 /// Threading: thread-safe. Lines are written one at a time, under the log's lock.
 public final class AgentLog implements LogControl, AutoCloseable {
@@ -50,6 +51,7 @@ public final class AgentLog implements LogControl, AutoCloseable {
   private final PrintStream out;
   private final boolean json;
   private final @Nullable LogFile file;
+  private final @Nullable Syslog syslog;
 
   /// Not a `ZoneId`, which searches all jars for providers of zone rules (ADR 0261).
   private final TimeZone timeZone = TimeZone.getDefault();
@@ -58,19 +60,26 @@ public final class AgentLog implements LogControl, AutoCloseable {
   private final Appender appender = new Appender();
   private volatile LogLevel level;
 
-  private AgentLog(LogConfig config, PrintStream out, Clock clock) throws IOException {
+  private AgentLog(LogConfig config, PrintStream out, Clock clock, Path syslogSocket)
+      throws IOException {
     this.context = (LoggerContext) LoggerFactory.getILoggerFactory();
     this.out = out;
     this.json = config.json();
     this.level = config.level();
     this.file = config.file().isEmpty() ? null : new LogFile(config, clock);
+    this.syslog = config.syslog() ? new Syslog(syslogSocket, config.syslogFacilityNumber()) : null;
   }
 
   /// Starts the log and sends all log messages of this process to it.
   ///
   /// @throws IOException if the log file cannot be written
   public static AgentLog start(LogConfig config, PrintStream out, Clock clock) throws IOException {
-    AgentLog log = new AgentLog(config, out, clock);
+    return start(config, out, clock, Syslog.SOCKET);
+  }
+
+  static AgentLog start(LogConfig config, PrintStream out, Clock clock, Path syslogSocket)
+      throws IOException {
+    AgentLog log = new AgentLog(config, out, clock, syslogSocket);
     log.appender.setContext(log.context);
     log.appender.start();
     root(log.context).addAppender(log.appender);
@@ -102,6 +111,9 @@ public final class AgentLog implements LogControl, AutoCloseable {
     root(context).setLevel(Level.OFF);
     root(context).detachAppender(appender);
     appender.stop();
+    if (syslog != null) {
+      syslog.close();
+    }
     if (file != null) {
       synchronized (appender) {
         file.close();
@@ -142,9 +154,12 @@ public final class AgentLog implements LogControl, AutoCloseable {
       this.line = line;
     }
 
+    ZoneOffset zone() {
+      return ZoneOffset.ofTotalSeconds(timeZone.getOffset(line.time().toEpochMilli()) / 1000);
+    }
+
     String in(boolean asJson) {
-      ZoneOffset zone =
-          ZoneOffset.ofTotalSeconds(timeZone.getOffset(line.time().toEpochMilli()) / 1000);
+      ZoneOffset zone = zone();
       if (asJson) {
         object = object.isEmpty() ? line.json(zone) : object;
         return object;
@@ -160,6 +175,11 @@ public final class AgentLog implements LogControl, AutoCloseable {
       FormattedLine formatted = new FormattedLine(LogEventFormatter.line(event, MODULES));
       if (formatted.line.level().compareTo(level) >= 0) {
         write(formatted.in(json));
+        if (syslog != null) {
+          LogLine line = formatted.line;
+          String text = json ? formatted.in(true) : line.body();
+          syslog.write(line.level(), line.time().atOffset(formatted.zone()), text);
+        }
       }
       for (Stream stream : streams) {
         if (formatted.line.level().compareTo(stream.level) >= 0) {

@@ -21,9 +21,11 @@ import org.consulkv.config.LogConfig;
 import org.consulkv.ports.Clock;
 import org.jspecify.annotations.Nullable;
 
-/// A log file. A new file is started when the current one is too large or too old. Each has the
-/// time of its start in its name, as `consul-1767225600000000000.log`. The numbers increase even if
-/// the wall clock goes back, because they decide which files are deleted.
+/// A log file. A new file is started when the current one is too large or too old.
+///
+/// The agent's log is written under a fixed name, and gets the time in its name when it ends, as
+/// `consul-1767225600000000000.log`. An audit file has such a name from its start. The numbers
+/// increase even if the wall clock goes back, because they decide which files are deleted.
 ///
 /// Threading: not thread-safe; its owner serializes the calls.
 public final class LogFile implements AutoCloseable {
@@ -33,6 +35,7 @@ public final class LogFile implements AutoCloseable {
   private final long rotateBytes;
   private final Duration rotateDuration;
   private final int maxFiles;
+  private final boolean fixedName;
   private final Clock clock;
 
   /// Null for the default of the process.
@@ -53,6 +56,7 @@ public final class LogFile implements AutoCloseable {
         config.rotateBytes(),
         config.rotateDuration(),
         config.rotateMaxFiles(),
+        true,
         null,
         clock);
   }
@@ -66,6 +70,7 @@ public final class LogFile implements AutoCloseable {
         sink.rotateBytes(),
         sink.rotateDuration(),
         sink.rotateMaxFiles(),
+        false,
         sink.mode(),
         clock);
   }
@@ -75,6 +80,7 @@ public final class LogFile implements AutoCloseable {
       long rotateBytes,
       Duration rotateDuration,
       int maxFiles,
+      boolean fixedName,
       @Nullable Set<PosixFilePermission> mode,
       Clock clock)
       throws IOException {
@@ -89,6 +95,7 @@ public final class LogFile implements AutoCloseable {
     this.rotateBytes = rotateBytes;
     this.rotateDuration = rotateDuration;
     this.maxFiles = maxFiles;
+    this.fixedName = fixedName;
     this.mode = mode;
     this.clock = clock;
     DurableFiles.createDirectories(folder);
@@ -126,6 +133,9 @@ public final class LogFile implements AutoCloseable {
 
   private void rotate() throws IOException {
     FileOutputStream previous = out;
+    if (fixedName && Files.exists(current)) {
+      DurableFiles.move(current, nextNumberedFile());
+    }
     open();
     previous.close();
     prune();
@@ -136,15 +146,13 @@ public final class LogFile implements AutoCloseable {
     out.close();
   }
 
+  /// Continues the file with the fixed name, if an earlier process has left one.
   private void open() throws IOException {
-    BigInteger now = BigInteger.valueOf(nanos(clock.now()));
-    List<Path> earlier = files();
-    BigInteger number =
-        earlier.isEmpty() ? now : now.max(number(earlier.getLast()).add(BigInteger.ONE));
-    Path file = folder.resolve(prefix + number + suffix);
-    if (mode == null) {
-      Files.createFile(file);
-    } else {
+    Path file =
+        fixedName
+            ? folder.resolve(prefix.substring(0, prefix.length() - 1) + suffix)
+            : nextNumberedFile();
+    if (mode != null) {
       Files.createFile(file, PosixFilePermissions.asFileAttribute(mode));
       Files.setPosixFilePermissions(file, mode); // regardless of the umask
     }
@@ -152,7 +160,15 @@ public final class LogFile implements AutoCloseable {
     current = file;
     nameSynced = false;
     openedNanos = clock.nanos(); // only now, so that the next write repeats a failed rotation
-    written = 0;
+    written = file.toFile().length();
+  }
+
+  private Path nextNumberedFile() throws IOException {
+    BigInteger now = BigInteger.valueOf(nanos(clock.now()));
+    List<Path> earlier = files();
+    BigInteger number =
+        earlier.isEmpty() ? now : now.max(number(earlier.getLast()).add(BigInteger.ONE));
+    return folder.resolve(prefix + number + suffix);
   }
 
   private static long nanos(Instant time) {
@@ -166,13 +182,13 @@ public final class LogFile implements AutoCloseable {
       return;
     }
     List<Path> files = files();
-    int surplus = files.size() - 1 - Math.max(maxFiles, 0);
+    int surplus = files.size() - (fixedName ? 0 : 1) - Math.max(maxFiles, 0);
     for (int i = 0; i < surplus; i++) {
       Files.deleteIfExists(files.get(i));
     }
   }
 
-  /// The files of this log, the oldest first.
+  /// The numbered files of this log, the oldest first.
   private List<Path> files() throws IOException {
     try (Stream<Path> all = Files.list(folder)) {
       return all.filter(this::isOurs).sorted(Comparator.comparing(this::number)).toList();

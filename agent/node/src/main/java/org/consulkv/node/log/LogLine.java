@@ -37,6 +37,15 @@ record LogLine(
     StringBuilder out = new StringBuilder(160);
     TEXT_TIME.formatTo(time.atZone(zone), out);
     out.append(" [").append(level).append(level.name().length() < 5 ? "]  " : "] ");
+    return appendBody(out);
+  }
+
+  /// The text without time and level.
+  String body() {
+    return appendBody(new StringBuilder(160));
+  }
+
+  private String appendBody(StringBuilder out) {
     out.append(module).append(": ").append(message);
     String separator = ": ";
     for (Map.Entry<String, String> detail : details) {

@@ -54,8 +54,10 @@ public final class AgentMetrics implements Metrics, AutoCloseable {
   private @Nullable HistoryRecorder history;
 
   private Timers.Scheduled tick;
+  private final @Nullable StatsdExporter exporter;
+  private volatile boolean closed;
 
-  /// @param hostname part of the names of gauges, unless the configuration disables it
+  /// @param hostname part of the names of gauges, if [TelemetryConfig#namesNode]
   public AgentMetrics(TelemetryConfig config, String hostname, Clock clock, Timers timers) {
     this.config = config;
     this.hostname = hostname;
@@ -63,6 +65,11 @@ public final class AgentMetrics implements Metrics, AutoCloseable {
     this.timers = timers;
     this.started = clock.now();
     this.tick = timers.after(INTERVAL, this::startInterval);
+    this.exporter =
+        config.collectors().isEnabled() ? new StatsdExporter(config.collectors()) : null;
+    if (exporter != null) {
+      exportLater(exporter, 0);
+    }
   }
 
   @Override
@@ -111,7 +118,62 @@ public final class AgentMetrics implements Metrics, AutoCloseable {
 
   @Override
   public synchronized void close() {
+    closed = true;
     tick.cancel();
+    if (exporter != null) {
+      exporter.close();
+    }
+  }
+
+  /// Runs a task after a delay, unless the metrics are closed by then.
+  void after(Duration delay, Runnable task) {
+    if (!closed) {
+      timers.after(
+          delay,
+          () -> {
+            if (!closed) {
+              task.run();
+            }
+          });
+    }
+  }
+
+  /// Exports what is new every second, and the gauges once in each interval.
+  private void exportLater(StatsdExporter to, long second) {
+    after(
+        StatsdExporter.INTERVAL,
+        () -> {
+          exportLater(to, second + 1);
+          to.send(takeMeasurements(second % INTERVAL.toSeconds() == 0));
+        });
+  }
+
+  /// Also takes the values that the filters omit, so that they do not appear after a reload.
+  private synchronized List<Measurement> takeMeasurements(boolean withGauges) {
+    List<Measurement> all = new ArrayList<>();
+    counters.forEach((series, meter) -> {
+      double added = meter.takeUnexportedSum();
+      if (added != 0) {
+        all.add(measurement(series, added, 1));
+      }
+    });
+    samples.forEach((series, meter) -> {
+      Reservoir.Selection selection = meter.takeUnexportedValues();
+      for (double value : selection.values()) {
+        all.add(measurement(series, value, selection.rate()));
+      }
+    });
+    if (withGauges) {
+      readGauges().forEach((series, value) -> all.add(measurement(series, value, 1)));
+    }
+    all.removeIf(it -> !Double.isFinite(it.value()) || !passes(it.plainName()));
+    return all;
+  }
+
+  private Measurement measurement(MeterName series, double value, double rate) {
+    String plain = fullName(series);
+    String name = series.metric() instanceof GaugeMetric ? gaugeName(series) : plain;
+    return new Measurement(series, name, plain, value, rate);
   }
 
   @SuppressWarnings("ReferenceEquality") // compares the identity of the maps
@@ -125,7 +187,7 @@ public final class AgentMetrics implements Metrics, AutoCloseable {
         meterCount.get() < MAX_METERS ? key : MeterName.of(overflow),
         _ -> {
           meterCount.incrementAndGet();
-          return new Meter(distributed, clock.nanos());
+          return new Meter(distributed, meters == samples && exporter != null, clock.nanos());
         });
   }
 
@@ -211,12 +273,16 @@ public final class AgentMetrics implements Metrics, AutoCloseable {
   }
 
   private String fullName(MeterName name) {
-    return config.metricsPrefix() + "." + name.name();
+    return prefixed(name.name());
+  }
+
+  private String prefixed(String name) {
+    return config.metricsPrefix().isEmpty() ? name : config.metricsPrefix() + "." + name;
   }
 
   private String gaugeName(MeterName name) {
-    return config.disableHostname() || hostname.isEmpty()
+    return !config.namesNode() || hostname.isEmpty()
         ? fullName(name)
-        : config.metricsPrefix() + "." + hostname + "." + name.name();
+        : prefixed(hostname + "." + name.name());
   }
 }

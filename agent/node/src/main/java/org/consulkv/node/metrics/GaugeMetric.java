@@ -22,6 +22,30 @@ public enum GaugeMetric implements Metric {
       "servers",
       "Servers whose checksum of the data differs from this one's. Not in Consul."),
   CACHE_ENTRIES_COUNT("cache.entries_count", "responses", "Responses in the agent's cache."),
+  HOST_CPU_IDLE("host.cpu.idle", "%", "Time in which a processor was idle.", "cpu"),
+  HOST_CPU_IOWAIT(
+      "host.cpu.iowait",
+      "%",
+      "Time in which a processor was idle while a disk was awaited.",
+      "cpu"),
+  HOST_CPU_SYSTEM("host.cpu.system", "%", "Time in which a processor ran the kernel.", "cpu"),
+  HOST_CPU_TOTAL("host.cpu.total", "%", "Time in which a processor was busy.", "cpu"),
+  HOST_CPU_USER("host.cpu.user", "%", "Time in which a processor ran programs.", "cpu"),
+  HOST_DISK_AVAILABLE(
+      "host.disk.available", "bytes", "Space that the agent can still use.", "path"),
+  HOST_DISK_INODES_PERCENT("host.disk.inodes_percent", "%", "Inodes in use.", "path"),
+  HOST_DISK_SIZE("host.disk.size", "bytes", "Size of the file system.", "path"),
+  HOST_DISK_USED("host.disk.used", "bytes", "Space in use.", "path"),
+  HOST_DISK_USED_PERCENT(
+      "host.disk.used_percent", "%", "Space in use, without the reserve of root.", "path"),
+  HOST_MEMORY_AVAILABLE(
+      "host.memory.available", "bytes", "Memory that programs can get without swapping."),
+  HOST_MEMORY_FREE("host.memory.free", "bytes", "Memory that is not even used for caches."),
+  HOST_MEMORY_TOTAL("host.memory.total", "bytes", "Memory of the machine."),
+  HOST_MEMORY_USED("host.memory.used", "bytes", "Memory that is not available."),
+  HOST_MEMORY_USED_PERCENT(
+      "host.memory.used_percent", "%", "Share of the memory that is not available."),
+  HOST_UPTIME("host.uptime", "seconds", "Time since the machine started."),
   KV_CHECKS_RUNNING(
       "kv.checks.running", "checks", "Own checks of keys that this agent runs. Not in Consul."),
   LEADER_REPLICATION_ACL_POLICIES_INDEX(
@@ -90,6 +114,14 @@ public enum GaugeMetric implements Metric {
   RPC_QUERIES_BLOCKING(
       "rpc.queries_blocking", "queries", "Blocking queries that wait on this server."),
   RUNTIME_ALLOC_BYTES("runtime.alloc_bytes", "bytes", "Java heap in use, including garbage."),
+  RUNTIME_FREE_COUNT(
+      "runtime.free_count", "objects", "Estimate: bytes collected since the start, divided by 32."),
+  RUNTIME_HEAP_OBJECTS(
+      "runtime.heap_objects", "objects", "Estimate: bytes of the heap in use, divided by 32."),
+  RUNTIME_MALLOC_COUNT(
+      "runtime.malloc_count",
+      "objects",
+      "Estimate: bytes allocated since the start, divided by 32."),
   RUNTIME_MAX_HEAP_BYTES(
       "runtime.max_heap_bytes", "bytes", "Size up to which the Java heap may grow. Not in Consul."),
   RUNTIME_NUM_GOROUTINES("runtime.num_goroutines", "threads", "Platform threads of the agent."),

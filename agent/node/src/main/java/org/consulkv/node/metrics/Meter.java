@@ -2,6 +2,7 @@ package org.consulkv.node.metrics;
 
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.DoubleAccumulator;
 import java.util.concurrent.atomic.DoubleAdder;
 import java.util.concurrent.atomic.LongAdder;
@@ -20,12 +21,16 @@ final class Meter {
   private final DoubleAccumulator min = new DoubleAccumulator(Math::min, Double.POSITIVE_INFINITY);
   private final DoubleAccumulator max = new DoubleAccumulator(Math::max, Double.NEGATIVE_INFINITY);
   private final @Nullable Quantiles quantiles;
+  private final @Nullable Reservoir unexported;
+  private double exportedSum;
   private long lastActiveNanos;
   private long earlierCount;
   private double earlierSum;
 
   /// @param distributed whether to record the distribution of the values, too
-  Meter(boolean distributed, long nowNanos) {
+  /// @param exported whether to keep single durations for [#takeUnexportedValues]
+  Meter(boolean distributed, boolean exported, long nowNanos) {
+    unexported = exported ? new Reservoir() : null;
     quantiles = distributed ? new Quantiles() : null;
     lastActiveNanos = nowNanos;
   }
@@ -43,6 +48,21 @@ final class Meter {
     if (quantiles != null) {
       quantiles.record(nanos);
     }
+    if (unexported != null) {
+      unexported.add(nanos / NANOS_PER_MILLI);
+    }
+  }
+
+  /// Returns the durations since the previous call.
+  Reservoir.Selection takeUnexportedValues() {
+    return Objects.requireNonNull(unexported).take();
+  }
+
+  /// Returns the sum of the values since the previous call.
+  double takeUnexportedSum() {
+    double earlier = exportedSum;
+    exportedSum = totalSum();
+    return exportedSum - earlier;
   }
 
   /// Starts the next interval of the distribution, and notes whether anything was recorded.

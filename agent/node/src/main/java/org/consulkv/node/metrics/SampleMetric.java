@@ -146,6 +146,10 @@ public enum SampleMetric implements Metric {
       "rpc.consistentRead",
       "ms",
       "Time that a read waited for other servers to confirm that it sees the latest data."),
+  RUNTIME_GC_PAUSE_NS(
+      "runtime.gc_pause_ns",
+      "ns",
+      "Pause of each garbage collection, as the mean over five seconds."),
   RUNTIME_PAUSE(
       "runtime.pause",
       "ms",

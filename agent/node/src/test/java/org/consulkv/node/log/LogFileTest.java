@@ -20,20 +20,31 @@ class LogFileTest {
   private final VirtualTime time = new VirtualTime();
 
   @Test
-  void hasTheTimeOfItsStartInItsName() throws IOException {
-    try (LogFile file = open("agent.log", 0, 0)) {
-      file.write("a\n");
-      file.write("b\n");
+  void hasAFixedNameAlsoAfterARestart() throws IOException {
+    for (String line : List.of("a\n", "b\n")) {
+      try (LogFile file = open("agent.log", 0, 0)) {
+        file.write(line);
+      }
     }
-    assertThat(files()).singleElement().asString().matches(".*/agent-\\d+\\.log");
+    assertThat(files()).containsExactly(folder.resolve("agent.log"));
     assertThat(files().getFirst()).hasContent("a\nb\n");
+  }
+
+  @Test
+  void getsTheTimeInItsNameWhenItIsRotated() throws IOException {
+    Files.writeString(folder.resolve("agent.log"), "old\n");
+    try (LogFile file = open("agent.log", 5, 0)) {
+      file.write("new\n");
+    }
+    assertThat(files().getFirst()).hasContent("old\n").asString().matches(".*/agent-\\d+\\.log");
+    assertThat(folder.resolve("agent.log")).hasContent("new\n");
   }
 
   @Test
   void hasADefaultNameInADirectory() throws IOException {
     open("sub/", 0, 0).close();
     try (Stream<Path> all = Files.list(folder.resolve("sub"))) {
-      assertThat(all).singleElement().asString().matches(".*/consul-\\d+\\.log");
+      assertThat(all).singleElement().asString().matches(".*/consul\\.log");
     }
   }
 
@@ -74,12 +85,15 @@ class LogFileTest {
   @Test
   void keepsTheNewestFileAfterAnEarlierProcessHadItsClockAhead() throws IOException {
     time.moveWallClock(Duration.ofDays(30));
-    open("a.log", 0, -1).close();
-    time.moveWallClock(Duration.ofDays(-30));
-    try (LogFile file = open("a.log", 0, -1)) {
-      file.write("new\n");
+    try (LogFile file = open("a.log", 1, 1)) {
+      file.write("1\n");
+      file.write("2\n");
     }
-    assertThat(files()).singleElement().satisfies(it -> assertThat(it).hasContent("new\n"));
+    time.moveWallClock(Duration.ofDays(-30));
+    try (LogFile file = open("a.log", 1, 1)) {
+      file.write("3\n");
+    }
+    assertThat(files()).hasSize(2).first().satisfies(it -> assertThat(it).hasContent("2\n"));
   }
 
   @Test

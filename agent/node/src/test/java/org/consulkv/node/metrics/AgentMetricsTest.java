@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.consulkv.config.StatsdConfig;
 import org.consulkv.config.TelemetryConfig;
 import org.consulkv.node.metrics.Metrics.Sample;
 import org.consulkv.testkit.time.VirtualTime;
@@ -89,8 +90,31 @@ class AgentMetricsTest {
   }
 
   @Test
-  void addsTheHostNameToGauges() {
+  void omitsTheHostNameUnlessMetricsAreExported() {
     AgentMetrics meters = meters(TelemetryConfig.DEFAULT);
+    ProcessGauges.register(meters);
+    System.gc();
+    time.advance(Duration.ofSeconds(5));
+
+    assertThat(meters.dump().gauges())
+        .filteredOn(gauge -> gauge.value() > 0)
+        .extracting(MetricsDump.Gauge::name)
+        .contains(
+            "consul.runtime.alloc_bytes",
+            "consul.runtime.heap_objects",
+            "consul.runtime.malloc_count",
+            "consul.runtime.free_count");
+    assertThat(meters.dump().samples())
+        .extracting(MetricsDump.Summary::name)
+        .containsExactly("consul.runtime.gc_pause_ns");
+  }
+
+  @Test
+  void addsTheHostNameToGauges() {
+    AgentMetrics meters =
+        meters(
+            new TelemetryConfig(
+                "consul", false, Duration.ofMinutes(1), List.of(), true, false, StatsdConfig.NONE));
     meters.gauge(GaugeMetric.RUNTIME_SYS_BYTES, () -> 1.5);
     assertThat(meters.dump().gauges())
         .containsExactly(new MetricsDump.Gauge("consul.node1.runtime.sys_bytes", 1.5, Map.of()));
@@ -105,7 +129,9 @@ class AgentMetricsTest {
                 true,
                 Duration.ZERO,
                 List.of("-consul.client", "+consul.client.rpc.f"),
-                true));
+                true,
+                false,
+                StatsdConfig.NONE));
     for (var name :
         List.of(
             CounterMetric.CLIENT_RPC_FAILED, CounterMetric.CLIENT_RPC, CounterMetric.RPC_QUERY)) {
@@ -119,7 +145,9 @@ class AgentMetricsTest {
   void writesPrometheusTextIfMetricsAreRetained() {
     assertThat(meters(TelemetryConfig.DEFAULT).prometheus()).isEmpty();
     AgentMetrics meters =
-        meters(new TelemetryConfig("consul", true, Duration.ofMinutes(1), List.of(), true));
+        meters(
+            new TelemetryConfig(
+                "consul", true, Duration.ofMinutes(1), List.of(), true, false, StatsdConfig.NONE));
     meters.gauge(GaugeMetric.SERVER_IS_LEADER, () -> 2);
     meters.counter(CounterMetric.CATALOG_SERVICE_QUERY, "GET").add(3);
     meters.counter(CounterMetric.CATALOG_SERVICE_QUERY, "P\"UT").add(1);
@@ -149,7 +177,9 @@ class AgentMetricsTest {
   @Test
   void estimatesQuantilesOfTheLastSeconds() {
     AgentMetrics meters =
-        meters(new TelemetryConfig("consul", true, Duration.ofMinutes(1), List.of(), true));
+        meters(
+            new TelemetryConfig(
+                "consul", true, Duration.ofMinutes(1), List.of(), true, false, StatsdConfig.NONE));
     Sample sample = meters.sample(SampleMetric.KVS_APPLY);
     for (int i = 1; i <= 100; i++) {
       sample.record(i * 1_000_000L);
@@ -170,7 +200,9 @@ class AgentMetricsTest {
   @Test
   void omitsInactiveMetricsFromThePrometheusText() {
     AgentMetrics meters =
-        meters(new TelemetryConfig("consul", true, Duration.ofMinutes(1), List.of(), true));
+        meters(
+            new TelemetryConfig(
+                "consul", true, Duration.ofMinutes(1), List.of(), true, false, StatsdConfig.NONE));
     meters.counter(CounterMetric.RPC_QUERY).add(1);
     meters.counter(CounterMetric.RAFT_RESTORE);
     time.advance(Duration.ofSeconds(50));

@@ -69,6 +69,11 @@ class MetricsReferenceTest {
               "The agent that receives an HTTP request measures its duration."),
           new Topic("Gossip", "memberlist|serf", "The label `network` is `lan` or `wan`."),
           new Topic(
+              "Machine",
+              "host",
+              "These need `telemetry.enable_host_metrics`, and are measured every ten seconds. The"
+                  + " label `path` is the data directory."),
+          new Topic(
               "Process",
               "runtime|version|overflow",
               "The names are those of Consul, and the values are the closest ones that the JVM"
@@ -93,8 +98,9 @@ class MetricsReferenceTest {
       | sample | count, sum, minimum, maximum, mean and deviation of the interval | a summary: `_sum` and `_count` since the start, and the quantiles 0.5, 0.9 and 0.99 of the last 10 to 20 seconds |
       | gauge | the value at the end of the interval | a gauge: the current value |
 
-      Counters and samples appear once they have a value. The name of a gauge has the node name after the prefix, as in
-      `consul.web1.state.nodes`, unless you set `telemetry.disable_hostname`.
+      Counters and samples appear once they have a value. If the Prometheus format or a
+      [collector](../guides/operations.md#statsd-and-datadog) is configured, the name of a gauge has the node name after the
+      prefix, as in `consul.web1.state.nodes`, unless you set `telemetry.disable_hostname`.
 
       The tables show each name in JSON and, below it, in Prometheus.
       """;
