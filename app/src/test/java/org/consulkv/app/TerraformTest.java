@@ -78,6 +78,10 @@ class TerraformTest {
         name     = "web"
         policies = [consul_acl_policy.web.id]
         service_identities { service_name = "web" }
+        templated_policies {
+          template_name = "builtin/node"
+          template_variables { name = "web1" }
+        }
       }
       resource "consul_acl_token" "web" {
         description = "web"

@@ -81,9 +81,17 @@ class VaultTest {
     JsonNode lease = lease(vault, "'service_identities':'web','ttl':'1h'");
     assertThat(use(lease, "PUT", "agent/service/register", "{'Name':'web'}")).startsWith("200");
     assertThat(use(lease, "PUT", "agent/service/register", "{'Name':'db'}")).startsWith("403");
-    // Vault would retry for ever if it did not recognize the answer for a missing token.
+
+    // Vault treats status 404 for a missing token as a failure; the guide has the remedy.
     consul.manage("DELETE", "acl/token/" + lease.at("/data/accessor").asText(), "");
-    revoke(vault, lease);
+    String id = lease.path("lease_id").asText();
+    assertThat(
+            consul.send(
+                "PUT", vault.port(), "/v1/sys/leases/revoke/" + id, rootToken, "{'sync':true}"))
+        .contains("Cannot find token to delete");
+    call(vault, "PUT", "sys/leases/revoke-force/" + id, "");
+    assertThat(consul.send("LIST", vault.port(), "/v1/sys/leases/lookup/consul/", rootToken, ""))
+        .startsWith("404");
   }
 
   private JsonNode lease(Vault vault, String grant) {

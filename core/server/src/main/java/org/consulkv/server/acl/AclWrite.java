@@ -93,7 +93,7 @@ public interface AclWrite<R extends @Nullable Object> extends Action<R> {
     };
   }
 
-  /// Refuses to delete a missing entry. Nomad and Vault recognize the text.
+  /// Refuses to delete a missing entry. Some releases of Nomad recognize the text.
   static void requireExisting(Indexed<? extends Optional<?>> entry, String kind) {
     if (entry.value().isEmpty()) {
       throw new ApiException(ErrorKind.NOT_FOUND, "Cannot find " + kind + " to delete");
