@@ -34,9 +34,22 @@ class NomadTest {
             name = "web"
             port = "http"
             tags = ["v1"]
+            meta { team = "shop" }
+            tagged_addresses { public = "192.0.2.1" }
+            weights { passing = 5 }
             check {
               type     = "http"
               path     = "/page"
+              interval = "1s"
+              timeout  = "5s"
+              notes    = "the page"
+              header { Accept = ["text/plain"] }
+              success_before_passing   = 2
+              failures_before_warning  = 2
+              failures_before_critical = 3
+            }
+            check {
+              type     = "tcp"
               interval = "1s"
               timeout  = "5s"
             }
@@ -100,7 +113,12 @@ class NomadTest {
     nomad("", "job", "run", "-detach", "-address=http://127.0.0.1:" + serverPort, job.toString());
 
     awaitPage("hello");
-    assertThat(awaitHealthy("web").at("/0/Service/Port").asInt()).isEqualTo(taskPort);
+    JsonNode web = awaitHealthy("web").get(0);
+    assertThat(web.at("/Service/Port").asInt()).isEqualTo(taskPort);
+    assertThat(web.at("/Service/Meta/team").asText()).isEqualTo("shop");
+    assertThat(web.at("/Service/TaggedAddresses/public/Address").asText()).isEqualTo("192.0.2.1");
+    assertThat(web.at("/Service/Weights/Passing").asInt()).isEqualTo(5);
+    assertThat(web.findValuesAsText("Type")).contains("http", "tcp");
     assertThat(awaitHealthy("worker").findValuesAsText("Output")).contains("working\n");
     consul.manage("PUT", "kv/config/greeting", "welcome");
     consul.manage(

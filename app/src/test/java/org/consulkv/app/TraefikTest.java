@@ -1,5 +1,7 @@
 package org.consulkv.app;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -11,6 +13,8 @@ import org.consulkv.testkit.tier.ProgramTier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @ProgramTier
 class TraefikTest {
@@ -36,9 +40,10 @@ class TraefikTest {
     consul.close();
   }
 
-  @Test
-  void routesToTheHealthyInstancesOfTheCatalog() throws IOException {
-    start();
+  @ParameterizedTest
+  @ValueSource(strings = {"", "requireConsistent = true", "stale = true\ncache = true\nrefreshInterval = \"1s\""})
+  void routesToTheHealthyInstancesOfTheCatalog(String options) throws IOException {
+    start(options);
     awaitStatus("/web", 404);
 
     consul.manage(
@@ -64,7 +69,7 @@ class TraefikTest {
     consul.manage("PUT", "kv/traefik/http/services/shop/loadbalancer/servers/0/url", url);
     consul.manage("PUT", "kv/traefik/http/routers/shop/service", "shop");
     consul.manage("PUT", "kv/traefik/http/routers/shop/rule", "Path(`/old`)");
-    start();
+    start("");
     awaitStatus("/old", 204);
 
     consul.manage("PUT", "kv/traefik/http/routers/shop/rule", "Path(`/new`)");
@@ -74,7 +79,7 @@ class TraefikTest {
     awaitStatus("/new", 404);
   }
 
-  private void start() throws IOException {
+  private void start(String catalogOptions) throws IOException {
     String settings =
         """
         [global]
@@ -85,7 +90,11 @@ class TraefikTest {
             .formatted(port);
     String documented =
         consul.documented("traefik.toml").replace("SECRET", consul.token("traefik"));
-    Path file = consul.write("traefik.toml", documented + settings);
+    String catalog = "[providers.consulCatalog]\n";
+    assertThat(documented).contains(catalog);
+    Path file =
+        consul.write(
+            "traefik.toml", documented.replace(catalog, catalog + catalogOptions + "\n") + settings);
     consul.start("", Programs.executable("traefik"), "--configFile=" + file);
   }
 
