@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.consulkv.testkit.machine.Await;
+import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.TestInstance;
 
 /// The plan of `consul kv rollback`, and its application.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@ProcessTier
 class KvRollbackCommandTest {
   private final TestAgent agent = new TestAgent("");
 

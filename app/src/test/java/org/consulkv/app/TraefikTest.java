@@ -41,7 +41,12 @@ class TraefikTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"", "requireConsistent = true", "stale = true\ncache = true\nrefreshInterval = \"1s\""})
+  @ValueSource(
+      strings = {
+        "",
+        "requireConsistent = true",
+        "stale = true\ncache = true\nrefreshInterval = \"1s\""
+      })
   void routesToTheHealthyInstancesOfTheCatalog(String options) throws IOException {
     start(options);
     awaitStatus("/web", 404);
@@ -94,7 +99,8 @@ class TraefikTest {
     assertThat(documented).contains(catalog);
     Path file =
         consul.write(
-            "traefik.toml", documented.replace(catalog, catalog + catalogOptions + "\n") + settings);
+            "traefik.toml",
+            documented.replace(catalog, catalog + catalogOptions + "\n") + settings);
     consul.start("", Programs.executable("traefik"), "--configFile=" + file);
   }
 

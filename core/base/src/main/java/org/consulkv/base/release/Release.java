@@ -9,7 +9,7 @@ import java.nio.charset.StandardCharsets;
 ///
 /// @param number the version of the Maven project, such as `0.1.0`, or `unknown`
 /// @param commit the start of the Git commit that was built, or `unknown`
-/// @see "docs/internals/adr/0052-the-version-is-1-10-100.md"
+/// @see "docs/internals/adr/0052-the-version-is-1-22-100.md"
 public record Release(String number, String commit) {
   public static final String PRODUCT = "consul-kv";
 
