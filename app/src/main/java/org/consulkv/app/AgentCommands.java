@@ -3,6 +3,7 @@ package org.consulkv.app;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -26,6 +27,7 @@ import org.consulkv.server.acl.RuleParser;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.migration.ConsulImport;
 import org.consulkv.server.migration.ConversionReport;
+import org.consulkv.server.migration.RecordPrinter;
 import org.consulkv.state.StateImage;
 import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.store.Tables;
@@ -96,6 +98,11 @@ final class AgentCommands implements AgentRuntime {
 
   /// Reads the state in a snapshot for `consul snapshot inspect`.
   private static final class SnapshotStateReader implements StateReader {
+    @Override
+    public List<String> print(InputStream state, OutputStream out) throws IOException {
+      return RecordPrinter.print(state, out);
+    }
+
     @Override
     public ImportReport preview(InputStream state) throws IOException {
       ConversionReport report = ConsulImport.preview(state);

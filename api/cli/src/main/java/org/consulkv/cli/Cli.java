@@ -12,6 +12,7 @@ import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.OutputClosed;
 import org.consulkv.cli.command.ProgramVersion;
 import org.consulkv.cli.command.Terminal;
+import org.consulkv.cli.excluded.ExcludedCommands;
 
 /// The `consul` program: finds the command that the arguments name, and runs it.
 ///
@@ -47,6 +48,13 @@ public final class Cli {
 
   private int dispatch(List<String> args, Terminal terminal) {
     int length = CommandTable.nameLength(args);
+    if (length < args.size()
+        && !CommandTable.NAMES.contains(String.join(" ", args.subList(0, length)))) {
+      String refusal = ExcludedCommands.refusal(String.join(" ", args.subList(0, length + 1)));
+      if (refusal != null) {
+        return terminal.fail(refusal);
+      }
+    }
     if (length == 0) {
       return runWithoutCommand(args, terminal);
     }

@@ -15,6 +15,7 @@ import org.consulkv.cli.agent.Leave;
 import org.consulkv.cli.agent.Members;
 import org.consulkv.cli.agent.Monitor;
 import org.consulkv.cli.agent.Reload;
+import org.consulkv.cli.agent.TroubleshootPorts;
 import org.consulkv.cli.agent.Validate;
 import org.consulkv.cli.agent.Version;
 import org.consulkv.cli.catalog.CatalogDatacenters;
@@ -61,6 +62,8 @@ import org.consulkv.cli.operator.RaftListPeers;
 import org.consulkv.cli.operator.RaftRecover;
 import org.consulkv.cli.operator.RaftRemovePeer;
 import org.consulkv.cli.operator.RaftTransferLeader;
+import org.consulkv.cli.operator.UsageInstances;
+import org.consulkv.cli.snapshot.SnapshotDecode;
 import org.consulkv.cli.snapshot.SnapshotInspect;
 import org.consulkv.cli.snapshot.SnapshotRestore;
 import org.consulkv.cli.snapshot.SnapshotSave;
@@ -172,15 +175,18 @@ final class CommandTable {
           "operator raft recover",
           "operator raft remove-peer",
           "operator raft transfer-leader",
+          "operator usage instances",
           "reload",
           "rtt",
           "services deregister",
           "services register",
+          "snapshot decode",
           "snapshot inspect",
           "snapshot restore",
           "snapshot save",
           "tls ca create",
           "tls cert create",
+          "troubleshoot ports",
           "validate",
           "version",
           "watch");
@@ -264,6 +270,7 @@ final class CommandTable {
       case "operator raft remove-peer" -> new RaftRemovePeer();
       case "operator raft transfer-leader" -> new RaftTransferLeader();
       case "reload" -> new Reload();
+      case "snapshot decode" -> new SnapshotDecode(agent.stateReader());
       case "snapshot inspect" -> new SnapshotInspect(agent.stateReader());
       case "snapshot restore" -> new SnapshotRestore(agent.stateReader());
       case "snapshot save" -> new SnapshotSave();
@@ -294,11 +301,13 @@ final class CommandTable {
       case "operator autopilot get-config" -> new AutopilotGetConfig();
       case "operator autopilot set-config" -> new AutopilotSetConfig();
       case "operator autopilot state" -> new AutopilotState();
+      case "operator usage instances" -> new UsageInstances();
       case "rtt" -> new Rtt();
       case "services deregister" -> new ServicesDeregister(agent.hclReader());
       case "services register" -> new ServicesRegister(agent.hclReader());
       case "tls ca create" -> new TlsCaCreate();
       case "tls cert create" -> new TlsCertCreate();
+      case "troubleshoot ports" -> new TroubleshootPorts();
       case "connect ca get-config",
           "connect ca set-config",
           "intention check",

@@ -128,11 +128,13 @@ final class HelpPages {
       case "operator" -> "Inspects and repairs the group of servers";
       case "operator autopilot" -> "Controls the automatic promotion and removal of servers";
       case "operator raft" -> "Shows and changes the members and the leader of the Raft group";
+      case "operator usage" -> "Shows the size of the catalog";
       case "services" -> "Adds services to the agent, and removes them";
       case "snapshot" -> "Backs up and restores the state of the cluster";
       case "tls" -> "Creates certificate files for agents";
       case "tls ca" -> "Creates the authority that signs the certificates of agents";
       case "tls cert" -> "Creates certificates that this authority signs";
+      case "troubleshoot" -> "Finds out why an agent cannot be reached";
       default -> throw new IllegalArgumentException("group without a summary: " + name);
     };
   }

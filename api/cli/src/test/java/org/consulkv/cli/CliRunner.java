@@ -4,6 +4,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -94,6 +95,12 @@ public final class CliRunner {
     @Override
     public StateReader stateReader() {
       return new StateReader() {
+        @Override
+        public List<String> print(InputStream state, OutputStream out) throws IOException {
+          state.transferTo(out);
+          return List.of("1 row");
+        }
+
         @Override
         public ImportReport preview(InputStream state) throws IOException {
           throw new IOException("only the tests of app read snapshots of Consul");

@@ -66,8 +66,8 @@ class CliTest {
     assertThat(shell.run("kv", "gte", "color")).isEqualTo(1);
     assertThat(shell.err())
         .startsWith("Error: unknown command \"gte\"; did you mean \"get\"?\n\nUsage: consul kv ");
-    assertThat(shell.run("troubleshoot", "proxy")).isEqualTo(127);
-    assertThat(shell.err()).startsWith("Error: unknown command \"troubleshoot\"\n\nUsage: ");
+    assertThat(shell.run("frobnicate", "proxy")).isEqualTo(127);
+    assertThat(shell.err()).startsWith("Error: unknown command \"frobnicate\"\n\nUsage: ");
   }
 
   @Test

@@ -50,9 +50,11 @@ public final class FakeAgent implements AutoCloseable {
 
   /// Prepares the exact bytes of a response, after which the connection is closed.
   public FakeAgent onBytes(String request, String answer) {
-    answers
-        .computeIfAbsent(request, key -> new ArrayList<>())
-        .add(answer.getBytes(StandardCharsets.UTF_8));
+    return onBytes(request, answer.getBytes(StandardCharsets.UTF_8));
+  }
+
+  public FakeAgent onBytes(String request, byte[] answer) {
+    answers.computeIfAbsent(request, key -> new ArrayList<>()).add(answer);
     return this;
   }
 

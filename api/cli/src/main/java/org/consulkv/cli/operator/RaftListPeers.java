@@ -1,17 +1,25 @@
 package org.consulkv.cli.operator;
 
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.consulkv.cli.client.Client;
+import org.consulkv.cli.client.Response;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.Columns;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
+import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.json.JsonObject;
 
 /// `consul operator raft list-peers`.
 public final class RaftListPeers extends ClientCommand {
+  private final Flag detailed =
+      flags.toggle("detailed", "Adds the last index of each server, and how far it is behind");
+
   public RaftListPeers() {
     super(RequestScope.DATACENTER);
   }
@@ -23,7 +31,7 @@ public final class RaftListPeers extends ClientCommand {
         "Lists the servers in the Raft group",
         """
         Shows the ID and address of each server, which one leads, and which ones vote.
-        If there is no leader, add -stale.
+        If there is no leader, add -stale. Only a leader knows the indexes of -detailed.
         """,
         "consul operator raft list-peers -stale");
   }
@@ -36,19 +44,63 @@ public final class RaftListPeers extends ClientCommand {
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
     Object answer = client.get("/v1/operator/raft/configuration").sendOk().json();
-    Columns table = new Columns().row("Node", "ID", "Address", "State", "Voter", "RaftProtocol");
+    Map<String, JsonObject> health = detailed.isOn() ? health(client) : Map.of();
+    var table = new Columns();
+    List<String> head =
+        new ArrayList<>(List.of("Node", "ID", "Address", "State", "Voter", "RaftProtocol"));
+    if (detailed.isOn()) {
+      head.addAll(List.of("Commit Index", "Trails Leader By"));
+    }
+    table.row(head.toArray(String[]::new));
     if (answer instanceof JsonObject configuration) {
       for (JsonObject server : configuration.objects("Servers")) {
-        table.row(
-            server.text("Node").isEmpty() ? "(unknown)" : server.text("Node"),
-            server.text("ID"),
-            server.text("Address"),
-            server.isTrue("Leader") ? "leader" : "follower",
-            server.isTrue("Voter") ? "true" : "false",
-            server.text("ProtocolVersion").isEmpty() ? "<=1" : server.text("ProtocolVersion"));
+        List<String> row =
+            new ArrayList<>(
+                List.of(
+                    server.text("Node").isEmpty() ? "(unknown)" : server.text("Node"),
+                    server.text("ID"),
+                    server.text("Address"),
+                    server.isTrue("Leader") ? "leader" : "follower",
+                    server.isTrue("Voter") ? "true" : "false",
+                    server.text("ProtocolVersion").isEmpty()
+                        ? "<=1"
+                        : server.text("ProtocolVersion")));
+        if (detailed.isOn()) {
+          row.addAll(progress(server.text("ID"), health));
+        }
+        table.row(row.toArray(String[]::new));
       }
     }
     terminal.print(table.toString());
     return ExitCode.OK;
+  }
+
+  /// Autopilot's report of each server by its ID. The status is 429 while one is unhealthy.
+  private static Map<String, JsonObject> health(Client client) {
+    Response response = client.get("/v1/operator/autopilot/health").send();
+    if (response.status() != 200 && response.status() != 429) {
+      throw response.unexpected();
+    }
+    Map<String, JsonObject> servers = new HashMap<>();
+    if (response.json() instanceof JsonObject report) {
+      report.objects("Servers").forEach(server -> servers.put(server.text("ID"), server));
+    }
+    return servers;
+  }
+
+  private static List<String> progress(String id, Map<String, JsonObject> health) {
+    JsonObject server = health.get(id);
+    if (server == null) {
+      return List.of("-", "-");
+    }
+    long index = server.number("LastIndex");
+    long behind = 0;
+    for (JsonObject other : health.values()) {
+      if (other.isTrue("Leader")) {
+        behind = Math.max(0, other.number("LastIndex") - index);
+      }
+    }
+    String trail = behind + (behind == 1 ? " commit" : " commits");
+    return List.of(Long.toString(index), server.isTrue("Leader") ? "-" : trail);
   }
 }

@@ -24,6 +24,11 @@ import org.consulkv.cli.json.JsonObject;
 
 /// `consul snapshot save`. The file gets its final name only after it was verified.
 public final class SnapshotSave extends ClientCommand {
+  private final Flag appendFilename =
+      flags.string(
+          "append-filename",
+          "LIST",
+          "Adds the agent's version, dc, node or status to the name; a list with commas");
   private final Flag format =
       flags
           .string("format", "FORMAT", "Either native, or consul for a file that Consul can restore")
@@ -65,7 +70,7 @@ public final class SnapshotSave extends ClientCommand {
       return terminal.fail("Unknown format: " + format.text() + " (expected native or consul)");
     }
     Request request = client.get("/v1/snapshot");
-    Path file = Path.of(arguments.get(0));
+    Path file = Path.of(name(arguments.get(0), client));
     Path unverified =
         Path.of(arguments.get(0) + ".unverified." + Long.toHexString(System.nanoTime()));
     try (Progress progress = terminal.progress();
@@ -87,6 +92,44 @@ public final class SnapshotSave extends ClientCommand {
     } finally {
       delete(unverified);
     }
+  }
+
+  /// Inserts the facts of `-append-filename` before the extension, in a fixed order.
+  private String name(String file, Client client) {
+    if (appendFilename.text().isEmpty()) {
+      return file;
+    }
+    List<String> facts = List.of("version", "dc", "node", "status");
+    List<String> wanted = List.of(appendFilename.text().split(" *, *", -1));
+    if (!facts.containsAll(wanted)) {
+      throw new CommandError(
+          "Invalid -append-filename: expected version, dc, node or status, separated by commas");
+    }
+    JsonObject self =
+        client.get("/v1/agent/self").sendOk().json() instanceof JsonObject it
+            ? it
+            : new JsonObject();
+    var suffix = new StringBuilder();
+    for (String fact : facts) {
+      if (wanted.contains(fact)) {
+        suffix.append('-').append(fact(fact, self).replaceAll("[/\\\\]", "_"));
+      }
+    }
+    int dot = file.lastIndexOf('.');
+    int at = dot > file.lastIndexOf('/') + 1 ? dot : file.length();
+    return file.substring(0, at) + suffix + file.substring(at);
+  }
+
+  private static String fact(String name, JsonObject self) {
+    return switch (name) {
+      case "version" -> self.object("Config").text("Version");
+      case "dc" -> self.object("Config").text("Datacenter");
+      case "node" -> self.object("Config").text("NodeName");
+      default ->
+          self.object("Stats").object("consul").text("leader").equals("true")
+              ? "leader"
+              : "follower";
+    };
   }
 
   private static Response send(Request request, Progress progress) {

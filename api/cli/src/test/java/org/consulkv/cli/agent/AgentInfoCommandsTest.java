@@ -3,6 +3,7 @@ package org.consulkv.cli.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Base64;
+import java.util.List;
 import org.consulkv.cli.CliRunner;
 import org.consulkv.cli.FakeAgent;
 import org.junit.jupiter.api.AfterEach;
@@ -36,6 +37,34 @@ class AgentInfoCommandsTest {
             s     [fe80::1]:8301  alive   server  1.10.12  2         dc1  <all>
             b     10.0.0.2:8301   failed  client  1.10.12  2         dc1  <default>
             """);
+  }
+
+  @Test
+  void sendsTheFilterOfMembers() {
+    agent.on("GET /v1/agent/members?filter=Name%3D%3Db&segment=_all", 200, "[]");
+    assertThat(shell.run("members", "-filter=Name==b")).isEqualTo(2);
+  }
+
+  @Test
+  void reportsWhichPortsAreOpen() {
+    String port = agent.address().replaceAll(".*:", "");
+    assertThat(shell.run("troubleshoot", "ports", "-ports=" + port + ",0")).isZero();
+    assertThat(shell.out())
+        .contains(port + " on 127.0.0.1 is open", "Port 0 on 127.0.0.1 is closed");
+  }
+
+  @Test
+  void refusesTheCommandsOfExcludedFeaturesInOneSentence() {
+    for (String command :
+        List.of(
+            "peering list",
+            "namespace create -name=a",
+            "services export",
+            "operator area list",
+            "troubleshoot proxy")) {
+      assertThat(shell.run(command.split(" "))).as(command).isEqualTo(1);
+      assertThat(shell.err()).matches("Error: .* is not available: consul-kv excludes .*\\n");
+    }
   }
 
   @Test

@@ -14,6 +14,7 @@ import java.util.HexFormat;
 import java.util.zip.GZIPOutputStream;
 import org.consulkv.base.tar.Tar;
 import org.consulkv.cli.CliRunner;
+import org.consulkv.cli.FakeAgent;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -99,6 +100,44 @@ class SnapshotFileTest {
     assertThat(shell.run("snapshot", "inspect", file.toString())).isEqualTo(1);
     assertThat(shell.err())
         .isEqualTo("Error reading snapshot: failed to decompress snapshot: unexpected EOF\n");
+  }
+
+  @Test
+  void decodesOnlyAFileThatIsIntact() throws IOException {
+    assertThat(shell.run("snapshot", "decode", file(STATE, sum(STATE)))).isZero();
+    assertThat(shell.out())
+        .isEqualTo("{\"Data\":" + META + ",\"Type\":\"SnapshotHeader\"}\n" + STATE);
+    assertThat(shell.err()).isEqualTo("Warning: the output omits\n  1 row\n");
+
+    assertThat(shell.run("snapshot", "decode", file(STATE, sum("other")))).isEqualTo(1);
+    assertThat(shell.out()).isEmpty();
+  }
+
+  @Test
+  void appendsFactsAboutTheAgentToTheNameOfTheFile() throws IOException {
+    String archive =
+        Files.readString(Path.of(file(STATE, sum(STATE))), StandardCharsets.ISO_8859_1);
+    try (var agent = new FakeAgent()) {
+      agent.on(
+          "GET /v1/agent/self",
+          200,
+          """
+          {"Config": {"Version": "1.2.3", "Datacenter": "eu", "NodeName": "a/b"}, "Stats": {"consul": {"leader": "true"}}}\
+          """);
+      agent.onBytes(
+          "GET /v1/snapshot",
+          ("HTTP/1.1 200 OK\r\nContent-Length: " + archive.length() + "\r\n\r\n" + archive)
+              .getBytes(StandardCharsets.ISO_8859_1));
+      CliRunner save = CliRunner.of(agent);
+      String file = folder.resolve("backup.snap").toString();
+
+      assertThat(save.run("snapshot", "save", "-append-filename=status,dc,version,node", file))
+          .as(save.err())
+          .isZero();
+      assertThat(folder.resolve("backup-1.2.3-eu-a_b-leader.snap")).exists();
+      assertThat(save.run("snapshot", "save", "-append-filename=date", file)).isEqualTo(1);
+      assertThat(save.err()).startsWith("Invalid -append-filename");
+    }
   }
 
   private String file(String state, String stateSum) throws IOException {

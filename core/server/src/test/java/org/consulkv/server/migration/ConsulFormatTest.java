@@ -24,6 +24,7 @@ import org.consulkv.base.tar.Tar;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.msgpack.MsgMap;
 import org.consulkv.state.Snapshot;
+import org.consulkv.state.StateImage;
 import org.consulkv.state.acl.AclQueries;
 import org.consulkv.state.acl.AclTables;
 import org.consulkv.state.catalog.CatalogTables;
@@ -79,6 +80,25 @@ class ConsulFormatTest {
     ConversionReport report = ConsulImport.convert(new ByteArrayInputStream(state), target, image);
     store.restore(new ByteArrayInputStream(image.toByteArray()));
     return report;
+  }
+
+  @Test
+  void printsTheSameKeysForBothFormats() throws IOException {
+    var ofConsul = new ByteArrayOutputStream();
+    assertThat(RecordPrinter.print(new ByteArrayInputStream(recorded()), ofConsul)).isEmpty();
+    restore(recorded());
+    var image = new ByteArrayOutputStream();
+    StateImage.write(store.snapshot(), image);
+    var ofOurs = new ByteArrayOutputStream();
+    RecordPrinter.print(new ByteArrayInputStream(image.toByteArray()), ofOurs);
+
+    String text = ofConsul.toString(StandardCharsets.UTF_8);
+    List<String> keys = text.lines().filter(line -> line.endsWith("\"Type\":\"KVS\"}")).toList();
+    assertThat(keys)
+        .isNotEmpty()
+        .allMatch(line -> line.matches(".*\"Value\":(null|\"[\\w+/=]*\").*"));
+    assertThat(text).containsPattern("\"CreateTime\":\"20\\d\\d-");
+    assertThat(ofOurs.toString(StandardCharsets.UTF_8).lines()).containsAll(keys);
   }
 
   private byte[] export() throws IOException {

@@ -1,0 +1,74 @@
+package org.consulkv.cli.snapshot;
+
+import java.io.BufferedOutputStream;
+import java.io.FileInputStream;
+import java.io.FileNotFoundException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.List;
+import org.consulkv.cli.command.Command;
+import org.consulkv.cli.command.CommandHelp;
+import org.consulkv.cli.command.ExitCode;
+import org.consulkv.cli.command.InputFiles;
+import org.consulkv.cli.command.Terminal;
+import org.consulkv.cli.json.JsonObject;
+import org.consulkv.cli.json.JsonWriter;
+
+/// `consul snapshot decode`. Needs no agent.
+public final class SnapshotDecode extends Command {
+  private final StateReader reader;
+
+  public SnapshotDecode(StateReader reader) {
+    this.reader = reader;
+  }
+
+  @Override
+  public CommandHelp describe() {
+    return new CommandHelp(
+        "consul snapshot decode FILE",
+        "Prints the records of a snapshot as JSON",
+        """
+        Each line is an object with the fields Type and Data; the first one describes
+        the snapshot. The output contains the secrets of all tokens. A native snapshot
+        is loaded into memory and printed as with "snapshot save -format=consul"; a
+        warning lists what that omits. The command needs no agent.
+        """,
+        "consul snapshot decode backup.snap");
+  }
+
+  @Override
+  protected int run(List<String> arguments, Terminal terminal) {
+    if (arguments.isEmpty() || arguments.get(0).isEmpty()) {
+      return terminal.fail("Missing FILE argument");
+    }
+    if (arguments.size() > 1) {
+      return terminal.fail("Too many arguments (expected 1, got " + arguments.size() + ")");
+    }
+    String file = arguments.get(0);
+    List<String> omitted = new ArrayList<>();
+    try {
+      // The first pass verifies the file, so that nothing of a damaged one is printed.
+      JsonObject meta = read(file, state -> {});
+      terminal.print(
+          JsonWriter.compact(new JsonObject().put("Data", meta).put("Type", "SnapshotHeader")));
+      var out = new BufferedOutputStream(terminal.out());
+      var _ = read(file, state -> omitted.addAll(reader.print(state, out)));
+      out.flush();
+    } catch (FileNotFoundException e) {
+      return terminal.fail("Error opening snapshot file: " + InputFiles.openError(file, e));
+    } catch (IOException e) {
+      return terminal.fail("Error reading snapshot: " + e.getMessage());
+    }
+    if (!omitted.isEmpty()) {
+      terminal.error("Warning: the output omits\n  " + String.join("\n  ", omitted));
+    }
+    return ExitCode.OK;
+  }
+
+  private static JsonObject read(String file, SnapshotFile.StateSink sink) throws IOException {
+    try (InputStream in = new FileInputStream(file)) {
+      return SnapshotFile.read(in, sink);
+    }
+  }
+}
