@@ -54,6 +54,9 @@ final class DebugConfig {
     map.put("BindAddr", addresses.bind());
     map.put("ClientAddrs", addresses.client());
     map.put("DNSAddrs", listeners(addresses.dns()));
+    // No gRPC port is opened, whatever the configuration says. Nomad reads these.
+    map.put("GRPCPort", -1);
+    map.put("GRPCTLSPort", -1);
     map.put("HTTPAddrs", listeners(addresses.http()));
     map.put("HTTPSAddrs", listeners(addresses.https()));
     map.put("SerfBindAddrLAN", "tcp://" + addresses.serfLan() + ":" + config.ports().serfLan());

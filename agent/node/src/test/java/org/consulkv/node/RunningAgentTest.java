@@ -85,6 +85,7 @@ class RunningAgentTest {
           .containsEntry("Server", true)
           .containsEntry("Version", Version.NUMBER);
       assertThat(self.debugConfig()).containsEntry("ConnectEnabled", true);
+      assertThat(self.debugConfig()).containsEntry("GRPCPort", -1).containsEntry("GRPCTLSPort", -1);
       assertThat(self.meta()).containsEntry("consul-network-segment", "");
       assertThat(self.stats().keySet())
           .containsExactly("agent", "build", "consul", "raft", "runtime", "serf_lan", "serf_wan");

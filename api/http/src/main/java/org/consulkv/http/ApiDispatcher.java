@@ -119,7 +119,8 @@ public final class ApiDispatcher implements RequestHandlers {
       return uiFiles.open(method, path.substring(ui.length()), headers.get("If-None-Match", ""));
     }
     if (!path.equals("/")) {
-      return answer(Response.of(404).outsideRoutes());
+      return answer(
+          ExcludedEndpoints.response(path).orElseGet(() -> Response.of(404).outsideRoutes()));
     }
     return config.ui().enabled()
         ? redirect(method, new RequestPath(ui), "")

@@ -53,6 +53,7 @@ import org.consulkv.http.listener.ListenerConfig;
 import org.consulkv.http.listener.StreamBudget;
 import org.consulkv.http.openapi.OpenApiRoute;
 import org.consulkv.http.operator.OperatorRoutes;
+import org.consulkv.http.operator.UsageRoute;
 import org.consulkv.http.query.QueryRoutes;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.WaitTimes;
@@ -242,7 +243,7 @@ public final class HttpServer implements AutoCloseable {
           Routes routes = kvAndStatus.get();
           addRemaining(agent, config, reading, routing, mayBlock, routes);
           routes.measure(agent.metrics(), config.nodeName());
-          UnsupportedEndpoints.addTo(routes, routing);
+          ExcludedEndpoints.addTo(routes);
           return routes;
         });
   }
@@ -278,6 +279,7 @@ public final class HttpServer implements AutoCloseable {
     new UiRoutes(reading, config.datacenter()).addTo(routes);
     new BrowsingRoutes(reading).addTo(routes);
     new OperatorRoutes(reading).addTo(routes);
+    new UsageRoute(reading, config.datacenter(), agent::datacenters).addTo(routes);
     new KeyringRoutes(agent.keyrings()).addTo(routes);
     new SnapshotRoutes(reading, spool(agent)).addTo(routes);
     var filters = new LocalFilters(QueryEvaluator.newWorkers());

@@ -3,22 +3,36 @@ package org.consulkv.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.netty.util.AsciiString;
+import java.util.regex.Pattern;
 import org.consulkv.http.call.ApiCall;
 import org.consulkv.http.call.Headers;
 import org.consulkv.http.call.Route;
 import org.consulkv.http.listener.Response;
+import org.consulkv.http.openapi.QueryParameters;
 import org.consulkv.node.limit.RequestLimiter;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
 
 /// Checks that apply to every request before it is routed: blocked endpoints, allowed methods,
-/// networks that may write, rate limits, and parameters of Consul Enterprise. A refused request is
+/// networks that may write, rate limits, and parameters without effect. A refused request is
 /// answered here.
 ///
 /// Threading: the connection's event loop.
 final class RequestAdmission {
   private static final AsciiString NAMESPACE = AsciiString.cached("X-Consul-Namespace");
   private static final AsciiString PARTITION = AsciiString.cached("X-Consul-Partition");
+
+  /// The paths of objects that have a namespace in Consul Enterprise, besides the routes with
+  /// [Route.Trait#REFUSES_NAMESPACES].
+  private static final Pattern NAMESPACED =
+      Pattern.compile(
+          "/v1/(acl|agent/(connect|health)|catalog/(?!nodes|datacenters)|config|connect/intentions"
+              + "|discovery-chain|internal/ui).*");
+
+  /// Reads its tables at the first request with parameters, so that they do not delay the start.
+  private static final class Parameters {
+    static final QueryParameters RULE = new QueryParameters();
+  }
 
   private final ApiCall call;
   private final String path;
@@ -53,6 +67,9 @@ final class RequestAdmission {
       throw new ApiException(ErrorKind.FORBIDDEN, "Access is restricted");
     }
     refuseNamespaces();
+    if (!call.query().isEmpty()) {
+      Parameters.RULE.check(call);
+    }
     limitRate();
     return true;
   }
@@ -104,11 +121,24 @@ final class RequestAdmission {
         });
   }
 
+  /// Other routes than those with the trait accept the names that include the default one.
   private void refuseNamespaces() {
-    if (call.route().has(Route.Trait.REFUSES_NAMESPACES)) {
+    boolean strict = call.route().has(Route.Trait.REFUSES_NAMESPACES);
+    if (strict
+        || (namesOther("ns", NAMESPACE) && NAMESPACED.matcher(call.route().path()).matches())) {
       refuseEnterprise("ns", NAMESPACE, "Namespaces");
+    }
+    if (strict || namesOther("partition", PARTITION)) {
       refuseEnterprise("partition", PARTITION, "Partitions");
     }
+  }
+
+  private boolean namesOther(String parameter, AsciiString header) {
+    String name = call.query().first(parameter);
+    return switch (name.isEmpty() ? call.header(header) : name) {
+      case "", "default", "*" -> false;
+      default -> true;
+    };
   }
 
   private void refuseEnterprise(String parameter, AsciiString header, String what) {

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.util.List;
 import org.consulkv.http.listener.RawClient;
 import org.consulkv.http.listener.RawClient.Answer;
 import org.junit.jupiter.api.AfterEach;
@@ -142,9 +143,27 @@ class AgentServiceRoutesTest {
             put(REGISTER, "{\"Name\":\"p\",\"Connect\":{\"SidecarService\":{\"ID\":\"x\"}}}")
                 .text())
         .isEqualTo("Invalid SidecarService: ID cannot be set, it follows from the service");
-    assertThat(put("/v1/agent/check/pass/nothing", "").text())
-        .isEqualTo("CheckID \"nothing\" does not have associated TTL");
     assertThat(get("/v1/agent/services").text()).contains("\"Port\": 80").doesNotContain("\"p\"");
+  }
+
+  @Test
+  void answers404ForAnUnknownCheckOrService() throws IOException {
+    for (String action : List.of("pass", "warn", "fail", "update", "deregister")) {
+      Answer answer = put("/v1/agent/check/" + action + "/nothing", "{\"Status\":\"passing\"}");
+      assertThat(answer.status()).as(action).isEqualTo(404);
+      assertThat(answer.text()).startsWith("Unknown check ID \"nothing\"");
+    }
+    Answer answer = put("/v1/agent/service/deregister/nothing", "");
+    assertThat(answer.status()).isEqualTo(404);
+    assertThat(answer.text()).startsWith("Unknown service ID \"nothing\"");
+  }
+
+  @Test
+  void refusesAHeartbeatForACheckWithoutTtl() throws IOException {
+    put("/v1/agent/check/register", "{\"Name\":\"t\",\"TCP\":\"127.0.0.1:1\",\"Interval\":\"1h\"}");
+    Answer answer = put("/v1/agent/check/pass/t", "");
+    assertThat(answer.status()).isEqualTo(500);
+    assertThat(answer.text()).isEqualTo("CheckID \"t\" does not have associated TTL");
   }
 
   @Test

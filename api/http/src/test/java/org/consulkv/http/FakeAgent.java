@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.DoubleSupplier;
+import java.util.stream.Stream;
 import org.consulkv.base.release.Release;
 import org.consulkv.checks.AliasSource;
 import org.consulkv.checks.CheckRunners;
@@ -164,7 +165,10 @@ final class FakeAgent implements Agent {
   public CompletableFuture<List<DatacenterCoordinates>> datacenters() {
     NodeCoordinate here = new NodeCoordinate("node1", "", Coordinate.ORIGIN);
     return CompletableFuture.completedFuture(
-        List.of(new DatacenterCoordinates("dc1", List.of(here))));
+        Stream.of("dc1", "dc2")
+            .filter(name -> name.equals("dc1") || router().knows(name))
+            .map(name -> new DatacenterCoordinates(name, List.of(here)))
+            .toList());
   }
 
   @Override

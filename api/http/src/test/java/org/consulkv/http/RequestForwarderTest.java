@@ -3,6 +3,8 @@ package org.consulkv.http;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
@@ -178,6 +180,28 @@ class RequestForwarderTest {
       assertThat(client.put("/v1/catalog/register", body).answer().status()).isEqualTo(200);
       assertThat(abroad.get("/v1/catalog/node/n").answer().text()).contains("10.0.0.9");
       assertThat(client.get("/v1/catalog/node/n").answer().text()).doesNotContain("10.0.0.9");
+    }
+  }
+
+  @Test
+  void countsTheUsageOfOneDatacenterOrOfAll() throws IOException {
+    String body =
+        """
+        {"Node": "n", "Address": "10.0.0.9", "Service": {"Service": "p", "Kind": "mesh-gateway", "Port": 1}}\
+        """;
+    assertThat(agents.abroad.send("", "PUT", "/v1/catalog/register", body).status()).isEqualTo(200);
+    try (RawClient client = agents.toClientAgent()) {
+      assertThat(client.get("/v1/operator/usage").answer().text())
+          .contains("dc1")
+          .doesNotContain("dc2");
+
+      Answer all = client.get("/v1/operator/usage?global").answer();
+
+      assertThat(all.header("X-Consul-Index")).isNotEmpty();
+      JsonNode usage = new ObjectMapper().readTree(all.text()).path("Usage");
+      assertThat(usage.at("/dc1/ConnectServiceInstances/mesh-gateway").asText()).isEqualTo("0");
+      assertThat(usage.at("/dc2/ConnectServiceInstances/mesh-gateway").asText()).isEqualTo("1");
+      assertThat(usage.at("/dc2/BillableServiceInstances").asText()).isEqualTo("0");
     }
   }
 

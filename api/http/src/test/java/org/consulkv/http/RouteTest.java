@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.handler.codec.http.EmptyHttpHeaders;
 import java.io.IOException;
+import java.util.List;
 import java.util.Set;
 import org.consulkv.http.call.RequestOrigin;
 import org.consulkv.http.listener.RawClient;
@@ -98,13 +99,29 @@ class RouteTest {
   }
 
   @Test
-  void returns501ForUnsupportedEndpoints() throws IOException {
-    try (RunningApi api = new RunningApi();
-        RawClient client = api.client()) {
-      Answer answer = client.get("/v1/internal/federation-states").answer();
-      assertThat(answer.status()).isEqualTo(501);
-      assertThat(answer.text())
-          .isEqualTo("/v1/internal/federation-states is not implemented in this release");
+  void returns501ForTheEndpointsOfExcludedFeatures() {
+    try (RunningApi api = new RunningApi()) {
+      for (String request :
+          List.of(
+              "GET internal/federation-states",
+              "GET internal/federation-states/mesh-gateways",
+              "POST peering/token",
+              "DELETE peering/other",
+              "GET peerings",
+              "GET exported-services",
+              "PUT namespace",
+              "GET namespaces",
+              "GET partition/a",
+              "GET operator/area/x/members",
+              "GET operator/license",
+              "GET operator/segment")) {
+        String[] words = request.split(" ", 2);
+        Answer answer = api.send("", words[0], "/v1/" + words[1], "");
+        assertThat(answer.status()).as(request).isEqualTo(501);
+        assertThat(answer.text())
+            .matches("/v1/\\S+ is not available: consul-kv excludes [a-z ]+\\s*");
+      }
+      assertThat(api.send("", "GET", "/v1/peeringx", "").status()).isEqualTo(404);
     }
   }
 

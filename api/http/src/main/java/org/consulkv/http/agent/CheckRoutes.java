@@ -1,7 +1,6 @@
 package org.consulkv.http.agent;
 
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.checks.CheckDefinition;
@@ -110,7 +109,18 @@ public final class CheckRoutes {
       throw new ApiException(ErrorKind.REFUSED, "CheckID missing");
     }
     changes.apply(
-        call, () -> permissions.toChangeCheck(id), () -> registrations.deregisterCheck(id));
+        call, () -> permissions.toChange(existing(id)), () -> registrations.deregisterCheck(id));
+  }
+
+  /// Clients register a check again when they get status 404.
+  private Check existing(String id) {
+    return state
+        .check(id)
+        .map(LocalCheck::check)
+        .orElseThrow(() ->
+            new ApiException(
+                ErrorKind.NOT_FOUND,
+                "Unknown check ID " + Quoting.go(id) + ": this agent has no check with that ID"));
   }
 
   private void report(ApiCall call, CheckStatus status) {
@@ -136,13 +146,13 @@ public final class CheckRoutes {
 
   private void heartbeat(ApiCall call, CheckStatus status, String output) {
     String id = call.restText();
-    Optional<Check> before = state.check(id).map(LocalCheck::check);
-    before.ifPresent(check -> call.caller().require(permissions.toChange(check)));
-    if (before.isEmpty() || !registrations.heartbeat(id, status, output)) {
+    Check before = existing(id);
+    call.caller().require(permissions.toChange(before));
+    if (!registrations.heartbeat(id, status, output)) {
       throw new ApiException(
           ErrorKind.REFUSED, "CheckID " + Quoting.go(id) + " does not have associated TTL");
     }
-    if (before.get().status().equals(status.text())) {
+    if (before.status().equals(status.text())) {
       call.ok();
     } else {
       changes.respondWhenSynced(call);

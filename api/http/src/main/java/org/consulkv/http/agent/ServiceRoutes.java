@@ -134,13 +134,14 @@ public final class ServiceRoutes {
     if (id.isEmpty()) {
       throw new ApiException(ErrorKind.REFUSED, "ServiceID missing");
     }
-    changes.apply(call, () -> toDeregister(call, id), () -> registrations.deregisterService(id));
+    changes.apply(call, () -> toDeregister(id), () -> registrations.deregisterService(id));
   }
 
-  /// With access control an unknown service is an error, as in Consul.
-  private Permission toDeregister(ApiCall call, String id) {
-    if (call.isAuthenticated() && state.service(id).isEmpty()) {
-      throw new ApiException(ErrorKind.REFUSED, "Unknown service " + Quoting.go(id));
+  private Permission toDeregister(String id) {
+    if (state.service(id).isEmpty()) {
+      throw new ApiException(
+          ErrorKind.NOT_FOUND,
+          "Unknown service ID " + Quoting.go(id) + ": this agent has no service with that ID");
     }
     return permissions.toDeregisterService(id);
   }

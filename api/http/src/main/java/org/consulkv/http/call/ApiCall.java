@@ -2,10 +2,12 @@ package org.consulkv.http.call;
 
 import io.netty.handler.codec.http.HttpHeaders;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.consulkv.base.text.AddressFormat;
 import org.consulkv.http.listener.Exchange;
 import org.consulkv.http.listener.HttpLimits;
@@ -42,6 +44,7 @@ public final class ApiCall {
   private final HttpHeaders headers;
   private @Nullable Exchange exchange;
   private long startNanos;
+  private List<String> ignoredParameters = List.of();
 
   /// Null until the request is authenticated.
   private @Nullable Caller caller;
@@ -97,12 +100,12 @@ public final class ApiCall {
     }
   }
 
-  /// Executes one read for the stream that this request has opened. The read is routed and
+  /// Executes one read for this request, such as a poll of its stream. The read is routed and
   /// authorized like any other, but is not admitted, audited or measured again.
   ///
   /// @param readTarget the same path, with the parameters of the read
-  public void readForStream(String readTarget, Exchange receiver) {
-    ApiCall read = new ApiCall(api, route, methodName, path, readTarget, headers, null);
+  public void readFor(String readTarget, Exchange receiver) {
+    ApiCall read = new ApiCall(api, route, methodName, path, readTarget, headers, origin);
     read.streamRequest = this;
     read.begin(receiver);
     try {
@@ -324,6 +327,15 @@ public final class ApiCall {
     return query;
   }
 
+  /// The parameters without effect, which the response names in a header.
+  public List<String> ignoredParameters() {
+    return ignoredParameters;
+  }
+
+  public void ignoreParameter(String name) {
+    ignoredParameters = Stream.concat(ignoredParameters.stream(), Stream.of(name)).toList();
+  }
+
   /// The path after that of the route, as bytes.
   public Bytes rest() {
     return path.bytesFrom(route.path().length());
@@ -407,6 +419,9 @@ public final class ApiCall {
   }
 
   public void send(Response reply) {
+    if (!ignoredParameters.isEmpty()) {
+      reply.header(Headers.IGNORED_PARAMETERS, String.join(", ", ignoredParameters));
+    }
     exchange().send(reply.reportsWrite(isWrite()));
     if (method != null && origin == null && streamRequest == null) {
       method.recorder().record(System.nanoTime() - startNanos, reply.status());

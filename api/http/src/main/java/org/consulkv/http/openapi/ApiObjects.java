@@ -28,6 +28,7 @@ import org.consulkv.server.kv.KeyHealthJson;
 import org.consulkv.server.kv.KvMappings;
 import org.consulkv.server.login.LoginOperations;
 import org.consulkv.server.operator.RaftConfiguration;
+import org.consulkv.server.overview.Usage;
 import org.consulkv.server.query.QueryJson;
 import org.consulkv.server.replication.ReplicationStatus;
 import org.consulkv.server.session.SessionJson;
@@ -66,6 +67,7 @@ final class ApiObjects {
     // Agent
     add("AgentSelf", AgentJson.SELF);
     add("Member", AgentJson.MEMBER);
+    add("Usage", Usage.JSON);
     add("Metrics", AgentJson.METRICS);
 
     // Gateways and coordinates

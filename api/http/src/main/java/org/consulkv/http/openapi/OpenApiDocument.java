@@ -3,7 +3,6 @@ package org.consulkv.http.openapi;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -120,31 +119,16 @@ final class OpenApiDocument {
   }
 
   private static List<String> commonParameters(Route route, Route.Method method) {
-    List<String> names = new ArrayList<>();
-    if (method.scope() != Route.Scope.AGENT) {
-      names.add("dc");
-    }
-    if (blocks(route, method)) {
-      names.addAll(List.of(route.has(Route.Trait.BLOCKS_ON_HASH) ? "hash" : "index", "wait"));
-      if (method.scope() == Route.Scope.SERVER) {
-        names.addAll(List.of("stale", "max_stale", "consistent"));
-      }
-    }
-    if (route.has(Route.Trait.REPORTS_CONSISTENCY)) {
-      names.add("leader");
-    }
-    if (route.has(Route.Trait.CACHED) || route.has(Route.Trait.CACHED_AND_REFRESHED)) {
-      names.add("cached");
-    }
-    names.add("pretty");
-    return names;
+    return QueryParameters.COMMON.stream()
+        .filter(name -> QueryParameters.isCommon(name, route, method))
+        .toList();
   }
 
   private void addQueryParameter(ArrayNode list, String reference) {
     String name = reference.replace("!", "");
     TableRow row =
         Objects.requireNonNull(parameters.get(name), () -> "parameters.txt lacks " + name);
-    addParameter(list, name.split("\\.", 2)[0], "query", row.words().get(1))
+    addParameter(list, QueryParameters.name(name), "query", row.words().get(1))
         .put("description", row.text())
         .put("required", reference.endsWith("!"));
   }

@@ -120,7 +120,7 @@ public abstract sealed class EventStream implements PendingResponse
       polledPosition = position;
       earliestRepeatNanos = System.nanoTime() + (blocks ? RETRY_PAUSE.toNanos() : 0);
       String path = call.target().split("\\?", 2)[0];
-      call.readForStream(path + "?wait=" + wait.toMillis() + "ms&" + parameters(blocks), poll);
+      call.readFor(path + "?wait=" + wait.toMillis() + "ms&" + parameters(blocks), poll);
     }
   }
 

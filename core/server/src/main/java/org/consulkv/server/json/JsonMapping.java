@@ -44,6 +44,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threading: immutable; each method that declares something returns a new mapping.
 public final class JsonMapping<T> implements JsonType<T> {
+  private static final List<String> EXCLUDED_SCOPES =
+      List.of("Namespace", "Partition", "PeerName", "Peer", "SamenessGroup");
+
   private final Class<T> type;
   private final List<MappedField> fields;
   private final List<String> accepted;
@@ -131,7 +134,8 @@ public final class JsonMapping<T> implements JsonType<T> {
     return with(all).accepts(other.accepted.toArray(new String[0]));
   }
 
-  /// Lets requests contain further fields, which this mapping ignores.
+  /// Lets requests contain further fields, which this mapping ignores. One that names a namespace,
+  /// partition or peer must be empty or `default`.
   public JsonMapping<T> accepts(String... names) {
     List<String> all = new ArrayList<>(accepted);
     all.addAll(List.of(names));
@@ -268,8 +272,26 @@ public final class JsonMapping<T> implements JsonType<T> {
     if (!lenient) {
       in.onlyKnows(known);
     }
+    if (in.isRequest() && !accepted.isEmpty()) {
+      refuseExcluded(in);
+    }
     for (MappedField field : fields) {
       field.read(in, draft);
+    }
+  }
+
+  /// Refuses a field that would be dropped although it puts the object into another scope.
+  private void refuseExcluded(FieldSource in) throws JsonDecodeException {
+    for (String name : EXCLUDED_SCOPES) {
+      if (accepted.contains(name) && in.has(name)) {
+        String value = in.text(name);
+        if (!value.isEmpty() && !value.equals("default")) {
+          throw new JsonDecodeException(
+              name
+                  + " must be empty: consul-kv excludes namespaces, partitions and cluster"
+                  + " peering");
+        }
+      }
     }
   }
 

@@ -1,0 +1,153 @@
+package org.consulkv.http.operator;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.net.URLEncoder;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.consulkv.http.call.ApiCall;
+import org.consulkv.http.call.Guard;
+import org.consulkv.http.call.Routes;
+import org.consulkv.http.listener.PendingResponse;
+import org.consulkv.http.listener.Response;
+import org.consulkv.http.listener.Subrequest;
+import org.consulkv.http.read.ReadHandler;
+import org.consulkv.http.read.ReadOptions;
+import org.consulkv.http.read.ResponseFormat;
+import org.consulkv.node.coordinate.DatacenterCoordinates;
+import org.consulkv.server.error.ApiException;
+import org.consulkv.server.error.ErrorKind;
+import org.consulkv.server.json.Json;
+import org.consulkv.server.json.JsonDecodeException;
+import org.consulkv.server.json.JsonObject;
+import org.consulkv.server.json.JsonReader;
+import org.consulkv.server.json.JsonType;
+import org.consulkv.server.overview.Usage;
+import org.consulkv.server.text.GoNumberParser;
+
+/// `/v1/operator/usage`. With `?global`, it sends the same request to each datacenter in turn, so
+/// that each checks the caller's token. Only the read of this datacenter can block.
+public final class UsageRoute {
+  private static final String PATH = "/v1/operator/usage";
+  private static final JsonType<Map<String, Usage>> BY_DATACENTER = Usage.JSON.map();
+  private static final Set<String> NOT_REPEATED = Set.of("global", "dc", "datacenter", "index");
+
+  private final ReadHandler reading;
+  private final String datacenter;
+  private final Supplier<CompletableFuture<List<DatacenterCoordinates>>> datacenters;
+  private final ResponseFormat<Usage> local;
+
+  public UsageRoute(
+      ReadHandler reading,
+      String datacenter,
+      Supplier<CompletableFuture<List<DatacenterCoordinates>>> datacenters) {
+    this.reading = reading;
+    this.datacenter = datacenter;
+    this.datacenters = datacenters;
+    local =
+        ResponseFormat.json(
+            (json, usage) -> BY_DATACENTER.inside("Usage").write(json, Map.of(datacenter, usage)));
+  }
+
+  public void addTo(Routes routes) {
+    routes.at(PATH).onBlockingGet(Guard.OPERATOR_READ, this::get);
+  }
+
+  private void get(ApiCall call) {
+    String global = call.query().value("global").orElse("false");
+    if (!global.isEmpty() && !GoNumberParser.bool("global", global)) {
+      reading.answer(call, new Usage.Count(), local);
+      return;
+    }
+    call.api().routing().require(call);
+    long index = ReadOptions.of(call).index();
+    call.follow(
+        read(call, "index=" + index),
+        own -> {
+          if (own.status() != 200) {
+            call.send(own);
+            return;
+          }
+          var total = new Total(call, own);
+          call.follow(
+              datacenters.get(),
+              all ->
+                  total.add(
+                      all.stream()
+                          .map(DatacenterCoordinates::datacenter)
+                          .filter(it -> !it.equals(datacenter))
+                          .toList()));
+        });
+  }
+
+  private static CompletableFuture<Response> read(ApiCall call, String parameter) {
+    var response = new CompletableFuture<Response>();
+    call.readFor(
+        PATH + "?" + parameter + "&" + call.query().rawWithout(NOT_REPEATED),
+        new Subrequest(call.exchange()) {
+          @Override
+          public void send(Response reply) {
+            response.complete(reply);
+          }
+
+          @Override
+          public void setPending(PendingResponse answer) {
+            call.exchange().setPending(answer);
+          }
+        });
+    return response;
+  }
+
+  /// The usage of the datacenters that have answered.
+  ///
+  /// Threading: the event loop of the request.
+  private static final class Total {
+    private final ApiCall call;
+    private final Response reply;
+    private final Map<String, Usage> usage = new TreeMap<>();
+
+    /// @param own the response of this datacenter, whose headers are kept
+    Total(ApiCall call, Response own) {
+      this.call = call;
+      reply = Response.of(200).restore(own.lines(), own.index());
+      merge(own.takeBody());
+    }
+
+    /// Asks these datacenters, and then responds.
+    void add(List<String> remaining) {
+      if (remaining.isEmpty()) {
+        call.send(
+            reply.body(
+                Json.bytes(
+                    call.pretty(), json -> BY_DATACENTER.inside("Usage").write(json, usage))));
+        return;
+      }
+      String name = remaining.getFirst();
+      call.follow(
+          read(call, "dc=" + URLEncoder.encode(name, UTF_8)),
+          response -> {
+            byte[] body = response.takeBody();
+            if (response.status() != 200) {
+              throw new ApiException(
+                  response.status() == 403 ? ErrorKind.FORBIDDEN : ErrorKind.REFUSED,
+                  new String(body, UTF_8) + " (in datacenter " + name + ")");
+            }
+            merge(body);
+            add(remaining.subList(1, remaining.size()));
+          });
+    }
+
+    private void merge(byte[] body) {
+      try {
+        usage.putAll(BY_DATACENTER.read(JsonObject.of(JsonReader.read(body)), "Usage"));
+      } catch (JsonDecodeException e) {
+        throw new ApiException(
+            ErrorKind.REFUSED, "malformed usage of a datacenter: " + e.getMessage(), e);
+      }
+    }
+  }
+}
