@@ -147,7 +147,9 @@ class IgnoredInputTest {
   @Test
   void everyOperationRefusesTheParametersOfExcludedFeatures() {
     for (Operation operation : operations) {
-      for (String name : List.of("peer", "sameness-group", "merge-central-config", "partition")) {
+      for (String name :
+          List.of(
+              "peer", "sameness-group", "merge-central-config", "partition", "ap", "namespace")) {
         Answer answer =
             api.send("unknown", operation.method, operation.path + "?" + name + "=a", "");
         assertThat(answer.status()).as(operation.id).isEqualTo(400);

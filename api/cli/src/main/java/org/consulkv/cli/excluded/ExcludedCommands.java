@@ -14,6 +14,7 @@ public final class ExcludedCommands {
           Map.entry("license", "licenses"),
           Map.entry("namespace", "namespaces"),
           Map.entry("operator area", "network areas"),
+          Map.entry("operator audit", "the hashes of Consul Enterprise's audit log"),
           Map.entry("operator utilization", "licenses"),
           Map.entry("partition", "admin partitions"),
           Map.entry("peering", "cluster peering"),

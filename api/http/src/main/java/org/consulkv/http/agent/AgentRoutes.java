@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.consulkv.base.release.Release;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.http.acl.DisabledAclRoutes;
 import org.consulkv.http.call.ApiCall;
@@ -128,7 +129,7 @@ public final class AgentRoutes {
     Object version = agent.self().config().get("Version");
     call.json(json -> {
       json.writeStartObject();
-      json.writeStringField("SHA", "");
+      json.writeStringField("SHA", Release.current().commit());
       json.writeStringField("HumanVersion", String.valueOf(version));
       json.writeStringField("FIPS", "");
       json.writeEndObject();

@@ -27,6 +27,8 @@ public final class QueryParameters {
   /// The parameters of excluded features, each with its feature.
   private static final Map<String, String> EXCLUDED =
       Map.of(
+          "ap", "admin partitions",
+          "namespace", "namespaces",
           "peer", "cluster peering",
           "sameness-group", "sameness groups",
           "merge-central-config", "the configuration of proxies");
@@ -76,7 +78,9 @@ public final class QueryParameters {
               variable < 0 ? path : path.substring(0, variable), _ -> new ArrayList<>())
           .add(new Operation(row.words().getFirst(), suffix, parameters));
     }
-    operations.values().forEach(all -> all.sort(Comparator.comparing(it -> -it.suffix.length())));
+    operations
+        .values()
+        .forEach(all -> all.sort(Comparator.comparingInt(it -> -it.suffix.length())));
   }
 
   /// The name of the parameter in a reference such as `cas.sync`.
@@ -144,10 +148,14 @@ public final class QueryParameters {
     return false;
   }
 
-  /// An empty name of a peer or group selects the local cluster.
+  /// An empty name and `default` select what exists here. `ap` and `namespace` are other spellings
+  /// of `partition` and `ns`, which admission has checked.
   private static void refuseExcluded(String name, String value) {
     String feature = EXCLUDED.get(name);
-    if (feature != null && (!value.isEmpty() || name.equals("merge-central-config"))) {
+    boolean isScope = name.equals("ap") || name.equals("namespace");
+    boolean isLocal =
+        value.isEmpty() ? !name.equals("merge-central-config") : isScope && value.equals("default");
+    if (feature != null && !isLocal) {
       throw ApiCall.badRequest(
           "Bad request: Invalid query parameter: \"%s\" - consul-kv excludes %s"
               .formatted(name, feature));
