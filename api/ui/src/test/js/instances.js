@@ -15,6 +15,13 @@ function register(test, Service, Check) {
 const printer = (number) => ({ ID: `printer-${number}`, Service: "printer", Port: 631 });
 
 export function instanceTests() {
+  browserTest("links to the dashboard of a service, with its name escaped", async (page, test) => {
+    await register(test, { ID: "odd", Service: "a&b" });
+    await visit(page, "services/a%26b");
+    const dashboard = page.getByRole("link", { name: "Open dashboard" });
+    assert.equal(await dashboard.getAttribute("href"), "https://grafana.example/d?s=a%26b&dc=dc1");
+  });
+
   browserTest("shows the notes, ID, type, target, whole output and last changes of a check", async (page, test) => {
     const Output = `beginning ${"frame ".repeat(100)}hidden middle ${"frame ".repeat(100)}paper jam`;
     const Notes = "See https://wiki.example.com/printer. Not javascript:alert(1) or <a href=//x>this</a>";

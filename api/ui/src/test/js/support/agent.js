@@ -40,6 +40,7 @@ export class Agent {
     Object.assign(this, { url: `http://127.0.0.1:${http}`, lanAddress: `127.0.0.1:${lan}` });
     const config = `
       ports { http = ${http} server = ${server} serf_lan = ${lan} serf_wan = -1 dns = -1 grpc = -1 }
+      ui_config { dashboard_url_templates { service = "https://grafana.example/d?s={{Service.Name}}&dc={{ Datacenter }}" } }
       acl {
         enabled = true
         default_policy = "deny"

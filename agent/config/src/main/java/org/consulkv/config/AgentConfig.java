@@ -123,7 +123,7 @@ public record AgentConfig(
   /// Files of the agent's process.
   ///
   /// @param dataDir empty only in dev mode
-  /// @param enableDebug whether `/debug/pprof` is available if access control is disabled
+  /// @param enableDebug whether diagnostics are available if access control is disabled
   public record ProcessConfig(Optional<Path> dataDir, Optional<Path> pidFile, boolean enableDebug) {
     static ProcessConfig of(ConfigValues values) {
       Optional<Path> dataDir = values.optionalText("data_dir").map(Path::of);

@@ -1,5 +1,6 @@
 package org.consulkv.config;
 
+import java.util.Map;
 import java.util.regex.Pattern;
 
 /// `ui_config`.
@@ -7,11 +8,21 @@ import java.util.regex.Pattern;
 /// @param enabled also true if `dir` is set
 /// @param dir a directory with files to serve instead of the built-in web UI; empty for none
 /// @param contentPath the URL path of the web UI, with a slash at both ends
-public record UiConfig(boolean enabled, String dir, String contentPath) {
+/// @param dashboards templates of URLs, by the page that links to them
+public record UiConfig(
+    boolean enabled, String dir, String contentPath, Map<String, String> dashboards) {
 
   private static final Pattern PATH = Pattern.compile("[A-Za-z0-9_/-]*");
+  private static final Pattern URL = Pattern.compile("(?i)https?://.+");
 
   public UiConfig {
+    dashboards = Map.copyOf(dashboards);
+    dashboards.forEach((page, template) -> {
+      if (!URL.matcher(template).matches()) {
+        throw new ConfigException(
+            "ui_config.dashboard_url_templates." + page + " must start with http:// or https://");
+      }
+    });
     if (!PATH.matcher(contentPath).matches()) {
       throw new ConfigException(
           "ui-content-path can only contain alphanumeric, -, _, or /. received: \""
@@ -26,6 +37,7 @@ public record UiConfig(boolean enabled, String dir, String contentPath) {
     return new UiConfig(
         values.flag("ui_config.enabled"),
         values.text("ui_config.dir"),
-        values.text("ui_config.content_path"));
+        values.text("ui_config.content_path"),
+        values.map("ui_config.dashboard_url_templates"));
   }
 }

@@ -125,7 +125,7 @@ class AgentConfigTest {
                 false,
                 Duration.ZERO,
                 ""));
-    assertThat(config.ui()).isEqualTo(new UiConfig(false, "", "/ui/"));
+    assertThat(config.ui()).isEqualTo(new UiConfig(false, "", "/ui/", Map.of()));
     assertThat(config.queries())
         .isEqualTo(
             new QueryConfig(Duration.ofMinutes(5), Duration.ofMinutes(10), Duration.ZERO, true));

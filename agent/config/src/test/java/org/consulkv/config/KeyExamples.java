@@ -80,6 +80,7 @@ final class KeyExamples {
           Map.entry("tls.internal_rpc.tls_min_version", "\"TLSv1_3\""),
           Map.entry("tls.internal_rpc.use_auto_cert", "false"),
           Map.entry("tls_min_version", "\"tls13\""),
+          Map.entry("ui_config.dashboard_url_templates", "{ service = \"https://a.example\" }"),
           Map.entry("use_streaming_backend", "false"),
           Map.entry("unix_sockets.mode", "\"0770\""),
           Map.entry("watches", "[{ type = \"nodes\", args = [\"true\"] }]"));

@@ -40,6 +40,7 @@ import org.consulkv.http.connect.DiscoveryChainRoutes;
 import org.consulkv.http.connect.IntentionRoutes;
 import org.consulkv.http.connect.LeafRoutes;
 import org.consulkv.http.coordinate.CoordinateRoutes;
+import org.consulkv.http.diagnostics.DiagnosticsRoutes;
 import org.consulkv.http.event.EventRoutes;
 import org.consulkv.http.forward.ForwardTimeouts;
 import org.consulkv.http.forward.ForwardedRequestHandler;
@@ -287,6 +288,7 @@ public final class HttpServer implements AutoCloseable {
     addLocal(agent, config, filters, mayBlock, routes);
     new OpenApiRoute(mayBlock).addTo(routes);
     new MonitorRoute(agent.logs()).addTo(routes);
+    new DiagnosticsRoutes(agent.config().process().enableDebug(), mayBlock).addTo(routes);
     new MetricsHistoryRoute(agent.metrics()).addTo(routes);
     new MetricsStreamRoute(agent.metrics()).addTo(routes);
     addAcl(agent, reading, routing, mayBlock, routes);

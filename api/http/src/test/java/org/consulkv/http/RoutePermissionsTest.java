@@ -117,6 +117,7 @@ class RoutePermissionsTest {
           Map.entry("/v1/agent/check", "service"),
           Map.entry("/v1/agent/check/register", "node"),
           Map.entry("/v1/agent/connect", "service"),
+          Map.entry("/v1/agent/debug", "operator"),
           Map.entry("/v1/agent/force-leave", "operator"),
           Map.entry("/v1/agent/health", "service"),
           Map.entry("/v1/agent/host", "operator"),

@@ -8,11 +8,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
+import org.consulkv.cli.command.InterruptHandler;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
@@ -24,8 +27,9 @@ import org.consulkv.cli.watch.RetryDelay;
 public final class Debug extends ClientCommand {
   private static final Duration SHORTEST_DURATION = Duration.ofSeconds(10);
   private static final Duration SHORTEST_INTERVAL = Duration.ofSeconds(5);
+  private static final Duration TIME_TO_SAVE = Duration.ofSeconds(30);
   private static final List<String> TARGETS =
-      List.of("agent", "cluster", "host", "logs", "metrics", "pprof");
+      List.of("agent", "host", "logs", "members", "metrics", "pprof");
 
   private final RetryDelay pause;
   private final Flag archive =
@@ -65,14 +69,16 @@ public final class Debug extends ClientCommand {
         "Collects diagnostic data from the agent",
         """
         Writes PATH.tar.gz, which must not exist. Read the files before you share them:
-        they contain names, addresses and log messages. The targets are:
+        they contain names, addresses and log messages. An interrupt saves what has been
+        collected. The targets are:
 
           agent    the agent's configuration and statistics
-          cluster  the members of the gossip pool; also called members
           host     facts about the machine
           logs     the log at level DEBUG, for the whole duration
+          members  the members of the gossip pool; also called cluster
           metrics  the metrics, once in each interval
-          pprof    not available in agents of consul-kv; use the JDK's jcmd
+          pprof    a flight recording of the JVM, and a thread dump in each interval;
+                   needs operator:read, or enable_debug without access control
         """,
         "consul debug -duration=1m -capture=logs -capture=metrics");
   }
@@ -97,27 +103,50 @@ public final class Debug extends ClientCommand {
     Object self = client.get("/v1/agent/self").sendOk().json();
     String version = self instanceof JsonObject agent ? agent.object("Config").text("Version") : "";
     announce(terminal, version, archive.isOn() ? file : folder, targets);
-    try {
+    var collector = new DebugCollector(client, folder, Set.copyOf(targets), pause, terminal);
+    try (InterruptHandler interrupts = InterruptHandler.watch(TIME_TO_SAVE)) {
       Files.createDirectories(folder);
-      new DebugCollector(client, folder, Set.copyOf(targets), pause, terminal)
-          .collect(version, duration.duration(), interval.duration());
+      collect(collector, version, interrupts);
       if (archive.isOn()) {
         TarGzArchive.pack(folder, file);
       }
+      terminal.print("Saved debug archive: " + (archive.isOn() ? file : folder));
+      interrupts.exitWith(ExitCode.OK);
     } catch (IOException e) {
       return terminal.fail("Capture validation failed: " + e.getMessage());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return terminal.fail("Capture was interrupted");
     }
-    terminal.print("Saved debug archive: " + (archive.isOn() ? file : folder));
     return ExitCode.OK;
+  }
+
+  /// Collects on a virtual thread, because interrupting it also ends a read from a socket.
+  private void collect(DebugCollector collector, String version, InterruptHandler interrupts)
+      throws IOException, InterruptedException {
+    var task =
+        new FutureTask<>(() -> {
+          collector.collect(version, duration.duration(), interval.duration());
+          return true;
+        });
+    Thread thread = Thread.startVirtualThread(task);
+    var _ = interrupts.interrupted().thenRun(thread::interrupt);
+    try {
+      var _ = task.get();
+    } catch (ExecutionException e) {
+      switch (e.getCause()) {
+        case InterruptedException _ -> {} // ended early, as requested
+        case IOException failure -> throw failure;
+        case RuntimeException failure -> throw failure;
+        case null, default -> throw new IllegalStateException(e);
+      }
+    }
   }
 
   private List<String> targets() {
     List<String> targets = new ArrayList<>();
     for (String name : capture.all()) {
-      String target = name.equals("members") ? "cluster" : name;
+      String target = name.equals("cluster") ? "members" : name;
       if (!TARGETS.contains(target)) {
         throw new CommandError(
             "Capture validation failed: unknown capture target "

@@ -24,12 +24,17 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threading: confined to one thread. A virtual thread copies the log messages.
 final class DebugCollector {
+  private static final Duration LONGEST_RECORDING = Duration.ofMinutes(5);
+
   private final Client client;
   private final Path folder;
   private final Set<String> targets;
   private final RetryDelay pause;
   private final Terminal terminal;
   private @Nullable Thread copier;
+
+  /// False after a failure, which would only repeat.
+  private boolean records = true;
 
   DebugCollector(
       Client client, Path folder, Set<String> targets, RetryDelay pause, Terminal terminal) {
@@ -45,15 +50,14 @@ final class DebugCollector {
     writeIndex(version, duration, interval);
     capture("agent", "/v1/agent/self", "agent.json");
     capture("host", "/v1/agent/host", "host.json");
-    capture("cluster", "/v1/agent/members", "cluster.json");
-    capture("pprof", "/debug/pprof/heap", "heap.prof");
-    capture("pprof", "/debug/pprof/goroutine", "goroutine.prof");
+    capture("members", "/v1/agent/members", "members.json");
     Response logs = targets.contains("logs") ? logs() : null;
     try (logs) {
       captureRepeatedly(duration, interval);
-    }
-    if (copier != null) {
-      copier.join();
+    } finally {
+      if (copier != null) {
+        copier.join();
+      }
     }
   }
 
@@ -78,7 +82,7 @@ final class DebugCollector {
       if (response.status() == 200) {
         Files.write(folder.resolve(file), response.bytes());
       } else {
-        terminal.error("The agent has no " + path + " (status " + response.status() + ")");
+        throw response.unexpected();
       }
     } catch (ClientError e) {
       terminal.error("Error capturing " + target + ": " + e.text());
@@ -91,8 +95,35 @@ final class DebugCollector {
     for (Duration left = duration; left.isPositive(); left = left.minus(interval)) {
       terminal.print("Beginning capture interval (" + round + ")");
       metrics();
-      pause.pause(left.compareTo(interval) < 0 ? left : interval);
+      capture("pprof", "/v1/agent/debug/threads", "threads-" + round + ".txt");
+      Duration length = left.compareTo(interval) < 0 ? left : interval;
+      pause.pause(length.minus(record(length)));
       round++;
+    }
+  }
+
+  /// Appends a flight recording of at most this length; the format permits concatenation.
+  ///
+  /// @return the length that was recorded
+  private Duration record(Duration length) throws IOException {
+    long seconds = Math.min(length.toSeconds(), LONGEST_RECORDING.toSeconds());
+    if (!targets.contains("pprof") || !records || seconds == 0) {
+      return Duration.ZERO;
+    }
+    try (Response response =
+        client.get("/v1/agent/debug/recording").param("seconds", Long.toString(seconds)).sendOk()) {
+      Files.write(
+          folder.resolve("recording.jfr"),
+          response.bytes(),
+          StandardOpenOption.CREATE,
+          StandardOpenOption.APPEND);
+      return Duration.ofSeconds(seconds);
+    } catch (ClientError e) {
+      if (!Thread.currentThread().isInterrupted()) {
+        terminal.error("Error capturing a flight recording: " + e.text());
+      }
+      records = false;
+      return Duration.ZERO;
     }
   }
 

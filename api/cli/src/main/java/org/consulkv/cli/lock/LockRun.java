@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.command.ExitCode;
+import org.consulkv.cli.command.InterruptHandler;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.watch.RetryDelay;
 
@@ -17,6 +18,9 @@ import org.consulkv.cli.watch.RetryDelay;
 /// Threading: the command's thread waits for the results of other threads, which acquire the lock,
 /// watch it and renew the session.
 final class LockRun {
+  /// Time for stopping the program, and as much for the requests to the agent.
+  private static final Duration INTERRUPT_TIMEOUT = ChildProcess.GRACE.multipliedBy(2);
+
   /// The evaluated command line.
   ///
   /// @param prefix without leading and trailing slashes
@@ -57,7 +61,7 @@ final class LockRun {
         plan.limit() == 1
             ? "Setting up lock at path: " + plan.prefix() + "/.lock"
             : "Setting up semaphore (limit " + plan.limit() + ") at prefix: " + plan.prefix());
-    try (InterruptHandler interruptHandler = InterruptHandler.watch()) {
+    try (InterruptHandler interruptHandler = InterruptHandler.watch(INTERRUPT_TIMEOUT)) {
       int status = run(interruptHandler);
       interruptHandler.exitWith(status);
       return status;

@@ -49,13 +49,35 @@ class DebugTest {
     assertThat(tar.waitFor()).isZero();
     Path report = unpacked.resolve("report");
     assertThat(Files.readString(report.resolve("host.json"))).isEqualTo("{\"Host\":{}}");
-    assertThat(Files.readString(report.resolve("cluster.json"))).isEqualTo("[]");
+    assertThat(Files.readString(report.resolve("members.json"))).isEqualTo("[]");
     assertThat(Files.readString(report.resolve("metrics.json")))
         .isEqualTo("{\"Gauges\":[]}\n".repeat(3));
     assertThat(Files.readString(report.resolve("consul.log"))).startsWith("a message\n");
     assertThat(Files.readString(report.resolve("index.json")))
         .contains("\"AgentVersion\": \"1.10.12\"");
-    assertThat(err.toString(StandardCharsets.UTF_8)).contains("no /debug/pprof/heap");
+    assertThat(err.toString(StandardCharsets.UTF_8))
+        .containsOnlyOnce("Error capturing a flight recording");
+  }
+
+  @Test
+  void recordsInsteadOfWaitingAndDumpsTheThreadsInEachInterval() {
+    prepare();
+    agent
+        .on("GET /v1/agent/debug/threads", 200, "stacks")
+        .on("GET /v1/agent/debug/recording?seconds=10", 200, "first,")
+        .on("GET /v1/agent/debug/recording?seconds=5", 200, "second");
+    Path output = folder.resolve("report");
+    assertThat(
+            run(
+                "-duration=15s",
+                "-interval=10s",
+                "-capture=pprof",
+                "-archive=false",
+                "-output=" + output))
+        .isZero();
+    assertThat(pauses).containsOnly(Duration.ZERO);
+    assertThat(output.resolve("recording.jfr")).hasContent("first,second");
+    assertThat(output.resolve("threads-1.txt")).hasContent("stacks");
   }
 
   @Test

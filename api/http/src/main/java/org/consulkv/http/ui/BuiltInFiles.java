@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.consulkv.base.digest.Sha256;
 import org.consulkv.base.release.Release;
+import org.consulkv.config.UiConfig;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.listener.SharedBody;
 
@@ -23,6 +24,7 @@ final class BuiltInFiles {
   private static final String IMPORT_MAP = "<script type=\"importmap\">";
 
   private final String contentPath;
+  private final String serviceDashboard;
   private final String datacenter;
   private final boolean aclEnabled;
 
@@ -31,8 +33,9 @@ final class BuiltInFiles {
 
   private record Asset(SharedBody body, String hash) {}
 
-  BuiltInFiles(String contentPath, String datacenter, boolean aclEnabled) {
-    this.contentPath = contentPath;
+  BuiltInFiles(UiConfig config, String datacenter, boolean aclEnabled) {
+    this.contentPath = config.contentPath();
+    this.serviceDashboard = config.dashboards().getOrDefault("service", "");
     this.datacenter = datacenter;
     this.aclEnabled = aclEnabled;
   }
@@ -64,6 +67,8 @@ final class BuiltInFiles {
             .replace("{{api}}", pathToRoot(contentPath.substring(1)) + "v1/")
             .replace("{{release}}", URLEncoder.encode(Release.current().number(), UTF_8))
             .replace("{{commit}}", URLEncoder.encode(Release.current().commit(), UTF_8))
+            .replace(
+                "{{dashboard}}", URLEncoder.encode(serviceDashboard, UTF_8).replace("+", "%20"))
             .replace("{{acl}}", String.valueOf(aclEnabled))
             .replace("{{datacenter}}", URLEncoder.encode(datacenter, UTF_8))
             .getBytes(UTF_8);

@@ -25,7 +25,7 @@ public final class UiFiles {
   private final String directory;
 
   public UiFiles(UiConfig config, String datacenter, boolean aclEnabled) {
-    builtIn = new BuiltInFiles(config.contentPath(), datacenter, aclEnabled);
+    builtIn = new BuiltInFiles(config, datacenter, aclEnabled);
     directory = config.dir();
   }
 

@@ -1,11 +1,13 @@
 // What all views share: the agent's settings, the token and the user's preferences.
 
-const { api = "", acl, datacenter = "", release = "", commit = "" } = document.documentElement.dataset;
+const { api = "", acl, datacenter = "", dashboard = "", release = "", commit = "" } = document.documentElement.dataset;
 
 export const agent = {
   api: new URL(api, document.baseURI).href,
   aclEnabled: acl === "true",
   datacenter: decodeURIComponent(datacenter),
+  /** Template of the URL of a service's dashboard; empty for none. */
+  dashboard: decodeURIComponent(dashboard),
   release: decodeURIComponent(release),
   commit: decodeURIComponent(commit),
 };

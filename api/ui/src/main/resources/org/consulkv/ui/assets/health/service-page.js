@@ -4,7 +4,8 @@ import { tabs } from "../components/tabs.js";
 import { empty, heading, loaded } from "../components/widgets.js";
 import { rule } from "../core/api.js";
 import { count, matches, number } from "../core/format.js";
-import { encodePath, link, param } from "../core/router.js";
+import { encodePath, link, param, route } from "../core/router.js";
+import { agent } from "../core/state.js";
 import { View } from "../core/view.js";
 import "../identity/service-graph.js";
 import { checkList } from "./checks.js";
@@ -73,7 +74,7 @@ export default class ServicePage extends View {
     const own = rows.filter((row) => !isSidecar(row.Service) || row.Service.Service === this.path);
     const above = html`<a href=${link("services")}>Services</a>`;
     return html`
-      ${heading(html`${this.path} ${healthBadge(own)}`, { above, below: availability(own) })}
+      ${heading(html`${this.path} ${healthBadge(own)}`, { above, below: availability(own), actions: dashboardLink(this.path) })}
       ${tabs([
         { id: "instances", title: "Instances", show: () => whenLoaded(() => this.#list(rows)) },
         {
@@ -110,6 +111,19 @@ export default class ServicePage extends View {
   }
 }
 customElements.define("service-page", ServicePage);
+
+/** @param {string} service */
+function dashboardLink(service) {
+  if (!agent.dashboard) return nothing;
+  const values = new Map([
+    ["Service.Name", service],
+    ["Service.Namespace", "default"],
+    ["Service.Partition", "default"],
+    ["Datacenter", route.datacenter],
+  ]);
+  const url = agent.dashboard.replace(/{{\s*(.*?)\s*}}/g, (_, name) => encodeURIComponent(values.get(name) ?? ""));
+  return html`<a class="button" href=${url} target="_blank" rel="noopener noreferrer">Open dashboard</a>`;
+}
 
 /** @param {InstanceRow[]} rows */
 const healthBadge = (rows) =>

@@ -1,0 +1,101 @@
+package org.consulkv.http.diagnostics;
+
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.consulkv.http.call.ApiCall;
+import org.consulkv.http.call.Guard;
+import org.consulkv.http.call.Routes;
+import org.consulkv.http.listener.PendingResponse;
+import org.consulkv.http.listener.Response;
+import org.consulkv.server.error.ApiException;
+import org.consulkv.server.error.ErrorKind;
+
+/// `GET /v1/agent/debug/threads` and `/v1/agent/debug/recording`. They take the place of Consul's
+/// `/debug/pprof`, and have its rule: `operator:read`, or `enable_debug` without access control.
+///
+/// Threading: thread-safe. One dump and one recording are taken at a time.
+public final class DiagnosticsRoutes {
+  private static final int MAX_SECONDS = 300;
+
+  private final boolean enableDebug;
+  private final Executor mayBlock;
+  private final Semaphore dumping = new Semaphore(1);
+  private final Semaphore recording = new Semaphore(1);
+
+  public DiagnosticsRoutes(boolean enableDebug, Executor mayBlock) {
+    this.enableDebug = enableDebug;
+    this.mayBlock = mayBlock;
+  }
+
+  public void addTo(Routes routes) {
+    routes.at("/v1/agent/debug/threads").on("GET", Guard.OPERATOR_READ, this::threads);
+    routes.at("/v1/agent/debug/recording").on("GET", Guard.OPERATOR_READ, this::record);
+  }
+
+  private void threads(ApiCall call) {
+    requireEnabled(call);
+    respond(call, dumping, Response.PLAIN_TEXT, JvmDiagnostics::threads);
+  }
+
+  private void record(ApiCall call) {
+    requireEnabled(call);
+    String text = call.query().first("seconds");
+    int seconds = text.matches("[0-9]{1,3}") ? Integer.parseInt(text) : 0;
+    if (seconds < 1 || seconds > MAX_SECONDS) {
+      throw ApiCall.badRequest("seconds must be a number from 1 to " + MAX_SECONDS);
+    }
+    var end = new CompletableFuture<Boolean>();
+    call.exchange().setPending(new EarlyEnd(end));
+    Runnable started =
+        () -> {
+          var _ = end.completeOnTimeout(true, seconds, TimeUnit.SECONDS);
+        };
+    respond(
+        call, recording, "application/octet-stream", () -> JvmDiagnostics.recording(started, end));
+  }
+
+  private void requireEnabled(ApiCall call) {
+    if (!enableDebug && !call.api().access().isEnabled()) {
+      throw new ApiException(
+          ErrorKind.FORBIDDEN, "Without access control, diagnostics need enable_debug = true");
+    }
+  }
+
+  private interface Source {
+    byte[] take() throws IOException;
+  }
+
+  private void respond(ApiCall call, Semaphore turn, String contentType, Source source) {
+    if (!turn.tryAcquire()) {
+      throw new ApiException(ErrorKind.CONFLICT, "Another request of this kind is in progress");
+    }
+    call.follow(
+        CompletableFuture.supplyAsync(() -> take(source), mayBlock)
+            .whenComplete((_, _) -> turn.release()),
+        body -> call.send(call.reply(200).header(Response.CONTENT_TYPE, contentType).body(body)));
+  }
+
+  private static byte[] take(Source source) {
+    try {
+      return source.take();
+    } catch (IOException | IllegalStateException e) { // the latter without a Flight Recorder
+      throw new ApiException(ErrorKind.REFUSED, "Cannot collect diagnostics: " + e);
+    }
+  }
+
+  /// Ends a recording when its client disconnects or the agent stops.
+  private record EarlyEnd(CompletableFuture<Boolean> end) implements PendingResponse {
+    @Override
+    public void onClientDisconnected() {
+      end.complete(true);
+    }
+
+    @Override
+    public void answerNow() {
+      end.complete(true);
+    }
+  }
+}
