@@ -75,6 +75,17 @@ class TelemetryTest {
           quoted("state_config_entries{datacenter='dc1',kind='service-defaults'}"),
           quoted("state_connect_instances{datacenter='dc1',kind='connect-native'}"));
       assertThat(agent.metric("state_config_entries")).isOne();
+      assertThat(agent.metric("state_billable_service_instances")).isOne();
+      assertThat(
+              agent.metric(quoted("memberlist_node_instances{network='lan',node_state='alive'}")))
+          .isOne();
+      assertThat(agent.get("/v1/agent/metrics?format=prometheus"))
+          .containsPattern("\nprocess_resident_memory_bytes [1-9]")
+          .containsPattern("\nprocess_open_fds [1-9]");
+      Await.until(() -> {
+        agent.put("/v1/kv/busy", "x");
+        return agent.metric("raft_thread_fsm_saturation_count") > 0;
+      });
       assertThat(agent.metric("state_connect_instances")).isOne();
       assertThat(agent.metric("dns_domain_query_count")).isZero();
       assertThat(agent.get("/v1/agent/metrics")).doesNotContain("cert.expiry");

@@ -15,7 +15,8 @@ public record TelemetryConfig(
     List<String> prefixFilter,
     boolean filterDefault,
     boolean hostMetrics,
-    StatsdConfig collectors) {
+    StatsdConfig collectors,
+    CertificateTelemetryConfig certificates) {
 
   public static final TelemetryConfig DEFAULT = of(ConfigValues.defaults());
 
@@ -31,7 +32,8 @@ public record TelemetryConfig(
         values.texts("telemetry.prefix_filter"),
         values.flag("telemetry.filter_default"),
         values.flag("telemetry.enable_host_metrics"),
-        StatsdConfig.of(values));
+        StatsdConfig.of(values),
+        CertificateTelemetryConfig.of(values));
   }
 
   /// Whether the names of gauges contain the node's name. As in Consul, they do so only if metrics

@@ -150,7 +150,14 @@ class AgentConfigTest {
     assertThat(config.telemetry())
         .isEqualTo(
             new TelemetryConfig(
-                "consul", false, Duration.ZERO, List.of(), true, false, StatsdConfig.NONE));
+                "consul",
+                false,
+                Duration.ZERO,
+                List.of(),
+                true,
+                false,
+                StatsdConfig.NONE,
+                new CertificateTelemetryConfig(true, Duration.ofMinutes(5), 7, 30, 90, false)));
     assertThat(config.leave()).isEqualTo(new LeaveConfig(true, false));
     assertThat(config.process())
         .isEqualTo(

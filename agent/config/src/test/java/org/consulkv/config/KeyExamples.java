@@ -70,6 +70,7 @@ final class KeyExamples {
           Map.entry("autopilot.cleanup_dead_servers", "false"),
           Map.entry("server_rejoin_age_max", "\"24h\""),
           Map.entry("snapshot_agent.snapshot.interval", "\"1h\""),
+          Map.entry("telemetry.certificate.enabled", "false"),
           Map.entry("telemetry.dogstatsd_addr", "\"127.0.0.9:8125\""),
           Map.entry("telemetry.statsd_address", "\"127.0.0.9:8125\""),
           Map.entry("telemetry.statsite_address", "\"127.0.0.9:8125\""),

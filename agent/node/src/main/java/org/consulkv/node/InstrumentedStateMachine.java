@@ -16,6 +16,7 @@ import org.consulkv.ports.StateMachine;
 /// Threading: as the underlying state machine.
 final class InstrumentedStateMachine<R> implements StateMachine<R> {
   private static final double NANOS_PER_MILLI = 1e6;
+  private static final long SATURATION_PERIOD_NANOS = 1_000_000_000;
 
   private final StateMachine<R> machine;
   private final Sample applyTime;
@@ -24,6 +25,9 @@ final class InstrumentedStateMachine<R> implements StateMachine<R> {
   private final Sample writeTime;
   private final Sample persistTime;
   private final Sample restoreTime;
+  private final Sample saturation;
+  private long periodStartNanos = System.nanoTime();
+  private long busyNanos;
   private volatile int lastBatch;
   private volatile long lastRestoreNanos;
 
@@ -35,6 +39,7 @@ final class InstrumentedStateMachine<R> implements StateMachine<R> {
     writeTime = metrics.sample(SampleMetric.RAFT_SNAPSHOT_PERSIST);
     persistTime = metrics.sample(SampleMetric.FSM_PERSIST);
     restoreTime = metrics.sample(SampleMetric.RAFT_FSM_RESTORE);
+    saturation = metrics.sample(SampleMetric.RAFT_THREAD_FSM_SATURATION);
     metrics.gauge(GaugeMetric.RAFT_COMMIT_NUM_LOGS, () -> lastBatch);
     metrics.gauge(
         GaugeMetric.RAFT_FSM_LAST_RESTORE_DURATION, () -> lastRestoreNanos / NANOS_PER_MILLI);
@@ -51,7 +56,18 @@ final class InstrumentedStateMachine<R> implements StateMachine<R> {
     for (Bytes command : batch) {
       commands.of(command).record(each);
     }
+    addBusyTime(nanos, start + nanos);
     return outcomes;
+  }
+
+  private void addBusyTime(long nanos, long nowNanos) {
+    busyNanos += nanos;
+    long periodNanos = nowNanos - periodStartNanos;
+    if (periodNanos >= SATURATION_PERIOD_NANOS) {
+      saturation.record((long) (NANOS_PER_MILLI * (double) busyNanos / (double) periodNanos));
+      periodStartNanos = nowNanos;
+      busyNanos = 0;
+    }
   }
 
   @Override

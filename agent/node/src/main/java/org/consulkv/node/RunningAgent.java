@@ -1,13 +1,10 @@
 package org.consulkv.node;
 
 import java.nio.file.Path;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import javax.net.ssl.KeyManager;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.config.ConfigLoader.LoadedConfig;
@@ -31,6 +28,7 @@ import org.consulkv.node.local.Registrations;
 import org.consulkv.node.log.LogStream;
 import org.consulkv.node.maintenance.MaintenanceRelay;
 import org.consulkv.node.metrics.AgentMetrics;
+import org.consulkv.node.metrics.CertificateExpiry;
 import org.consulkv.node.metrics.DirectorySizeGauge;
 import org.consulkv.node.metrics.GaugeMetric;
 import org.consulkv.node.metrics.HostGauges;
@@ -274,9 +272,12 @@ public final class RunningAgent implements Agent {
     }
     metrics.gauge(GaugeMetric.VERSION, () -> 1, Version.NUMBER, "");
     metrics.gauge(GaugeMetric.CACHE_ENTRIES_COUNT, node.router()::cachedAnswers);
-    registerExpiryGauge(GaugeMetric.AGENT_TLS_CERT_EXPIRY, node.tls()::certificateExpiry);
-    registerExpiryGauge(GaugeMetric.MESH_ACTIVE_ROOT_CA_EXPIRY, identities::rootExpiry);
-    registerExpiryGauge(GaugeMetric.MESH_ACTIVE_SIGNING_CA_EXPIRY, identities::signerExpiry);
+    var expiry =
+        new CertificateExpiry(metrics, config().telemetry().certificates(), dependencies.clock());
+    boolean issued = config().rpcTls().autoEncrypt().tls();
+    expiry.monitor(GaugeMetric.AGENT_TLS_CERT_EXPIRY, node.tls()::certificateExpiry, issued);
+    expiry.monitor(GaugeMetric.MESH_ACTIVE_ROOT_CA_EXPIRY, identities::rootExpiry, false);
+    expiry.monitor(GaugeMetric.MESH_ACTIVE_SIGNING_CA_EXPIRY, identities::signerExpiry, true);
     String datacenter = config().node().datacenter();
     node.server()
         .ifPresent(server -> ServerHealthGauges.register(metrics, server, cluster, datacenter));
@@ -285,18 +286,6 @@ public final class RunningAgent implements Agent {
       metrics.gauge(
           GaugeMetric.RAFT_DISK_BYTES, new DirectorySizeGauge(raft, Thread::startVirtualThread));
     }
-  }
-
-  /// Reports the seconds until a certificate expires. Without a certificate the gauge is omitted,
-  /// because any value could trigger alerts.
-  private void registerExpiryGauge(GaugeMetric metric, Supplier<Optional<Instant>> expiry) {
-    metrics.gauge(
-        metric,
-        () ->
-            expiry
-                .get()
-                .map(end -> (double) Duration.between(dependencies.clock().now(), end).toSeconds())
-                .orElse(Double.NaN));
   }
 
   @Override

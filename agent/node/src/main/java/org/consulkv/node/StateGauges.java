@@ -2,6 +2,7 @@ package org.consulkv.node;
 
 import java.util.List;
 import java.util.function.DoubleSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import org.consulkv.node.metrics.GaugeMetric;
@@ -67,6 +68,10 @@ final class StateGauges {
             CatalogTables.SERVICES,
             now -> now.everything(CatalogTables.SERVICE_NAME, WatchSet.NONE).toList().size()),
         datacenter);
+    metrics.gauge(
+        GaugeMetric.STATE_BILLABLE_SERVICE_INSTANCES,
+        counted(state, CatalogTables.SERVICES, now -> instances(now, StateGauges::isBillable)),
+        datacenter);
     for (String kind : MESH_KINDS) {
       metrics.gauge(
           GaugeMetric.STATE_CONNECT_INSTANCES,
@@ -86,11 +91,19 @@ final class StateGauges {
     }
   }
 
+  private static boolean isBillable(Service service) {
+    return service.kind().isEmpty() && !service.name().equals("consul");
+  }
+
   private static int meshInstances(Snapshot state, String kind) {
+    return instances(state, it -> kind.equals(it.mesh().connectNative() ? NATIVE : it.kind()));
+  }
+
+  private static int instances(Snapshot state, Predicate<Service> counts) {
     int count = 0;
     TreeScan<Service> all = state.everything(CatalogTables.SERVICE_NAME, WatchSet.NONE);
     for (Service service = all.next(); service != null; service = all.next()) {
-      if (kind.equals(service.mesh().connectNative() ? NATIVE : service.kind())) {
+      if (counts.test(service)) {
         count++;
       }
     }

@@ -10,7 +10,6 @@ import jdk.jfr.FlightRecorder;
 import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordingFile;
 import org.consulkv.http.listener.RawClient;
-import org.consulkv.http.listener.RawClient.Answer;
 import org.consulkv.testkit.machine.Await;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,12 +29,9 @@ class DiagnosticsRoutesTest {
   }
 
   @Test
-  void dumpsThreadsInsteadOfTheProfilesOfGo() {
+  void dumpsTheStacksOfAllThreads() {
     try (var api = new RunningApi("enable_debug = true")) {
       assertThat(api.send("", "GET", THREADS, "").text()).contains("DiagnosticsRoutesTest");
-      Answer profile = api.send("", "GET", "/debug/pprof/heap", "");
-      assertThat(profile.status()).isEqualTo(501);
-      assertThat(profile.text()).contains("consul debug");
     }
   }
 

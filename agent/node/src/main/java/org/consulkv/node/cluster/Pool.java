@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -106,6 +107,13 @@ final class Pool implements AutoCloseable {
               }
             });
     metrics.gauge(GaugeMetric.MEMBERLIST_HEALTH_SCORE, pool::healthScore, network);
+    Map.of("alive", MemberStatus.ALIVE, "dead", MemberStatus.FAILED, "left", MemberStatus.LEFT)
+        .forEach((state, status) ->
+            metrics.gauge(
+                GaugeMetric.MEMBERLIST_NODE_INSTANCES,
+                () -> pool.members().stream().filter(it -> it.status() == status.number()).count(),
+                network,
+                state));
     return pool;
   }
 

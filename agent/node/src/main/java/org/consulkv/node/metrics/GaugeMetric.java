@@ -85,6 +85,12 @@ public enum GaugeMetric implements Metric {
       "score",
       "0 is healthy. It rises while this agent's own gossip appears to be slow.",
       "network"),
+  MEMBERLIST_NODE_INSTANCES(
+      "memberlist.node.instances",
+      "members",
+      "Members of the gossip pool in one state: alive, dead or left.",
+      "network",
+      "node_state"),
   MEMBERS_CLIENTS("members.clients", "agents", "Client agents of the datacenter that are alive."),
   MEMBERS_SERVERS("members.servers", "servers", "Servers in the Raft group."),
   MESH_ACTIVE_ROOT_CA_EXPIRY(
@@ -135,6 +141,11 @@ public enum GaugeMetric implements Metric {
   SERVER_IS_LEADER("server.isLeader", "0 or 1", "1 if this server is the leader."),
   SESSION_TTL_ACTIVE(
       "session_ttl.active", "sessions", "Sessions whose TTL the leader monitors; 0 on followers."),
+  STATE_BILLABLE_SERVICE_INSTANCES(
+      "state.billable_service_instances",
+      "instances",
+      "Service instances without proxies, gateways and the service consul.",
+      "datacenter"),
   STATE_CONFIG_ENTRIES(
       "state.config_entries",
       "entries",

@@ -146,6 +146,10 @@ public enum SampleMetric implements Metric {
       "rpc.consistentRead",
       "ms",
       "Time that a read waited for other servers to confirm that it sees the latest data."),
+  RAFT_THREAD_FSM_SATURATION(
+      "raft.thread.fsm.saturation",
+      "0 to 1",
+      "Share of the time in which commands were being applied, for periods of a second or more."),
   RUNTIME_GC_PAUSE_NS(
       "runtime.gc_pause_ns",
       "ns",

@@ -114,7 +114,14 @@ class AgentMetricsTest {
     AgentMetrics meters =
         meters(
             new TelemetryConfig(
-                "consul", false, Duration.ofMinutes(1), List.of(), true, false, StatsdConfig.NONE));
+                "consul",
+                false,
+                Duration.ofMinutes(1),
+                List.of(),
+                true,
+                false,
+                StatsdConfig.NONE,
+                TelemetryConfig.DEFAULT.certificates()));
     meters.gauge(GaugeMetric.RUNTIME_SYS_BYTES, () -> 1.5);
     assertThat(meters.dump().gauges())
         .containsExactly(new MetricsDump.Gauge("consul.node1.runtime.sys_bytes", 1.5, Map.of()));
@@ -131,7 +138,8 @@ class AgentMetricsTest {
                 List.of("-consul.client", "+consul.client.rpc.f"),
                 true,
                 false,
-                StatsdConfig.NONE));
+                StatsdConfig.NONE,
+                TelemetryConfig.DEFAULT.certificates()));
     for (var name :
         List.of(
             CounterMetric.CLIENT_RPC_FAILED, CounterMetric.CLIENT_RPC, CounterMetric.RPC_QUERY)) {
@@ -147,7 +155,14 @@ class AgentMetricsTest {
     AgentMetrics meters =
         meters(
             new TelemetryConfig(
-                "consul", true, Duration.ofMinutes(1), List.of(), true, false, StatsdConfig.NONE));
+                "consul",
+                true,
+                Duration.ofMinutes(1),
+                List.of(),
+                true,
+                false,
+                StatsdConfig.NONE,
+                TelemetryConfig.DEFAULT.certificates()));
     meters.gauge(GaugeMetric.SERVER_IS_LEADER, () -> 2);
     meters.counter(CounterMetric.CATALOG_SERVICE_QUERY, "GET").add(3);
     meters.counter(CounterMetric.CATALOG_SERVICE_QUERY, "P\"UT").add(1);
@@ -179,7 +194,14 @@ class AgentMetricsTest {
     AgentMetrics meters =
         meters(
             new TelemetryConfig(
-                "consul", true, Duration.ofMinutes(1), List.of(), true, false, StatsdConfig.NONE));
+                "consul",
+                true,
+                Duration.ofMinutes(1),
+                List.of(),
+                true,
+                false,
+                StatsdConfig.NONE,
+                TelemetryConfig.DEFAULT.certificates()));
     Sample sample = meters.sample(SampleMetric.KVS_APPLY);
     for (int i = 1; i <= 100; i++) {
       sample.record(i * 1_000_000L);
@@ -202,7 +224,14 @@ class AgentMetricsTest {
     AgentMetrics meters =
         meters(
             new TelemetryConfig(
-                "consul", true, Duration.ofMinutes(1), List.of(), true, false, StatsdConfig.NONE));
+                "consul",
+                true,
+                Duration.ofMinutes(1),
+                List.of(),
+                true,
+                false,
+                StatsdConfig.NONE,
+                TelemetryConfig.DEFAULT.certificates()));
     meters.counter(CounterMetric.RPC_QUERY).add(1);
     meters.counter(CounterMetric.RAFT_RESTORE);
     time.advance(Duration.ofSeconds(50));

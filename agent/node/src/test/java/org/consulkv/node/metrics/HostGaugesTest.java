@@ -20,7 +20,14 @@ class HostGaugesTest {
   private final AgentMetrics metrics =
       new AgentMetrics(
           new TelemetryConfig(
-              "consul", true, Duration.ofMinutes(1), List.of(), true, true, StatsdConfig.NONE),
+              "consul",
+              true,
+              Duration.ofMinutes(1),
+              List.of(),
+              true,
+              true,
+              StatsdConfig.NONE,
+              TelemetryConfig.DEFAULT.certificates()),
           "",
           time,
           time);

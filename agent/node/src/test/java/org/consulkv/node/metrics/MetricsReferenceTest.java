@@ -102,6 +102,10 @@ class MetricsReferenceTest {
       [collector](../guides/operations.md#statsd-and-datadog) is configured, the name of a gauge has the node name after the
       prefix, as in `consul.web1.state.nodes`, unless you set `telemetry.disable_hostname`.
 
+      On Linux, the format of Prometheus also has its usual metrics of a process, without prefix or filter:
+      `process_cpu_seconds_total`, `process_resident_memory_bytes`, `process_virtual_memory_bytes`, `process_open_fds`,
+      `process_max_fds` and `process_start_time_seconds`.
+
       The tables show each name in JSON and, below it, in Prometheus.
       """;
 

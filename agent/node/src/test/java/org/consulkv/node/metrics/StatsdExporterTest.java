@@ -137,7 +137,15 @@ class StatsdExporterTest {
   private AgentMetrics metrics(StatsdConfig collectors) {
     List<String> filters = List.of("-consul.txn");
     var config =
-        new TelemetryConfig("consul", false, Duration.ZERO, filters, true, false, collectors);
+        new TelemetryConfig(
+            "consul",
+            false,
+            Duration.ZERO,
+            filters,
+            true,
+            false,
+            collectors,
+            TelemetryConfig.DEFAULT.certificates());
     return new AgentMetrics(config, "node1", time, time);
   }
 

@@ -22,6 +22,7 @@ import org.consulkv.node.acl.AgentTokens;
 import org.consulkv.node.acl.Authenticator;
 import org.consulkv.node.cluster.Member;
 import org.consulkv.node.lifecycle.AgentException;
+import org.consulkv.node.metrics.PrometheusProcess;
 import org.consulkv.server.access.ResultFilter;
 import org.consulkv.server.catalog.AgentPermissions;
 import org.consulkv.server.error.ApiException;
@@ -112,10 +113,13 @@ public final class AgentRoutes {
               .header(Response.CONTENT_TYPE, Response.PLAIN_TEXT)
               .body(off.getBytes(UTF_8)));
     } else {
-      call.send(
-          call.reply(200)
-              .header(Response.CONTENT_TYPE, PROMETHEUS)
-              .body(text.get().getBytes(UTF_8)));
+      call.follow(
+          CompletableFuture.supplyAsync(() -> text.get() + PrometheusProcess.text(), mayBlock),
+          all ->
+              call.send(
+                  call.reply(200)
+                      .header(Response.CONTENT_TYPE, PROMETHEUS)
+                      .body(all.getBytes(UTF_8))));
     }
   }
 
