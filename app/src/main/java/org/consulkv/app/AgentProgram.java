@@ -49,6 +49,7 @@ final class AgentProgram {
     PrintStream stderr = new PrintStream(err, true, UTF_8);
     LoadedConfig loaded = secure.load();
     AgentConfig config = loaded.config();
+    configureJdk();
     configureNetty();
     HttpServer.prepare();
     SystemRandomSource randomSource = new SystemRandomSource();
@@ -148,6 +149,13 @@ final class AgentProgram {
         .addKeyValue("address", address)
         .addKeyValue("network", address instanceof ListenAddress.Tcp ? "tcp" : "unix")
         .log("Started {} server", protocol);
+  }
+
+  /// The JDK would refuse clients that indicate a server name with an underscore, although no
+  /// listener needs the name, and would not send the password of `HTTPS_PROXY`.
+  private static void configureJdk() {
+    System.getProperties().putIfAbsent("jdk.tls.server.disableExtensions", "server_name");
+    System.getProperties().putIfAbsent("jdk.http.auth.tunneling.disabledSchemes", "");
   }
 
   /// Sets an arbitrary machine id: Netty would otherwise search all network interfaces for one that

@@ -2,6 +2,7 @@ package org.consulkv.app;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientConfig;
@@ -69,7 +70,8 @@ final class AgentWatches implements AutoCloseable {
                 watch.datacenter(),
                 "",
                 "",
-                watch.stale()));
+                watch.stale(),
+                Map.of())); // no proxy between an agent and itself
     try {
       WatchQuery query = WatchQuery.of(spec(watch));
       if (watch.changes()) {

@@ -13,6 +13,7 @@ import org.consulkv.cli.client.ClientError;
 import org.consulkv.node.lifecycle.AgentException;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.ProcessTier;
+import org.consulkv.testkit.tls.Identity;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -86,6 +87,46 @@ class HttpsTest {
     try (TestAgent one = new TestAgent("ports { https = HTTPS }")) {
       assertThat(one.get("/v1/status/leader")).startsWith("200");
       assertThatThrownBy(() -> leader(one, "", "")).isInstanceOf(ClientError.class);
+    }
+  }
+
+  @Test
+  void acceptsWhatGoAccepts() throws Exception {
+    Identity root = Identity.selfSigned("root", Identity.CA);
+    Identity upper = root.issue("upper", Identity.CA);
+    Identity lower = upper.issue("lower", Identity.CA);
+    String chain = upper.certificatePem() + lower.certificatePem();
+    Identity server = lower.issue("server", Identity.names("server.eu_west.consul"));
+    Identity user = lower.issue("user", Identity.NETSCAPE_SERVER, Identity.CLIENT_AUTH);
+    String both = server.keyPem() + server.certificatePem() + chain;
+    Files.writeString(folder.resolve("server.pem"), both);
+    Files.writeString(folder.resolve("server-key.pem"), both);
+    Files.writeString(folder.resolve("ca.pem"), root.certificatePem());
+    Files.writeString(folder.resolve("user.pem"), user.certificatePem() + chain + user.keyPem());
+    try (TestAgent one =
+        new TestAgent(
+            settings("ca_file = \"%s\" verify_incoming = true".formatted(file("ca.pem"))))) {
+      String address = "127.0.0.1:" + one.securePort;
+      var config =
+          new ClientConfig(
+              address,
+              "",
+              "",
+              true,
+              true,
+              file("ca.pem"),
+              "",
+              file("user.pem"),
+              file("user.pem"),
+              "server.eu_west.consul",
+              "",
+              "",
+              "",
+              false);
+      assertThat(new Client(config).get("/v1/status/leader").sendOk().text()).contains("127.0.0.1");
+      Client plain = new Client(ClientConfig.of(address));
+      assertThatThrownBy(() -> plain.put("/v1/kv/a").body(new byte[200_000]).sendOk())
+          .hasMessageContaining("400 (Client sent an HTTP request to an HTTPS server.");
     }
   }
 

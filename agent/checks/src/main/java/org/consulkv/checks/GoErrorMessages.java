@@ -57,13 +57,8 @@ final class GoErrorMessages {
       root = next;
     }
     String message = message(root);
-    if (message.contains("unable to find valid certification path")) {
-      return "x509: certificate signed by unknown authority";
-    } else if (message.startsWith("No subject alternative")
-        || message.startsWith("No name match")) {
-      return "x509: certificate is not valid for this name: " + message;
-    } else if (message.startsWith("NotAfter")) {
-      return "x509: certificate has expired or is not yet valid: " + message;
+    if (message.startsWith("x509: ")) {
+      return message;
     } else if (Ascii.lower(message).contains("not an ssl/tls record")) {
       return "tls: first record does not look like a TLS handshake";
     }

@@ -28,7 +28,7 @@ final class GrpcProber implements Prober {
   private final boolean tls;
 
   GrpcProber(ProbeNetwork network, Probe.Grpc probe) {
-    connector = new Http2Connector(network, probe.useTls(), probe.tls());
+    connector = new Http2Connector(network, probe.useTls(), probe.tls(), true);
     target = probe.target();
     int slash = target.indexOf('/');
     address = slash < 0 ? target : target.substring(0, slash);

@@ -16,7 +16,7 @@ final class H2PingProber implements Prober {
   private final String target;
 
   H2PingProber(ProbeNetwork network, Probe.H2Ping probe) {
-    connector = new Http2Connector(network, probe.useTls(), probe.tls());
+    connector = new Http2Connector(network, probe.useTls(), probe.tls(), false);
     target = probe.target();
   }
 

@@ -8,11 +8,12 @@ import io.netty.handler.codec.http2.Http2ChannelDuplexHandler;
 import io.netty.handler.codec.http2.Http2FrameCodec;
 import io.netty.handler.codec.http2.Http2FrameCodecBuilder;
 import io.netty.handler.codec.http2.Http2Settings;
-import io.netty.handler.ssl.ApplicationProtocolNames;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.consulkv.base.http.HttpProxy;
 import org.consulkv.base.text.HostPort;
 import org.jspecify.annotations.Nullable;
 
@@ -52,9 +53,12 @@ final class Http2Connector {
 
   private final ProbeNetwork network;
   private final boolean useTls;
+  private final boolean useProxy;
   private final Probe.Tls tls;
 
-  Http2Connector(ProbeNetwork network, boolean useTls, Probe.Tls tls) {
+  /// @param useProxy whether `HTTPS_PROXY` applies, as it does to gRPC with and without TLS
+  Http2Connector(ProbeNetwork network, boolean useTls, Probe.Tls tls, boolean useProxy) {
+    this.useProxy = useProxy;
     this.network = network;
     this.useTls = useTls;
     this.tls = tls;
@@ -64,10 +68,16 @@ final class Http2Connector {
   /// @param failed receives the reason if no connection could be opened
   Prober.Running connect(
       HostPort target, Supplier<ConnectionHandler> connectionHandler, Consumer<Throwable> failed) {
-    return ConnectAttempt.to(
+    Optional<HttpProxy> proxy;
+    try {
+      proxy = useProxy ? network.proxy(true, target) : Optional.empty();
+    } catch (IllegalArgumentException e) {
+      failed.accept(new ProbeException(String.valueOf(e.getMessage()), e));
+      return Prober.Running.NONE;
+    }
+    return network.connect(
         target,
-        network.hostResolver(),
-        network.tcp(),
+        proxy,
         new ChannelInitializer<Channel>() {
           @Override
           protected void initChannel(Channel channel) {
@@ -106,11 +116,7 @@ final class Http2Connector {
       }
       if (!completion.isSuccess()) {
         exceptionCaught(context, completion.cause());
-      } else if (!ApplicationProtocolNames.HTTP_2.equals(handshake.applicationProtocol())) {
-        exceptionCaught(
-            context,
-            new ProbeException("http2: the server does not support HTTP/2 over TLS", null));
-      } else {
+      } else { // also without ALPN, which TLS terminators in front of gRPC servers often lack
         ready(context);
       }
     }

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.consulkv.base.http.HttpProxy;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.ports.Clock;
 import org.jspecify.annotations.Nullable;
@@ -109,16 +110,20 @@ final class HttpProber implements Prober {
         }
       }
       Consumer<Throwable> failed = cause -> end(failure(GoErrorMessages.text(cause)));
+      Optional<HttpProxy> proxy = network.proxy(target.tls(), target.hostPort());
+      HttpProxy forwarder = target.tls() ? null : proxy.orElse(null);
       HttpExchange exchange =
           new HttpExchange(
-              HttpRequestWriter.request(probe, target, requestMethod, withBody, isOrigin),
+              HttpRequestWriter.request(
+                  probe, target, requestMethod, withBody, isOrigin, forwarder),
               target.tls() ? channel -> tlsHandler(channel, target) : null,
               parser,
               () -> completed(parser, target, requestMethod, withBody),
               failed);
       Running attempt =
-          ConnectAttempt.to(
-              target.hostPort(), network.hostResolver(), network.tcp(), exchange, failed);
+          forwarder == null
+              ? network.connect(target.hostPort(), proxy, exchange, failed)
+              : network.connect(forwarder, exchange, failed);
       synchronized (this) {
         connection = attempt;
         if (!cancelled) {

@@ -7,9 +7,11 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpHeaders;
 import java.nio.charset.StandardCharsets;
-import java.util.Base64;
 import java.util.Set;
+import org.consulkv.base.http.HttpProxy;
+import org.consulkv.base.http.UserInfo;
 import org.consulkv.base.text.Ascii;
+import org.jspecify.annotations.Nullable;
 
 /// Writes the request of an HTTP check. The target is sent as defined, even with characters that
 /// HTTP libraries refuse to send.
@@ -22,15 +24,23 @@ final class HttpRequestWriter {
   /// @param withBody whether to send the definition's body
   /// @param isOrigin whether the target is the defined one; targets of redirects do not receive
   ///   credentials
+  /// @param forwarder the proxy that reads and forwards the request; null for none, or a tunnel
   /// @throws IllegalArgumentException if the method or a header is invalid
   static ByteBuf request(
-      Probe.Http probe, HttpTarget target, String method, boolean withBody, boolean isOrigin) {
+      Probe.Http probe,
+      HttpTarget target,
+      String method,
+      boolean withBody,
+      boolean isOrigin,
+      @Nullable HttpProxy forwarder) {
     if (!method.matches("[A-Za-z0-9!#$%&'*+.^_`|~-]+")) {
       throw new IllegalArgumentException("net/http: invalid method \"" + method + "\"");
     }
     byte[] body = withBody ? probe.body().getBytes(StandardCharsets.UTF_8) : new byte[0];
     StringBuilder head = new StringBuilder();
-    head.append(method).append(' ').append(target.pathAndQuery()).append(" HTTP/1.1\r\n");
+    head.append(method).append(forwarder == null ? " " : " http://" + target.authority());
+    head.append(target.pathAndQuery()).append(" HTTP/1.1\r\n");
+    head.append(forwarder == null ? "" : forwarder.authorizationLine());
     headers(probe, target, isOrigin)
         .remove(HttpHeaderNames.CONTENT_LENGTH)
         .remove(HttpHeaderNames.TRANSFER_ENCODING)
@@ -49,9 +59,7 @@ final class HttpRequestWriter {
     headers.set(HttpHeaderNames.USER_AGENT, "Consul Health Check");
     headers.set(HttpHeaderNames.ACCEPT, "text/plain, text/*, */*");
     if (!target.userInfo().isEmpty()) {
-      byte[] user = target.userInfo().getBytes(StandardCharsets.UTF_8);
-      headers.set(
-          HttpHeaderNames.AUTHORIZATION, "Basic " + Base64.getEncoder().encodeToString(user));
+      headers.set(HttpHeaderNames.AUTHORIZATION, UserInfo.basicAuthorization(target.userInfo()));
     }
     probe
         .header()

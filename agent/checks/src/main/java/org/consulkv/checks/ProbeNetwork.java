@@ -2,6 +2,7 @@ package org.consulkv.checks;
 
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -16,14 +17,20 @@ import io.netty.channel.socket.nio.NioDomainSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.channel.unix.DomainSocketAddress;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import java.io.IOException;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.consulkv.base.http.HttpProxy;
+import org.consulkv.base.http.ProxySettings;
+import org.consulkv.base.text.HostPort;
 
 /// Network access for probes: one event loop, threads for name lookups, and two that search bodies.
 ///
@@ -45,13 +52,51 @@ final class ProbeNetwork implements AutoCloseable {
   private final ThreadPoolExecutor cheapSearches = oneThread("check-patterns");
   private final ThreadPoolExecutor expensiveSearches = oneThread("check-patterns-long");
   private final TlsContexts tls;
+  private final ProxySettings proxies;
 
   ProbeNetwork(Supplier<CheckTls> sharedTls) {
+    this(sharedTls, new ProxySettings(System.getenv()));
+  }
+
+  ProbeNetwork(Supplier<CheckTls> sharedTls, ProxySettings proxies) {
+    this.proxies = proxies;
     tls = new TlsContexts(sharedTls);
   }
 
   HostResolver hostResolver() {
     return hostResolver;
+  }
+
+  /// The proxy for a server; empty for a direct connection.
+  ///
+  /// @throws IllegalArgumentException if the variable that names the proxy is malformed
+  Optional<HttpProxy> proxy(boolean useTls, HostPort target) {
+    try {
+      return proxies.select(useTls, target);
+    } catch (IOException e) {
+      throw new IllegalArgumentException(e.getMessage(), e);
+    }
+  }
+
+  /// Opens a TCP connection to a server, in a tunnel if there is a proxy.
+  Prober.Running connect(
+      HostPort target,
+      Optional<HttpProxy> proxy,
+      ChannelHandler handler,
+      Consumer<Throwable> failed) {
+    return proxy.isEmpty()
+        ? ConnectAttempt.to(target, hostResolver, tcp(), handler, failed)
+        : connect(proxy.get(), new ProxyTunnel(proxy.get(), target, handler, failed), failed);
+  }
+
+  /// Opens a TCP connection to a proxy.
+  Prober.Running connect(HttpProxy proxy, ChannelHandler handler, Consumer<Throwable> failed) {
+    return ConnectAttempt.to(
+        proxy.address(),
+        hostResolver,
+        tcp(),
+        handler,
+        e -> failed.accept(new ProbeException("proxyconnect tcp: " + GoErrorMessages.text(e), e)));
   }
 
   TlsContexts tls() {

@@ -12,7 +12,10 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLParameters;
+import org.consulkv.base.pem.SystemAuthorities;
 import org.consulkv.base.text.HostPort;
+import org.consulkv.base.tls.HostNames;
 
 /// TLS settings of probes, created when they are first used.
 ///
@@ -49,6 +52,9 @@ final class TlsContexts {
     SslContext context = contexts.computeIfAbsent(kind, TlsContexts::create);
     String name = tls.serverName().isEmpty() ? host : tls.serverName();
     SslHandler handler = context.newHandler(allocator, name, port);
+    SSLParameters parameters = handler.engine().getSSLParameters();
+    parameters.setServerNames(HostNames.indication(name));
+    handler.engine().setSSLParameters(parameters);
     handler.setHandshakeTimeoutMillis(0); // the check's own timeout ends it
     return handler;
   }
@@ -60,9 +66,6 @@ final class TlsContexts {
       if (shared.keys() != null) {
         builder.keyManager(shared.keys());
       }
-      if (shared.trust() != null) {
-        builder.trustManager(shared.trust());
-      }
       if (!shared.protocols().isEmpty()) {
         builder.protocols(shared.protocols());
       }
@@ -72,6 +75,10 @@ final class TlsContexts {
       if (kind.skipVerify()) {
         builder.trustManager(InsecureTrustManagerFactory.INSTANCE);
         builder.endpointIdentificationAlgorithm("");
+      } else {
+        builder.trustManager(
+            shared.trust() == null ? SystemAuthorities.verifier() : shared.trust());
+        builder.endpointIdentificationAlgorithm("HTTPS");
       }
       if (kind.http2()) {
         builder.applicationProtocolConfig(

@@ -9,6 +9,7 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -164,6 +165,40 @@ class GrpcProberTest {
           .isEqualTo(CheckStatus.PASSING);
     } finally {
       server.shutdownNow();
+    }
+  }
+
+  @Test
+  void passesBehindATlsTerminatorWithoutAlpn(@TempDir Path folder) throws Exception {
+    Server server = builder().build().start();
+    InetAddress loopback = InetAddress.getLoopbackAddress();
+    try (ServerSocket terminator =
+        TestCertificate.context(folder)
+            .getServerSocketFactory()
+            .createServerSocket(0, 5, loopback)) {
+      Thread.ofVirtual()
+          .start(() -> {
+            try (Socket front = terminator.accept();
+                Socket back = new Socket(loopback, server.getPort())) {
+              Thread.ofVirtual().start(() -> copy(back, front));
+              copy(front, back);
+            } catch (IOException _) {
+              // The probe reports it.
+            }
+          });
+      var check = new CheckDefinitionBuilder().grpc("localhost:" + terminator.getLocalPort());
+      assertThat(probes.result(check.grpcUseTls(true).tlsSkipVerify(true).build()).output())
+          .endsWith("success");
+    } finally {
+      server.shutdownNow();
+    }
+  }
+
+  private static void copy(Socket from, Socket to) {
+    try {
+      from.getInputStream().transferTo(to.getOutputStream());
+    } catch (IOException _) {
+      // One side has closed the connection.
     }
   }
 

@@ -44,6 +44,15 @@ final class OptionalTlsHandler extends OptionalSslHandler {
   protected SslHandler newSslHandler(ChannelHandlerContext context, SslContext unused) {
     SslHandler encryption = new SslHandler(tls.incoming());
     encryption.setHandshakeTimeoutMillis(handshakeTimeout.toMillis());
+    var peer = context.channel().remoteAddress();
+    var _ =
+        encryption
+            .handshakeFuture()
+            .addListener(done -> {
+              if (!done.isSuccess()) {
+                HandshakeFailures.INCOMING.log(peer, done.cause());
+              }
+            });
     return encryption;
   }
 

@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import javax.net.ssl.SSLHandshakeException;
 import org.consulkv.ports.rpc.RpcException.Reason;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +45,7 @@ final class RpcConnection {
   private final Consumer<RpcConnection> ended;
   private final Map<Long, RpcCall> calls = new HashMap<>();
   private @Nullable Channel channel;
+  private boolean reached; // the TCP connection was opened
   private boolean ready;
   private boolean closed;
   private String failure = "the connection is closed";
@@ -110,6 +112,8 @@ final class RpcConnection {
             end(String.valueOf(done.cause().getMessage()));
           } else if (tls == null) {
             connected();
+          } else {
+            reached = true;
           }
         });
   }
@@ -126,7 +130,10 @@ final class RpcConnection {
                 if (done.isSuccess()) {
                   connected();
                 } else {
-                  end("TLS handshake failed: " + done.cause().getMessage());
+                  if (reached) {
+                    HandshakeFailures.OUTGOING.log(to, done.cause());
+                  }
+                  end("TLS handshake failed: " + HandshakeFailures.reason(done.cause()));
                 }
               });
     }
@@ -291,6 +298,10 @@ final class RpcConnection {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+      if (ready && cause.getCause() instanceof SSLHandshakeException) {
+        // In TLS 1.3, a server refuses our certificate after our side of the handshake has ended.
+        HandshakeFailures.OUTGOING.log(to, cause);
+      }
       end(String.valueOf(cause.getMessage()));
     }
   }

@@ -5,6 +5,10 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,6 +22,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
@@ -25,16 +30,20 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManagerFactory;
+import org.consulkv.base.pem.PemStores;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.rpc.RpcClient;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
 import org.consulkv.ports.rpc.RpcMethods;
+import org.consulkv.testkit.machine.Await;
+import org.consulkv.testkit.tls.Identity;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 class RpcTlsTest {
   private static final char[] PASSWORD = "secret".toCharArray();
@@ -75,6 +84,47 @@ class RpcTlsTest {
   void connectsIfBothCertificatesAreTrusted() throws Exception {
     assertThat(echo(new RpcTls(member, true, true, DC1))).isEqualTo("hello");
     assertThat(stream(new RpcTls(member, true, true, DC1))).isEqualTo("hello");
+  }
+
+  @Test
+  void acceptsAnUnderscoreInTheDatacenterAndLogsWhyAnotherNameFails() throws Exception {
+    var west = new RpcTls.ServerName("eu_west", "consul");
+    Identity identity = Identity.selfSigned("west", Identity.names(west.toString()));
+    Path file =
+        Files.writeString(
+            directory.resolve("west.pem"), identity.certificatePem() + identity.keyPem());
+    SSLContext context = SSLContext.getInstance("TLS");
+    context.init(
+        PemStores.keys(file, file).getKeyManagers(),
+        PemStores.trust(file.toString(), "").getTrustManagers(),
+        null);
+    server.close();
+    listen(new RpcTls(context, true, true, null));
+    assertThat(echo(new RpcTls(context, true, true, west))).isEqualTo("hello");
+    assertThat(stream(new RpcTls(context, true, true, west))).isEqualTo("hello");
+
+    List<String> logged = new CopyOnWriteArrayList<>();
+    var appender =
+        new AppenderBase<ILoggingEvent>() {
+          @Override
+          protected void append(ILoggingEvent event) {
+            logged.add(event.getLevel() + " " + event.getKeyValuePairs());
+          }
+        };
+    appender.start();
+    var logger = (Logger) LoggerFactory.getLogger("agent.tls");
+    logger.setLevel(Level.DEBUG);
+    logger.addAppender(appender);
+    try {
+      assertUnreachable(new RpcTls(context, true, true, DC1));
+      assertThatThrownBy(() -> stream(new RpcTls(context, true, true, DC1)))
+          .isInstanceOf(RpcException.class);
+      assertThat(logged).anyMatch(it -> it.matches("WARN.*valid for server.eu_west.consul, not.*"));
+      Await.until(() -> logged.stream().anyMatch(it -> it.contains("rpc-in")));
+    } finally {
+      logger.detachAppender(appender);
+      logger.setLevel(null);
+    }
   }
 
   @Test

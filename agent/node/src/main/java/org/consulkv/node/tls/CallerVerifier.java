@@ -1,6 +1,5 @@
 package org.consulkv.node.tls;
 
-import java.io.IOException;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
@@ -12,6 +11,7 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 import javax.net.ssl.X509TrustManager;
 import org.consulkv.base.pem.PemStores;
+import org.consulkv.base.tls.HostNames;
 import org.consulkv.pki.Issuer;
 import org.consulkv.ports.rpc.CallerRole;
 import org.consulkv.rpc.RpcTls;
@@ -66,10 +66,10 @@ final class CallerVerifier extends X509ExtendedTrustManager implements RpcTls.Ca
         return CallerRole.AGENT;
       }
       configured.checkClientTrusted(presented, algorithm);
-      return serverName == null || ServerNames.isIn(leaf, serverName)
+      return serverName == null || HostNames.matches(leaf, serverName.toString())
           ? CallerRole.SERVER
           : CallerRole.AGENT;
-    } catch (GeneralSecurityException | IOException e) {
+    } catch (GeneralSecurityException e) {
       LOG.atDebug().addKeyValue("error", e.getMessage()).log("untrusted client certificate");
       return CallerRole.ANONYMOUS;
     }

@@ -1,5 +1,6 @@
 package org.consulkv.cli.client;
 
+import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.HostPort;
 
 /// The parsed address of an agent.
@@ -8,7 +9,16 @@ import org.consulkv.base.text.HostPort;
 /// @param host a host name or IP address without brackets, or the path of a unix socket
 /// @param port 0 for a unix socket
 /// @param authority host and port as they appear in URLs
-record AgentAddress(String scheme, String host, int port, String authority, boolean unix) {
+/// @param prefix the path that precedes `/v1` behind a reverse proxy; empty or starting with `/`
+/// @param userInfo `user:password` as in the URL, or empty
+record AgentAddress(
+    String scheme,
+    String host,
+    int port,
+    String authority,
+    boolean unix,
+    String prefix,
+    String userInfo) {
 
   static AgentAddress parse(String address, boolean tls) {
     String rest = address.isEmpty() ? ClientConfig.DEFAULT_ADDRESS : address;
@@ -19,7 +29,7 @@ record AgentAddress(String scheme, String host, int port, String authority, bool
       rest = rest.substring(mark + 3);
       switch (givenScheme) {
         case "unix" -> {
-          return new AgentAddress("http", rest, 0, PercentEncoding.query(rest), true);
+          return new AgentAddress("http", rest, 0, PercentEncoding.query(rest), true, "", "");
         }
         case "https" -> scheme = "https";
         case "http" -> {}
@@ -34,12 +44,38 @@ record AgentAddress(String scheme, String host, int port, String authority, bool
     return split(scheme, rest);
   }
 
-  private static AgentAddress split(String scheme, String authority) {
+  private static AgentAddress split(String scheme, String rest) {
+    int slash = rest.indexOf('/');
+    String prefix = slash < 0 ? "" : rest.substring(slash);
+    if (prefix.indexOf('@') >= 0) { // the message must not show what may be a password
+      throw new ClientError(
+          "invalid address: write / in a password as %2F, and @ in a path as %40");
+    }
+    int at = rest.lastIndexOf('@');
+    String authority = rest.substring(at + 1, rest.length() - prefix.length());
+    if (prefix.indexOf('?') >= 0 || prefix.indexOf('#') >= 0 || prefix.indexOf(' ') >= 0) {
+      throw new ClientError("invalid path in address \"" + authority + prefix + "\"");
+    }
     try {
       HostPort target = HostPort.parse(authority, scheme.equals("https") ? 443 : 80);
-      return new AgentAddress(scheme, target.host(), target.port(), authority, false);
+      String userInfo = at < 0 ? "" : rest.substring(0, at);
+      return new AgentAddress(
+          scheme, target.host(), target.port(), authority, false, prefix, userInfo);
     } catch (IllegalArgumentException e) {
       throw new ClientError("invalid port in address \"" + authority + "\"");
     }
+  }
+
+  boolean tls() {
+    return scheme.equals("https");
+  }
+
+  HostPort hostPort() {
+    return new HostPort(host, port);
+  }
+
+  /// Whether credentials for this address may go to the other one.
+  boolean isSameHost(AgentAddress other) {
+    return unix == other.unix && Ascii.same(host, other.host);
   }
 }

@@ -68,7 +68,8 @@ public final class Client {
             config.datacenter(),
             config.namespace(),
             config.partition(),
-            config.stale()),
+            config.stale(),
+            config.environment()),
         timeout);
   }
 

@@ -1,14 +1,18 @@
 package org.consulkv.cli.client;
 
+import java.util.Map;
+
 /// The agent's address, and how to connect to it. An empty string means "not set".
 ///
-/// @param address `host:port`, optionally with the scheme `http://`, `https://` or `unix://`
+/// @param address `host:port`, optionally with the scheme `http://`, `https://` or `unix://`, with
+///   `user:password@`, and with a path prefix
 /// @param basicAuth `user:password` for a proxy in front of the agent
 /// @param tls whether to use HTTPS if the address has no scheme
 /// @param tlsVerify whether to verify the agent's certificate
 /// @param namespace the namespace for the requests, for agents that support namespaces
 /// @param partition the admin partition for the requests, for agents that support partitions
 /// @param stale whether any server may answer reads
+/// @param environment the variables that select proxies and the authorities of the machine
 public record ClientConfig(
     String address,
     String token,
@@ -23,8 +27,43 @@ public record ClientConfig(
     String datacenter,
     String namespace,
     String partition,
-    boolean stale) {
+    boolean stale,
+    Map<String, String> environment) {
   public static final String DEFAULT_ADDRESS = "127.0.0.1:8500";
+
+  /// With the environment of this process.
+  public ClientConfig(
+      String address,
+      String token,
+      String basicAuth,
+      boolean tls,
+      boolean tlsVerify,
+      String caFile,
+      String caPath,
+      String clientCert,
+      String clientKey,
+      String tlsServerName,
+      String datacenter,
+      String namespace,
+      String partition,
+      boolean stale) {
+    this(
+        address,
+        token,
+        basicAuth,
+        tls,
+        tlsVerify,
+        caFile,
+        caPath,
+        clientCert,
+        clientKey,
+        tlsServerName,
+        datacenter,
+        namespace,
+        partition,
+        stale,
+        System.getenv());
+  }
 
   /// Returns a configuration with an address and defaults for everything else.
   public static ClientConfig of(String address) {

@@ -12,10 +12,14 @@ import java.net.UnixDomainSocketAddress;
 import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
 import java.security.GeneralSecurityException;
+import java.security.cert.CertificateException;
 import java.time.Duration;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
+import org.consulkv.base.http.HttpProxy;
+import org.consulkv.base.text.HostPort;
+import org.consulkv.base.tls.HostNames;
 import org.jspecify.annotations.Nullable;
 
 /// A connection to the agent.
@@ -34,13 +38,22 @@ final class Connection {
     this.out = out;
   }
 
+  /// @param serverName the name that the certificate must have
+  /// @param proxy null for a direct connection; with TLS, it is asked for a tunnel
   /// @param timeout how long the connection may stay open; null for no limit
-  static Connection open(ClientConfig config, AgentAddress target, @Nullable Duration timeout)
+  static Connection open(
+      ClientConfig config,
+      AgentAddress target,
+      String serverName,
+      @Nullable HttpProxy proxy,
+      @Nullable Duration timeout)
       throws IOException {
     // Loading TLS is slow, and the agent's handshake timeout starts with the connection.
-    TlsSocket tls =
-        !target.unix() && target.scheme().equals("https") ? new TlsSocket(config, target) : null;
-    Connection plain = target.unix() ? UnixSocket.open(target.host()) : of(connect(target));
+    TlsSocket tls = target.tls() ? new TlsSocket(config, target, serverName, proxy) : null;
+    Connection plain =
+        target.unix()
+            ? UnixSocket.open(target.host())
+            : of(proxy == null ? connect(target.hostPort()) : connect(proxy));
     if (timeout == null) {
       return plain.withTlsIfNeeded(tls);
     }
@@ -62,7 +75,16 @@ final class Connection {
     return tls != null && socket instanceof Socket tcp ? tls.open(tcp) : this;
   }
 
-  private static Socket connect(AgentAddress target) throws IOException {
+  private static Socket connect(HttpProxy proxy) throws IOException {
+    try {
+      return connect(proxy.address());
+    } catch (IOException e) {
+      String reason = NetError.describe(e, AgentAddress.parse(proxy.toString(), false));
+      throw new IOException("proxyconnect tcp: " + reason, e);
+    }
+  }
+
+  private static Socket connect(HostPort target) throws IOException {
     IOException failure = null;
     for (InetAddress address : InetAddress.getAllByName(target.host())) {
       Socket socket = new Socket(Proxy.NO_PROXY); // Avoids loading Java's SOCKS client.
@@ -104,9 +126,14 @@ final class Connection {
   static final class TlsSocket {
     private final ClientConfig config;
     private final AgentAddress target;
+    private final String name;
+    private final @Nullable HttpProxy proxy;
     private final SSLSocketFactory factory;
 
-    TlsSocket(ClientConfig config, AgentAddress target) throws IOException {
+    TlsSocket(ClientConfig config, AgentAddress target, String name, @Nullable HttpProxy proxy)
+        throws IOException {
+      this.name = name;
+      this.proxy = proxy;
       this.config = config;
       this.target = target;
       try {
@@ -117,19 +144,45 @@ final class Connection {
     }
 
     Connection open(Socket plain) throws IOException {
-      String name = config.tlsServerName().isEmpty() ? target.host() : config.tlsServerName();
+      if (proxy != null) {
+        openTunnel(plain, proxy);
+      }
       try {
         var socket = (SSLSocket) factory.createSocket(plain, name, target.port(), true);
+        SSLParameters parameters = socket.getSSLParameters();
+        parameters.setServerNames(HostNames.indication(name));
         if (config.tlsVerify()) {
-          SSLParameters parameters = socket.getSSLParameters();
           parameters.setEndpointIdentificationAlgorithm("HTTPS");
-          socket.setSSLParameters(parameters);
         }
+        socket.setSSLParameters(parameters);
         socket.startHandshake();
         return of(socket);
       } catch (IOException e) {
         plain.close();
-        throw new IOException("tls: " + e.getMessage(), e);
+        String reason =
+            e.getCause() instanceof CertificateException refusal
+                ? "failed to verify certificate: " + refusal.getMessage()
+                : e.getMessage();
+        throw new IOException("tls: " + reason, e);
+      }
+    }
+
+    private void openTunnel(Socket plain, HttpProxy via) throws IOException {
+      try {
+        plain.setSoTimeout(CONNECT_MILLIS);
+        plain.getOutputStream().write(via.connectRequest(target.hostPort()));
+        StringBuilder response = new StringBuilder();
+        while (!HttpProxy.isConnected(response)) {
+          int next = plain.getInputStream().read();
+          if (next < 0) {
+            throw new IOException("proxyconnect: EOF");
+          }
+          response.append((char) next);
+        }
+        plain.setSoTimeout(0);
+      } catch (IOException e) {
+        plain.close();
+        throw e;
       }
     }
   }

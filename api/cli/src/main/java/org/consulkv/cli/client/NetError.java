@@ -21,7 +21,7 @@ final class NetError {
       return "dial " + network + addressOf(target) + ": i/o timeout";
     }
     String message = String.valueOf(error.getMessage());
-    String reason = reason(message);
+    String reason = message.startsWith("proxyconnect") ? "" : reason(message);
     if (!reason.isEmpty()) {
       return "dial " + network + addressOf(target) + ": connect: " + reason;
     }

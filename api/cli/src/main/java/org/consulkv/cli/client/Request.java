@@ -7,6 +7,9 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.consulkv.base.http.HttpProxy;
+import org.consulkv.base.http.ProxySettings;
+import org.consulkv.base.http.UserInfo;
 import org.jspecify.annotations.Nullable;
 
 /// An HTTP request. It can be sent once.
@@ -14,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// Threading: confined to one thread.
 public final class Request {
   private static final int COPY_BYTES = 64 * 1024;
+  private static final int MAX_REDIRECTS = 10;
 
   private final ClientConfig config;
   private final AgentAddress target;
@@ -25,6 +29,7 @@ public final class Request {
   private byte @Nullable [] body;
   private @Nullable InputStream stream;
   private long streamBytes;
+  private boolean toAgent = true;
 
   Request(
       ClientConfig config,
@@ -76,31 +81,107 @@ public final class Request {
     return this;
   }
 
-  /// Sends the request and reads the status and headers of the response. Accepts any status.
+  /// Declares that the server is not an agent, so that a web page is a valid response.
+  public Request toOtherServer() {
+    toAgent = false;
+    return this;
+  }
+
+  /// Sends the request, follows redirects, and reads the status and headers of the response.
+  /// Accepts any status, but no page that a proxy sends in place of the agent's response.
   ///
-  /// A read follows the agent's redirect from a path like `a//b` to `a/b`, but never to another
-  /// host.
+  /// Another host receives neither the token nor the password.
   public Response send() {
-    Response response = sendTo(pathAndQuery());
-    if (response.status() == 301 && method.equals("GET")) {
-      String location = response.header("Location");
-      if (location.startsWith("/v1/")) {
-        response.close();
-        return sendTo(location);
+    Redirect at = new Redirect(target, target.prefix() + pathAndQuery());
+    for (int redirects = 0; redirects < MAX_REDIRECTS; redirects++) {
+      Response response = sendTo(at);
+      int status = response.status();
+      if (!Redirect.isRedirect(status) || response.header("Location").isEmpty()) {
+        return verified(response, at);
       }
+      Redirect next;
+      try {
+        next = at.resolve(response.header("Location"));
+      } catch (ClientError e) {
+        throw failure(response, e.text());
+      }
+      if (!mayRepeat(status, at, next)) {
+        if (next.server().equals(at.server()) && next.location().contains("/v1/")) {
+          return response; // the agent's redirect from a//b to a/b; a write must not go there
+        }
+        throw failure(
+            response, "refusing to follow the redirect (status " + status + ") to " + next);
+      }
+      response.close();
+      at = next;
+    }
+    throw new ClientError(describe() + ": stopped after " + MAX_REDIRECTS + " redirects");
+  }
+
+  /// A write keeps its method and body, because a GET in its place would only seem to succeed. It
+  /// follows 301 and 302 only to the same endpoint elsewhere, as from HTTP to HTTPS.
+  private boolean mayRepeat(int status, Redirect from, Redirect to) {
+    boolean mayHoldSecret =
+        !toAgent || path.startsWith("/v1/acl/") || path.startsWith("/v1/agent/token/");
+    if (stream != null || (mayHoldSecret && !target.isSameHost(to.server()))) {
+      return false;
+    }
+    return method.equals("GET")
+        || status >= 307
+        || (status != 303 && !to.equals(from) && to.location().endsWith(pathAndQuery()));
+  }
+
+  private Response verified(Response response, Redirect from) {
+    if (!toAgent) {
+      return response;
+    }
+    if (response.isForeign(!method.equals("GET"))) {
+      throw failure(
+          response,
+          "the response of "
+              + from
+              + " (status "
+              + response.status()
+              + ") is not from an agent; check the address, and whether a proxy asks for a login");
+    }
+    // Without the token, lists would silently lack what the anonymous token may not read.
+    if (!config.token().isEmpty()
+        && !target.isSameHost(from.server())
+        && (response.status() == 403
+            || response.header("X-Consul-Default-Acl-Policy").equals("deny"))) {
+      throw failure(
+          response,
+          "redirected to "
+              + from
+              + ", which needs a token; tokens are not sent to another host, so use that address");
     }
     return response;
   }
 
-  private Response sendTo(String location) {
+  private ClientError failure(Response response, String reason) {
+    response.close();
+    return new ClientError(describe() + ": " + reason);
+  }
+
+  private Response sendTo(Redirect to) {
+    AgentAddress server = to.server();
+    boolean named = !config.tlsServerName().isEmpty() && target.isSameHost(server);
     Connection connection = null;
     try {
-      connection = Connection.open(config, target, timeout);
-      write(location, connection.out());
+      HttpProxy proxy =
+          server.unix()
+              ? null
+              : new ProxySettings(config.environment())
+                  .select(server.tls(), server.hostPort())
+                  .orElse(null);
+      connection =
+          Connection.open(
+              config, server, named ? config.tlsServerName() : server.host(), proxy, timeout);
+      write(to, server.tls() ? null : proxy, connection.out());
       return Response.read(connection);
     } catch (IOException e) {
       close(connection);
-      throw new ClientError(describe() + ": " + NetError.describe(e, target));
+      throw new ClientError(describe() + ": " + NetError.describe(e, server));
     }
   }
 
@@ -121,6 +202,7 @@ public final class Request {
         + target.scheme()
         + "://"
         + target.authority()
+        + target.prefix()
         + pathAndQuery()
         + "\"";
   }
@@ -137,16 +219,20 @@ public final class Request {
     return params.isEmpty() ? path : path + "?" + String.join("&", params);
   }
 
-  private void write(String location, OutputStream out) throws IOException {
+  /// @param forwarder the proxy that reads and forwards the request; null for none, or a tunnel
+  private void write(Redirect to, @Nullable HttpProxy forwarder, OutputStream out)
+      throws IOException {
+    AgentAddress server = to.server();
     StringBuilder head = new StringBuilder(256);
-    head.append(method).append(' ').append(location).append(" HTTP/1.1\r\nHost: ");
-    head.append(target.unix() ? "localhost" : target.authority());
+    head.append(method).append(forwarder == null ? " " : " http://" + server.authority());
+    head.append(to.location()).append(" HTTP/1.1\r\nHost: ");
+    head.append(server.unix() ? "localhost" : server.authority());
     head.append("\r\nUser-Agent: consul-kv\r\nConnection: close\r\n");
-    if (!config.token().isEmpty()) {
-      head.append("X-Consul-Token: ").append(config.token()).append("\r\n");
+    if (forwarder != null) {
+      head.append(forwarder.authorizationLine());
     }
-    if (!config.basicAuth().isEmpty()) {
-      head.append("Authorization: Basic ").append(base64(config.basicAuth())).append("\r\n");
+    if (target.isSameHost(server)) {
+      appendCredentials(head);
     }
     if (stream != null || body != null || !method.equals("GET")) {
       long length = stream != null ? streamBytes : body == null ? 0 : body.length;
@@ -163,6 +249,18 @@ public final class Request {
     }
     out.write(headBytes);
     writeBody(out);
+  }
+
+  private void appendCredentials(StringBuilder head) {
+    if (!config.token().isEmpty()) {
+      head.append("X-Consul-Token: ").append(config.token()).append("\r\n");
+    }
+    if (!target.userInfo().isEmpty()) {
+      head.append("Authorization: ").append(UserInfo.basicAuthorization(target.userInfo()));
+      head.append("\r\n");
+    } else if (!config.basicAuth().isEmpty()) {
+      head.append("Authorization: Basic ").append(base64(config.basicAuth())).append("\r\n");
+    }
   }
 
   /// The agent may refuse a large body and close the connection before it has read everything. Its

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.consulkv.base.text.Ascii;
 import org.consulkv.cli.json.JsonError;
 import org.consulkv.cli.json.JsonReader;
 import org.jspecify.annotations.Nullable;
@@ -122,6 +123,34 @@ public final class Response implements AutoCloseable {
       }
     }
     return values;
+  }
+
+  /// Whether this claims success, or that something is missing, but cannot come from an agent. It
+  /// is then a web page, or a success of a write with a body that is not JSON.
+  boolean isForeign(boolean write) {
+    if (status / 100 != 2 && status != 404) {
+      return false;
+    }
+    for (String line : headers) {
+      if (line.regionMatches(true, 0, "X-Consul-", 0, "X-Consul-".length())) {
+        return false;
+      }
+    }
+    String type = Ascii.lower(header("Content-Type"));
+    return type.contains("html")
+        || (write && status != 404 && !type.contains("json") && !isEmptyOrStartsLikeJson());
+  }
+
+  private boolean isEmptyOrStartsLikeJson() {
+    try {
+      byte[] start = body.readNBytes("false".length());
+      body = new SequenceInputStream(new ByteArrayInputStream(start), body);
+      return new String(start, StandardCharsets.ISO_8859_1)
+          .matches("(?s)\\s*|true\\s?|false|null\\s?|[\\[{\"].*");
+    } catch (IOException e) {
+      close();
+      throw readError(e);
+    }
   }
 
   /// Makes reading the body fail if nothing arrives for this long.

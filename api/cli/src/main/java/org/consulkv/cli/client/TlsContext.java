@@ -11,6 +11,7 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.consulkv.base.pem.PemStores;
+import org.consulkv.base.pem.SystemAuthorities;
 import org.jspecify.annotations.Nullable;
 
 /// Creates the TLS context from PEM files.
@@ -23,13 +24,13 @@ final class TlsContext {
     return context;
   }
 
-  private static TrustManager @Nullable [] trust(ClientConfig config)
+  private static TrustManager[] trust(ClientConfig config)
       throws IOException, GeneralSecurityException {
     if (!config.tlsVerify()) {
       return new TrustManager[] {new TrustAllCertificates()};
     }
     if (config.caFile().isEmpty() && config.caPath().isEmpty()) {
-      return null;
+      return new TrustManager[] {SystemAuthorities.verifier(config.environment())};
     }
     return PemStores.trust(config.caFile(), config.caPath()).getTrustManagers();
   }

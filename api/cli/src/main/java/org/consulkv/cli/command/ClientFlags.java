@@ -130,7 +130,8 @@ public final class ClientFlags {
         datacenter == null ? "" : datacenter.text(),
         namespace == null ? terminal.environment(NAMESPACE) : namespace.textOrVariable(environment),
         partition == null ? terminal.environment(PARTITION) : partition.textOrVariable(environment),
-        stale != null && stale.isOn());
+        stale != null && stale.isOn(),
+        environment);
   }
 
   /// A token file takes precedence over a token, and flags over the environment. Empty values and

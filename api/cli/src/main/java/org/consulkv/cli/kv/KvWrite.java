@@ -54,6 +54,10 @@ final class KvWrite {
 
   /// Sends a request to `/v1/kv`, which the agent answers with `true` or `false`.
   static boolean send(Request request) {
-    return request.sendOk().text().contains("true");
+    String outcome = request.sendOk().text().strip();
+    if (!outcome.equals("true") && !outcome.equals("false")) {
+      throw new ClientError("the response is neither true nor false, so it is not from an agent");
+    }
+    return outcome.equals("true");
   }
 }

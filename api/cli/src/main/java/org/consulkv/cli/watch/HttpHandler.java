@@ -1,6 +1,5 @@
 package org.consulkv.cli.watch;
 
-import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -40,18 +39,10 @@ public final class HttpHandler implements WatchHandler {
       Watcher.ErrorOutput errors) {
     int slash = url.indexOf('/', Math.max(url.indexOf("://") + 3, 0));
     String address = slash < 0 ? url : url.substring(0, slash);
-    // Credentials in the URL become a header, so that error messages do not contain them.
-    String credentials = "";
-    int at = address.lastIndexOf('@');
-    if (at >= 0) {
-      int start = address.lastIndexOf('/', at) + 1;
-      credentials = percentDecoded(address.substring(start, at));
-      address = address.substring(0, start) + address.substring(at + 1);
-    }
     this.client =
         new Client(
             new ClientConfig(
-                address, "", credentials, false, verifyTls, "", "", "", "", "", "", "", "", false));
+                address, "", "", false, verifyTls, "", "", "", "", "", "", "", "", false));
     this.method = method;
     this.path = slash < 0 ? "/" : url.substring(slash);
     this.headers = Map.copyOf(headers);
@@ -59,17 +50,12 @@ public final class HttpHandler implements WatchHandler {
     this.errors = errors;
   }
 
-  /// A plus sign, and a percent sign that begins no escape sequence, stand for themselves.
-  private static String percentDecoded(String text) {
-    return URLDecoder.decode(
-        text.replaceAll("%(?!\\p{XDigit}{2})", "%25").replace("+", "%2B"), StandardCharsets.UTF_8);
-  }
-
   @Override
   public boolean handle(String cursor, @Nullable Object value) {
     Request request =
         client
             .request(method, path)
+            .toOtherServer()
             .header("Content-Type", "application/json")
             .header("X-Consul-Index", cursor)
             .body((JsonWriter.compact(value) + "\n").getBytes(StandardCharsets.UTF_8));

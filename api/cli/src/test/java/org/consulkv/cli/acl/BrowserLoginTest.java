@@ -46,7 +46,10 @@ class BrowserLoginTest {
   private int redirect(String query) {
     Await.until(() -> shell.err().contains("https://idp/"));
     try (Response page =
-        new Client(ClientConfig.of(address)).request("GET", "/oidc/callback?" + query).send()) {
+        new Client(ClientConfig.of(address))
+            .request("GET", "/oidc/callback?" + query)
+            .toOtherServer()
+            .send()) {
       return page.status();
     }
   }

@@ -24,6 +24,7 @@ import javax.net.ssl.TrustManagerFactory;
 import org.consulkv.cli.CliRunner;
 import org.consulkv.pki.CertificateRequest;
 import org.consulkv.pki.Issuer;
+import org.consulkv.testkit.tls.FakeProxy;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -165,5 +166,16 @@ class TlsSocketTest {
                 "-client-cert=" + folder.resolve("client.pem"),
                 "-client-key=" + folder.resolve("client-key.pem")))
         .isZero();
+  }
+
+  @Test
+  void trustsTheAuthoritiesOfSslCertFileThroughAProxy() throws IOException {
+    try (var proxy = new FakeProxy()) {
+      shell.with("SSL_CERT_FILE", folder.resolve("ca.pem").toString());
+      shell.with("SSL_CERT_DIR", "/missing").with("HTTPS_PROXY", proxy.address());
+      String address = "server.dc1.consul:" + listener.getLocalPort();
+      assertThat(shell.run("reload", "-http-addr=" + address)).isZero();
+      assertThat(proxy.heads().getFirst()).startsWith("CONNECT " + address);
+    }
   }
 }

@@ -34,6 +34,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.consulkv.config.ListenAddress;
 import org.consulkv.ports.ConnectionsByAddress;
 import org.consulkv.ports.MemoryBudget;
+import org.consulkv.rpc.HandshakeFailures;
 import org.consulkv.rpc.SocketTransport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -220,7 +221,15 @@ public final class HttpListener implements AutoCloseable {
         }
         SslHandler handler = context.newHandler(channel.alloc());
         handler.setHandshakeTimeoutMillis(config.handshakeTimeout().toMillis());
-        channel.pipeline().addLast(handler);
+        SocketAddress peer = channel.remoteAddress();
+        handler
+            .handshakeFuture()
+            .addListener(done -> {
+              if (!done.isSuccess()) {
+                HandshakeFailures.HTTPS.log(peer, done.cause());
+              }
+            });
+        channel.pipeline().addLast(new PlainHttpDetector(), handler);
       }
       HttpConnection connection =
           new HttpConnection(HttpListener.this, application, channel, decoder);

@@ -11,8 +11,8 @@ import java.security.Signature;
 import java.security.SignatureException;
 import java.security.cert.Certificate;
 import java.security.interfaces.RSAKey;
+import java.security.spec.InvalidKeySpecException;
 import java.security.spec.PKCS8EncodedKeySpec;
-import java.util.Base64;
 
 /// Reads private keys from PEM files: PKCS #8, and the older formats PKCS #1 (RSA) and SEC 1
 /// (elliptic curves). Java supports only PKCS #8, so keys in the older formats are wrapped in it,
@@ -68,26 +68,23 @@ public final class PemKey {
 
   private static PrivateKey parse(String pem, Path file, Certificate certificate)
       throws IOException, GeneralSecurityException {
-    String algorithm = certificate.getPublicKey().getAlgorithm();
-    byte[] der = block(pem, "PRIVATE KEY");
-    if (der.length == 0) {
-      byte[] legacyKey = block(pem, algorithm + " PRIVATE KEY");
-      if (legacyKey.length == 0) {
-        throw new IOException("no private key in " + file);
-      }
-      byte[] algorithmId = algorithmOf(certificate.getPublicKey().getEncoded());
-      der = Der.sequence(VERSION_ZERO, algorithmId, Der.octets(legacyKey));
+    PemBlock block =
+        PemBlock.in(pem).stream()
+            .filter(it -> it.label().endsWith("PRIVATE KEY"))
+            .findFirst()
+            .orElseThrow(() -> new IOException("no private key in " + file));
+    if (block.isEncrypted()) {
+      throw new IOException(
+          "the private key in " + file + " is encrypted; decrypt it with \"openssl pkey\"");
     }
-    return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(der));
-  }
-
-  private static byte[] block(String pem, String label) {
-    String begin = "-----BEGIN " + label + "-----";
-    int start = pem.indexOf(begin);
-    int end = pem.indexOf("-----END " + label + "-----", Math.max(start, 0));
-    return start < 0 || end < 0
-        ? new byte[0]
-        : Base64.getMimeDecoder().decode(pem.substring(start + begin.length(), end));
+    KeyFactory keys = KeyFactory.getInstance(certificate.getPublicKey().getAlgorithm());
+    try {
+      return keys.generatePrivate(new PKCS8EncodedKeySpec(block.bytes()));
+    } catch (InvalidKeySpecException _) { // some tools write the label of another format
+      byte[] algorithmId = algorithmOf(certificate.getPublicKey().getEncoded());
+      byte[] wrapped = Der.sequence(VERSION_ZERO, algorithmId, Der.octets(block.bytes()));
+      return keys.generatePrivate(new PKCS8EncodedKeySpec(wrapped));
+    }
   }
 
   /// Returns the algorithm identifier, which is the first element of an encoded public key.

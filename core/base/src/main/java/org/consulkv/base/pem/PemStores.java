@@ -2,6 +2,7 @@ package org.consulkv.base.pem;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,10 +12,16 @@ import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Collection;
 import java.util.List;
 import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.ManagerFactoryParameters;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.TrustManagerFactorySpi;
+import org.consulkv.base.tls.CertificateVerifier;
 
 /// Creates the key and trust managers for TLS from PEM files. Exceptions name the file;
 /// [org.consulkv.base.file.FileErrors] describes them.
@@ -48,37 +55,77 @@ public final class PemStores {
       throws IOException, GeneralSecurityException {
     List<Certificate> authorities = new ArrayList<>();
     for (Path file : caFile.isEmpty() ? filesIn(Path.of(caPath)) : List.of(Path.of(caFile))) {
-      authorities.addAll(certificates(file));
+      authorities.addAll(authorities(read(file)));
+    }
+    if (authorities.isEmpty()) {
+      throw new IOException("no certificates in " + (caFile.isEmpty() ? caPath : caFile));
     }
     return trust(authorities);
   }
 
-  /// Trusts these certificate authorities and no others.
+  /// Trusts these certificate authorities and no others, by the rules of [CertificateVerifier].
   public static TrustManagerFactory trust(List<Certificate> authorities)
-      throws IOException, GeneralSecurityException {
-    KeyStore store = emptyStore();
-    for (Certificate certificate : authorities) {
-      store.setCertificateEntry("ca" + store.size(), certificate);
-    }
-    TrustManagerFactory factory =
-        TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-    factory.init(store);
-    return factory;
+      throws GeneralSecurityException {
+    var verifier = new CertificateVerifier(authorities);
+    var fixed =
+        new TrustManagerFactorySpi() {
+          @Override
+          protected void engineInit(KeyStore unused) {}
+
+          @Override
+          protected void engineInit(ManagerFactoryParameters unused) {}
+
+          @Override
+          protected TrustManager[] engineGetTrustManagers() {
+            return new TrustManager[] {verifier};
+          }
+        };
+    return new TrustManagerFactory(fixed, SSLContext.getInstance("TLS").getProvider(), "PKIX") {};
   }
 
-  /// Reads all certificates in a file. Fails if there are none.
+  /// Reads all certificates in a file, which may also contain keys and text. Fails if there are
+  /// none, or if one is malformed.
   public static List<Certificate> certificates(Path file) throws IOException {
+    List<Certificate> found = new ArrayList<>();
     try {
-      Collection<? extends Certificate> found =
-          CertificateFactory.getInstance("X.509")
-              .generateCertificates(new ByteArrayInputStream(read(file)));
-      if (found.isEmpty()) {
-        throw new IOException("no certificates in " + file);
+      for (PemBlock block : certificateBlocks(read(file))) {
+        found.addAll(parse(block));
       }
-      return List.copyOf(found);
-    } catch (CertificateException e) {
+    } catch (CertificateException | IllegalArgumentException e) {
       throw new IOException("malformed certificate in " + file + ": " + e.getMessage(), e);
     }
+    if (found.isEmpty()) {
+      throw new IOException("no certificates in " + file);
+    }
+    return List.copyOf(found);
+  }
+
+  /// Returns the well-formed certificates of a bundle.
+  public static List<Certificate> authorities(byte[] bundle) {
+    List<Certificate> found = new ArrayList<>();
+    for (PemBlock block : certificateBlocks(bundle)) {
+      try {
+        found.addAll(parse(block));
+      } catch (CertificateException | IllegalArgumentException _) {
+        // As in Go, one malformed authority does not disable the others.
+      }
+    }
+    return found;
+  }
+
+  /// A file without PEM blocks that starts with an ASN.1 sequence is taken as DER.
+  private static List<PemBlock> certificateBlocks(byte[] file) {
+    List<PemBlock> blocks = PemBlock.in(new String(file, StandardCharsets.ISO_8859_1));
+    if (blocks.isEmpty() && file.length > 0 && file[0] == 0x30) {
+      return List.of(new PemBlock("CERTIFICATE", Base64.getEncoder().encodeToString(file)));
+    }
+    return blocks.stream().filter(block -> block.label().equals("CERTIFICATE")).toList();
+  }
+
+  private static Collection<? extends Certificate> parse(PemBlock block)
+      throws CertificateException {
+    return CertificateFactory.getInstance("X.509")
+        .generateCertificates(new ByteArrayInputStream(block.bytes()));
   }
 
   /// Reads a file. Java's exception for a directory would not name it.
@@ -95,9 +142,6 @@ public final class PemStores {
     try (DirectoryStream<Path> found = Files.newDirectoryStream(directory, Files::isRegularFile)) {
       found.forEach(files::add);
     }
-    if (files.isEmpty()) {
-      throw new IOException("no certificates in " + directory);
-    }
     return files;
   }
 
@@ -108,8 +152,9 @@ public final class PemStores {
     return factory;
   }
 
+  /// The store is only in memory. Unlike PKCS #12, this type takes a chain in any order.
   private static KeyStore emptyStore() throws IOException, GeneralSecurityException {
-    KeyStore store = KeyStore.getInstance("PKCS12");
+    KeyStore store = KeyStore.getInstance("JKS");
     store.load(null, NO_PASSWORD);
     return store;
   }

@@ -3,7 +3,6 @@ package org.consulkv.server.login;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -11,8 +10,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.security.GeneralSecurityException;
-import java.security.cert.CertificateFactory;
+import java.security.cert.Certificate;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -20,8 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
+import org.consulkv.base.http.HttpClients;
 import org.consulkv.base.pem.PemStores;
 import org.consulkv.base.text.FormEncoding;
 import org.consulkv.server.json.JsonDecodeException;
@@ -30,7 +27,7 @@ import org.consulkv.server.json.JsonReader;
 /// Asks the systems behind auth methods. Every request blocks, for a bounded time, and reads
 /// answers of a bounded length. Callers limit the number of requests.
 ///
-/// @param certificates PEM of the authorities to trust; empty for those that Java trusts
+/// @param certificates PEM of the authorities to trust; empty for those of the machine
 record JsonClient(String certificates) {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -74,7 +71,7 @@ record JsonClient(String certificates) {
   private static HttpRequest.Builder request(String url, String bearer) throws IOException {
     try {
       HttpRequest.Builder request =
-          HttpRequest.newBuilder(URI.create(url))
+          HttpClients.request(URI.create(url))
               .timeout(TIMEOUT)
               .header("Accept", "application/json");
       return bearer.isEmpty() ? request : request.header("Authorization", "Bearer " + bearer);
@@ -97,7 +94,7 @@ record JsonClient(String certificates) {
 
   /// The timeout includes the body, which the timeout of a request does not.
   private byte[] body(HttpRequest request) throws IOException, InterruptedException {
-    HttpClient client = client();
+    HttpClient client = client(request.uri());
     try {
       HttpResponse<byte[]> response =
           client
@@ -118,22 +115,11 @@ record JsonClient(String certificates) {
     }
   }
 
-  private HttpClient client() throws IOException {
-    HttpClient.Builder client = HttpClient.newBuilder().connectTimeout(CONNECT_TIMEOUT);
-    return (certificates.isEmpty() ? client : client.sslContext(trust())).build();
-  }
-
-  private SSLContext trust() throws IOException {
-    try {
-      var in = new ByteArrayInputStream(certificates.getBytes(UTF_8));
-      TrustManagerFactory trusted =
-          PemStores.trust(
-              List.copyOf(CertificateFactory.getInstance("X.509").generateCertificates(in)));
-      SSLContext context = SSLContext.getInstance("TLS");
-      context.init(null, trusted.getTrustManagers(), null);
-      return context;
-    } catch (GeneralSecurityException e) {
-      throw new IOException("unusable CA certificate: " + e.getMessage(), e);
+  private HttpClient client(URI server) throws IOException {
+    List<Certificate> authorities = PemStores.authorities(certificates.getBytes(UTF_8));
+    if (authorities.isEmpty() && !certificates.isEmpty()) {
+      throw new IOException("unusable CA certificate: no well-formed certificate in PEM format");
     }
+    return HttpClients.client(server, authorities).connectTimeout(CONNECT_TIMEOUT).build();
   }
 }

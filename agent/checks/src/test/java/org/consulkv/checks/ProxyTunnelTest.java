@@ -1,0 +1,92 @@
+package org.consulkv.checks;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import javax.net.ssl.SSLContext;
+import org.consulkv.base.http.ProxySettings;
+import org.consulkv.base.pem.PemStores;
+import org.consulkv.base.tls.CertificateVerifier;
+import org.consulkv.ports.SystemClock;
+import org.consulkv.testkit.tls.FakeProxy;
+import org.consulkv.testkit.tls.Identity;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ProxyTunnelTest {
+  private static final Identity WEB = Identity.selfSigned("web", Identity.names("web.invalid"));
+
+  private final FakeProxy proxy;
+  private final ProbeNetwork network;
+
+  ProxyTunnelTest() throws IOException {
+    proxy = new FakeProxy();
+    var trust = new CertificateVerifier(List.of(WEB.certificate()));
+    network =
+        new ProbeNetwork(
+            () -> new CheckTls(null, trust, List.of(), List.of()),
+            new ProxySettings(
+                Map.of("HTTP_PROXY", "a:b@" + proxy.address(), "HTTPS_PROXY", proxy.address())));
+  }
+
+  @AfterEach
+  void stop() throws IOException {
+    network.close();
+    proxy.close();
+  }
+
+  private CheckResult get(String url) {
+    var check = new CheckDefinitionBuilder().http(url).interval(Duration.ofSeconds(10)).build();
+    return SingleProbe.result(
+        new HttpProber(network, (Probe.Http) check.probe(), new SystemClock(), 4096));
+  }
+
+  @Test
+  void letsTheProxyForwardAPlainRequest() {
+    assertThat(get("http://web.invalid/health?a").status()).isEqualTo(CheckStatus.PASSING);
+    assertThat(proxy.heads().getFirst())
+        .startsWith("GET http://web.invalid/health?a HTTP/1.1")
+        .contains("Proxy-Authorization: Basic YTpi");
+  }
+
+  @Test
+  void verifiesTheServerAtTheEndOfATunnel(@TempDir Path folder) throws Exception {
+    Path file = Files.writeString(folder.resolve("web.pem"), WEB.keyPem() + WEB.certificatePem());
+    SSLContext context = SSLContext.getInstance("TLS");
+    context.init(PemStores.keys(file, file).getKeyManagers(), null, null);
+    var server = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    server.setHttpsConfigurator(new HttpsConfigurator(context));
+    server.createContext(
+        "/",
+        exchange -> {
+          exchange.sendResponseHeaders(200, -1);
+          exchange.close();
+        });
+    server.start();
+    try {
+      int port = server.getAddress().getPort();
+      assertThat(get("https://web.invalid.:" + port).output()).contains("200 OK");
+      assertThat(get("https://db.invalid:" + port).output())
+          .endsWith("x509: certificate is valid for web.invalid, not db.invalid");
+    } finally {
+      server.stop(0);
+    }
+  }
+
+  @Test
+  void reportsTheRefusalOfTheProxy() {
+    assertThat(get("https://web.invalid:1").output()).contains("403 Forbidden");
+    var grpc = new GrpcProber(network, new Probe.Grpc("web.invalid:1", false, Probe.Tls.DEFAULT));
+    assertThat(SingleProbe.result(grpc).output()).contains("403 Forbidden");
+  }
+}

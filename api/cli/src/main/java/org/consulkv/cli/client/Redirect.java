@@ -1,0 +1,51 @@
+package org.consulkv.cli.client;
+
+import org.consulkv.base.text.Ascii;
+
+/// The destination of a request after any number of redirects.
+///
+/// @param location the path and query on that server
+record Redirect(AgentAddress server, String location) {
+
+  static boolean isRedirect(int status) {
+    return status == 301 || status == 302 || status == 303 || status == 307 || status == 308;
+  }
+
+  /// Resolves the header `Location` of a response from here.
+  ///
+  /// @throws ClientError if it is malformed, or leads from HTTPS to HTTP
+  Redirect resolve(String header) {
+    String reference = before(header, '#').replace(" ", "%20");
+    if (reference.chars().anyMatch(c -> c < ' ')) {
+      throw new ClientError("malformed redirect");
+    }
+    if (reference.startsWith("//")) {
+      reference = server.scheme() + ":" + reference;
+    }
+    if (!reference.matches("[A-Za-z][A-Za-z0-9+.-]*:.*")) {
+      String path = before(location, '?');
+      String base = reference.startsWith("?") ? path : path.substring(0, path.lastIndexOf('/') + 1);
+      return new Redirect(server, reference.startsWith("/") ? reference : base + reference);
+    }
+    String origin = reference.replaceFirst("^([^/]*//[^/?]*).*", "$1");
+    String rest = reference.substring(origin.length());
+    String lower = Ascii.lower(origin);
+    boolean allowed =
+        lower.startsWith("https://") || (lower.startsWith("http://") && !server.tls());
+    if (!allowed) {
+      throw new ClientError("refusing the redirect from " + server.scheme() + " to " + origin);
+    }
+    return new Redirect(AgentAddress.parse(lower, false), rest.startsWith("/") ? rest : "/" + rest);
+  }
+
+  /// The URL without its query, which may contain a secret.
+  @Override
+  public String toString() {
+    return server.scheme() + "://" + server.authority() + before(location, '?');
+  }
+
+  private static String before(String text, char mark) {
+    int at = text.indexOf(mark);
+    return at < 0 ? text : text.substring(0, at);
+  }
+}

@@ -1,0 +1,125 @@
+package org.consulkv.cli.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import org.consulkv.cli.CliRunner;
+import org.consulkv.cli.FakeAgent;
+import org.consulkv.testkit.tls.FakeProxy;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Commands behind reverse and forward proxies.
+class RequestTest {
+  private static final String HTML = "Content-Type: text/html; charset=utf-8";
+
+  private final FakeAgent front = new FakeAgent();
+  private final FakeAgent agent = new FakeAgent();
+  private final CliRunner shell =
+      CliRunner.of(front).with("CONSUL_HTTP_TOKEN", "secret").with("CONSUL_HTTP_AUTH", "a:b");
+  private final String otherHost = "http://" + agent.address().replace("127.0.0.1", "localhost");
+
+  @AfterEach
+  void stop() {
+    front.close();
+    agent.close();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {301, 302, 307, 308})
+  void repeatsAWriteAfterARedirect(int status) {
+    front.on("PUT /v1/kv/a", status, "", "Location: http://" + agent.address() + "/v1/kv/a");
+    agent.on("PUT /v1/kv/a", 200, "true");
+    assertThat(shell.run("kv", "put", "a", "b")).isZero();
+    assertThat(agent.requests()).containsExactly("PUT /v1/kv/a b");
+    assertThat(agent.lastHead()).contains("X-Consul-Token: secret");
+  }
+
+  @Test
+  void sendsNoCredentialsToAnotherHost() {
+    front.on("GET /v1/catalog/datacenters", 302, "", "Location: " + otherHost + "/dcs");
+    agent.on("GET /dcs", 200, "[\"dc1\"]");
+    agent.on("GET /dcs", 200, "[]", "X-Consul-Default-Acl-Policy: deny");
+    assertThat(shell.run("catalog", "datacenters")).isZero();
+    assertThat(agent.lastHead()).doesNotContain("secret", "Authorization");
+    assertThat(shell.run("catalog", "datacenters")).isEqualTo(1);
+    assertThat(shell.err()).contains("tokens are not sent to another host");
+  }
+
+  @Test
+  void sendsNoTokenInABodyToAnotherHost() {
+    front.on("PUT /v1/agent/token/agent", 307, "", "Location: " + otherHost + "/x");
+    assertThat(shell.run("acl", "set-agent-token", "agent", "other")).isEqualTo(1);
+    assertThat(shell.err()).contains("refusing to follow the redirect");
+    assertThat(agent.requests()).isEmpty();
+  }
+
+  @Test
+  void stopsInALoop() {
+    front.on("PUT /v1/agent/reload", 307, "", "Location: reload");
+    assertThat(shell.run("reload")).isEqualTo(1);
+    assertThat(shell.err()).contains("stopped after 10 redirects");
+  }
+
+  @Test
+  void neverLeavesHttps() {
+    var secure = new Redirect(AgentAddress.parse("https://a", false), "/v1/x");
+    assertThat(secure.resolve("//b?c").toString()).isEqualTo("https://b/");
+    assertThatThrownBy(() -> secure.resolve("HTTP://a/v1/x")).isInstanceOf(ClientError.class);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "kv put a b, PUT /v1/kv/a",
+    "kv delete a, DELETE /v1/kv/a",
+    "reload, PUT /v1/agent/reload",
+    "leave, PUT /v1/agent/leave",
+    "services register -name=a, PUT /v1/agent/service/register",
+    "services deregister -id=a, PUT /v1/agent/service/deregister/a"
+  })
+  void reportsNoSuccessForALoginPage(String command, String request) {
+    front.on(request, 200, "<input required=true>", HTML);
+    front.on(request, 200, "Please log in, true");
+    front.on(request, 302, "", "Location: /login");
+    front.on("GET /login", 200, "");
+    for (int i = 0; i < 3; i++) {
+      assertThat(shell.run(command.split(" ", -1))).isEqualTo(1);
+      assertThat(shell.out()).isEmpty();
+      assertThat(shell.err()).containsAnyOf("not from an agent", "/login");
+    }
+  }
+
+  @Test
+  void doesNotTakeTheErrorPageOfAProxyForAnEmptyList() {
+    front.on("GET /v1/kv/a?keys=&separator=%2F", 404, "<h1>Not Found</h1>", HTML);
+    assertThat(shell.run("kv", "get", "-keys", "a")).isEqualTo(1);
+    assertThat(shell.err()).contains("not from an agent");
+  }
+
+  @Test
+  void takesAPrefixAndAPasswordFromTheAddress() {
+    agent.on("PUT /consul/v1/kv/a", 200, "true");
+    String flag = "-http-addr=http://me:p%40ss@" + agent.address() + "/consul/";
+    assertThat(shell.run("kv", "put", flag, "a", "b")).isZero();
+    assertThat(agent.lastHead()).contains("Authorization: Basic bWU6cEBzcw==", "Host: 127.0.0.1:");
+    assertThat(shell.run("reload", "-http-addr=me:hidden@127.0.0.1:1/c")).isEqualTo(1);
+    assertThat(shell.err()).contains("http://127.0.0.1:1/c/v1/").doesNotContain("hidden");
+    assertThat(shell.run("reload", "-http-addr=me:hid/den@127.0.0.1:1")).isEqualTo(1);
+    assertThat(shell.err()).doesNotContain("hid");
+  }
+
+  @Test
+  void usesTheProxyOfTheEnvironment() throws IOException {
+    try (var proxy = new FakeProxy()) {
+      shell.with("http_proxy", "a:b@" + proxy.address());
+      assertThat(shell.run("reload", "-http-addr=agent.invalid:8500")).isZero();
+      assertThat(proxy.heads().getFirst())
+          .startsWith("PUT http://agent.invalid:8500/v1/agent/reload ")
+          .contains("Proxy-Authorization: Basic YTpi");
+    }
+  }
+}

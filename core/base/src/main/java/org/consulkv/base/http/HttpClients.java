@@ -1,0 +1,67 @@
+package org.consulkv.base.http;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.ProxySelector;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.security.GeneralSecurityException;
+import java.security.cert.Certificate;
+import java.util.List;
+import java.util.Optional;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
+import org.consulkv.base.pem.SystemAuthorities;
+import org.consulkv.base.text.Ascii;
+import org.consulkv.base.text.HostPort;
+import org.consulkv.base.tls.CertificateVerifier;
+
+/// Sets up the JDK's HTTP client with the proxy of the environment and our rules for certificates.
+public final class HttpClients {
+  private static final ProxySettings PROXIES = new ProxySettings(System.getenv());
+
+  private HttpClients() {}
+
+  /// Prepares a client for requests to one server. Create them with [#request].
+  ///
+  /// @param authorities empty for those of the machine
+  /// @throws IOException if the variable for the proxy is malformed
+  public static HttpClient.Builder client(URI server, List<? extends Certificate> authorities)
+      throws IOException {
+    HttpClient.Builder client = HttpClient.newBuilder();
+    proxy(server)
+        .map(HttpProxy::address)
+        .map(proxy -> new InetSocketAddress(proxy.host(), proxy.port()))
+        .ifPresent(address -> client.proxy(ProxySelector.of(address)));
+    try {
+      TrustManager verifier =
+          authorities.isEmpty() && isTls(server)
+              ? SystemAuthorities.verifier()
+              : new CertificateVerifier(authorities);
+      SSLContext context = SSLContext.getInstance("TLS");
+      context.init(null, new TrustManager[] {verifier}, null);
+      return client.sslContext(context);
+    } catch (GeneralSecurityException e) {
+      throw new IOException("cannot set up TLS: " + e.getMessage(), e);
+    }
+  }
+
+  /// Prepares a request, with the credentials for the proxy if there are any.
+  ///
+  /// @throws IOException if the variable for the proxy is malformed
+  public static HttpRequest.Builder request(URI uri) throws IOException {
+    HttpRequest.Builder request = HttpRequest.newBuilder(uri);
+    String authorization = proxy(uri).map(HttpProxy::authorization).orElse("");
+    return authorization.isEmpty() ? request : request.header("Proxy-Authorization", authorization);
+  }
+
+  private static Optional<HttpProxy> proxy(URI uri) throws IOException {
+    int port = uri.getPort() >= 0 ? uri.getPort() : isTls(uri) ? 443 : 80;
+    return PROXIES.select(isTls(uri), new HostPort(String.valueOf(uri.getHost()), port));
+  }
+
+  private static boolean isTls(URI uri) {
+    return Ascii.same(String.valueOf(uri.getScheme()), "https");
+  }
+}

@@ -1,0 +1,38 @@
+package org.consulkv.base.pem;
+
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+
+/// One block of a PEM file (RFC 7468).
+///
+/// @param label such as `CERTIFICATE`
+/// @param content the text between the first and the last line
+record PemBlock(String label, String content) {
+  private static final String BEGIN = "-----BEGIN ";
+  private static final String DASHES = "-----";
+
+  /// Returns the complete blocks, and ignores the text around them.
+  static List<PemBlock> in(String text) {
+    List<PemBlock> blocks = new ArrayList<>();
+    String[] parts = text.split(BEGIN, -1);
+    for (int i = 1; i < parts.length; i++) {
+      String label = parts[i].substring(0, Math.max(0, parts[i].indexOf(DASHES)));
+      int start = label.length() + DASHES.length();
+      int end = parts[i].indexOf("-----END " + label + DASHES, start);
+      if (end >= 0) {
+        blocks.add(new PemBlock(label, parts[i].substring(start, end)));
+      }
+    }
+    return blocks;
+  }
+
+  boolean isEncrypted() {
+    return label.startsWith("ENCRYPTED") || content.contains("Proc-Type: 4,ENCRYPTED");
+  }
+
+  /// @throws IllegalArgumentException if the content is not Base64
+  byte[] bytes() {
+    return Base64.getMimeDecoder().decode(content);
+  }
+}

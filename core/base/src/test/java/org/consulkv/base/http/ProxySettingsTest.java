@@ -1,0 +1,60 @@
+package org.consulkv.base.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.util.Map;
+import org.consulkv.base.text.HostPort;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ProxySettingsTest {
+  private static final HostPort WEB = new HostPort("web", 80);
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          ''               | web.example:80 | true
+          ''               | localhost:80   | false
+          ''               | 127.0.0.9:80   | false
+          ''               | [::1]:80       | false
+          *                | web:80         | false
+          a, Example       | web.example:80 | false
+          example          | example:80     | false
+          example          | myexample:80   | true
+          .example         | example:80     | true
+          *.example        | web.example:80 | false
+          web:80           | web:80         | false
+          web:81           | web:80         | true
+          10.0.0.0/8       | 10.2.3.4:80    | false
+          10.0.0.0/8       | 11.0.0.0:80    | true
+          10.0.0.1         | 10.0.0.1:80    | false
+          0.1              | 10.0.0.1:80    | true
+          fd00::/8         | [fd01::1]:80   | false
+          [fd00::1]:80     | [fd00::1]:80   | false
+          """)
+  void appliesTheExceptions(String exceptions, String target, boolean proxied) throws IOException {
+    var settings = new ProxySettings(Map.of("http_proxy", "proxy:3128", "NO_PROXY", exceptions));
+    assertThat(settings.select(false, HostPort.parse(target)).isPresent()).isEqualTo(proxied);
+  }
+
+  @Test
+  void takesTheVariableOfTheSchemeWithItsCredentials() throws IOException {
+    var settings = new ProxySettings(Map.of("HTTPS_PROXY", "http://a:b%40@p/", "https_proxy", "q"));
+    assertThat(settings.select(false, WEB)).isEmpty();
+    assertThat(settings.select(true, WEB))
+        .contains(new HttpProxy(new HostPort("p", 80), "Basic YTpiQA=="));
+  }
+
+  @Test
+  void refusesAnotherKindOfProxyWithoutShowingItsPassword() {
+    var settings = new ProxySettings(Map.of("HTTP_PROXY", "socks5://a:secret@p"));
+    assertThatThrownBy(() -> settings.select(false, WEB))
+        .hasMessageContaining("HTTP_PROXY")
+        .hasMessageNotContaining("secret");
+  }
+}
