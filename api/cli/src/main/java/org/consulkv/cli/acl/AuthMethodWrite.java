@@ -18,7 +18,7 @@ public final class AuthMethodWrite extends AclWriteCommand {
   private final Flag name = flags.string("name", "NAME", "Name of the auth method; required");
   private final Flag type =
       flags.string(
-          "type", "TYPE", "One of jwt, kubernetes and oidc; required for a new auth method");
+          "type", "TYPE", "One of aws-iam, jwt, kubernetes, oidc; required for a new auth method");
   private final Flag description =
       flags.string("description", "TEXT", "Note for people who read the auth method");
   private final Flag displayName = flags.string("display-name", "TEXT", "Name to show to people");

@@ -63,8 +63,8 @@ public final class EntryValidator {
   public static void authMethod(AuthMethod method) {
     String invalid = "Invalid Auth Method";
     name(invalid, method.name(), LONGEST_NAME);
-    if (!Set.of("jwt", "kubernetes", "oidc").contains(method.type())) {
-      // The message of Consul's open-source edition, which has no `oidc`.
+    if (!AuthMethod.TYPES.contains(method.type())) {
+      // The message of Consul 1.10, which has neither `aws-iam` nor `oidc`.
       throw refused(invalid + ": Type should be one of: [jwt kubernetes]");
     }
     if (!LOCALITIES.contains(method.tokenLocality())) {

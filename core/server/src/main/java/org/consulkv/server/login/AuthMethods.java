@@ -15,12 +15,13 @@ import org.consulkv.state.acl.AuthMethod;
 import org.consulkv.state.acl.BindingRule;
 
 /// Verifies logins and selects the binding rules that match. The types of auth methods are `jwt`,
-/// `kubernetes` and `oidc`.
+/// `kubernetes`, `aws-iam` and `oidc`.
 ///
 /// Threading: thread-safe.
 public final class AuthMethods {
   static final String OIDC = "oidc";
 
+  private static final String AWS_IAM = "aws-iam";
   private static final String KUBERNETES = "kubernetes";
   private static final String INVALID_SELECTOR = "invalid Binding Rule: Selector is invalid: ";
 
@@ -46,6 +47,7 @@ public final class AuthMethods {
     switch (method.type()) {
       case "jwt" -> JwtConfig.of(method.config());
       case OIDC -> OidcConfig.of(method.config());
+      case AWS_IAM -> AwsIamReview.of(method.config());
       case KUBERNETES -> KubernetesReview.of(method.config());
       default -> {
         // refused when it is written
@@ -61,6 +63,9 @@ public final class AuthMethods {
     if (method.type().equals(KUBERNETES)) {
       var _ = filter(rule, Identity.ServiceAccount.SELECTORS);
       variables = Identity.ServiceAccount.VARIABLES::contains;
+    } else if (method.type().equals(AWS_IAM)) {
+      var _ = filter(rule, Identity.AwsEntity.SELECTORS);
+      variables = AwsIamReview.of(method.config())::provides;
     } else {
       var _ = filter(rule, Identity.Claims.SELECTORS);
       var mapped = new TreeSet<>(JwtConfig.of(method.config(), List.of()).claims().values());
@@ -104,6 +109,13 @@ public final class AuthMethods {
             rules,
             askProvider(method, client, () -> review.verify(credentials)),
             Identity.ServiceAccount.SELECTORS);
+      }
+      if (method.type().equals(AWS_IAM)) {
+        AwsIamReview review = AwsIamReview.of(method.config());
+        return bind(
+            rules,
+            askProvider(method, client, () -> review.verify(credentials)),
+            Identity.AwsEntity.SELECTORS);
       }
       JwtConfig config = JwtConfig.of(method.config());
       Jwt jwt = Jwt.parse(credentials);

@@ -30,6 +30,37 @@ sealed interface Identity {
     }
   }
 
+  /// A role or user of AWS IAM.
+  ///
+  /// @param tags those of `IAMEntityTags`; empty texts for those that the entity lacks
+  record AwsEntity(String name, String id, String account, String path, Map<String, String> tags)
+      implements Identity {
+    static final Selectors<AwsEntity> SELECTORS =
+        Selectors.<AwsEntity>builder()
+            .text("entity_name", AwsEntity::name)
+            .text("entity_id", AwsEntity::id)
+            .text("account_id", AwsEntity::account)
+            .text("entity_path", AwsEntity::path)
+            .textMap("entity_tags", AwsEntity::tags)
+            .build();
+
+    static final String TAG_PREFIX = "entity_tags.";
+
+    @Override
+    public String variable(String variable) {
+      return switch (variable) {
+        case "entity_name" -> name;
+        case "entity_id" -> id;
+        case "account_id" -> account;
+        case "entity_path" -> path;
+        default ->
+            variable.startsWith(TAG_PREFIX)
+                ? tags.getOrDefault(variable.substring(TAG_PREFIX.length()), "")
+                : "";
+      };
+    }
+  }
+
   /// A service account of Kubernetes.
   record ServiceAccount(String namespace, String name, String uid) implements Identity {
     static final Selectors<ServiceAccount> SELECTORS =

@@ -68,6 +68,16 @@ record JsonClient(String certificates) {
     return send(authorization.isEmpty() ? request : request.header("Authorization", authorization));
   }
 
+  /// Posts a request to AWS, which answers with XML.
+  ///
+  /// @throws IllegalArgumentException if a header is malformed
+  /// @throws IOException if there is no answer, or none with a status of success
+  byte[] postForXml(String url, Map<String, String> headers, String body) throws IOException {
+    HttpRequest.Builder request = request(url, "").setHeader("Accept", "text/xml");
+    headers.forEach(request::setHeader);
+    return send(request.POST(BodyPublishers.ofString(body)).build());
+  }
+
   private static HttpRequest.Builder request(String url, String bearer) throws IOException {
     try {
       HttpRequest.Builder request =
@@ -83,9 +93,15 @@ record JsonClient(String certificates) {
   private JsonNode send(HttpRequest.Builder builder) throws IOException {
     HttpRequest request = builder.build();
     try {
-      return JsonReader.read(body(request));
+      return JsonReader.read(send(request));
     } catch (JsonDecodeException e) {
       throw new IOException("the answer of " + request.uri() + " is not JSON", e);
+    }
+  }
+
+  private byte[] send(HttpRequest request) throws IOException {
+    try {
+      return body(request);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted while asking " + request.uri(), e);

@@ -386,7 +386,7 @@ public final class ConsulImport {
 
   private void authMethod(AuthMethod method) throws IOException {
     include("auth methods", AclTables.AUTH_METHODS, method);
-    if (!Set.of("jwt", "oidc", "kubernetes").contains(method.type())) {
+    if (!AuthMethod.TYPES.contains(method.type())) {
       report.omit(
           "login with auth method " + method.name(),
           "its type " + method.type() + " is not supported");

@@ -1,6 +1,7 @@
 package org.consulkv.state.acl;
 
 import java.time.Duration;
+import java.util.Set;
 import org.consulkv.state.configentry.ConfigValue.Fields;
 
 /// A way to exchange the credentials of another system for a token.
@@ -20,6 +21,8 @@ public record AuthMethod(
     long createIndex,
     long modifyIndex)
     implements AclEntry {
+  /// The types with which callers can log in.
+  public static final Set<String> TYPES = Set.of("aws-iam", "jwt", "kubernetes", "oidc");
 
   /// The same method with another name.
   public AuthMethod named(String other) {
