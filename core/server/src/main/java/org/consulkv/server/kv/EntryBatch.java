@@ -9,7 +9,9 @@ import static org.consulkv.server.json.JsonTypes.TEXT;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.consulkv.server.access.Access;
 import org.consulkv.server.access.Permission;
+import org.consulkv.server.access.Resource;
 import org.consulkv.server.access.ResultFilter;
 import org.consulkv.server.json.JsonMapping;
 import org.consulkv.server.operation.Context;
@@ -60,7 +62,7 @@ public record EntryBatch(Key prefix, Key after) implements Read<List<EntryBatch.
   @Override
   public Indexed<List<Row>> evaluate(ReadContext context) {
     Snapshot state = context.snapshot();
-    if (context.isRestricted()) {
+    if (!context.authorizer().allows(Resource.KEY, Access.READ)) {
       context.reportHidden();
     }
     TreeScan<KvEntry> scan = state.prefix(KvTable.ID, prefix.encoded(), WatchSet.NONE);
