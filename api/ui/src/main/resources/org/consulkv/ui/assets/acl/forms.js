@@ -36,7 +36,9 @@ export const FORMS = {
     identityFields(form),
   ],
   "auth-methods": (form) => [
-    form.isNew ? [textField(form, "Name"), textField(form, "Type", "Type (jwt, oidc, kubernetes or aws-iam)")] : nothing,
+    form.isNew
+      ? [textField(form, "Name"), textField(form, "Type", "Type (jwt, oidc, kubernetes or aws-iam)")]
+      : nothing,
     textField(form, "DisplayName", "Display name"),
     textField(form, "Description"),
     textField(form, "MaxTokenTTL", "Lifetime of tokens (such as 8h)"),
