@@ -210,6 +210,21 @@ export function accessControlTests() {
     await visit(page, "tokens");
   });
 
+  browserTest("keeps the templated policies of a role, and shows a deleted token as missing", async (page, test) => {
+    const TemplatedPolicies = [{ TemplateName: "builtin/service", TemplateVariables: { Name: "web" } }];
+    const { ID } = await agent.put("acl/role", { Name: "templated", TemplatedPolicies });
+    test.after(() => agent.call("DELETE", `acl/role/${ID}`));
+    await visit(page, `roles/${ID}`);
+    await field(page, "Description").fill("edited");
+    await press(page, "Save");
+    await until("the saved role", async () => (await agent.json(`acl/role/${ID}`)).Description === "edited");
+    await page.getByRole("button", { name: "Save", disabled: true }).waitFor();
+    assert.deepEqual((await agent.json(`acl/role/${ID}`)).TemplatedPolicies, TemplatedPolicies);
+
+    await visit(page, `tokens/${ID}`);
+    await see(page, "Not found");
+  });
+
   browserTest("does not report a malformed ID as a lost connection", async (page) => {
     await visit(page, "tokens/cut-off");
     await see(page, "UUID must be");

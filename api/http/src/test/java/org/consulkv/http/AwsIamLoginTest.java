@@ -70,8 +70,9 @@ class AwsIamLoginTest {
             .formatted(name, ACCOUNT + principal, config);
     assertThat(manage("auth-method", method).text()).contains("CreateIndex");
     String rule =
-        "{'AuthMethod':'%s','BindType':'service','BindName':'%s','Selector':'account_id==`12`'}";
-    assertThat(manage("binding-rule", rule.formatted(name, bindName)).text()).contains("ID");
+        "{'AuthMethod':'%s','BindType':'service','BindName':'%s','Selector':'account_id==`12`'}"
+            .formatted(name, bindName);
+    assertThat(manage("binding-rule", rule).text()).contains("ID");
     return name;
   }
 
@@ -185,7 +186,8 @@ class AwsIamLoginTest {
           {'BoundIAMPrincipalARNs':['a'],'IAMEntityTags':['b']} | needs EnableIAMEntityDetails
           """)
   void refusesConfigurationsThatCannotWork(String config, String message) {
-    assertThat(manage("auth-method", "{'Name':'a','Type':'aws-iam','Config':" + config + "}").text())
+    assertThat(
+            manage("auth-method", "{'Name':'a','Type':'aws-iam','Config':" + config + "}").text())
         .contains(message);
   }
 }

@@ -98,7 +98,8 @@ record AwsIamReview(
     int retries =
         switch (config.get("MaxRetries")) {
           case null -> 0;
-          case ConfigValue.Numeric(var count) when count >= 0 && count <= MAX_RETRIES -> (int) count;
+          case ConfigValue.Numeric(var count) when count >= 0 && count <= MAX_RETRIES ->
+              (int) count;
           default -> throw JwtConfig.invalid("MaxRetries", "must be from 0 to " + MAX_RETRIES);
         };
     return new AwsIamReview(

@@ -16,7 +16,8 @@ import org.consulkv.base.text.Ascii;
 import org.consulkv.server.json.JsonDecodeException;
 import org.consulkv.server.json.JsonReader;
 
-/// A `POST` request to AWS that a client has signed, for a server to send. Nothing in it is trusted.
+/// A `POST` request to AWS that a client has signed, for a server to send. Nothing in it is
+/// trusted.
 ///
 /// @param headers by their names in lower case
 record SignedAwsRequest(String url, Map<String, String> headers, String body) {
