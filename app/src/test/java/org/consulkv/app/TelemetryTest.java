@@ -144,6 +144,7 @@ class TelemetryTest {
 
       awaitRecorded(replica, "raft_rpc_processHeartBeat_count", "rpc_accept_conn");
       awaitRecorded(client, "cache_fetch_success", "cache_entries_count");
+      awaitRecorded(client, "memberlist_size_local_sum", "memberlist_size_remote_sum");
       awaitRecorded(
           leader,
           "raft_snapshot_takeSnapshot_count",

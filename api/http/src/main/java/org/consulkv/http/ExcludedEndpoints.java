@@ -24,6 +24,7 @@ final class ExcludedEndpoints {
   private static final Map<String, String> FEATURES =
       Map.ofEntries(
           Map.entry("/api", "the resources of Consul's catalog v2"),
+          Map.entry("/debug/pprof", "the profiles of Go; run consul debug for a flight recording"),
           Map.entry("/v1/exported-services", PEERING),
           Map.entry("/v1/imported-services", PEERING),
           Map.entry("/v1/internal/federation-state", FEDERATION),

@@ -288,7 +288,7 @@ public final class HttpServer implements AutoCloseable {
     addLocal(agent, config, filters, mayBlock, routes);
     new OpenApiRoute(mayBlock).addTo(routes);
     new MonitorRoute(agent.logs()).addTo(routes);
-    new DiagnosticsRoutes(agent.config().process().enableDebug(), mayBlock).addTo(routes);
+    new DiagnosticsRoutes(() -> agent.config().process().enableDebug(), mayBlock).addTo(routes);
     new MetricsHistoryRoute(agent.metrics()).addTo(routes);
     new MetricsStreamRoute(agent.metrics()).addTo(routes);
     addAcl(agent, reading, routing, mayBlock, routes);

@@ -36,6 +36,15 @@ class DiagnosticsRoutesTest {
   }
 
   @Test
+  void pointsFromTheProfilesOfGoToConsulDebug() {
+    try (var api = new RunningApi("enable_debug = true")) {
+      RawClient.Answer profile = api.send("", "GET", "/debug/pprof/heap", "");
+      assertThat(profile.status()).isEqualTo(501);
+      assertThat(profile.text()).contains("consul debug");
+    }
+  }
+
+  @Test
   void recordsNoSecretsEvenBesideARecordingThatDoes() throws IOException {
     try (var api = new RunningApi("enable_debug = true");
         var other = new Recording()) {

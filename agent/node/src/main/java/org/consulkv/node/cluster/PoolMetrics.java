@@ -90,6 +90,8 @@ final class PoolMetrics implements SwimMetrics {
     return switch (name) {
       case SENT -> SampleMetric.SERF_MSGS_SENT;
       case RECEIVED -> SampleMetric.SERF_MSGS_RECEIVED;
+      case LOCAL_STATE -> SampleMetric.MEMBERLIST_SIZE_LOCAL;
+      case REMOTE_STATE -> SampleMetric.MEMBERLIST_SIZE_REMOTE;
       case BROADCASTS -> SampleMetric.MEMBERLIST_QUEUE_BROADCASTS;
       case INTENTS -> SampleMetric.SERF_QUEUE_INTENT;
       case EVENTS -> SampleMetric.SERF_QUEUE_EVENT;

@@ -87,6 +87,16 @@ public enum SampleMetric implements Metric {
       "messages",
       "Updates about members that wait to be gossiped.",
       "network"),
+  MEMBERLIST_SIZE_LOCAL(
+      "memberlist.size.local",
+      "bytes",
+      "Size of the list of members that this agent sends by TCP.",
+      "network"),
+  MEMBERLIST_SIZE_REMOTE(
+      "memberlist.size.remote",
+      "bytes",
+      "Size of each list of members that this agent receives by TCP.",
+      "network"),
   OVERFLOW(
       "overflow",
       "mixed",

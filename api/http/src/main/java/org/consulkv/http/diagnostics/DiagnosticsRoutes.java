@@ -5,6 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.consulkv.http.call.ApiCall;
 import org.consulkv.http.call.Guard;
 import org.consulkv.http.call.Routes;
@@ -20,12 +21,12 @@ import org.consulkv.server.error.ErrorKind;
 public final class DiagnosticsRoutes {
   private static final int MAX_SECONDS = 300;
 
-  private final boolean enableDebug;
+  private final BooleanSupplier enableDebug;
   private final Executor mayBlock;
   private final Semaphore dumping = new Semaphore(1);
   private final Semaphore recording = new Semaphore(1);
 
-  public DiagnosticsRoutes(boolean enableDebug, Executor mayBlock) {
+  public DiagnosticsRoutes(BooleanSupplier enableDebug, Executor mayBlock) {
     this.enableDebug = enableDebug;
     this.mayBlock = mayBlock;
   }
@@ -42,7 +43,8 @@ public final class DiagnosticsRoutes {
 
   private void record(ApiCall call) {
     requireEnabled(call);
-    String text = call.query().first("seconds");
+    String text =
+        call.query().value("seconds").orElseThrow(() -> ApiCall.badRequest("Missing seconds"));
     int seconds = text.matches("[0-9]{1,3}") ? Integer.parseInt(text) : 0;
     if (seconds < 1 || seconds > MAX_SECONDS) {
       throw ApiCall.badRequest("seconds must be a number from 1 to " + MAX_SECONDS);
@@ -58,7 +60,7 @@ public final class DiagnosticsRoutes {
   }
 
   private void requireEnabled(ApiCall call) {
-    if (!enableDebug && !call.api().access().isEnabled()) {
+    if (!enableDebug.getAsBoolean() && !call.api().access().isEnabled()) {
       throw new ApiException(
           ErrorKind.FORBIDDEN, "Without access control, diagnostics need enable_debug = true");
     }

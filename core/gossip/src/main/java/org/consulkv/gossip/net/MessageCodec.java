@@ -68,6 +68,9 @@ final class MessageCodec {
     Bytes plain = StreamCodec.encode(message, compress);
     Bytes sent = sendsPlaintext() ? plain : StreamCodec.encrypt(keyring.primary(), nonce(), plain);
     metrics.count(SwimMetrics.CounterName.TCP_SENT, sent.length());
+    if (message instanceof StreamMessage.State) {
+      metrics.size(SwimMetrics.GaugeName.LOCAL_STATE, sent.length());
+    }
     return sent;
   }
 
@@ -79,7 +82,12 @@ final class MessageCodec {
   }
 
   StreamMessage decodeStream(Bytes bytes, int limit) throws MalformedException {
-    return StreamCodec.decode(bytes, keyring.keys(), encryption.verifyIncoming(), limit);
+    StreamMessage message =
+        StreamCodec.decode(bytes, keyring.keys(), encryption.verifyIncoming(), limit);
+    if (message instanceof StreamMessage.State) {
+      metrics.size(SwimMetrics.GaugeName.REMOTE_STATE, bytes.length());
+    }
+    return message;
   }
 
   private Bytes nonce() {

@@ -57,6 +57,10 @@ public interface SwimMetrics {
     SENT,
     /// Bytes of each received message of Serf.
     RECEIVED,
+    /// Bytes of the whole state that this member sends.
+    LOCAL_STATE,
+    /// Bytes of the whole state that another member has sent.
+    REMOTE_STATE,
     /// Queue lengths, sampled periodically; so are the following.
     BROADCASTS,
     INTENTS,
