@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -101,6 +102,21 @@ class DistributionSmokeIT {
           run(consul(), "kv", "delete", "greeting");
           assertThat(run(consul(), "kv", "get", "-recurse")).isEmpty();
         });
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void argumentsAreUtf8WithALocaleThatIsNotInstalledAndChildrenKeepThatLocale() throws Exception {
+    String script =
+        """
+        unset LC_ALL; export LANG=xx_XX.UTF-8
+        "$0" kv put word "$(printf '\\303\\274')" >/dev/null && "$0" kv get -base64 word
+        "$0" lock locale 'echo "$LANG ${LC_ALL-unset}"'
+        "$0" kv delete word && "$0" kv delete -recurse locale
+        """;
+    withAgent(
+        serverCommand(),
+        () -> assertThat(run("sh", "-c", script, consul())).contains("w7w=", "xx_XX.UTF-8 unset"));
   }
 
   @ParameterizedTest

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.consulkv.base.process.ChildProcesses;
 
 /// A program and all processes that it starts, which can be killed together. If the system has
 /// `setsid`, the program becomes the leader of a process group; otherwise its descendants are
@@ -40,7 +41,7 @@ final class ProcessGroup {
     List<String> command = new ArrayList<>();
     SETSID.ifPresent(setsid -> command.add(setsid.toString()));
     command.addAll(args);
-    ProcessBuilder builder = new ProcessBuilder(command);
+    ProcessBuilder builder = ChildProcesses.builder(command);
     builder.redirectErrorStream(true);
     builder.redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()));
     return new ProcessGroup(builder.start());

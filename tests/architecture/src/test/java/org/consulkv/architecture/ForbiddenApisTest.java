@@ -51,6 +51,13 @@ class ForbiddenApisTest {
     assertThat(violations(others, "renames.txt")).isEmpty();
   }
 
+  @Test
+  void programsAreStartedWithTheLocaleOfTheUser() throws Exception {
+    List<Path> modules =
+        Stream.of("server", "checks", "node", "http", "cli").map(Repository::module).toList();
+    assertThat(violations(modules, "processes.txt")).isEmpty();
+  }
+
   /// Lookups and ACL rules must agree on which spellings are one name.
   @Test
   void modulesThatHandleNamesDoNotUseTheCaseTablesOfTheJdk() throws Exception {

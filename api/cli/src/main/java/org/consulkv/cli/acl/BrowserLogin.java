@@ -6,10 +6,12 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.consulkv.base.process.ChildProcesses;
 import org.consulkv.base.text.FormEncoding;
 import org.consulkv.base.text.HostPort;
 import org.consulkv.cli.client.Client;
@@ -115,7 +117,7 @@ final class BrowserLogin {
       browser = System.getProperty("os.name", "").startsWith("Mac") ? "open" : "xdg-open";
     }
     try {
-      new ProcessBuilder(browser, url)
+      ChildProcesses.builder(List.of(browser, url))
           .redirectErrorStream(true)
           .redirectOutput(ProcessBuilder.Redirect.DISCARD)
           .start();

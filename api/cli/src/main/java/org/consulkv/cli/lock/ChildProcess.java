@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import org.consulkv.base.process.ChildProcesses;
 import org.consulkv.cli.watch.RetryDelay;
 
 /// The program that `consul lock` runs while it holds the lock, with all processes that it starts.
@@ -69,7 +70,7 @@ final class ChildProcess implements AutoCloseable {
         "CONSUL_LOCK_RUN_" + ProcessHandle.current().pid() + Long.toHexString(System.nanoTime());
     String marker = name + "=1";
     ProcessBuilder builder =
-        new ProcessBuilder(command)
+        ChildProcesses.builder(command)
             .redirectInput(
                 passInput ? Redirect.INHERIT : Redirect.from(Path.of("/dev/null").toFile()))
             .redirectOutput(Redirect.INHERIT)
@@ -79,7 +80,7 @@ final class ChildProcess implements AutoCloseable {
     builder.environment().put("CONSUL_LOCK_HELD", "true");
     builder.environment().put(name, "1");
     Process watchdog =
-        new ProcessBuilder("/bin/sh", "-c", WATCHDOG, "consul-lock", marker, "" + GRACE.toSeconds())
+        ChildProcesses.builder(List.of("/bin/sh", "-c", WATCHDOG, "consul-lock", marker, "" + GRACE.toSeconds()))
             .redirectOutput(Redirect.DISCARD)
             .redirectError(Redirect.DISCARD)
             .start();

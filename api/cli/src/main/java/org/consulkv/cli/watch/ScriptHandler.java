@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.consulkv.base.process.ChildProcesses;
 import org.consulkv.cli.json.JsonWriter;
 import org.consulkv.cli.watch.Watcher.WatchHandler;
 import org.jspecify.annotations.Nullable;
@@ -97,7 +98,7 @@ public final class ScriptHandler implements WatchHandler {
 
   private String run(String cursor, String input) {
     try {
-      ProcessBuilder builder = new ProcessBuilder(new ArrayList<>(command));
+      ProcessBuilder builder = ChildProcesses.builder(new ArrayList<>(command));
       if (output == null) {
         builder.redirectOutput(Redirect.INHERIT).redirectError(Redirect.INHERIT);
       } else {

@@ -1,0 +1,5 @@
+/// Starts other programs.
+@NullMarked
+package org.consulkv.base.process;
+
+import org.jspecify.annotations.NullMarked;
