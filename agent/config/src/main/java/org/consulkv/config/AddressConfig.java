@@ -165,11 +165,7 @@ public record AddressConfig(
       if (text.isEmpty()) {
         return defaultValue;
       }
-      List<String> all = host.evaluateList(path, text.get());
-      if (all.isEmpty()) {
-        throw new ConfigException(path + ": no addresses found for \"" + text.get() + "\"");
-      }
-      return all.stream()
+      return host.evaluateRequired(path, text.get()).stream()
           .map(address -> address.startsWith("unix://") ? address : ip(path, address))
           .toList();
     }

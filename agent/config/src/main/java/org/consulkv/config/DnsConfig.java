@@ -10,6 +10,7 @@ import java.util.Optional;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.base.text.GoDuration;
+import org.consulkv.base.text.HostPort;
 import org.consulkv.config.address.IpAddresses;
 
 /// `dns_config` and the top-level keys that belong to it. Forwarded questions carry this record, so
@@ -59,7 +60,6 @@ public record DnsConfig(
   public record Soa(int refresh, int retry, int expire, int minTtl) {}
 
   private static final int PORT = 53;
-  private static final int PORTS = 65_536;
 
   /// A placeholder for the recursors of the agent that received the question; only their existence
   /// matters.
@@ -139,29 +139,28 @@ public record DnsConfig(
   private static List<String> recursors(ConfigValues values, Host host) {
     List<String> all = new ArrayList<>();
     for (String recursor : values.texts("recursors")) {
-      all.add(withPort(host.evaluate("recursors", recursor).strip()));
+      host.evaluateRequired("recursors", recursor).forEach(one -> all.add(withPort(one)));
     }
     return all;
   }
 
   /// Adds the default port: `10.0.0.2:53`, `[fd00::2]:53`.
   private static String withPort(String recursor) {
-    String bare = recursor.replaceAll("^\\[(.*)]$", "$1");
-    if (IpAddresses.parse(bare).isPresent()) {
-      return new ListenAddress.Tcp(bare, PORT).toString();
+    String problem =
+        "recursors: invalid address: \""
+            + recursor
+            + "\"; expected an IP address or a host name, with or without a port";
+    try {
+      HostPort address = HostPort.parse(recursor, PORT);
+      String host = address.host();
+      if (IpAddresses.parse(host.replaceFirst("%[\\w.-]+$", "")).isEmpty()
+          && !host.matches("(?=.*[A-Za-z])[\\w.-]+")) {
+        throw new ConfigException(problem);
+      }
+      return address.toString();
+    } catch (IllegalArgumentException _) {
+      throw new ConfigException(problem);
     }
-    int colon = recursor.lastIndexOf(':');
-    String host = colon < 0 ? "" : recursor.substring(0, colon).replaceAll("^\\[(.*)]$", "$1");
-    String port = recursor.substring(colon + 1);
-    if (IpAddresses.parse(host).isEmpty()
-        || !port.matches("\\d{1,5}")
-        || Integer.parseInt(port) >= PORTS) {
-      throw new ConfigException(
-          "recursors: invalid address: \""
-              + recursor
-              + "\"; expected an IP address, with or without a port");
-    }
-    return new ListenAddress.Tcp(host, Integer.parseInt(port)).toString();
   }
 
   private static Map<String, Duration> serviceTtls(ConfigValues values) {

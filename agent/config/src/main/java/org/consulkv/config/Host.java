@@ -62,6 +62,19 @@ final class Host {
     return all.isBlank() ? List.of() : List.of(all.strip().split("\\s+", -1));
   }
 
+  /// Like [#evaluateList], for a key that requires an address. A validation checks a template, and
+  /// takes an address from the ranges for documentation as its result.
+  List<String> evaluateRequired(String path, String text) {
+    List<String> all = evaluateList(path, text);
+    if (!starting && text.contains("{{")) {
+      return List.of(path.endsWith("ipv6") ? "2001:db8::1" : "192.0.2.1");
+    }
+    if (all.isEmpty()) {
+      throw new ConfigException(path + ": no addresses found for \"" + text + "\"");
+    }
+    return all;
+  }
+
   private synchronized List<InterfaceAddress> addresses() {
     if (addresses == null) {
       addresses = List.copyOf(interfaces.all());

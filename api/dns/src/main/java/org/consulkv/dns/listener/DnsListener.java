@@ -11,9 +11,15 @@ import io.netty.channel.FixedRecvByteBufAllocator;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.EpollChannelOption;
+import io.netty.channel.socket.nio.NioChannelOption;
 import io.netty.handler.timeout.IdleStateHandler;
 import java.io.IOException;
+import java.net.Inet6Address;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
+import java.net.StandardSocketOptions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -29,12 +35,16 @@ import org.consulkv.ports.MemoryBudget;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.rpc.FrameDecoder;
 import org.consulkv.rpc.SocketTransport;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Listens for DNS queries over UDP and TCP.
 ///
 /// Threading: thread-safe. Each event loop has its own sockets and its own cache, and shares
 /// nothing with the others.
 public final class DnsListener implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger("agent.dns");
   private static final int LENGTH_BYTES = 2;
   private static final WriteBufferWaterMark UNSENT =
       new WriteBufferWaterMark(DnsLimits.UNSENT_BYTES / 2, DnsLimits.UNSENT_BYTES);
@@ -44,6 +54,7 @@ public final class DnsListener implements AutoCloseable {
 
   private final AnswerSource source;
   private final RandomSource randomSource;
+  private final Clock clock;
   private final QuestionHandler.Timer timer;
   private final SocketTransport transport;
   private final MultiThreadIoEventLoopGroup loops;
@@ -63,6 +74,7 @@ public final class DnsListener implements AutoCloseable {
       int count) {
     this.source = source;
     this.randomSource = randomSource;
+    this.clock = clock;
     timer = new QuestionHandler.Timer(clock, recorder);
     this.transport = transport;
     loops = transport.loops("dns", count);
@@ -118,31 +130,63 @@ public final class DnsListener implements AutoCloseable {
     InetSocketAddress address = bind("tcp", requested, tcp.bind(requested));
     // With epoll, the event loops share the port with a socket each.
     int sockets = transport == SocketTransport.EPOLL ? count : 1;
+    boolean wildcard = requested.getAddress().isAnyLocalAddress();
+    Bootstrap udp = udp(sockets > 1 || wildcard);
+    SourceSockets sources = wildcard ? sources(address.getPort(), sockets) : null;
+    if (wildcard && transport == SocketTransport.EPOLL) {
+      udp.option(EpollChannelOption.IP_RECVORIGDSTADDR, true);
+    }
+    udp.handler(new UdpInitializer(sources));
     for (int i = 0; i < sockets; i++) {
-      Bootstrap udp =
-          new Bootstrap()
-              .group(loops)
-              .channel(transport.udp())
-              .option(ChannelOption.SO_RCVBUF, DnsLimits.SOCKET_BYTES)
-              .option(ChannelOption.SO_SNDBUF, DnsLimits.SOCKET_BYTES)
-              .option(ChannelOption.WRITE_BUFFER_WATER_MARK, UNSENT)
-              .handler(new UdpInitializer());
-      tune(udp, sockets > 1);
       InetSocketAddress _ = bind("udp", address, udp.bind(address));
+    }
+    if (sources != null) {
+      sources.start();
+    }
+  }
+
+  private SourceSockets sources(int port, int sockets) {
+    Bootstrap udp = udp(true).handler(new UdpInitializer(null));
+    return new SourceSockets(ip -> udp.bind(ip, port), sockets, this::unreportedAddresses, clock);
+  }
+
+  /// The addresses of the machine that the transport does not report as the destination of a
+  /// datagram. For link-local ones, the system chooses the source by the interface.
+  private List<InetAddress> unreportedAddresses() {
+    try {
+      return NetworkInterface.networkInterfaces()
+          .flatMap(NetworkInterface::inetAddresses)
+          .filter(ip ->
+              ip instanceof Inet6Address
+                  ? !ip.isLinkLocalAddress()
+                  : transport == SocketTransport.NIO)
+          .toList();
+    } catch (SocketException e) {
+      LOG.atDebug().addKeyValue("error", e.getMessage()).log("cannot list network interfaces");
+      return List.of();
     }
   }
 
   /// With epoll, a socket reads and sends many datagrams per system call.
   ///
   /// @param shared whether several sockets are bound to the same port
-  private void tune(Bootstrap udp, boolean shared) {
+  private Bootstrap udp(boolean shared) {
+    Bootstrap udp =
+        new Bootstrap()
+            .group(loops)
+            .channel(transport.udp())
+            .option(ChannelOption.SO_RCVBUF, DnsLimits.SOCKET_BYTES)
+            .option(ChannelOption.SO_SNDBUF, DnsLimits.SOCKET_BYTES)
+            .option(ChannelOption.WRITE_BUFFER_WATER_MARK, UNSENT);
     int bufferBytes = DnsLimits.QUESTION_BYTES;
     if (transport == SocketTransport.EPOLL) {
       udp.option(EpollChannelOption.SO_REUSEPORT, shared)
           .option(EpollChannelOption.MAX_DATAGRAM_PAYLOAD_SIZE, DnsLimits.QUESTION_BYTES);
       bufferBytes *= DATAGRAMS;
+    } else if (shared) {
+      udp.option(NioChannelOption.of(StandardSocketOptions.SO_REUSEPORT), true);
     }
-    udp.option(ChannelOption.RECVBUF_ALLOCATOR, new FixedRecvByteBufAllocator(bufferBytes));
+    return udp.option(ChannelOption.RECVBUF_ALLOCATOR, new FixedRecvByteBufAllocator(bufferBytes));
   }
 
   private InetSocketAddress bind(String network, InetSocketAddress requested, ChannelFuture binding)
@@ -190,10 +234,18 @@ public final class DnsListener implements AutoCloseable {
   }
 
   private final class UdpInitializer extends ChannelInitializer<Channel> {
+    private final @Nullable SourceSockets sources;
+
+    UdpInitializer(@Nullable SourceSockets sources) {
+      this.sources = sources;
+    }
+
     @Override
     protected void initChannel(Channel channel) {
       LoopHandlers handlers = handlers(channel);
-      channel.pipeline().addLast(new UdpHandler(handlers.questions(), handlers.random(), timer));
+      channel
+          .pipeline()
+          .addLast(new UdpHandler(handlers.questions(), handlers.random(), timer, sources));
     }
   }
 

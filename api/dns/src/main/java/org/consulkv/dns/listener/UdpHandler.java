@@ -5,11 +5,13 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.DatagramPacket;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.random.RandomGenerator;
 import org.consulkv.dns.listener.QuestionHandler.Responder;
 import org.consulkv.dns.listener.QuestionHandler.Timer;
 import org.consulkv.dns.message.DnsResponse;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,9 +24,16 @@ final class UdpHandler extends SimpleChannelInboundHandler<DatagramPacket> {
   private final QuestionHandler questions;
   private final RandomGenerator random;
   private final Timer timer;
+  private final @Nullable SourceSockets sources;
   private boolean reading;
 
-  UdpHandler(QuestionHandler questions, RandomGenerator random, Timer timer) {
+  /// @param sources null unless the socket is bound to the wildcard address
+  UdpHandler(
+      QuestionHandler questions,
+      RandomGenerator random,
+      Timer timer,
+      @Nullable SourceSockets sources) {
+    this.sources = sources;
     this.questions = questions;
     this.random = random;
     this.timer = timer;
@@ -38,7 +47,11 @@ final class UdpHandler extends SimpleChannelInboundHandler<DatagramPacket> {
         packet.content(),
         sender.getAddress(),
         false,
-        new Sender(context.channel(), sender, Timer.isReverse(packet.content())));
+        new Sender(
+            context.channel(),
+            packet.recipient().getAddress(),
+            sender,
+            Timer.isReverse(packet.content())));
   }
 
   @Override
@@ -55,11 +68,13 @@ final class UdpHandler extends SimpleChannelInboundHandler<DatagramPacket> {
   /// Answers one question. The answer is dropped if too many bytes are waiting to be sent.
   private final class Sender implements Responder {
     private final Channel channel;
+    private final InetAddress asked;
     private final InetSocketAddress to;
     private final boolean reverse;
     private final long since = timer.start();
 
-    Sender(Channel channel, InetSocketAddress to, boolean reverse) {
+    Sender(Channel channel, InetAddress asked, InetSocketAddress to, boolean reverse) {
+      this.asked = asked;
       this.channel = channel;
       this.reverse = reverse;
       this.to = to;
@@ -93,6 +108,10 @@ final class UdpHandler extends SimpleChannelInboundHandler<DatagramPacket> {
     public void ignore() {}
 
     private void send(ByteBuf out) {
+      if (sources != null) {
+        sources.send(channel, asked, out, to);
+        return;
+      }
       DatagramPacket packet = new DatagramPacket(out, to);
       if (reading) {
         var _ = channel.write(packet, channel.voidPromise());

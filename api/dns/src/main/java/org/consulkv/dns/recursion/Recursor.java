@@ -9,11 +9,10 @@ import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
-import org.consulkv.base.text.HostPort;
 import org.consulkv.config.DnsConfig;
-import org.consulkv.config.address.IpAddresses;
 import org.consulkv.dns.limit.DnsLimits;
 import org.consulkv.ports.Bytes;
 import org.consulkv.rpc.SocketTransport;
@@ -31,6 +30,7 @@ public final class Recursor {
   private final EventLoop loop;
   private final SocketTransport transport;
   private final RandomGenerator random;
+  private final RecursorAddresses addresses = new RecursorAddresses();
   private int pending;
   private boolean failing;
 
@@ -75,13 +75,32 @@ public final class Recursor {
       end(query, Optional.empty());
       return;
     }
+    var _ =
+        addresses
+            .find(server)
+            .completeOnTimeout(Optional.empty(), query.timeout().toMillis(), TimeUnit.MILLISECONDS)
+            .thenAcceptAsync(
+                address -> {
+                  if (address.isPresent()) {
+                    exchange(query, server, address.get(), servers);
+                  } else {
+                    addresses.failed(server);
+                    next(query, servers);
+                  }
+                },
+                loop);
+  }
+
+  private void exchange(
+      PendingQuery query, String server, InetSocketAddress address, Deque<String> servers) {
     byte[] message = query.message().toArray();
     int id = random.nextInt(1 << 16);
     message[0] = (byte) (id >> 8);
     message[1] = (byte) id;
-    new RecursorExchange(loop, transport, address(server), message, query.tcp(), query.timeout())
+    new RecursorExchange(loop, transport, address, message, query.tcp(), query.timeout())
         .start(answer -> {
           if (answer.isEmpty() || !isFinal(answer.get()[3] & RCODE_MASK)) {
+            addresses.failed(server);
             next(query, servers);
             return;
           }
@@ -101,10 +120,5 @@ public final class Recursor {
   /// Whether the answer is conclusive, so that asking another server is useless.
   private static boolean isFinal(int rcode) {
     return rcode == Rcode.NOERROR || rcode == Rcode.NXDOMAIN;
-  }
-
-  private static InetSocketAddress address(String server) {
-    HostPort parsed = HostPort.parse(server);
-    return new InetSocketAddress(IpAddresses.parse(parsed.host()).orElseThrow(), parsed.port());
   }
 }

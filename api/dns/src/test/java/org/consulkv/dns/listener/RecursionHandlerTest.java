@@ -31,6 +31,17 @@ class RecursionHandlerTest {
   }
 
   @Test
+  void findsARecursorByItsName() {
+    try (FakeRecursor upstream = FakeRecursor.knowing("192.0.2.1")) {
+      String setting =
+          "recursors = [\"" + upstream.address().replace("127.0.0.1", "localhost") + "\"]";
+      try (var listening = new TestDnsListener(new TestCatalog(setting), SocketTransport.best())) {
+        assertThat(answers(listening.ask("example.com", Type.A))).hasSize(1);
+      }
+    }
+  }
+
+  @Test
   void forwardsQuestionsAboutOtherDomains() {
     try (FakeRecursor upstream = FakeRecursor.knowing("192.0.2.1");
         TestDnsListener listening = asking("", upstream)) {

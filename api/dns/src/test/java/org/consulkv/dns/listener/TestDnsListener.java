@@ -27,13 +27,17 @@ final class TestDnsListener implements AutoCloseable {
   private final DnsListener listener;
 
   TestDnsListener(TestCatalog catalog, SocketTransport transport) {
+    this(catalog, transport, "127.0.0.1");
+  }
+
+  TestDnsListener(TestCatalog catalog, SocketTransport transport, String address) {
     this.catalog = catalog;
     AnswerSource.Local source = catalog.source();
     try {
       listener =
           DnsListener.start(
               source,
-              List.of(new ListenAddress.Tcp("127.0.0.1", 0)),
+              List.of(new ListenAddress.Tcp(address, 0)),
               new SystemRandomSource(),
               new SystemClock(),
               (_, _, _) -> {},
