@@ -4,6 +4,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -36,13 +37,13 @@ final class AddressFilter {
       case "address" -> matching(value, InterfaceAddress::text);
       case "flag", "flags" -> flagged(List.of(value.split("\\|", -1)));
       case "name" -> matching(value, InterfaceAddress::name);
-      case "network" -> candidate -> IpAddresses.contains(value, candidate.address());
+      case "network" ->
+          anyOf(value, (network, candidate) -> IpAddresses.contains(network, candidate.address()));
       case "port" -> matching(value, _ -> "0");
-      case "rfc" -> candidate -> SpecialNetworks.contains(value, candidate.address());
-      case "size" -> {
-        String bits = value.startsWith("/") ? value.substring(1) : value;
-        yield candidate -> bits.equals(Integer.toString(candidate.prefixLength()));
-      }
+      case "rfc" ->
+          anyOf(value, (rfc, candidate) -> SpecialNetworks.contains(rfc, candidate.address()));
+      case "size" ->
+          anyOf(value, (bits, candidate) -> bits.matches("/?" + candidate.prefixLength()));
       case "type" -> matching("(?i)" + value, candidate -> candidate.isIpv4() ? "IPv4" : "IPv6");
       default ->
           throw new AddressException(
@@ -50,6 +51,13 @@ final class AddressFilter {
                   + selector
                   + "\"; expected address, flags, name, network, port, rfc, size or type");
     };
+  }
+
+  /// Returns a filter for alternatives that are separated by `|`.
+  private static Predicate<InterfaceAddress> anyOf(
+      String alternatives, BiPredicate<String, InterfaceAddress> matches) {
+    List<String> all = List.of(alternatives.split("\\|", -1));
+    return candidate -> all.stream().anyMatch(one -> matches.test(one, candidate));
   }
 
   /// Returns a filter by a regular expression that must match a part of the text.

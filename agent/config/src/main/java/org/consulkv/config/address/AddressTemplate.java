@@ -5,8 +5,6 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.consulkv.base.text.Ascii;
 
@@ -17,10 +15,6 @@ import org.consulkv.base.text.Ascii;
 ///
 /// @see "github.com/hashicorp/go-sockaddr/template, its documentation"
 public final class AddressTemplate {
-  private static final Pattern BRACES = Pattern.compile("\\{\\{(.*?)}}", Pattern.DOTALL);
-  private static final Pattern WORD =
-      Pattern.compile("\\s*(?:\"((?:[^\"\\\\]|\\\\.)*)\"|`([^`]*)`|([^\\s\"`|]+)|(\\|))\\s*");
-
   private final NetworkInterfaces interfaces;
 
   public AddressTemplate(NetworkInterfaces interfaces) {
@@ -35,44 +29,27 @@ public final class AddressTemplate {
       return text;
     }
     try {
-      return BRACES
-          .matcher(text)
-          .replaceAll(braces -> Matcher.quoteReplacement(pipeline(braces.group(1))));
+      return GoTemplate.evaluate(text, this::apply);
     } catch (AddressException e) {
       throw new AddressException("unable to evaluate template \"" + text + "\": " + e.getMessage());
     }
   }
 
-  private String pipeline(String body) {
-    List<List<String>> calls = calls(body);
-    Object value = call(calls.getFirst());
-    for (List<String> call : calls.subList(1, calls.size())) {
-      value = filter(value, call);
+  /// A function whose last argument is a list transforms that list.
+  private Object apply(String function, List<Object> arguments) {
+    List<String> call = new ArrayList<>(List.of(function));
+    arguments.stream().filter(String.class::isInstance).map(String.class::cast).forEach(call::add);
+    if (!arguments.isEmpty() && arguments.getLast() instanceof List<?> list) {
+      return function.equals("len") ? Integer.toString(list.size()) : filter(list, call);
     }
-    if (value instanceof String result) {
-      return result;
-    }
-    throw new AddressException("the result is a list; use attr or join");
-  }
-
-  private static List<List<String>> calls(String body) {
-    List<List<String>> calls = new ArrayList<>(List.of(new ArrayList<>()));
-    Matcher word = WORD.matcher(body.strip());
-    int end = 0;
-    while (word.find() && word.start() == end) {
-      end = word.end();
-      if (word.group(4) != null) {
-        calls.add(new ArrayList<>());
-      } else if (word.group(1) != null) {
-        calls.getLast().add(word.group(1).replaceAll("\\\\(.)", "$1"));
-      } else {
-        calls.getLast().add(word.group(2) != null ? word.group(2) : word.group(3));
-      }
-    }
-    if (end != body.strip().length() || calls.stream().anyMatch(List::isEmpty)) {
-      throw new AddressException("expected functions separated by |");
-    }
-    return calls;
+    return switch (function) {
+      case "eq" -> argument(call, 1).equals(argument(call, 2)) ? "true" : "";
+      case "ne" -> argument(call, 1).equals(argument(call, 2)) ? "" : "true";
+      case "print" -> String.join("", call.subList(1, call.size()));
+      case "include", "exclude", "limit", "offset", "sort", "unique", "math", "attr", "join" ->
+          throw new AddressException(function + " requires a list as input");
+      default -> call(call);
+    };
   }
 
   private Object call(List<String> call) {
@@ -135,18 +112,19 @@ public final class AddressTemplate {
     return routed.isEmpty() ? usable() : routed;
   }
 
-  private static Object filter(Object value, List<String> call) {
-    if (!(value instanceof List<?> list)) {
-      throw new AddressException(call.getFirst() + " requires a list as input");
-    }
+  private static Object filter(List<?> list, List<String> call) {
     List<InterfaceAddress> all = list.stream().map(InterfaceAddress.class::cast).toList();
     String first = argument(call, 1);
     return switch (call.getFirst()) {
       case "include" -> all.stream().filter(AddressFilter.of(first, argument(call, 2))).toList();
       case "exclude" ->
           all.stream().filter(Predicate.not(AddressFilter.of(first, argument(call, 2)))).toList();
-      case "limit" -> all.subList(0, Math.min(all.size(), count(call)));
-      case "offset" -> all.subList(Math.min(all.size(), count(call)), all.size());
+      case "limit" -> all.subList(0, Math.min(all.size(), count(call, "\\d{1,6}")));
+      case "offset" -> {
+        int offset = count(call, "[-+]?\\d{1,6}"); // a negative one counts from the end
+        yield all.subList(
+            Math.clamp(offset < 0 ? all.size() + offset : offset, 0, all.size()), all.size());
+      }
       case "sort" -> all.stream().sorted(AddressComparators.of(first)).toList();
       case "unique" -> unique(all, first);
       case "math" -> {
@@ -169,9 +147,9 @@ public final class AddressTemplate {
     };
   }
 
-  private static int count(List<String> call) {
+  private static int count(List<String> call, String pattern) {
     String count = argument(call, 1);
-    if (!count.matches("\\d{1,6}")) {
+    if (!count.matches(pattern)) {
       throw new AddressException(call.getFirst() + " requires a number");
     }
     return Integer.parseInt(count);
@@ -216,7 +194,7 @@ public final class AddressTemplate {
     /// @throws AddressException if a key is unknown
     static Comparator<InterfaceAddress> of(String keys) {
       Comparator<InterfaceAddress> order = (_, _) -> 0;
-      for (String key : keys.split(",", -1)) {
+      for (String key : keys.strip().split("\\s*,\\s*", -1)) {
         boolean signed = key.startsWith("-") || key.startsWith("+");
         Comparator<InterfaceAddress> next = ascending(signed ? key.substring(1) : key);
         order = order.thenComparing(key.startsWith("-") ? next.reversed() : next);

@@ -74,9 +74,22 @@ public interface NetworkInterfaces {
         .collect(Collectors.toSet());
   }
 
+  /// Java counts an interface as down while it has no carrier, such as a bridge without containers.
+  /// Only Linux provides the flags, and they may be those of another network namespace.
+  private static boolean isUpWithoutCarrier(NetworkInterface networkInterface) {
+    Path folder = Path.of("/sys/class/net", networkInterface.getName());
+    try {
+      int index = Integer.parseInt(Files.readString(folder.resolve("ifindex")).strip());
+      int flags = Integer.decode(Files.readString(folder.resolve("flags")).strip());
+      return index == networkInterface.getIndex() && (flags & 1) != 0;
+    } catch (IOException _) {
+      return false;
+    }
+  }
+
   private static Set<String> flags(NetworkInterface networkInterface) throws SocketException {
     Set<String> flags = new HashSet<>();
-    if (networkInterface.isUp()) {
+    if (networkInterface.isUp() || isUpWithoutCarrier(networkInterface)) {
       flags.add("up");
     }
     if (networkInterface.isLoopback()) {

@@ -41,6 +41,37 @@ class AddressTemplateExamplesTest {
   }
 
   @Test
+  void trimsTheTextAroundATemplateWithDashes() {
+    assertThat(evaluated("[ {{- GetPrivateIP -}}\n:1")).isEqualTo("[10.1.2.3:1");
+  }
+
+  @Test
+  void hasParenthesesVariablesAndBlocks() {
+    assertThat(evaluated("{{ attr `name` (GetPrivateInterfaces | offset 1) }}")).isEqualTo("eth1");
+    assertThat(evaluated("{{ $a := GetPublicIP }}{{/* a port */}}{{ print $a `:1` }}"))
+        .isEqualTo("93.184.216.34:1");
+    assertThat(
+            evaluated(
+                "{{ with $all := GetPrivateInterfaces -}} {{ range $all }}{{ attr `address` . }} {{"
+                    + " end }}{{ end }}"))
+        .isEqualTo("10.1.2.3 192.168.7.7 ");
+    assertThat(
+            evaluated(
+                "{{ range $i, $e := GetPrivateInterfaces }}{{ if $i }},{{ end }}{{ $e | attr `name`"
+                    + " }}{{ end }}"))
+        .isEqualTo("eth0,eth1");
+    assertThat(
+            evaluated(
+                "{{ with GetInterfaceIP `none` }}{{ . }}{{ else }}{{ GetPrivateIP }}{{ end }}"))
+        .isEqualTo("10.1.2.3");
+    assertThat(evaluated("{{ if eq (len GetPublicInterfaces) 1 }}one{{ end }}")).isEqualTo("one");
+    assertRefused("{{ range . }}", "range without end");
+    assertRefused("{{ end }}", "end or else without");
+    assertRefused("{{ (GetPrivateIP }}", "( without )");
+    assertRefused("{{ $a }}", "undefined variable $a");
+  }
+
+  @Test
   void filtersAndJoins() {
     assertThat(
             evaluated(

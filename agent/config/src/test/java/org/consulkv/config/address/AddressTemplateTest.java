@@ -40,6 +40,9 @@ class AddressTemplateTest {
         "GetDefaultInterfaces | join \"address\" \",\"; 10.1.2.30,10.1.2.4,8.8.4.4,fd00::7",
         "GetPrivateInterfaces | attr \"name\"; eth0",
         "GetPublicInterfaces | attr \"address\"; 8.8.4.4",
+        "attr \"name\" GetPrivateInterfaces; eth0",
+        "GetAllInterfaces | offset -2 | attr \"address\"; 8.8.4.4",
+        "GetAllInterfaces | sort \"type, size\" | attr \"address\"; 127.0.0.1",
         ". | attr \"address\"; ::1",
       })
   void findsTheMostLikelyAddressFirst(String pipeline, String expected) {
@@ -61,6 +64,9 @@ class AddressTemplateTest {
             + " 192.168.9.9",
         "RFC; 1918; 172.17.0.1 10.1.2.30 10.1.2.4 192.168.9.9",
         "rfc; 4193; fd00::7",
+        "size; /16|30; 172.17.0.1 192.168.9.9",
+        "rfc; 4193|1122; 127.0.0.1 fd00::7",
+        "network; 8.0.0.0/8|127.0.0.0/8; 127.0.0.1 8.8.4.4",
         "size; 24; 10.1.2.30 10.1.2.4",
         "type; ipv6; ::1 fe80::7 fd00::7",
         "type; ^(IPv4)$; 127.0.0.1 172.17.0.1 10.1.2.30 10.1.2.4 8.8.4.4 192.168.9.9",
