@@ -2,6 +2,7 @@ package org.consulkv.app;
 
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
+import java.security.Security;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -26,9 +27,19 @@ public final class Main {
     if (args.length > 0 && UNTIL_INTERRUPTED.contains(args[0])) {
       Signals.handleInCommand();
     }
+    if (args.length > 0 && (args[0].equals("agent") || UNTIL_INTERRUPTED.contains(args[0]))) {
+      disableNameCache();
+    }
     // System.exit would initialize the logging of the Java platform, which takes as long as the
     // rest of a command.
     Runtime.getRuntime().halt(run(List.of(args)));
+  }
+
+  /// Java keeps the addresses of a host name for 30 s, and a failure for 10 s, whatever their TTL
+  /// is. It reads these properties once, before the first look-up.
+  private static void disableNameCache() {
+    Security.setProperty("networkaddress.cache.ttl", "0");
+    Security.setProperty("networkaddress.cache.negative.ttl", "0");
   }
 
   /// Runs a command with the standard streams of this process.

@@ -50,7 +50,8 @@ final class HostResolver implements AutoCloseable {
 
   /// @param host empty for this machine
   void resolve(String host, Consumer<List<InetAddress>> found, Consumer<Throwable> failed) {
-    byte[] literal = NetUtil.createByteArrayFromIpAddressString(host);
+    // Netty would drop the zone of an address such as fe80::1%eth0.
+    byte[] literal = host.contains("%") ? null : NetUtil.createByteArrayFromIpAddressString(host);
     if (host.isEmpty()) {
       found.accept(List.of(InetAddress.getLoopbackAddress()));
     } else if (literal != null) {

@@ -148,7 +148,9 @@ record HttpTarget(
       throw new MalformedUrlException("invalid port \":" + port + "\" after host");
     }
     String name = hasPort ? host.substring(0, colon) : host;
-    return HostPort.parse(name + ":" + (port.isEmpty() ? (tls ? "443" : "80") : port));
+    // RFC 6874: a URL escapes the percent sign before the zone of an IPv6 address.
+    return HostPort.parse(
+        name.replace("%25", "%") + ":" + (port.isEmpty() ? (tls ? "443" : "80") : port));
   }
 
   /// Keeps a path unchanged if all of its characters are allowed, otherwise escapes it completely.

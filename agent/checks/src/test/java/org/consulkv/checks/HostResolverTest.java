@@ -17,6 +17,14 @@ class HostResolverTest {
   }
 
   @Test
+  void keepsTheZoneOfAnAddress() {
+    try (var resolver = new HostResolver()) {
+      String host = HttpTarget.parse("http://[fe80::1%251]:80/").hostPort().host();
+      assertThat(resolve(resolver, host).join().getFirst().getHostAddress()).endsWith(":1%1");
+    }
+  }
+
+  @Test
   void resolvesOtherNamesWhileOneHangs() {
     InetAddress[] addresses = {InetAddress.getLoopbackAddress()};
     var slow = new CompletableFuture<InetAddress[]>();
