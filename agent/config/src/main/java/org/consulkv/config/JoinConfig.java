@@ -3,24 +3,32 @@ package org.consulkv.config;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.Optional;
 
 /// The agents to join at start-up.
 ///
 /// @param rejoinAfterLeave whether to join the members of the last run again, even after a graceful
 ///   leave
 public record JoinConfig(Retry lan, Retry wan, boolean rejoinAfterLeave) {
-  private static final String PROVIDER = "provider=";
-  private static final String ADVICE = "Set addresses, or a name that resolves to them";
+  private static final String ADVICE =
+      "Use provider=aws, provider=k8s, or exec=COMMAND with a command that prints the addresses";
 
   /// `retry_join`, with its interval and limit.
   ///
-  /// @param addresses `host`, `host:port`, or addresses from templates; empty to join no agent
+  /// @param addresses `host`, `host:port`, or addresses from templates
+  /// @param discoveries the entries that find further addresses
   /// @param max number of attempts after which the agent stops with an error; 0 for no limit
-  public record Retry(List<String> addresses, Duration interval, int max) {
+  public record Retry(
+      List<String> addresses, List<Discovery> discoveries, Duration interval, int max) {
 
     public Retry {
       addresses = List.copyOf(addresses);
+      discoveries = List.copyOf(discoveries);
+    }
+
+    /// Whether there is no agent to join.
+    public boolean isEmpty() {
+      return addresses.isEmpty() && discoveries.isEmpty();
     }
   }
 
@@ -33,42 +41,59 @@ public record JoinConfig(Retry lan, Retry wan, boolean rejoinAfterLeave) {
 
   private static Retry retry(
       ConfigValues values, Host host, String join, String interval, String max) {
-    List<String> entries = values.texts(join);
-    List<String> addresses = entries.stream().filter(entry -> !isProvider(entry)).toList();
-    if (addresses.isEmpty() && !entries.isEmpty()) {
-      throw new ConfigException(
-          unsupported(join, entries.getFirst()) + ", and no other address is set. " + ADVICE);
+    List<String> addresses = new ArrayList<>();
+    List<Discovery> discoveries = new ArrayList<>();
+    for (String entry : values.texts(join)) {
+      Optional<Discovery> discovery = discovery(join, entry);
+      if (discovery.isPresent()) {
+        discoveries.add(discovery.get());
+      } else {
+        addresses.addAll(host.starting() ? host.evaluateList(join, entry) : List.of(entry));
+      }
     }
-    List<String> all = new ArrayList<>();
-    for (String address : addresses) {
-      all.addAll(host.starting() ? host.evaluateList(join, address) : List.of(address));
+    List<Discovery> supported = discoveries.stream().filter(Discovery::isSupported).toList();
+    if (addresses.isEmpty() && supported.isEmpty() && !discoveries.isEmpty()) {
+      throw new ConfigException(
+          join
+              + ": "
+              + discoveries.getFirst()
+              + " is not supported, and no other address is set. "
+              + ADVICE);
     }
     Duration pause = values.duration(interval);
     ConfigValidation.requirePositive(interval, pause);
     int most = values.integer(max);
     ConfigValidation.requireNotNegative(max, most);
-    return new Retry(all, pause, most);
+    return new Retry(addresses, supported, pause, most);
   }
 
-  /// Returns a warning for each entry of `retry_join` and `retry_join_wan` that is ignored.
+  private static Optional<Discovery> discovery(String join, String entry) {
+    try {
+      Optional<Discovery> discovery = Discovery.parse(entry);
+      discovery.ifPresent(Discovery::validate);
+      return discovery;
+    } catch (IllegalArgumentException e) {
+      throw new ConfigException(join + ": " + e.getMessage());
+    }
+  }
+
+  /// Returns a warning for each part of `retry_join` and `retry_join_wan` that is ignored.
   static List<String> warnings(ConfigValues values) {
-    return Stream.of("retry_join", "retry_join_wan")
-        .flatMap(join ->
-            values.texts(join).stream()
-                .filter(JoinConfig::isProvider)
-                .map(entry -> unsupported(join, entry) + " and ignored. " + ADVICE))
-        .toList();
-  }
-
-  /// Whether an entry discovers addresses with a cloud provider's API, such as `provider=aws
-  /// tag_key=…`.
-  private static boolean isProvider(String entry) {
-    return entry.contains(PROVIDER);
-  }
-
-  /// Names only the provider, because the rest of the entry may contain credentials.
-  private static String unsupported(String join, String entry) {
-    String name = entry.substring(entry.indexOf(PROVIDER)).split("\\s", 2)[0];
-    return join + ": " + name + " is not supported";
+    List<String> warnings = new ArrayList<>();
+    for (String join : List.of("retry_join", "retry_join_wan")) {
+      for (String entry : values.texts(join)) {
+        discovery(join, entry)
+            .ifPresent(discovery -> {
+              String start = join + ": " + discovery;
+              if (!discovery.isSupported()) {
+                warnings.add(start + " is not supported and ignored. " + ADVICE);
+              }
+              discovery
+                  .unknownKeys()
+                  .forEach(key -> warnings.add(start + " ignores the unknown key " + key));
+            });
+      }
+    }
+    return warnings;
   }
 }

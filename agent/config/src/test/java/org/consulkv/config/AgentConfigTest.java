@@ -77,7 +77,7 @@ class AgentConfigTest {
                 pool(new GossipTimings(Duration.ofMillis(500), 4, seconds(5), seconds(3), 6, 4)),
                 Optional.empty(),
                 new GossipConfig.Encrypt("", true, true, true)));
-    var retry = new JoinConfig.Retry(List.of(), seconds(30), 0);
+    var retry = new JoinConfig.Retry(List.of(), List.of(), seconds(30), 0);
     assertThat(config.join()).isEqualTo(new JoinConfig(retry, retry, false));
     assertThat(config.limits())
         .isEqualTo(

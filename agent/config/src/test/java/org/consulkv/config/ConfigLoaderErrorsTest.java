@@ -89,8 +89,9 @@ class ConfigLoaderErrorsTest {
         "advertise_reconnect_timeout can only be used on a client");
     assertRefused(
         "x.hcl",
-        "retry_join = [\"provider=aws tag_key=consul\", \"provider=gce\"]",
-        "retry_join: provider=aws is not supported, and no other address is set");
+        "retry_join = [\"provider=azure tag_name=consul\", \"provider=gce\"]",
+        "retry_join: provider=azure is not supported, and no other address is set. Use"
+            + " provider=aws, provider=k8s, or exec=COMMAND");
     assertRefused("x.hcl", "node_id = \"x\"", "node_id is not a UUID");
     assertRefused("x.hcl", "node_meta { \"consul-x\" = \"\" }", "reserved for internal use");
     assertRefused("x.hcl", "datacenter = \"DC 1!\"", "received: \"dc 1!\"");

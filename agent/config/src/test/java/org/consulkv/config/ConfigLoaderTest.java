@@ -128,25 +128,25 @@ class ConfigLoaderTest {
   }
 
   @Test
-  void ignoresCloudProvidersIfThereAreOtherAddressesToJoin() {
+  void ignoresUnsupportedProvidersIfThereAreOtherAddressesToJoin() {
     for (String key : List.of("retry_join", "retry_join_wan")) {
       LoadedConfig loaded =
           files.load(
               "x.hcl",
               key
-                  + " = [\"10.0.0.1\", \"provider=aws secret_access_key=hidden\","
-                  + " \"secret=hidden provider=k8s\", \"consul.example:8301\"]");
+                  + " = [\"10.0.0.1\", \"provider=azure secret_access_key=hidden\","
+                  + " \"secret=hidden provider=gce\", \"consul.example:8301\"]");
       JoinConfig join = loaded.config().join();
       assertThat((key.endsWith("wan") ? join.wan() : join.lan()).addresses())
           .containsExactly("10.0.0.1", "consul.example:8301");
       assertThat(loaded.warnings())
           .containsExactly(
               key
-                  + ": provider=aws is not supported and ignored. Set addresses, or a name that"
-                  + " resolves to them",
+                  + ": provider=azure is not supported and ignored. Use provider=aws, provider=k8s,"
+                  + " or exec=COMMAND with a command that prints the addresses",
               key
-                  + ": provider=k8s is not supported and ignored. Set addresses, or a name that"
-                  + " resolves to them");
+                  + ": provider=gce is not supported and ignored. Use provider=aws, provider=k8s,"
+                  + " or exec=COMMAND with a command that prints the addresses");
     }
   }
 

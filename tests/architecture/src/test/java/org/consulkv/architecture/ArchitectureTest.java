@@ -127,8 +127,9 @@ class ArchitectureTest {
 
   /// Commands that read no YAML must not load it (ADR 0518).
   @Test
-  void onlyYamlParserUsesSnakeYaml() {
-    onlyUsedBy("org\\.snakeyaml\\..*", "cli\\.directory\\.YamlParser");
+  void onlyReadersOfYamlFilesUseSnakeYaml() {
+    onlyUsedBy(
+        "org\\.snakeyaml\\..*", "cli\\.directory\\.YamlParser|node\\.discovery\\.Kubeconfig");
   }
 
   @Test

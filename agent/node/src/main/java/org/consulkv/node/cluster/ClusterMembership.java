@@ -6,6 +6,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.config.JoinConfig;
@@ -15,16 +16,19 @@ import org.consulkv.node.cluster.KeyringOperations.KeyringReport;
 import org.consulkv.node.cluster.KeyringOperations.KeyringRequest;
 import org.consulkv.node.cluster.MemberEventPublisher.MemberEventLog;
 import org.consulkv.node.coordinate.DatacenterCoordinates;
+import org.consulkv.node.discovery.AddressDiscovery;
 import org.consulkv.node.event.UserEvent;
 import org.consulkv.node.lifecycle.AgentDependencies;
 import org.consulkv.node.lifecycle.AgentException;
 import org.consulkv.node.metrics.Metrics;
 import org.consulkv.ports.Bytes;
+import org.consulkv.ports.Clock;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
 import org.consulkv.state.coordinate.Coordinate;
+import org.jspecify.annotations.Nullable;
 
 /// This agent's membership in the gossip pools: the LAN pool of its datacenter and, for a server,
 /// the WAN pool of all datacenters' servers.
@@ -40,12 +44,14 @@ public final class ClusterMembership implements AutoCloseable {
   private final Optional<WanAutoJoin> wanAutoJoin;
   private final String name;
   private final RandomSource randomSource;
+  private final Clock clock;
 
   private ClusterMembership(
       AgentConfig config, AgentDependencies parts, AgentNetwork network, Metrics metrics) {
     datacenter = config.node().datacenter();
     name = config.node().name();
     randomSource = parts.randomSource();
+    clock = parts.clock();
 
     servers = new GossipServerDirectory(datacenter);
     events = new MemberEventPublisher(new MemberEventLog(config.role().server()));
@@ -296,17 +302,28 @@ public final class ClusterMembership implements AutoCloseable {
   ///
   /// @param onGiveUp called when the last permitted attempt has failed
   public void joinConfigured(AgentConfig config, Timers timers, Runnable onGiveUp) {
-    startJoining(lan, "LAN", config.join().lan(), timers, onGiveUp);
-    wan.ifPresent(pool -> startJoining(pool, "WAN", config.join().wan(), timers, onGiveUp));
+    BooleanSupplier lostServers =
+        config.role().server()
+            ? null
+            : () -> servers.servers().stream().noneMatch(ServerInfo::alive);
+    startJoining(lan, "LAN", config.join().lan(), lostServers, timers, onGiveUp);
+    wan.ifPresent(pool -> startJoining(pool, "WAN", config.join().wan(), null, timers, onGiveUp));
   }
 
   private void startJoining(
-      Pool pool, String label, JoinConfig.Retry retry, Timers timers, Runnable onGiveUp) {
+      Pool pool,
+      String label,
+      JoinConfig.Retry retry,
+      @Nullable BooleanSupplier lostServers,
+      Timers timers,
+      Runnable onGiveUp) {
     RetryJoin one =
         new RetryJoin(
             label,
             retry,
             address -> JoinAttempt.join(pool.await(), List.of(address)),
+            entry -> new AddressDiscovery(System.getenv(), clock).addresses(entry),
+            lostServers,
             timers,
             randomSource,
             Thread::startVirtualThread,

@@ -2,11 +2,17 @@ package org.consulkv.node.cluster;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.base.time.Durations;
+import org.consulkv.config.Discovery;
 import org.consulkv.config.JoinConfig;
 import org.consulkv.node.lifecycle.AgentException;
 import org.consulkv.ports.RandomSource;
@@ -18,14 +24,16 @@ import org.slf4j.LoggerFactory;
 
 /// Joins the configured agents (`retry_join`), and retries until one was joined. After that, it
 /// still retries those that could not be reached: otherwise, servers that start together could form
-/// two separate pools.
+/// two separate pools. A client agent starts again whenever no server is alive, without a limit of
+/// attempts, because the servers may have been replaced.
 ///
 /// The attempts are one interval apart on average: each pause is a random 50 to 150 % of its mean.
 /// Within the first interval there are additional early attempts, the first after 125 ms and the
 /// others with growing pauses, so that agents that start together join quickly. Early attempts do
 /// not count for the limit of attempts.
 ///
-/// Threading: guarded by its own lock; attempts run on the executor, one at a time.
+/// Threading: guarded by its own lock; attempts run on the executor, one at a time, and only they
+/// use the two collections.
 final class RetryJoin implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("agent");
   private static final Duration FIRST_DELAY = Duration.ofMillis(125);
@@ -40,7 +48,16 @@ final class RetryJoin implements AutoCloseable {
   private final RandomSource randomSource;
   private final Executor blockingExecutor;
   private final Runnable onGiveUp;
-  private List<String> missing;
+  private final Function<Discovery, List<String>> discover;
+  private final @Nullable BooleanSupplier lostServers;
+
+  /// The addresses that were reached, each with the number of other agents behind it.
+  private final Map<String, Integer> reached = new HashMap<>();
+
+  /// The entries whose addresses were all reached.
+  private final Set<Discovery> completed = new HashSet<>();
+
+  private boolean rejoining;
   private int attempts;
 
   /// Pause before the next early attempt.
@@ -62,11 +79,15 @@ final class RetryJoin implements AutoCloseable {
   }
 
   /// @param label `LAN` or `WAN`
+  /// @param discover returns the addresses of an entry, or throws an [AgentException]; may block
+  /// @param lostServers whether no server is alive; null for a server
   /// @param onGiveUp called when the last permitted attempt has failed
   RetryJoin(
       String label,
       JoinConfig.Retry config,
       Attempt attempt,
+      Function<Discovery, List<String>> discover,
+      @Nullable BooleanSupplier lostServers,
       Timers timers,
       RandomSource randomSource,
       Executor blockingExecutor,
@@ -74,45 +95,80 @@ final class RetryJoin implements AutoCloseable {
     this.label = label;
     this.config = config;
     this.attempt = attempt;
+    this.discover = discover;
+    this.lostServers = lostServers;
     this.timers = timers;
     this.randomSource = randomSource;
     this.blockingExecutor = blockingExecutor;
     this.onGiveUp = onGiveUp;
-    missing = config.addresses();
   }
 
   void start() {
-    if (!missing.isEmpty()) {
+    if (!config.isEmpty()) {
       LOG.atInfo().addKeyValue("cluster", label).log("Joining cluster...");
       blockingExecutor.execute(this::run);
     }
   }
 
   private void run() {
-    List<String> failed = new ArrayList<>();
+    if (!begin()) {
+      return;
+    }
     List<String> reasons = new ArrayList<>();
-    int reached = 0;
-    boolean onlySelf = true;
-    for (String address : missing()) {
-      try {
-        int count = attempt.apply(address);
-        reached += count;
-        onlySelf &= count == 0;
-      } catch (AgentException e) {
-        onlySelf = false;
-        failed.add(address);
-        reasons.add(String.valueOf(e.getMessage()).strip());
+    config.addresses().forEach(address -> join(address, reasons));
+    for (Discovery discovery : config.discoveries()) {
+      if (!completed.contains(discovery)) {
+        join(discovery, reasons);
       }
     }
-    finish(failed, reasons, reached, onlySelf);
+    finish(reasons);
   }
 
-  private synchronized List<String> missing() {
-    return closed ? List.of() : missing;
+  /// Starts again from the beginning if the agent has lost all servers.
+  private synchronized boolean begin() {
+    if (!closed && joined && lostServers != null && lostServers.getAsBoolean()) {
+      if (!rejoining) {
+        LOG.atInfo().addKeyValue("cluster", label).log("no server is alive, joining again");
+      }
+      rejoining = true;
+      reached.clear();
+      completed.clear();
+    } else {
+      rejoining = false;
+    }
+    return !closed;
   }
 
-  private synchronized void finish(
-      List<String> failed, List<String> reasons, int reached, boolean onlySelf) {
+  private void join(String address, List<String> reasons) {
+    try {
+      if (!reached.containsKey(address)) {
+        reached.put(address, attempt.apply(address));
+      }
+    } catch (AgentException e) {
+      reasons.add(String.valueOf(e.getMessage()).strip());
+    }
+  }
+
+  /// A platform may list agents some time after they have started, so an entry that finds only this
+  /// agent is not completed.
+  private void join(Discovery discovery, List<String> reasons) {
+    try {
+      List<String> found = discover.apply(discovery);
+      LOG.atDebug()
+          .addKeyValue("cluster", label)
+          .addKeyValue("addresses", found)
+          .log("discovered agents");
+      found.forEach(address -> join(address, reasons));
+      if (reached.keySet().containsAll(found)
+          && found.stream().anyMatch(address -> reached.getOrDefault(address, 0) > 0)) {
+        completed.add(discovery);
+      }
+    } catch (AgentException e) {
+      reasons.add(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private synchronized void finish(List<String> reasons) {
     if (closed) {
       return;
     }
@@ -121,12 +177,12 @@ final class RetryJoin implements AutoCloseable {
       attempts++;
       untilCounted = config.interval();
     }
-    missing = failed;
-    if (!joined && (reached > 0 || onlySelf)) {
+    int agents = reached.values().stream().mapToInt(Integer::intValue).sum();
+    if (!joined && (agents > 0 || reasons.isEmpty())) {
       joined = true;
       LOG.atInfo()
           .addKeyValue("cluster", label)
-          .addKeyValue("num_agents", Math.max(1, reached))
+          .addKeyValue("num_agents", Math.max(1, agents))
           .log("Join cluster completed. Synced with initial agents");
     }
     if (!joined && config.max() > 0 && attempts >= config.max()) {
@@ -136,14 +192,15 @@ final class RetryJoin implements AutoCloseable {
       return;
     }
     Duration delay = nextDelay();
-    if (!joined && (counts || delay.compareTo(MIN_LOGGED_DELAY) >= 0)) {
+    boolean failed = !joined || (rejoining && agents == 0 && !reasons.isEmpty());
+    if (failed && (counts || delay.compareTo(MIN_LOGGED_DELAY) >= 0)) {
       LOG.atWarn()
           .addKeyValue("cluster", label)
           .addKeyValue("retry_interval", GoDuration.format(delay))
           .addKeyValue("error", String.join("; ", reasons))
           .log("Join cluster failed, will retry");
     }
-    if (!missing.isEmpty()) {
+    if (lostServers != null || !reasons.isEmpty() || !completed.containsAll(config.discoveries())) {
       next = timers.after(randomSource.around(delay), () -> blockingExecutor.execute(this::run));
     }
   }

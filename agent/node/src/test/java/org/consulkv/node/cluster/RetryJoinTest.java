@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.BooleanSupplier;
+import org.consulkv.config.Discovery;
 import org.consulkv.config.JoinConfig;
 import org.consulkv.node.lifecycle.AgentException;
 import org.consulkv.ports.RandomSource;
@@ -19,6 +21,7 @@ import org.consulkv.testkit.seed.Gen;
 import org.consulkv.testkit.seed.SeededTest;
 import org.consulkv.testkit.time.SeededRandomSource;
 import org.consulkv.testkit.time.VirtualTime;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class RetryJoinTest {
@@ -28,6 +31,8 @@ class RetryJoinTest {
   private final Set<String> up = new HashSet<>();
   private final List<String> tried = new ArrayList<>();
   private boolean gaveUp;
+  private List<String> listed = List.of();
+  private int discoveries;
 
   /// Makes each pause as long as its mean.
   private RandomSource random =
@@ -125,6 +130,59 @@ class RetryJoinTest {
   }
 
   @Test
+  void discoversAgainUntilAllListedAgentsWereReached() {
+    startDiscovery(null);
+    listed = List.of("a", "gone");
+    up.addAll(List.of("a", "b"));
+    time.advance(ofMinutes(1));
+    listed = List.of("a", "b");
+    time.advance(ofMinutes(1));
+    discoveries = 0;
+    time.advance(ofMinutes(5));
+
+    assertThat(tried).containsOnlyOnce("a", "b");
+    assertThat(discoveries).isZero();
+  }
+
+  @Test
+  void givesUpIfNothingIsDiscovered() {
+    startDiscovery(null);
+    time.advance(ofMinutes(5));
+    assertThat(gaveUp).isTrue();
+  }
+
+  @Test
+  void discoversAgainWhileOnlyItselfIsListed() {
+    listed = List.of(SELF);
+    startDiscovery(null);
+    time.advance(ofMinutes(5));
+    listed = List.of(SELF, "a");
+    up.add("a");
+    time.advance(ofMinutes(1));
+
+    assertThat(tried).containsExactly(SELF, "a");
+    assertThat(gaveUp).isFalse();
+  }
+
+  @Test
+  void aClientJoinsAgainOnlyWhileNoServerIsAlive() {
+    listed = List.of("old");
+    up.add("old");
+    startDiscovery(() -> up.stream().noneMatch(tried::contains));
+    time.advance(ofMinutes(5));
+    assertThat(discoveries).isEqualTo(1);
+
+    up.clear();
+    time.advance(ofMinutes(10));
+    listed = List.of("new");
+    up.add("new");
+    time.advance(ofMinutes(5));
+
+    assertThat(tried).endsWith("old", "new").containsOnlyOnce("new");
+    assertThat(gaveUp).isFalse();
+  }
+
+  @Test
   void stopsWhenClosed() {
     start(0, "a").close();
     time.advance(ofMinutes(5));
@@ -144,7 +202,7 @@ class RetryJoinTest {
             Set<String> links = linked.computeIfAbsent(server, _ -> new HashSet<>());
             new RetryJoin(
                     "LAN",
-                    new JoinConfig.Retry(all, ofSeconds(30), 0),
+                    new JoinConfig.Retry(all, List.of(), ofSeconds(30), 0),
                     other -> {
                       if (other.equals(server)) {
                         return 0;
@@ -153,6 +211,8 @@ class RetryJoinTest {
                       links.add(other);
                       return joined;
                     },
+                    _ -> List.of(),
+                    null,
                     time,
                     new SeededRandomSource(gen.below(1000)),
                     Runnable::run,
@@ -185,11 +245,28 @@ class RetryJoinTest {
   }
 
   private RetryJoin start(int max, String... addresses) {
+    return start(new JoinConfig.Retry(List.of(addresses), List.of(), ofSeconds(30), max), null);
+  }
+
+  private void startDiscovery(@Nullable BooleanSupplier lostServers) {
+    Discovery entry = new Discovery("k8s", Map.of());
+    start(new JoinConfig.Retry(List.of(), List.of(entry), ofSeconds(30), 3), lostServers);
+  }
+
+  private RetryJoin start(JoinConfig.Retry config, @Nullable BooleanSupplier lostServers) {
     RetryJoin joining =
         new RetryJoin(
             "LAN",
-            new JoinConfig.Retry(List.of(addresses), ofSeconds(30), max),
+            config,
             this::join,
+            _ -> {
+              discoveries++;
+              if (listed.isEmpty()) {
+                throw new AgentException("no addresses found");
+              }
+              return listed;
+            },
+            lostServers,
             time,
             random,
             Runnable::run,

@@ -80,7 +80,8 @@ final class ChildProcess implements AutoCloseable {
     builder.environment().put("CONSUL_LOCK_HELD", "true");
     builder.environment().put(name, "1");
     Process watchdog =
-        ChildProcesses.builder(List.of("/bin/sh", "-c", WATCHDOG, "consul-lock", marker, "" + GRACE.toSeconds()))
+        ChildProcesses.builder(
+                List.of("/bin/sh", "-c", WATCHDOG, "consul-lock", marker, "" + GRACE.toSeconds()))
             .redirectOutput(Redirect.DISCARD)
             .redirectError(Redirect.DISCARD)
             .start();

@@ -26,7 +26,10 @@ public final class PemKey {
   ///
   /// @throws IOException with the file's name, if the file cannot be read or contains no such key
   public static PrivateKey read(Path file, Certificate certificate) throws IOException {
-    String pem = new String(PemStores.read(file), StandardCharsets.ISO_8859_1);
+    return read(new String(PemStores.read(file), StandardCharsets.ISO_8859_1), file, certificate);
+  }
+
+  static PrivateKey read(String pem, Path file, Certificate certificate) throws IOException {
     try {
       return parse(pem, file, certificate);
     } catch (GeneralSecurityException | IllegalArgumentException e) {

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.security.PrivateKey;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
@@ -34,12 +35,19 @@ public final class PemStores {
   public static KeyManagerFactory keys(Path certFile, Path keyFile)
       throws IOException, GeneralSecurityException {
     List<Certificate> chain = certificates(certFile);
+    return keys(chain, PemKey.read(keyFile, chain.getFirst()));
+  }
+
+  /// Like [#keys(Path, Path)], for a key in PEM format that is a part of the file `origin`.
+  public static KeyManagerFactory keys(List<Certificate> chain, String key, Path origin)
+      throws IOException, GeneralSecurityException {
+    return keys(chain, PemKey.read(key, origin, chain.getFirst()));
+  }
+
+  private static KeyManagerFactory keys(List<Certificate> chain, PrivateKey key)
+      throws IOException, GeneralSecurityException {
     KeyStore store = emptyStore();
-    store.setKeyEntry(
-        "own",
-        PemKey.read(keyFile, chain.getFirst()),
-        NO_PASSWORD,
-        chain.toArray(new Certificate[0]));
+    store.setKeyEntry("own", key, NO_PASSWORD, chain.toArray(new Certificate[0]));
     return keys(store);
   }
 

@@ -1,0 +1,56 @@
+package org.consulkv.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.nio.file.Path;
+import java.util.Map;
+import org.consulkv.config.ConfigLoader.LoadedConfig;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class DiscoveryTest {
+  @TempDir Path folder;
+
+  @Test
+  void parsesPlainAndQuotedValues() {
+    assertThat(Discovery.parse(" a=x=y provider=k8s  b=\"c \\\"d\\\" \\\\\" e= "))
+        .contains(new Discovery("k8s", Map.of("a", "x=y", "b", "c \"d\" \\", "e", "")));
+    assertThat(Discovery.parse("exec=discover addrs provider=gce"))
+        .contains(new Discovery("exec", Map.of("exec", "discover addrs provider=gce")));
+    assertThat(Discovery.parse("provider.example:8301")).isEmpty();
+  }
+
+  @Test
+  void warnsOfUnknownKeysAndShowsNoValue() {
+    LoadedConfig loaded = load("provider=aws tag_key=a tag_valeu=hidden");
+    assertThat(loaded.warnings())
+        .containsExactly("retry_join: provider=aws ignores the unknown key tag_valeu");
+    assertThat(loaded.config().join().lan().discoveries()).hasSize(1);
+    assertThat(loaded.config().toString()).doesNotContain("hidden");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "provider=aws secret_access_key=a hidden, at character 34",
+    "provider=aws tag_value=hidden, requires tag_key",
+    "provider=aws tag_key=a secret_access_key=hidden, requires both",
+    "provider=aws tag_key=a addr_type=hidden, for addr_type",
+    "provider=aws tag_key=a tag_key=hidden, set twice",
+    "provider=k8s host_network=hidden, for host_network",
+    "provider=gce credentials_file=hidden, exec=COMMAND",
+    "exec=, requires a command"
+  })
+  void refusesInvalidEntriesWithoutShowingValues(String entry, String message) {
+    assertThatThrownBy(() -> load(entry))
+        .isInstanceOf(ConfigException.class)
+        .hasMessageContaining(message)
+        .hasMessageNotContaining("hidden");
+  }
+
+  private LoadedConfig load(String entry) {
+    return new ConfigFiles(folder).load("x.hcl", "retry_join = [\"" + entry + "\"]");
+  }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package org.consulkv.node.discovery;
+
+import org.jspecify.annotations.NullMarked;
