@@ -94,6 +94,7 @@ final class AgentProgram {
       AgentDependencies dependencies,
       AgentShutdown shutdown) {
     AgentConfig config = loaded.config();
+    var autoReload = new AutoReload(loaded, dependencies.timers(), Thread::startVirtualThread);
     try {
       Optional<Path> pidFile = config.process().pidFile();
       PidFile pid = pidFile.isPresent() ? PidFile.write(pidFile.get()) : null;
@@ -112,7 +113,7 @@ final class AgentProgram {
             heap,
             () -> agent.server().map(server -> server.capacity().used()).orElse(0L),
             dependencies.timers());
-        int status = watch(agent, shutdown);
+        int status = watch(agent, autoReload, shutdown);
         agent.prepareStop();
         http.stop(REQUEST_TIMEOUT);
         return status;
@@ -135,11 +136,13 @@ final class AgentProgram {
     }
   }
 
-  /// Runs the configured watches until the agent stops.
-  private static int watch(RunningAgent agent, AgentShutdown shutdown) {
-    try (AgentWatches watches = new AgentWatches()) {
-      agent.onReload(newer -> () -> watches.replace(newer));
-      watches.replace(agent.config());
+  /// Runs the configured watches and automatic reloads until the agent stops.
+  private static int watch(RunningAgent agent, AutoReload autoReload, AgentShutdown shutdown) {
+    try (AgentWatches watches = new AgentWatches();
+        autoReload) {
+      agent.onReload(watches::prepare);
+      watches.prepare(agent.config()).run();
+      autoReload.start(agent::config, agent::reload);
       return shutdown.await(agent);
     }
   }

@@ -1,9 +1,15 @@
 package org.consulkv.app;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import org.consulkv.base.file.FileErrors;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientConfig;
 import org.consulkv.cli.watch.ChangeWatcher;
@@ -19,6 +25,7 @@ import org.consulkv.config.ListenAddress;
 import org.consulkv.config.TlsConfig;
 import org.consulkv.config.WatchConfig;
 import org.consulkv.config.WatchConfig.Handler;
+import org.consulkv.node.lifecycle.AgentException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,8 +39,29 @@ final class AgentWatches implements AutoCloseable {
 
   private final List<Thread> running = new ArrayList<>();
 
-  /// Stops all watches and starts those of this configuration.
-  synchronized void replace(AgentConfig config) {
+  /// Reads the token files of a configuration's watches.
+  ///
+  /// @return stops all watches and starts those of the configuration
+  /// @throws AgentException if a file cannot be read
+  Runnable prepare(AgentConfig config) {
+    Map<WatchConfig, String> tokens = new HashMap<>();
+    config.watches().forEach(watch -> tokens.put(watch, token(watch)));
+    return () -> replace(config, tokens);
+  }
+
+  private static String token(WatchConfig watch) {
+    try {
+      String stored =
+          watch.tokenFile().isEmpty() ? "" : Files.readString(Path.of(watch.tokenFile())).strip();
+      return stored.isEmpty() ? watch.token() : stored;
+    } catch (IOException e) {
+      throw new AgentException(
+          "cannot read token_file " + watch.tokenFile() + " of a watch: " + FileErrors.describe(e),
+          e);
+    }
+  }
+
+  private synchronized void replace(AgentConfig config, Map<WatchConfig, String> tokens) {
     close();
     if (config.watches().isEmpty()) {
       return;
@@ -44,21 +72,22 @@ final class AgentWatches implements AutoCloseable {
       return;
     }
     for (WatchConfig watch : config.watches()) {
+      String token = Objects.requireNonNull(tokens.get(watch));
       running.add(
           Thread.ofVirtual()
               .name("watch-" + watch.type())
-              .start(() -> run(watch, address.get(), config.https())));
+              .start(() -> run(watch, token, address.get(), config.https())));
     }
   }
 
   /// Does not verify the certificate of the HTTPS listener: this process owns that socket, and the
   /// certificate need not name its address.
-  private static void run(WatchConfig watch, String address, TlsConfig https) {
+  private static void run(WatchConfig watch, String token, String address, TlsConfig https) {
     Client client =
         new Client(
             new ClientConfig(
                 address,
-                watch.token(),
+                token,
                 "",
                 false,
                 false,

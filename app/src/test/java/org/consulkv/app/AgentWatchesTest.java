@@ -1,6 +1,7 @@
 package org.consulkv.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
 import java.io.BufferedReader;
@@ -148,5 +149,23 @@ class AgentWatchesTest {
 
   private static void fire(TestAgent one, String name) {
     one.client().put("/v1/event/fire/" + name).sendOk().close();
+  }
+
+  @Test
+  void takesTheTokenFromItsFileAndRefusesAReloadWithoutIt(@TempDir Path files) throws IOException {
+    Path token = Files.writeString(files.resolve("token"), "root\n");
+    Path output = files.resolve("output");
+    String settings =
+        """
+        acl { enabled = true default_policy = "deny" tokens { initial_management = "root" agent = "root" } }
+        watches = [{ type = "services" token = "wrong" token_file = "%s" handler = "cat >> %s" }]
+        """
+            .formatted(token, output);
+    try (TestAgent secured = new TestAgent(settings)) {
+      Await.until(() -> output.toFile().length() > "{\"consul\"".length());
+      assertThat(output).content().contains("consul");
+      Files.delete(token);
+      assertThatThrownBy(() -> secured.reload(settings)).hasMessageContaining("token_file");
+    }
   }
 }

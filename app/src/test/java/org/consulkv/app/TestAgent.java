@@ -98,8 +98,8 @@ final class TestAgent implements AutoCloseable {
     http = HttpServer.start(agent);
     dns = DnsServer.start(agent, new SystemClock(), randomSource);
     agent.onReload(http::prepare);
-    agent.onReload(newer -> () -> watches.replace(newer));
-    watches.replace(config);
+    agent.onReload(watches::prepare);
+    watches.prepare(config).run();
   }
 
   private LoadedConfig load() {

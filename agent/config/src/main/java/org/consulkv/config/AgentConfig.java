@@ -124,7 +124,8 @@ public record AgentConfig(
   ///
   /// @param dataDir empty only in dev mode
   /// @param enableDebug whether diagnostics are available if access control is disabled
-  public record ProcessConfig(Optional<Path> dataDir, Optional<Path> pidFile, boolean enableDebug) {
+  public record ProcessConfig(
+      Optional<Path> dataDir, Optional<Path> pidFile, boolean enableDebug, boolean autoReload) {
     static ProcessConfig of(ConfigValues values) {
       Optional<Path> dataDir = values.optionalText("data_dir").map(Path::of);
       if (dataDir.isEmpty() && !values.dev()) {
@@ -136,7 +137,8 @@ public record AgentConfig(
       return new ProcessConfig(
           values.dev() ? Optional.empty() : dataDir,
           values.optionalText("pid_file").map(Path::of),
-          values.flag("enable_debug"));
+          values.flag("enable_debug"),
+          values.flag("auto_reload_config"));
     }
   }
 

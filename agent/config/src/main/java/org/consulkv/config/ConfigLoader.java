@@ -55,7 +55,7 @@ public final class ConfigLoader {
     AgentConfig config = AgentConfig.of(values, host, host);
     addWarnings(config, values);
     return new LoadedConfig(
-        config, warnings, values.debugValues(), new SourceSettings(settings, host));
+        config, warnings, values.debugValues(), new SourceSettings(settings, host, input));
   }
 
   /// Returns the paths of all keys that are read when a configuration is built.
@@ -115,7 +115,7 @@ public final class ConfigLoader {
   }
 
   private void warnIfInactive(String path, Setting setting) {
-    if (setting.spec().state() == State.INACTIVE) {
+    if (asksInVain(setting)) {
       warnings.add(
           String.format(
               Locale.ROOT,
@@ -130,6 +130,17 @@ public final class ConfigLoader {
         }
       }
     }
+  }
+
+  /// Whether a setting asks for something that the agent does not do.
+  private static boolean asksInVain(Setting setting) {
+    KeySpec spec = setting.spec();
+    if (spec.state() != State.IGNORED) {
+      return spec.state() == State.INACTIVE;
+    }
+    String actual = spec.defaultValue(false, false);
+    String value = String.valueOf(setting.value());
+    return actual == null ? !List.of("", "false", "0").contains(value) : !actual.equals(value);
   }
 
   private void addWarnings(AgentConfig config, ConfigValues values) {
@@ -162,6 +173,11 @@ public final class ConfigLoader {
       warnings.add(
           "auto_encrypt.allow_tls is set without tls.internal_rpc.verify_incoming: callers need no"
               + " certificate");
+    }
+    if (config.checks().scripts() && !values.flag("acl.enabled")) {
+      warnings.add(
+          "enable_script_checks is set without acl.enabled: every caller of the HTTP API can run"
+              + " programs on this machine. Prefer enable_local_script_checks");
     }
     if (values.whole("bootstrap_expect") == 1) {
       warnings.add("BootstrapExpect is set to 1; this is the same as Bootstrap mode.");

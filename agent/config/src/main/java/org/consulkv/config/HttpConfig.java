@@ -14,6 +14,7 @@ import java.util.Map;
 /// @param maxHeaderBytes size limit for the headers of a request
 /// @param readHeaderTimeout time from the first byte of a request to the end of its headers
 /// @param unprintableCharFilter whether paths with unprintable characters are refused
+/// @param validateKeys whether `/v1/kv` refuses the key names that Consul refuses since 1.22
 public record HttpConfig(
     List<String> blockEndpoints,
     Map<String, String> responseHeaders,
@@ -23,7 +24,9 @@ public record HttpConfig(
     boolean useCache,
     int maxHeaderBytes,
     Duration readHeaderTimeout,
-    boolean unprintableCharFilter) {
+    Timeouts timeouts,
+    boolean unprintableCharFilter,
+    boolean validateKeys) {
 
   public HttpConfig {
     blockEndpoints = List.copyOf(blockEndpoints);
@@ -57,7 +60,12 @@ public record HttpConfig(
         values.flag("http_config.use_cache"),
         values.integer("http_config.max_header_bytes"),
         values.duration("http_config.read_header_timeout"),
-        !values.flag("disable_http_unprintable_char_filter"));
+        new Timeouts(
+            values.duration("http_config.read_timeout"),
+            values.duration("http_config.write_timeout"),
+            values.duration("http_config.idle_timeout")),
+        !values.flag("disable_http_unprintable_char_filter"),
+        !values.flag("disable_kv_key_validation"));
   }
 
   private static List<String> validated(
@@ -68,5 +76,20 @@ public record HttpConfig(
       }
     }
     return List.copyOf(values);
+  }
+
+  /// Time limits of clients; zero for no limit.
+  ///
+  /// @param read from the end of a request's headers to the end of its body
+  /// @param write from the end of a request's headers to the end of the response
+  /// @param idle for a connection without a request
+  public record Timeouts(Duration read, Duration write, Duration idle) {
+    public static final Timeouts NONE = new Timeouts(Duration.ZERO, Duration.ZERO, Duration.ZERO);
+
+    public Timeouts {
+      ConfigValidation.requireNotNegative("http_config.read_timeout", read);
+      ConfigValidation.requireNotNegative("http_config.write_timeout", write);
+      ConfigValidation.requireNotNegative("http_config.idle_timeout", idle);
+    }
   }
 }

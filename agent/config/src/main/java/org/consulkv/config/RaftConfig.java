@@ -9,6 +9,7 @@ import org.consulkv.state.autopilot.AutopilotConfig;
 /// `server_rejoin_age_max`.
 ///
 /// @param multiplier 1 to 10, multiplies Raft's timeouts
+/// @param preVote whether a server asks if it could win before it starts an election
 /// @param rpcHoldTimeout how long a request waits while there is no leader
 /// @param leaveDrainTime how long a leaving server continues to answer requests
 /// @param autopilot the initial configuration of a new cluster; later it is part of the state
@@ -17,6 +18,7 @@ import org.consulkv.state.autopilot.AutopilotConfig;
 public record RaftConfig(
     int protocol,
     int multiplier,
+    boolean preVote,
     int snapshotThreshold,
     Duration snapshotInterval,
     int trailingLogs,
@@ -50,6 +52,7 @@ public record RaftConfig(
     return new RaftConfig(
         values.integer("raft_protocol"),
         values.integer("performance.raft_multiplier"),
+        !values.flag("raft_prevote_disabled"),
         values.nonZeroInteger("raft_snapshot_threshold"),
         values.nonZeroDuration("raft_snapshot_interval"),
         values.nonZeroInteger("raft_trailing_logs"),

@@ -59,7 +59,8 @@ final class SourceFiles {
     }
   }
 
-  private List<Path> files(Path path) {
+  /// Returns a file, or the configuration files of a directory.
+  List<Path> files(Path path) {
     if (!Files.exists(path)) {
       throw new ConfigException(
           String.format(

@@ -1,5 +1,7 @@
 package org.consulkv.config;
 
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,8 +18,10 @@ import org.consulkv.config.Settings.Setting;
 public final class SourceSettings {
   private final Settings settings;
   private final Host host;
+  private final ConfigInput input;
 
-  SourceSettings(Settings settings, Host host) {
+  SourceSettings(Settings settings, Host host, ConfigInput input) {
+    this.input = input;
     this.settings = settings;
     this.host = host;
   }
@@ -30,11 +34,19 @@ public final class SourceSettings {
     return host;
   }
 
+  /// Returns the files that a reload would read now.
+  ///
+  /// @throws ConfigException if a file or directory is missing
+  public List<Path> files() {
+    SourceFiles finder = new SourceFiles(input.format(), new ArrayList<>());
+    return input.files().stream().flatMap(path -> finder.files(path).stream()).toList();
+  }
+
   /// Takes the keys that a reload applies from newer settings, and all others from these.
   SourceSettings reloaded(SourceSettings newer) {
     Settings merged = settings.only(spec -> !spec.isReloaded());
     merged.addAll(newer.settings.only(KeySpec::isReloaded));
-    return new SourceSettings(merged, host);
+    return new SourceSettings(merged, host, input);
   }
 
   /// Returns the sorted paths of the keys that need a restart, and that were added, removed or

@@ -21,6 +21,7 @@ public record WatchConfig(
     String name,
     String filter,
     String token,
+    String tokenFile,
     String datacenter,
     boolean stale,
     boolean changes,

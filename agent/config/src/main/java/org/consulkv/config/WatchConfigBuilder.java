@@ -69,6 +69,7 @@ final class WatchConfigBuilder {
         block.text("name"),
         block.text("filter"),
         block.text("token"),
+        block.text("token_file"),
         block.text("datacenter"),
         block.flag("stale"),
         block.flag("changes"),

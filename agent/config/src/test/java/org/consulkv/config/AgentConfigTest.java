@@ -60,6 +60,7 @@ class AgentConfigTest {
             new RaftConfig(
                 3,
                 5,
+                true,
                 16384,
                 Duration.ofSeconds(30),
                 10240,
@@ -103,7 +104,9 @@ class AgentConfigTest {
                 true,
                 1 << 20,
                 seconds(10),
-                true));
+                HttpConfig.Timeouts.NONE,
+                true,
+                false));
     assertThat(config.dns())
         .isEqualTo(
             new DnsConfig(
@@ -162,7 +165,7 @@ class AgentConfigTest {
     assertThat(config.process())
         .isEqualTo(
             new ProcessConfig(
-                Optional.of(Path.of("/tmp/consul-kv-no-such")), Optional.empty(), false));
+                Optional.of(Path.of("/tmp/consul-kv-no-such")), Optional.empty(), false, false));
   }
 
   @Test
@@ -179,7 +182,7 @@ class AgentConfigTest {
     assertThat(config.log().level()).isEqualTo(LogLevel.DEBUG);
     assertThat(config.leave()).isEqualTo(new LeaveConfig(false, true));
     assertThat(config.process())
-        .isEqualTo(new ProcessConfig(Optional.empty(), Optional.empty(), true));
+        .isEqualTo(new ProcessConfig(Optional.empty(), Optional.empty(), true, false));
   }
 
   /// These components cannot see the configuration, and have defaults for use without it.

@@ -102,11 +102,11 @@ class ConfigLoaderTest {
 
   @Test
   void warnsAboutInactiveKeysInListsOfBlocks() {
-    String watch = "watches = [{ type = \"nodes\" args = [\"true\"] token_file = \"t\" }]";
-    assertThat(files.load("x.hcl", watch).warnings())
+    String check = "checks = [{ name = \"c\" ttl = \"1s\" shell = \"/bin/sh\" }]";
+    assertThat(files.load("x.hcl", check).warnings())
         .singleElement()
         .asString()
-        .contains("watches[0].token_file", "not in effect");
+        .contains("checks[0].shell", "not in effect");
   }
 
   @Test

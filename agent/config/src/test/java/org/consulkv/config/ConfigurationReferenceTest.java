@@ -100,7 +100,8 @@ class ConfigurationReferenceTest {
     withoutEffect(
         State.IGNORED,
         "Ignored keys",
-        "The agent accepts these keys without a warning, because there is nothing to configure.");
+        "There is nothing to configure for these keys. The agent accepts them, and logs a warning\n"
+            + "unless the value describes what it does anyway.");
     withoutEffect(
         State.REMOVED,
         "Removed keys",

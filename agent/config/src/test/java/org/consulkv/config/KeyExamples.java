@@ -39,6 +39,7 @@ final class KeyExamples {
           Map.entry("default_intention_policy", "\"deny\""),
           Map.entry("data_dir", "\"/tmp/consul-kv-other\""),
           Map.entry("disable_host_node_id", "false"),
+          Map.entry("disable_kv_key_validation", "false"),
           Map.entry("dns_config.allow_stale", "false"),
           Map.entry("dns_config.enable_additional_node_meta_txt", "false"),
           Map.entry("dns_config.recursor_strategy", "\"random\""),
@@ -139,7 +140,7 @@ final class KeyExamples {
         + " }".repeat(path.replaceAll("[^.]", "").length());
   }
 
-  private static String anyValue(KeySpec spec) {
+  static String anyValue(KeySpec spec) {
     return switch (spec.kind()) {
       case BOOL -> "true";
       case INT -> "1234";

@@ -146,6 +146,7 @@ record ServerLog(
         members,
         true,
         config.raft().multiplier(),
+        config.raft().preVote(),
         reloadable::snapshots,
         logLimits(config.limits()),
         reloadable::tls,

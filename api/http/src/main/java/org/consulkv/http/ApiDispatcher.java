@@ -15,6 +15,7 @@ import org.consulkv.http.call.Headers;
 import org.consulkv.http.call.RequestOrigin;
 import org.consulkv.http.call.Route;
 import org.consulkv.http.call.Routes;
+import org.consulkv.http.kv.KeyValidation;
 import org.consulkv.http.listener.Exchange;
 import org.consulkv.http.listener.RequestHandler;
 import org.consulkv.http.listener.RequestHandlers;
@@ -79,6 +80,12 @@ public final class ApiDispatcher implements RequestHandlers {
     }
     if (config.http().unprintableCharFilter() && path.hasUnprintable()) {
       return answer(Response.of(400).bare());
+    }
+    if (config.http().validateKeys()) {
+      Optional<String> error = KeyValidation.error(path.text());
+      if (error.isPresent()) {
+        return answer(Response.text(400, error.get()));
+      }
     }
     String method = head.method().name();
     if (!path.isClean()) {

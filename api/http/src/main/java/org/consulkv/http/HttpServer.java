@@ -121,6 +121,7 @@ public final class HttpServer implements AutoCloseable {
             secure,
             config.limits().httpsHandshakeTimeout(),
             config.http().readHeaderTimeout(),
+            config.http().timeouts(),
             config.addresses().unixSockets(),
             config.limits().httpMaxConnsPerClient(),
             config.http().maxHeaderBytes(),

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -209,6 +210,10 @@ final class RunningApi implements AutoCloseable {
             0);
     server.writes().propose(new AclCommand.Create(token)).join();
     return token.secret();
+  }
+
+  SocketAddress address() {
+    return http.addresses().getFirst();
   }
 
   RawClient client() throws IOException {

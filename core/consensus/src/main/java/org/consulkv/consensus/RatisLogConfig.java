@@ -22,6 +22,7 @@ import org.consulkv.rpc.RpcTls;
 /// @param fsync false acknowledges entries before they are on the disk: a crash of the machine then
 ///   loses acknowledged commands
 /// @param raftMultiplier `performance.raft_multiplier`, 1 to 10; scales the election timeout
+/// @param preVote whether this server asks if it could win before it starts an election
 /// @param snapshots current settings, read again for every check
 /// @param tls encryption between servers, read again for every connection; empty for none
 /// @param rpc limits of incoming connections
@@ -33,6 +34,7 @@ public record RatisLogConfig(
     List<Peer> initialMembers,
     boolean fsync,
     int raftMultiplier,
+    boolean preVote,
     Supplier<Snapshots> snapshots,
     LogLimits limits,
     Supplier<Optional<RpcTls>> tls,

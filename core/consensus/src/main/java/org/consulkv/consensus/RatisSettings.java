@@ -82,6 +82,7 @@ final class RatisSettings {
     int min = electionMillis(config.raftMultiplier());
     Rpc.setTimeoutMin(properties, millis(min));
     Rpc.setTimeoutMax(properties, millis(2 * min));
+    RaftServerConfigKeys.LeaderElection.setPreVote(properties, config.preVote());
     // A sole voter need not wait for a leader.
     Rpc.setFirstElectionTimeoutMin(properties, millis(soleVoter ? 5 : min));
     Rpc.setFirstElectionTimeoutMax(properties, millis(soleVoter ? 10 : 2 * min));

@@ -111,6 +111,7 @@ final class FaultyGroup implements AutoCloseable {
             ids.stream().map(member -> peer(member, true)).toList(),
             true,
             1,
+            true,
             () -> SHORT_LOGS,
             LogLimits.DEFAULT,
             Optional::empty,

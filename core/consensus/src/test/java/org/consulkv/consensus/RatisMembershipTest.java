@@ -127,6 +127,7 @@ class RatisMembershipTest {
                 config.initialMembers(),
                 config.fsync(),
                 config.raftMultiplier(),
+                true,
                 config.snapshots(),
                 config.limits(),
                 config.tls(),

@@ -37,6 +37,8 @@ final class Http2RequestStream extends ChannelDuplexHandler implements ExchangeC
   private final RequestHandlers application;
   private final StreamAdmission admission;
   private final UnsentOutput unsent;
+  private final ChannelTimeout readTimeout;
+  private final ChannelTimeout writeTimeout;
   private @Nullable ClientExchange exchange;
 
   private StreamAdmission.@Nullable Ticket ticket;
@@ -61,6 +63,8 @@ final class Http2RequestStream extends ChannelDuplexHandler implements ExchangeC
     this.application = application;
     this.admission = admission;
     unsent = new UnsentOutput(channel);
+    readTimeout = new ChannelTimeout(channel, connection.listener().timeouts().read());
+    writeTimeout = new ChannelTimeout(channel, connection.listener().timeouts().write());
   }
 
   @Override
@@ -106,6 +110,8 @@ final class Http2RequestStream extends ChannelDuplexHandler implements ExchangeC
   }
 
   private ClientExchange open(Http2Headers block) {
+    readTimeout.start();
+    writeTimeout.start();
     int headBytes = Http2Messages.size(block);
     MemoryBudget.Transfer memory = null;
     if (headBytes > MemoryBudget.SMALL_BYTES) {
@@ -146,6 +152,7 @@ final class Http2RequestStream extends ChannelDuplexHandler implements ExchangeC
   /// Calls the handler as soon as the stream is admitted and enough of the body has arrived.
   private void proceed(ClientExchange current) {
     if (requestEnded) {
+      readTimeout.cancel();
       current.endBody();
     } else if (current.exceedsDiscardLimit()) {
       current.markReceived();
@@ -275,6 +282,8 @@ final class Http2RequestStream extends ChannelDuplexHandler implements ExchangeC
 
   @Override
   public void channelInactive(ChannelHandlerContext context) {
+    readTimeout.cancel();
+    writeTimeout.cancel();
     connection.remove(this, channel.stream().id());
     unsent.update();
     ClientExchange current = exchange;

@@ -46,6 +46,7 @@ final class Http2ServerConnection extends ChannelInboundHandlerAdapter {
   private final Channel channel;
   private final Http2FrameCodec codec;
   private final UnsentOutput unsent;
+  private final ChannelTimeout idleTimeout;
   private final Set<Http2RequestStream> streams = new HashSet<>();
   private boolean sentGoAway;
 
@@ -54,6 +55,12 @@ final class Http2ServerConnection extends ChannelInboundHandlerAdapter {
     this.channel = channel;
     codec = new CodecBuilder(maxHeaderBytes).build();
     unsent = new UnsentOutput(channel);
+    idleTimeout =
+        new ChannelTimeout(
+            channel,
+            listener.timeouts().idle(),
+            () -> channel.pipeline().fireUserEventTriggered(HttpListener.Event.STOP));
+    idleTimeout.start();
   }
 
   /// Appends the handlers of HTTP/2 to the channel's pipeline.
@@ -72,6 +79,7 @@ final class Http2ServerConnection extends ChannelInboundHandlerAdapter {
             child.config().setWriteBufferWaterMark(STREAM_BUFFER);
             var stream = new Http2RequestStream(connection, child, application, admission);
             connection.streams.add(stream);
+            connection.idleTimeout.cancel();
             child.pipeline().addLast(stream);
           }
         };
@@ -154,6 +162,9 @@ final class Http2ServerConnection extends ChannelInboundHandlerAdapter {
   /// codec would keep until the client has read the reset.
   void remove(Http2RequestStream closed, int streamId) {
     streams.remove(closed);
+    if (streams.isEmpty()) {
+      idleTimeout.start();
+    }
     Http2Stream stream = codec.connection().stream(streamId);
     if (stream != null && channel.isActive()) {
       ChannelHandlerContext context = channel.pipeline().context(codec);
@@ -198,6 +209,7 @@ final class Http2ServerConnection extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelInactive(ChannelHandlerContext context) {
+    idleTimeout.cancel();
     listener.remove(channel);
     unsent.update();
   }

@@ -1,5 +1,6 @@
 package org.consulkv.http.listener;
 
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -23,6 +24,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Excha
   private final TimeSlice slice;
   private final UnsentOutput unsent;
   private final RequestDecoder decoder;
+  private final ChannelTimeout readTimeout;
+  private final ChannelTimeout writeTimeout;
+  private final ChannelTimeout idleTimeout;
 
   /// The request that is being answered, or is next.
   private @Nullable ClientExchange current;
@@ -50,6 +54,21 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Excha
     slice = new TimeSlice(channel, this::resume);
     unsent = new UnsentOutput(channel);
     decoder = new RequestDecoder(decoding, this, listener.headerTimeout());
+    readTimeout = new ChannelTimeout(channel, listener.timeouts().read());
+    writeTimeout = new ChannelTimeout(channel, listener.timeouts().write());
+    idleTimeout = new ChannelTimeout(channel, listener.timeouts().idle());
+  }
+
+  @Override
+  public void handlerAdded(ChannelHandlerContext context) {
+    idleTimeout.start();
+  }
+
+  @Override
+  public void handlerRemoved(ChannelHandlerContext context) {
+    readTimeout.cancel();
+    writeTimeout.cancel();
+    idleTimeout.cancel();
   }
 
   @Override
@@ -126,6 +145,11 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Excha
 
   /// Called when a request becomes the current one.
   private void beginTurn(ClientExchange exchange) {
+    idleTimeout.cancel();
+    writeTimeout.start();
+    if (exchange == reading) {
+      readTimeout.start();
+    }
     if (exchange.handler() instanceof ProtocolError) {
       exchange.markReceived();
     } else if (exchange.refusesBody()) {
@@ -151,6 +175,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Excha
     exchange.receive(content.content());
     if (content instanceof LastHttpContent) {
       reading = null;
+      readTimeout.cancel();
       exchange.endBody();
       handleRequests();
     } else if (exchange == current && exchange.exceedsDiscardLimit()) {
@@ -290,10 +315,20 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Excha
       closeGracefully();
       return;
     }
+    if (writeTimeout.isEnabled() || idleTimeout.isEnabled()) {
+      channel.write(Unpooled.EMPTY_BUFFER).addListener(_ -> responseSent());
+    }
     control.flush();
     if (!queue.isEmpty()) {
       current = queue.remove();
       beginTurn(current);
+    }
+  }
+
+  private void responseSent() {
+    if (current == null) {
+      writeTimeout.cancel();
+      idleTimeout.start();
     }
   }
 

@@ -31,6 +31,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.consulkv.config.HttpConfig;
 import org.consulkv.config.ListenAddress;
 import org.consulkv.ports.ConnectionsByAddress;
 import org.consulkv.ports.MemoryBudget;
@@ -289,6 +290,10 @@ public final class HttpListener implements AutoCloseable {
                       + " the slowest");
           ChannelWrites.close(channel);
         });
+  }
+
+  HttpConfig.Timeouts timeouts() {
+    return config.timeouts();
   }
 
   Duration headerTimeout() {

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.consulkv.config.AddressConfig.UnixSocketConfig;
+import org.consulkv.config.HttpConfig;
 import org.consulkv.config.ListenAddress;
 import org.consulkv.ports.MemoryBudget;
 
@@ -24,6 +25,7 @@ public record ListenerConfig(
     List<ListenAddress> tlsAddresses,
     Duration handshakeTimeout,
     Duration headerTimeout,
+    HttpConfig.Timeouts timeouts,
     UnixSocketConfig unixSockets,
     int maxConnectionsPerClient,
     int maxHeaderBytes,

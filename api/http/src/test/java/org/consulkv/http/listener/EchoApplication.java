@@ -7,6 +7,7 @@ import java.net.SocketAddress;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import org.consulkv.config.HttpConfig;
 
 /// Responds with the method, target and body of each request. Requests below `/park` are answered
 /// later.
@@ -33,6 +34,7 @@ final class EchoApplication implements RequestHandlers {
         List.of(),
         java.time.Duration.ofSeconds(5),
         java.time.Duration.ofMinutes(1),
+        HttpConfig.Timeouts.NONE,
         org.consulkv.config.AddressConfig.UnixSocketConfig.DEFAULT,
         maxConnections,
         headerBytes,

@@ -23,6 +23,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.zip.GZIPInputStream;
 import org.consulkv.config.AddressConfig;
+import org.consulkv.config.HttpConfig;
 import org.consulkv.http.listener.RawHttp2Client.Stream;
 import org.consulkv.ports.HeapShare;
 import org.consulkv.ports.MemoryBudget;
@@ -55,6 +56,7 @@ class Http2ServerConnectionTest {
             List.of(),
             Duration.ofSeconds(5),
             headerTimeout,
+            HttpConfig.Timeouts.NONE,
             AddressConfig.UnixSocketConfig.DEFAULT,
             CONNECTIONS,
             100_000,

@@ -241,6 +241,7 @@ class HttpListenerTest {
         tlsAddresses,
         tcp.handshakeTimeout(),
         tcp.headerTimeout(),
+        tcp.timeouts(),
         tcp.unixSockets(),
         tcp.maxConnectionsPerClient(),
         tcp.maxHeaderBytes(),

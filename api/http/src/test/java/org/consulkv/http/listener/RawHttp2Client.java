@@ -186,7 +186,7 @@ public final class RawHttp2Client implements AutoCloseable {
     }
   }
 
-  long awaitGoAway() throws IOException {
+  public long awaitGoAway() throws IOException {
     readUntil(() -> goAwayCode >= 0);
     return goAwayCode;
   }

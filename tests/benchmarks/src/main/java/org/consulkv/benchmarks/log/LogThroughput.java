@@ -108,6 +108,7 @@ public final class LogThroughput {
         members,
         true,
         5,
+        true,
         () -> RatisLogConfig.Snapshots.DEFAULT,
         limits,
         Optional::empty,

@@ -1,0 +1,122 @@
+package org.consulkv.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.consulkv.base.config.KeySchema;
+import org.consulkv.base.config.KeySpec;
+import org.consulkv.base.config.KeySpec.Kind;
+import org.consulkv.base.config.KeySpec.State;
+import org.consulkv.config.ConfigInput.FlagValue;
+import org.consulkv.config.ConfigLoader.LoadedConfig;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// No key is silently without effect. [KeySchemaTest] checks that each active key changes the
+/// configuration; this class checks all others.
+class KeyEffectTest {
+  @TempDir Path folder;
+
+  @TestFactory
+  Stream<DynamicTest> everyKeyWithoutEffectIsNamedInAWarningOrAnError() {
+    return KeyDescription.all().stream()
+        .filter(key -> key.state() != State.ACTIVE && key.spec().kind() != Kind.BLOCK)
+        .filter(key -> key.list() == null || key.list().state() == State.ACTIVE)
+        .map(key ->
+            DynamicTest.dynamicTest(
+                key.path(),
+                () ->
+                    assertThat(messages(key).replace("[0]", ""))
+                        .containsPattern("(^|')" + Pattern.quote(key.path()) + "[' ]")));
+  }
+
+  private String messages(KeyDescription key) {
+    String text = KeyExamples.entry(key.path(), request(key.spec()));
+    try {
+      return String.join("\n", load(text).warnings());
+    } catch (ConfigException e) {
+      return String.valueOf(e.getMessage());
+    }
+  }
+
+  private LoadedConfig load(String text) {
+    return new ConfigFiles(folder)
+        .load(
+            "x.hcl",
+            text.replaceFirst("^service \\{", "service { name = \"web\"")
+                .replaceFirst("^check \\{", "check { name = \"c\" ttl = \"1s\""));
+  }
+
+  /// Returns a value that asks for something.
+  private static String request(KeySpec spec) {
+    return switch (spec.name()) {
+      case "raft_protocol" -> "2";
+      case "acl_default_policy", "acl_down_policy" -> "\"allow\"";
+      default ->
+          switch (spec.kind()) {
+            case BOOL -> "" + !Boolean.parseBoolean(spec.defaultValue(false, false));
+            case ANY -> "{ enabled = true }";
+            default -> KeyExamples.anyValue(spec);
+          };
+    };
+  }
+
+  @TestFactory
+  Stream<DynamicTest> everyFlagOfTheAgentSetsItsKey() {
+    return KeySchema.CONSUL.flags().values().stream()
+        .filter(flag -> flag.path() != null)
+        .map(flag ->
+            DynamicTest.dynamicTest(
+                flag.name(),
+                () -> {
+                  String value = flag.spec().kind() == Kind.DURATION ? "1s" : "1";
+                  var given = List.of(new FlagValue(flag.name(), value));
+                  assertThat(ConfigFlags.settings(KeySchema.CONSUL, given).all())
+                      .containsOnlyKeys(flag.path());
+                }));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "disable_update_check = true",
+        "disable_remote_exec = true",
+        "raft_protocol = 3",
+        "peering { enabled = false }"
+      })
+  void acceptsValuesThatDescribeTheAgentWithoutAWarning(String text) {
+    assertThat(load(text).warnings()).isEmpty();
+  }
+
+  @Test
+  void warnsAboutScriptChecksThatEveryCallerMayRegister() {
+    assertThat(load("enable_script_checks = true").warnings()).hasSize(1);
+    assertThat(load("enable_script_checks = true acl { enabled = true }").warnings()).isEmpty();
+  }
+
+  @Test
+  void acceptsTheConfigurationOfATestHarness() {
+    String json =
+        """
+        {"node_name": "node-1", "node_id": "07e9cb75-0de7-44db-92a9-67e2bfe5ab59", "version": "1.22.0",
+         "performance": {"raft_multiplier": 1}, "bootstrap": true, "server": true, "segments": null,
+         "disable_update_check": true, "log_level": "debug", "bind_addr": "127.0.0.1", "addresses": {},
+         "ports": {"dns": 1, "http": 2, "https": 3, "serf_lan": 4, "serf_wan": 5, "server": 6, "grpc": 7,
+                   "grpc_tls": 8},
+         "acl": {"tokens": {}}, "peering": {"enabled": true}, "connect": {"enabled": true,
+         "ca_config": {"cluster_id": "11111111-2222-3333-4444-555555555555"}},
+         "raft_prevote_disabled": true, "disable_kv_key_validation": true,
+         "http_config": {"read_timeout": "15m", "write_timeout": "15m", "idle_timeout": "2m"}}
+        """;
+    LoadedConfig loaded = new ConfigFiles(folder).load("x.json", json);
+    assertThat(loaded.config().raft().preVote()).isFalse();
+    assertThat(loaded.warnings()).anyMatch(warning -> warning.contains("'version'"));
+  }
+}
