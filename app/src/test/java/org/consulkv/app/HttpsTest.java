@@ -7,6 +7,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientConfig;
 import org.consulkv.cli.client.ClientError;
@@ -96,8 +98,9 @@ class HttpsTest {
     Identity upper = root.issue("upper", Identity.CA);
     Identity lower = upper.issue("lower", Identity.CA);
     String chain = upper.certificatePem() + lower.certificatePem();
-    Identity server = lower.issue("server", Identity.names("server.eu_west.consul"));
-    Identity user = lower.issue("user", Identity.NETSCAPE_SERVER, Identity.CLIENT_AUTH);
+    Identity server = lower.issue("server", Identity.names("server.dc1.consul"));
+    KeyPair edwards = KeyPairGenerator.getInstance("Ed25519").generateKeyPair();
+    Identity user = lower.issue("user", edwards, Identity.NETSCAPE_SERVER, Identity.CLIENT_AUTH);
     String both = server.keyPem() + server.certificatePem() + chain;
     Files.writeString(folder.resolve("server.pem"), both);
     Files.writeString(folder.resolve("server-key.pem"), both);
@@ -118,7 +121,7 @@ class HttpsTest {
               "",
               file("user.pem"),
               file("user.pem"),
-              "server.eu_west.consul",
+              "server.dc1.consul",
               "",
               "",
               "",
@@ -127,6 +130,33 @@ class HttpsTest {
       Client plain = new Client(ClientConfig.of(address));
       assertThatThrownBy(() -> plain.put("/v1/kv/a").body(new byte[200_000]).sendOk())
           .hasMessageContaining("400 (Client sent an HTTP request to an HTTPS server.");
+    }
+  }
+
+  @Test
+  void servesANameWithAnUnderscoreAndExplainsPlainHttp() throws Exception {
+    new TestCertificateAuthority(folder).certify("server", "server.eu_west.consul");
+    try (TestAgent one = new TestAgent(settings(""))) {
+      String address = "127.0.0.1:" + one.securePort;
+      var config =
+          new ClientConfig(
+              address,
+              "",
+              "",
+              true,
+              true,
+              file("ca.pem"),
+              "",
+              "",
+              "",
+              "server.eu_west.consul",
+              "",
+              "",
+              "",
+              false);
+      assertThat(new Client(config).get("/v1/status/leader").sendOk().text()).contains("127.0.0.1");
+      assertThatThrownBy(() -> new Client(ClientConfig.of(address)).get("/v1/kv/a").sendOk())
+          .hasMessageContaining("HTTP request to an HTTPS server");
     }
   }
 

@@ -51,8 +51,12 @@ final class Certificates {
   }
 
   /// BoringSSL is faster (ADR 0260). The JDK supports more kinds of keys and more cipher suites.
+  /// BoringSSL refuses client certificates with keys of the types P-521 and Ed25519.
   private static SslProvider provider(String keyAlgorithm, TlsConfig config) {
-    boolean usual = List.of("EC", "RSA").contains(keyAlgorithm) && config.cipherSuites().isEmpty();
+    boolean usual =
+        List.of("EC", "RSA").contains(keyAlgorithm)
+            && config.cipherSuites().isEmpty()
+            && !config.verifyIncoming();
     return usual && OpenSsl.isAvailable() ? SslProvider.OPENSSL : SslProvider.JDK;
   }
 

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import org.consulkv.base.text.AddressFormat;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,9 +55,13 @@ public final class HandshakeFailures {
 
   private void log(@Nullable SocketAddress peer, String reason, boolean notable) {
     String host = peer instanceof InetSocketAddress inet ? inet.getHostString() : "";
+    Object address =
+        peer instanceof InetSocketAddress inet
+            ? AddressFormat.hostPort(host, inet.getPort())
+            : peer;
     LOG.atLevel(notable && mayWarn(host, reason) ? Level.WARN : Level.DEBUG)
         .addKeyValue("connection", connection)
-        .addKeyValue("address", peer)
+        .addKeyValue("address", address)
         .addKeyValue("error", reason)
         .log("TLS handshake failed");
   }

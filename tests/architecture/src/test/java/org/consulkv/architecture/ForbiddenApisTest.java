@@ -58,6 +58,15 @@ class ForbiddenApisTest {
     assertThat(violations(modules, "processes.txt")).isEmpty();
   }
 
+  @Test
+  void certificatesAreVerifiedInOnePlaceOnly() throws Exception {
+    List<Path> modules =
+        Stream.of("rpc", "server", "checks", "node", "http", "cli", "app")
+            .map(Repository::module)
+            .toList();
+    assertThat(violations(modules, "tls.txt")).isEmpty();
+  }
+
   /// Lookups and ACL rules must agree on which spellings are one name.
   @Test
   void modulesThatHandleNamesDoNotUseTheCaseTablesOfTheJdk() throws Exception {

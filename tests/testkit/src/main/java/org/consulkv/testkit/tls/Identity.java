@@ -52,16 +52,21 @@ public record Identity(KeyPair keys, X509Certificate certificate) {
   }
 
   public Identity issue(String name, Extension... extensions) {
-    return issue(name, newKeys(), FAR_FUTURE, extensions);
+    return issue(name, newKeys(), extensions);
+  }
+
+  /// Issues a certificate for a given key.
+  public Identity issue(String name, KeyPair subject, Extension... extensions) {
+    return issueUntil(name, subject, FAR_FUTURE, extensions);
   }
 
   /// Issues an expired certificate for the subject and key of another one.
   public Identity issueExpired(Identity subject, Extension... extensions) {
     String name = subject.certificate.getSubjectX500Principal().getName().substring("CN=".length());
-    return issue(name, subject.keys, "20010101000000Z", extensions);
+    return issueUntil(name, subject.keys, "20010101000000Z", extensions);
   }
 
-  private Identity issue(String name, KeyPair subject, String until, Extension... extensions) {
+  private Identity issueUntil(String name, KeyPair subject, String until, Extension... extensions) {
     return sign(name, subject, certificate.getSubjectX500Principal(), keys, until, extensions);
   }
 
