@@ -116,6 +116,7 @@ public final class CatalogJson {
           .field("AliasNode")
           .field("AliasService")
           .field("TTL", "ttlNanos", NANOS.as(Duration::ofNanos, Duration::toNanos))
+          .field("SessionName", AFTER_CONSUL_1_10)
           .changeAll(_ -> OMIT_EMPTY)
           .accepts("IntervalDuration", "TimeoutDuration", "DeregisterCriticalServiceAfterDuration");
 

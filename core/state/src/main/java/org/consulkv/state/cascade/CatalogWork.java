@@ -24,6 +24,8 @@ final class CatalogWork {
   /// By node, then by check. No command on the catalog creates sessions.
   private final Map<FoldedName, Map<FoldedName, List<Session>>> dependents = new HashMap<>();
 
+  private final Set<List<FoldedName>> endedNames = new HashSet<>();
+
   private long copiedBytes;
 
   static CatalogWork of(Transaction txn) {
@@ -33,6 +35,11 @@ final class CatalogWork {
   /// Returns true at the first call for a node.
   boolean marksServicesOn(String node) {
     return markedNodes.add(FoldedName.of(node));
+  }
+
+  /// Returns true at the first call for a name of sessions on a node.
+  boolean endsChecksOf(Session session) {
+    return endedNames.add(List.of(FoldedName.of(session.node()), FoldedName.of(session.name())));
   }
 
   /// Returns the sessions that depend on a check, once. Some may have ended already.

@@ -14,7 +14,6 @@ import org.consulkv.state.catalog.Service;
 import org.consulkv.state.catalog.StatusHistory;
 import org.consulkv.state.radix.WatchSet;
 import org.consulkv.state.session.Session;
-import org.consulkv.state.session.SessionTable;
 import org.jspecify.annotations.Nullable;
 
 /// Applies changes to checks and invalidates the sessions that depend on them.
@@ -74,8 +73,33 @@ final class CheckApply {
     return txn.first(CheckHistory.ID, new NodeScopedId(check.node(), check.id()));
   }
 
+  /// The checks whose status follows a session.
+  static List<Check> following(Transaction txn, Session session) {
+    return session.name().isEmpty()
+        ? List.of()
+        : txn.all(
+                CatalogTables.CHECK_SESSION,
+                new NodeScopedId(session.node(), session.name()),
+                WatchSet.NONE)
+            .toList();
+  }
+
+  /// Sets the result of a stored check. The caller invalidates the sessions that depend on it.
+  static void report(Transaction txn, Check old, String status, String output) {
+    Check check = old.withResult(status, output);
+    if (!check.equals(old)) {
+      txn.put(CatalogTables.CHECKS, check.withIndexes(old.createIndex(), txn.index()));
+      markChanged(txn, check);
+      recordStatus(txn, old, check);
+    }
+  }
+
   /// Removes a check and invalidates the sessions that depend on it.
-  static void remove(Transaction txn, Check check) {
+  static void remove(Transaction txn, Check listed) {
+    // The end of a session may have changed the check since it was listed.
+    Check check =
+        txn.first(CatalogTables.CHECK_ID, new NodeScopedId(listed.node(), listed.id()))
+            .orElseThrow();
     txn.remove(CatalogTables.CHECKS, check);
     historyOf(txn, check).ifPresent(row -> txn.remove(CheckHistory.TABLE, row));
     markChanged(txn, check);
@@ -102,9 +126,7 @@ final class CheckApply {
 
   private static void invalidateSessions(Transaction txn, Check check) {
     for (Session session : CatalogWork.of(txn).takeDependents(txn, check)) {
-      if (txn.first(SessionTable.ID, session.id()).isPresent()) {
-        SessionApply.invalidate(txn, session);
-      }
+      SessionApply.invalidate(txn, session);
     }
   }
 }

@@ -1,6 +1,10 @@
 package org.consulkv.state.cascade;
 
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
 import java.util.Optional;
+import org.consulkv.base.text.FoldedName;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.Transaction;
 import org.consulkv.state.catalog.CatalogTables;
@@ -29,11 +33,25 @@ public final class SessionApply {
     };
   }
 
-  /// Removes a session and everything that it holds: locks and prepared queries.
-  public static void invalidate(Transaction txn, Session session) {
-    txn.remove(SessionTable.TABLE, session);
-    KvApply.releaseLocks(txn, session);
-    QueryApply.removeQueriesOf(txn, session);
+  /// Removes a session and everything that it holds: locks and prepared queries. The checks that
+  /// follow it become critical, which ends the sessions that depend on them. Such a chain can be
+  /// long, so this is a loop and no recursion. A session that has ended already is skipped.
+  public static void invalidate(Transaction txn, Session first) {
+    Deque<Session> ending = new ArrayDeque<>(List.of(first));
+    for (Session session = ending.poll(); session != null; session = ending.poll()) {
+      if (txn.first(SessionTable.ID, session.id()).isEmpty()) {
+        continue;
+      }
+      txn.remove(SessionTable.TABLE, session);
+      KvApply.releaseLocks(txn, session);
+      QueryApply.removeQueriesOf(txn, session);
+      if (CatalogWork.of(txn).endsChecksOf(session)) {
+        for (Check check : CheckApply.following(txn, session)) {
+          CheckApply.report(txn, check, Check.CRITICAL, "The session has ended");
+          ending.addAll(CatalogWork.of(txn).takeDependents(txn, check));
+        }
+      }
+    }
   }
 
   private static Outcome create(Transaction txn, Session session) {
@@ -46,11 +64,20 @@ public final class SessionApply {
       if (check.isEmpty()) {
         return new Outcome.Failed("Missing check '" + id + "' registration");
       }
-      if (check.get().status().equals(Check.CRITICAL)) {
+      boolean followsIt =
+          check
+              .get()
+              .sessionName()
+              .filter(name -> FoldedName.same(name, session.name()))
+              .isPresent();
+      if (check.get().status().equals(Check.CRITICAL) && !followsIt) {
         return new Outcome.Failed("Check '" + id + "' is in critical state");
       }
     }
     txn.put(SessionTable.TABLE, session.createdAt(txn.index()));
+    for (Check check : CheckApply.following(txn, session)) {
+      CheckApply.report(txn, check, Check.PASSING, "The session is alive");
+    }
     return new SessionOutcome.Created(session.id());
   }
 }

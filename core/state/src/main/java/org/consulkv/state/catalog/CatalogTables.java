@@ -68,6 +68,13 @@ public final class CatalogTables {
   public static final Index<Check, String> CHECK_STATUS =
       Index.shared("status", Check::status, Index::nameKey);
 
+  /// The checks that follow a session, by their node and the session's name.
+  public static final Index<Check, NodeScopedId> CHECK_SESSION =
+      Index.sparse(
+          "session",
+          check -> check.sessionName().map(name -> new NodeScopedId(check.node(), name)),
+          at -> Index.nameKey(at.node(), at.id()));
+
   public static final Table<Check> CHECKS =
       Table.of(
           7,
@@ -76,7 +83,8 @@ public final class CatalogTables {
           CHECK_ID,
           CHECK_SERVICE,
           CHECK_NODE_SERVICE,
-          CHECK_STATUS);
+          CHECK_STATUS,
+          CHECK_SESSION);
 
   /// Name of the row with the index at which any service last lost its last instance.
   public static final String LAST_INSTANCE_REMOVED = "";

@@ -3,6 +3,7 @@ package org.consulkv.state.catalog;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.consulkv.state.ImmutableCopies;
 import org.jspecify.annotations.Nullable;
 
@@ -49,6 +50,7 @@ public record Check(
   /// How the check is run, for external monitors. Servers only store it.
   ///
   /// @param header null if not given
+  /// @param sessionName for the type `session`, the name of the session that the check follows
   public record Definition(
       String http,
       String tlsServerName,
@@ -74,7 +76,8 @@ public record Check(
       String osService,
       String aliasNode,
       String aliasService,
-      long ttlNanos) {
+      long ttlNanos,
+      String sessionName) {
     public static final Definition NONE = deregisteringAfter(0);
 
     public Definition {
@@ -86,7 +89,7 @@ public record Check(
     public static Definition deregisteringAfter(long nanos) {
       return new Definition(
           "", "", false, null, "", "", "", 0, 0, nanos, "", false, false, "", false, 0, List.of(),
-          "", "", "", false, "", "", "", 0);
+          "", "", "", false, "", "", "", 0, "");
     }
   }
 
@@ -100,6 +103,13 @@ public record Check(
   public static Check of(String node, String id, String name, String status) {
     return new Check(
         node, id, name, status, "", "", "", "", null, "", "", "", 0, Definition.NONE, 0, 0);
+  }
+
+  /// The name of the sessions on its node that determine the status; empty for other checks.
+  public Optional<String> sessionName() {
+    return type.equals("session") && !definition.sessionName().isEmpty()
+        ? Optional.of(definition.sessionName())
+        : Optional.empty();
   }
 
   public Check ofType(String newType) {

@@ -254,7 +254,8 @@ public final class CommandGen {
         text(gen),
         text(gen),
         text(gen),
-        gen.below(9));
+        gen.below(9),
+        text(gen));
   }
 
   private static Optional<Map<String, String>> map(Gen gen) {
