@@ -9,15 +9,33 @@ import java.util.Map;
 /// @param name the name of the service
 /// @param id unique among the services of an agent
 /// @param host its address; empty in a registration to use that of the agent's node
-/// @param port its port
+/// @param port its port, or the default one of `ports`
 /// @param tags labels by which callers can select instances
 /// @param meta further information for callers
+/// @param ports its ports by name; empty if it has only one
+/// @param region the region in which it runs; may be empty
+/// @param zone its zone in the region; may be empty
 public record ServiceInstance(
-    String name, String id, String host, int port, List<String> tags, Map<String, String> meta) {
-  /// Copies the tags and the metadata.
+    String name,
+    String id,
+    String host,
+    int port,
+    List<String> tags,
+    Map<String, String> meta,
+    Map<String, Integer> ports,
+    String region,
+    String zone) {
+  /// Copies the tags, the metadata and the ports.
   public ServiceInstance {
     tags = List.copyOf(tags);
     meta = Map.copyOf(meta);
+    ports = Map.copyOf(ports);
+  }
+
+  /// Creates an instance without named ports and without a locality.
+  public ServiceInstance(
+      String name, String id, String host, int port, List<String> tags, Map<String, String> meta) {
+    this(name, id, host, port, tags, meta, Map.of(), "", "");
   }
 
   /// Returns an instance whose id consists of its name, host and port.
@@ -28,12 +46,22 @@ public record ServiceInstance(
 
   /// Returns a copy with these tags.
   public ServiceInstance withTags(String... tags) {
-    return new ServiceInstance(name, id, host, port, List.of(tags), meta);
+    return new ServiceInstance(name, id, host, port, List.of(tags), meta, ports, region, zone);
   }
 
   /// Returns a copy with this metadata.
   public ServiceInstance withMeta(Map<String, String> meta) {
-    return new ServiceInstance(name, id, host, port, tags, meta);
+    return new ServiceInstance(name, id, host, port, tags, meta, ports, region, zone);
+  }
+
+  /// Returns a copy with these named ports. To register it, one of them must equal [#port].
+  public ServiceInstance withPorts(Map<String, Integer> ports) {
+    return new ServiceInstance(name, id, host, port, tags, meta, ports, region, zone);
+  }
+
+  /// Returns a copy with this locality.
+  public ServiceInstance withLocality(String region, String zone) {
+    return new ServiceInstance(name, id, host, port, tags, meta, ports, region, zone);
   }
 
   /// Returns an address such as `http://10.0.0.1:8080/`.

@@ -1,8 +1,11 @@
 package org.consulkv.client;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -90,22 +93,41 @@ public final class Services {
             "DeregisterCriticalServiceAfter",
             "10m");
     Map<String, Object> service =
-        Map.of(
-            "ID",
-            instance.id(),
-            "Name",
-            instance.name(),
-            "Address",
-            instance.host(),
-            "Port",
-            instance.port(),
-            "Tags",
-            instance.tags(),
-            "Meta",
-            instance.meta(),
-            "Check",
-            check);
+        new HashMap<>(
+            Map.of(
+                "ID",
+                instance.id(),
+                "Name",
+                instance.name(),
+                "Address",
+                instance.host(),
+                "Tags",
+                instance.tags(),
+                "Meta",
+                instance.meta(),
+                "Check",
+                check));
+    // Older releases of Consul refuse Ports and Locality, even if they are empty.
+    if (instance.ports().isEmpty()) {
+      service.put("Port", instance.port());
+    } else {
+      service.put("Ports", namedPorts(instance));
+    }
+    if (!instance.region().isEmpty() || !instance.zone().isEmpty()) {
+      service.put("Locality", Map.of("Region", instance.region(), "Zone", instance.zone()));
+    }
     transport.put("/v1/agent/service/register", Json.write(service)).requireOk();
+  }
+
+  private static List<Map<String, Object>> namedPorts(ServiceInstance instance) {
+    List<Map<String, Object>> ports = new ArrayList<>();
+    boolean hasDefault = false;
+    for (Map.Entry<String, Integer> port : new TreeMap<>(instance.ports()).entrySet()) {
+      boolean isDefault = !hasDefault && port.getValue() == instance.port();
+      hasDefault |= isDefault;
+      ports.add(Map.of("Name", port.getKey(), "Port", port.getValue(), "Default", isDefault));
+    }
+    return ports;
   }
 
   private static String status(BooleanSupplier healthy) {
@@ -126,12 +148,19 @@ public final class Services {
   private static ServiceInstance instance(Json health) {
     Json service = health.get("Service");
     String host = service.get("Address").text();
+    Map<String, Integer> ports = new HashMap<>();
+    for (Json port : service.get("Ports").list(each -> each)) {
+      ports.put(port.get("Name").text(), (int) port.get("Port").number());
+    }
     return new ServiceInstance(
         service.get("Service").text(),
         service.get("ID").text(),
         host.isEmpty() ? health.get("Node").get("Address").text() : host,
         (int) service.get("Port").number(),
         service.get("Tags").list(Json::text),
-        service.get("Meta").strings());
+        service.get("Meta").strings(),
+        ports,
+        service.get("Locality").get("Region").text(),
+        service.get("Locality").get("Zone").text());
   }
 }

@@ -42,6 +42,13 @@ class ServicesTest {
   }
 
   @Test
+  void registersNamedPortsAndALocality(ConsulClient client) {
+    ServiceInstance instance = TWO.withPorts(Map.of("http", 2, "grpc", 3)).withLocality("eu", "a");
+    client.services().register(instance);
+    Await.until(() -> client.services().healthy("web").contains(instance));
+  }
+
+  @Test
   void heartbeatsReportHealthAndRestoreALostRegistration(ConsulClient client) {
     AtomicBoolean healthy = new AtomicBoolean();
     client.services().register(TWO, SHORT_TTL, healthy::get);

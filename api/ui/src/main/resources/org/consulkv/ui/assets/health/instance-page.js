@@ -39,6 +39,13 @@ export function instancePage(view, row, all) {
       ${facts({
         Node: html`<a href=${link("nodes", Node.Node)}>${Node.Node}</a>`,
         Address: html`<code>${address}</code> ${copyButton("address", address)}`,
+        Ports: Service.Ports
+          ? tags(
+              Service.Ports.map(({ Name, Port }) => `${Name}: ${Port}`),
+              Infinity,
+            )
+          : "",
+        Locality: locality(Service.Locality ?? Node.Locality),
         Kind: Service.Kind,
         Tags: Service.Tags?.length ? tags(Service.Tags, Infinity) : "",
         Metadata: metadata(Service.Meta),
@@ -52,6 +59,9 @@ export function instancePage(view, row, all) {
     )}
   `;
 }
+
+/** @param {import("./types.js").Locality} [place] */
+export const locality = (place) => [place?.Region, place?.Zone].filter(Boolean).join(", ");
 
 /** @param {import("./types.js").Meta} meta */
 export function metadata(meta) {

@@ -11,7 +11,7 @@ import { checkCards } from "./check-cards.js";
 import { checkList, isMaintenance } from "./checks.js";
 import { conditionBadge } from "./conditions.js";
 import { ANY_SERVER, worstOf } from "./health.js";
-import { metadata } from "./instance-page.js";
+import { locality, metadata } from "./instance-page.js";
 import { ADDRESS_COLUMN, INSTANCE_COLUMNS, countsOf, placeIn, searchTexts, withSidecars } from "./instances.js";
 import { maintenanceButton, maintenanceNotice } from "./maintenance.js";
 import "./node-sessions.js";
@@ -67,6 +67,7 @@ export default class NodePage extends View {
       <div class="card stack">
         ${facts({
           Address: html`<code>${node.Address}</code> ${copyButton("address", node.Address)}`,
+          Locality: locality(node.Locality),
           ID: node.ID && html`<code>${node.ID}</code>`,
           Metadata: metadata(node.Meta),
         })}

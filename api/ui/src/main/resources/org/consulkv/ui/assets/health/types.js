@@ -17,7 +17,8 @@
 /** @typedef {Check & { Since?: string, OutputShortened?: boolean }} Failure */
 
 /** @typedef {Record<string, string> | null} Meta */
-/** @typedef {{ ID: string, Node: string, Address: string, Meta: Meta }} Node */
+/** @typedef {{ Region: string, Zone: string }} Locality */
+/** @typedef {{ ID: string, Node: string, Address: string, Meta: Meta, Locality?: Locality }} Node */
 /** @typedef {Node & { Services: Service[] | null }} NodeDetails */
 /** @typedef {{ Node: Node, Service: Service, Checks: DetailedCheck[] }} Instance */
 /** @typedef {Instance & { Sidecars: Service[], State: Status | "maintenance" }} InstanceRow */
@@ -29,6 +30,8 @@
  * @property {string} [Kind]
  * @property {string} Address
  * @property {number} Port
+ * @property {{ Name: string, Port: number, Default: boolean }[]} [Ports]
+ * @property {Locality} [Locality]
  * @property {string[]} [Tags]
  * @property {Meta} Meta
  * @property {{ DestinationServiceName?: string, DestinationServiceID?: string, Upstreams?: Upstream[] }} [Proxy]
