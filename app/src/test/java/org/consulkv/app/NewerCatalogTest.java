@@ -188,4 +188,39 @@ class NewerCatalogTest {
     assertThat(put("/v1/txn", Collections.nCopies(128, set).toString())).startsWith("200");
     assertThat(put("/v1/txn", Collections.nCopies(129, set).toString())).startsWith("413");
   }
+
+  @Test
+  void aCheckFollowsItsSession() {
+    put(
+        "/v1/catalog/register",
+        "{'Node':'esm','Address':'10.5.5.5','Check':{'Name':'alive','Type':'session','Definition':{'SessionName':'s'}}}");
+    assertThat(put("/v1/session/create", "{'Node':'esm','Name':'s','NodeChecks':['alive']}"))
+        .startsWith("200");
+    assertThat(get("/v1/health/node/esm")).contains("'Status':'passing'", "'SessionName':'s'");
+  }
+
+  @Test
+  void aRegistrationMayUseSnakeCase() {
+    assertThat(
+            put(
+                "/v1/agent/service/register",
+                "{'name':'snake','socket_path':'/s','check':{'ttl':'1h','failures_before_warning':1,'failures_before_critical':2}}"))
+        .startsWith("200");
+    assertThat(get("/v1/agent/service/snake")).contains("'SocketPath':'/s'");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"connect/db?", "ingress/db?", "connect/db?details&"})
+  void deniesTheProxiesOfAServiceThatTheTokenMayNotRead(String path) {
+    String token = secured.token(SecuredServer.READ_SERVICE).secret();
+    assertThat(get("/v1/health/" + path + "token=" + token)).startsWith("403");
+  }
+
+  @Test
+  void listsTheNamesOfAllLevels() {
+    put("/v1/kv/tree/a/b", "value");
+    assertThat(secured.agent.consul("kv", "get", "-keys", "-recurse", "tree/"))
+        .contains("tree/a/b")
+        .doesNotContain("value");
+  }
 }

@@ -289,7 +289,7 @@ final class CommandTable {
       case "catalog services" -> new CatalogServices();
       case "completion bash", "completion install", "completion uninstall", "completion zsh" ->
           CompletionCommands.find(name);
-      case "config delete" -> new ConfigDelete();
+      case "config delete" -> new ConfigDelete(agent.hclReader());
       case "config list" -> new ConfigList();
       case "config read" -> new ConfigRead();
       case "config write" -> new ConfigWrite(agent.hclReader());

@@ -131,6 +131,7 @@ class RoutePermissionsTest {
           Map.entry("/v1/coordinate", "node"),
           Map.entry("/v1/discovery-chain", "service"),
           Map.entry("/v1/event", "event"),
+          Map.entry("/v1/health", "service"),
           Map.entry("/v1/internal", "operator"),
           Map.entry("/v1/internal/ui", "service"),
           Map.entry("/v1/internal/ui/catalog-overview", "operator"),

@@ -48,26 +48,26 @@ public final class CheckJson {
               LOOSE,
               alias("deregister_critical_service_after"))
           .field("GracePeriod", alias("grace_period"))
-          .field("SuccessBeforePassing")
-          .field("FailuresBeforeWarning")
-          .field("FailuresBeforeCritical")
-          .field("OutputMaxSize")
+          .field("SuccessBeforePassing", alias("success_before_passing"))
+          .field("FailuresBeforeWarning", alias("failures_before_warning"))
+          .field("FailuresBeforeCritical", alias("failures_before_critical"))
+          .field("OutputMaxSize", alias("output_max_size"))
           .field("HTTP")
           .field("Method")
           .field("Header")
           .field("Body")
-          .field("DisableRedirects")
+          .field("DisableRedirects", alias("disable_redirects"))
           .field("ExpectStatus", INT32.list(), alias("expect_status"))
           .field("ExpectBody", alias("expect_body"))
           .field("RejectBody", alias("reject_body"))
           .field("CertificateWarningDays", alias("certificate_warning_days"))
           .field("TCP")
-          .field("TCPUseTLS")
+          .field("TCPUseTLS", alias("tcp_use_tls"))
           .field("UDP")
           .field("GRPC")
           .field("GRPCUseTLS", alias("grpc_use_tls"))
           .field("H2PING")
-          .field("H2PingUseTLS", orElse(true))
+          .field("H2PingUseTLS", orElse(true), alias("h2ping_use_tls"))
           .field("TLSServerName", alias("tls_server_name"))
           .field("TLSSkipVerify", alias("tls_skip_verify"))
           .field("ProxyHTTP")
@@ -75,17 +75,15 @@ public final class CheckJson {
           .field("ScriptArgs", "args", alias("script_args"), readBy(CheckJson::args))
           .field("Shell")
           .field("DockerContainerID", alias("docker_container_id"))
-          .field("OSService")
-          .field("AliasNode")
-          .field("AliasService")
+          .field("OSService", alias("os_service"))
+          .field("AliasNode", alias("alias_node"))
+          .field("AliasService", alias("alias_service"))
           .changeAll(_ -> OMIT_EMPTY)
           .always("H2PingUseTLS");
 
   /// A check that a request registers separately has an `ID`.
   public static final JsonMapping<CheckDefinition> REQUEST =
-      DEFINITION
-          .without("CheckID", "ProxyHTTP")
-          .change("DisableRedirects", alias("disable_redirects"));
+      DEFINITION.without("CheckID", "ProxyHTTP");
 
   /// A check in a request that registers a service has a `CheckID`.
   static final JsonMapping<CheckDefinition> IN_SERVICE_REQUEST =

@@ -3,6 +3,7 @@ package org.consulkv.cli.configentry;
 import java.util.List;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.PercentEncoding;
+import org.consulkv.cli.client.Request;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
@@ -15,6 +16,8 @@ import org.consulkv.cli.json.JsonObject;
 public final class ConfigList extends ClientCommand {
   private final Flag kind =
       flags.string("kind", "KIND", "Kind to list, such as service-defaults; required");
+  private final Flag filter =
+      flags.string("filter", "EXPRESSION", "Lists only the entries that match");
 
   public ConfigList() {
     super(RequestScope.NAMESPACE);
@@ -39,7 +42,11 @@ public final class ConfigList extends ClientCommand {
     if (kind.text().isEmpty()) {
       return terminal.fail(EntryFlags.NO_KIND);
     }
-    Object entries = client.get("/v1/config/" + PercentEncoding.key(kind.text())).sendOk().json();
+    Request request = client.get("/v1/config/" + PercentEncoding.key(kind.text()));
+    if (!filter.text().isEmpty()) {
+      request.param("filter", filter.text());
+    }
+    Object entries = request.sendOk().json();
     for (JsonObject entry : JsonObject.objectsOf(entries)) {
       terminal.print(entry.text(entry.has("Name") ? "Name" : "Kind"));
     }

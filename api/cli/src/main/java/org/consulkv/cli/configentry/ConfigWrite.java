@@ -65,7 +65,7 @@ public final class ConfigWrite extends ClientCommand {
     if (modifyIndex.isSet() && !cas.isOn()) {
       return terminal.fail("Cannot specify -modify-index without -cas");
     }
-    JsonObject entry = parse(read(arguments.getFirst(), terminal));
+    JsonObject entry = parse(read(arguments.getFirst(), terminal), hcl);
     String kind = JsonObject.textOf(entry.find("Kind"));
     String name = entry.find("Name") == null ? kind : JsonObject.textOf(entry.find("Name"));
     String label = kind + "/" + name;
@@ -86,7 +86,7 @@ public final class ConfigWrite extends ClientCommand {
     return ExitCode.OK;
   }
 
-  private static String read(String path, Terminal terminal) {
+  static String read(String path, Terminal terminal) {
     try {
       byte[] content = path.equals("-") ? terminal.in().readAllBytes() : InputFiles.read(path);
       return new String(content, StandardCharsets.UTF_8);
@@ -95,7 +95,7 @@ public final class ConfigWrite extends ClientCommand {
     }
   }
 
-  private JsonObject parse(String text) {
+  static JsonObject parse(String text, HclReader hcl) {
     String problem;
     try {
       Object entry =

@@ -23,10 +23,11 @@ record EntryFlags(Flag kind, Flag name) {
   }
 
   String path() {
-    return "/v1/config/"
-        + PercentEncoding.key(kind.text())
-        + "/"
-        + PercentEncoding.key(name.text());
+    return path(kind.text(), name.text());
+  }
+
+  static String path(String kind, String name) {
+    return "/v1/config/" + PercentEncoding.key(kind) + "/" + PercentEncoding.key(name);
   }
 
   /// The entry in messages.

@@ -21,7 +21,8 @@ public final class KvGet extends ClientCommand {
   private final Flag keys =
       flags.toggle("keys", "Lists only names, up to the next separator after the prefix");
   private final Flag recurse =
-      flags.toggle("recurse", "Prints all keys under the prefix as KEY:VALUE");
+      flags.toggle(
+          "recurse", "Prints all keys under the prefix as KEY:VALUE; with -keys, all names");
   private final Flag separator =
       flags
           .string(
@@ -102,7 +103,8 @@ public final class KvGet extends ClientCommand {
           ? terminal.fail("Error! -ttl requires a single key")
           : printTtl(request, key, terminal);
     }
-    if (!separator.text().isEmpty() && (keys.isOn() || hasListFlags())) {
+    boolean allNames = keys.isOn() && recurse.isOn() && !separator.isSet() && !hasListFlags();
+    if (!separator.text().isEmpty() && !allNames && (keys.isOn() || hasListFlags())) {
       request.param("separator", separator.text());
     }
     if (count.isOn()) {

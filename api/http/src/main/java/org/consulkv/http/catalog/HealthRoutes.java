@@ -97,10 +97,12 @@ public final class HealthRoutes {
                 .onBlockingGet(Guard.FILTERED, call -> health(call, Target.DIRECT)),
             routes
                 .at("/v1/health/connect/")
-                .onBlockingGet(Guard.FILTERED, call -> health(call, Target.CONNECT)),
+                .onBlockingGet(
+                    Guard.byOperation("service:read"), call -> health(call, Target.CONNECT)),
             routes
                 .at("/v1/health/ingress/")
-                .onBlockingGet(Guard.FILTERED, call -> health(call, Target.INGRESS)))
+                .onBlockingGet(
+                    Guard.byOperation("service:read"), call -> health(call, Target.INGRESS)))
         .forEach(route ->
             route.with(
                 Route.Trait.REPORTS_CONSISTENCY,

@@ -12,11 +12,14 @@ import org.consulkv.http.read.ReadOptions;
 import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.server.configentry.ConfigEntries;
 import org.consulkv.server.configentry.ConfigOperations;
+import org.consulkv.server.configentry.ConfigSelectors;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
+import org.consulkv.server.filter.Filter;
 import org.consulkv.server.json.ConfigJson;
 import org.consulkv.server.text.GoNumberParser;
 import org.consulkv.state.configentry.ConfigEntry;
+import org.consulkv.state.configentry.ConfigValue;
 import org.consulkv.state.configentry.ConfigValue.Fields;
 
 /// `/v1/config`.
@@ -63,7 +66,8 @@ public final class ConfigRoutes {
 
     String name = slash < 0 ? "" : path.substring(slash + 1);
     if (name.isEmpty()) {
-      reading.answer(call, options, new ConfigOperations.OfKind(kind), LIST);
+      var filter = Filter.parse(call.query().first("filter"), ConfigSelectors.of(kind));
+      reading.answer(call, options, new ConfigOperations.OfKind(kind, filter), LIST);
     } else {
       String missing = "Config entry not found for \"" + kind + "\" / \"" + name + "\"";
       reading.answer(
@@ -80,8 +84,18 @@ public final class ConfigRoutes {
     if (slash <= 0 || slash == path.length() - 1) {
       throw new ApiException(ErrorKind.NOT_FOUND, "Must provide both a kind and name to delete");
     }
+    var delete = new ConfigOperations.Delete(path.substring(0, slash), path.substring(slash + 1));
+    OptionalLong expectedIndex = expectedIndex(call.query().first("cas"));
+    if (expectedIndex.isEmpty()) {
+      call.run(delete, _ -> call.json(json -> ConfigJson.write(json, Fields.NONE)));
+      return;
+    }
+    // Consul 1.10 answers `{}` whatever the index is. Later clients take anything but `true` as a
+    // refusal.
     call.run(
-        new ConfigOperations.Delete(path.substring(0, slash), path.substring(slash + 1)),
-        _ -> call.json(json -> ConfigJson.write(json, Fields.NONE)));
+        new ConfigOperations.CompareAndDelete(delete, expectedIndex.getAsLong()),
+        deleted ->
+            call.json(json ->
+                ConfigJson.write(json, deleted ? new ConfigValue.Flag(true) : Fields.NONE)));
   }
 }

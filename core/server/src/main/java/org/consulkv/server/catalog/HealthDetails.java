@@ -3,10 +3,12 @@ package org.consulkv.server.catalog;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.function.Function;
+import org.consulkv.server.access.Permission;
 import org.consulkv.server.access.ResultFilter;
 import org.consulkv.server.filter.Filter;
 import org.consulkv.server.filter.Selectors;
 import org.consulkv.server.json.JsonMapping;
+import org.consulkv.server.operation.Context;
 import org.consulkv.server.operation.ReadContext;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
@@ -94,7 +96,12 @@ public final class HealthDetails {
 
     @Override
     public ResultFilter<List<DetailedHealth>> filter() {
-      return plain.restricted(ReadableResults.DETAILED_HEALTH);
+      return ReadableResults.DETAILED_HEALTH;
+    }
+
+    @Override
+    public Permission permission(Context context) {
+      return plain.permission(context);
     }
 
     @Override

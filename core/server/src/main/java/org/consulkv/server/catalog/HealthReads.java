@@ -3,7 +3,11 @@ package org.consulkv.server.catalog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.consulkv.server.access.Access;
+import org.consulkv.server.access.Permission;
+import org.consulkv.server.access.Resource;
 import org.consulkv.server.access.ResultFilter;
+import org.consulkv.server.operation.Context;
 import org.consulkv.server.operation.ReadContext;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
@@ -113,14 +117,17 @@ public final class HealthReads {
       return new Indexed<>(found.index(), addresses.health(selected));
     }
 
+    /// Without it, a proxy could not tell a missing permission from a service without instances.
     @Override
-    public ResultFilter<List<Health>> filter() {
-      return restricted(ReadableResults.HEALTH);
+    public Permission permission(Context context) {
+      return target == Target.DIRECT
+          ? Permission.NONE
+          : Permission.of(Resource.SERVICE, Access.READ, service);
     }
 
-    /// Adds the permission that the target needs to a filter of instances.
-    <E> ResultFilter<List<E>> restricted(ResultFilter<List<E>> instances) {
-      return target == Target.DIRECT ? instances : ReadableResults.proxiesOf(service, instances);
+    @Override
+    public ResultFilter<List<Health>> filter() {
+      return ReadableResults.HEALTH;
     }
 
     @Override

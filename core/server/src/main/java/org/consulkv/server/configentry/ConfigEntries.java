@@ -22,7 +22,7 @@ public final class ConfigEntries {
   /// @throws ApiException if there is no such kind
   public static void requireKind(String kind, ErrorKind error) {
     if (ConfigKinds.fields(kind).isEmpty()) {
-      throw new ApiException(error, "invalid config entry kind: " + kind);
+      throw new ApiException(error, unknownKind(kind));
     }
   }
 
@@ -36,9 +36,7 @@ public final class ConfigEntries {
     if (!(given.get(given.has("Kind") ? "Kind" : "kind") instanceof Text(String kind))) {
       throw undecodable("Kind value in payload is not a string");
     }
-    Struct fields =
-        ConfigKinds.fields(kind)
-            .orElseThrow(() -> undecodable("invalid config entry kind: " + kind));
+    Struct fields = ConfigKinds.fields(kind).orElseThrow(() -> undecodable(unknownKind(kind)));
     var normalizer = new ConfigEntryNormalizer();
     Fields normalized = normalizer.normalize(fields, given);
     if (!normalizer.problems().isEmpty()) {
@@ -48,6 +46,14 @@ public final class ConfigEntries {
     String name = kind.equals(ConfigKinds.MESH) ? ConfigKinds.MESH : entry.text("Name");
     ConfigEntryValidator.check(kind, name, entry);
     return ConfigEntry.of(kind, name, entry);
+  }
+
+  private static String unknownKind(String kind) {
+    return "invalid config entry kind: "
+        + kind
+        + (ConfigKinds.EXCLUDED.contains(kind)
+            ? "; it configures a feature that consul-kv excludes"
+            : "");
   }
 
   private static ApiException undecodable(String problem) {

@@ -42,6 +42,17 @@ final class ConfigEntryNormalizer {
 
   private static final Set<String> FOREIGN = Set.of("namespace", "partition");
 
+  /// Fields of excluded features, which are accepted while they are empty.
+  private static final Set<String> EXCLUDED =
+      Set.of(
+          "peer",
+          "peering",
+          "samenessgroup",
+          "jwt",
+          "ratelimits",
+          "prioritizebylocality",
+          "failoverpolicy");
+
   /// Each problem repeats the names on its path.
   private static final int MAX_LISTED_PROBLEMS = 100;
 
@@ -105,7 +116,15 @@ final class ConfigEntryNormalizer {
               struct.fields().stream().anyMatch(field -> plain(field).equals(plain))
                   || (path.isEmpty() && INDEXES.contains(plain))
                   || (FOREIGN.contains(plain) && isDefault(value));
-          if (!known) {
+          if (!known && EXCLUDED.contains(plain)) {
+            if (!ConfigStructs.isZero(value)) {
+              report(
+                  "invalid config key \""
+                      + path
+                      + name
+                      + "\"; it configures a feature that consul-kv excludes");
+            }
+          } else if (!known) {
             String hint =
                 Choices.nearest(name, struct.fields().stream().map(Field::name).toList())
                     .map(field -> "; did you mean \"" + field + "\"?")

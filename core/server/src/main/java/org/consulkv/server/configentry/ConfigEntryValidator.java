@@ -17,6 +17,7 @@ import org.consulkv.base.text.FoldedName;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
+import org.consulkv.server.filter.Filter;
 import org.consulkv.state.configentry.ConfigEntry;
 import org.consulkv.state.configentry.ConfigValue.Fields;
 
@@ -92,7 +93,9 @@ final class ConfigEntryValidator {
       String where = list + "[" + i + "]";
       require(!matcher.text("Name").isEmpty(), where + " missing required Name field");
       require(
-          Stream.of("Present", "Exact", "Prefix", "Suffix", "Regex").filter(matcher::has).count()
+          Stream.of("Present", "Exact", "Prefix", "Suffix", "Contains", "Regex")
+                  .filter(matcher::has)
+                  .count()
               == 1,
           where + " should only contain one of " + choices);
     }
@@ -129,6 +132,10 @@ final class ConfigEntryValidator {
           "Subset "
               + Quoting.go(subset)
               + " is invalid: must be 1 to 63 lower case letters, digits and inner hyphens");
+      String filter = subsets.object(subset).text("Filter");
+      if (!filter.isEmpty()) {
+        Filter.requireSyntax(filter, "Filter for subset " + Quoting.go(subset) + " is invalid: ");
+      }
     }
     String byDefault = entry.text("DefaultSubset");
     require(
@@ -149,7 +156,10 @@ final class ConfigEntryValidator {
       require(subset.equals("*") || subsets.has(subset), where + ": not a valid subset");
       require(
           !failover.object(subset).fields().isEmpty(),
-          where + ": one of Service, ServiceSubset and Datacenters is required");
+          where + ": one of Service, ServiceSubset, Targets and Datacenters is required");
+      require(
+          !failover.object(subset).has("Targets") || failover.object(subset).fields().size() == 1,
+          where + ": Targets cannot be combined with Service, ServiceSubset or Datacenters");
       require(
           !failover.object(subset).texts("Datacenters").contains(""),
           where + ".Datacenters: found empty datacenter");
@@ -158,6 +168,7 @@ final class ConfigEntryValidator {
     require(
         !timeout.startsWith("-"),
         String.format(Locale.ROOT, "Bad ConnectTimeout '%s', must be >= 0", timeout));
+    require(!entry.text("RequestTimeout").startsWith("-"), "Bad RequestTimeout, must be >= 0");
     Fields balancer = entry.object("LoadBalancer");
     String policy = balancer.text("Policy");
     require(

@@ -1,6 +1,7 @@
 package org.consulkv.server.configentry;
 
 import static org.consulkv.server.configentry.FieldType.Field.always;
+import static org.consulkv.server.configentry.FieldType.Field.later;
 import static org.consulkv.server.configentry.FieldType.Field.optional;
 import static org.consulkv.server.configentry.FieldType.Scalar.DECIMAL;
 import static org.consulkv.server.configentry.FieldType.Scalar.DURATION;
@@ -15,13 +16,14 @@ import static org.consulkv.state.configentry.ConfigEntry.TERMINATING_GATEWAY;
 
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.consulkv.server.configentry.FieldType.ListOf;
 import org.consulkv.server.configentry.FieldType.MapOf;
 import org.consulkv.server.configentry.FieldType.Struct;
 import org.consulkv.state.configentry.ConfigEntry;
 
-/// The kinds of configuration entries of Consul 1.10 and their fields, as its documentation lists
-/// them. A new kind or field is a line here; rules beyond types are in [ConfigEntryValidator].
+/// The kinds of configuration entries and their fields, as Consul's documentation lists them. A new
+/// kind or field is a line here; rules beyond types are in [ConfigEntryValidator].
 final class ConfigKinds {
   static final String MESH = "mesh";
   static final String SERVICE_INTENTIONS = ConfigEntry.SERVICE_INTENTIONS;
@@ -58,9 +60,8 @@ final class ConfigKinds {
                   always("MaxConnections", INTEGER),
                   always("MaxPendingRequests", INTEGER),
                   always("MaxConcurrentRequests", INTEGER))),
-          optional(
-              "PassiveHealthCheck",
-              struct(optional("Interval", DURATION), optional("MaxFailures", INTEGER))),
+          optional("PassiveHealthCheck", ProxyFields.PASSIVE_HEALTH_CHECK),
+          later("BalanceOutboundConnections", TEXT),
           always("MeshGateway", MESH_GATEWAY));
 
   private static final Struct SERVICE_DEFAULTS =
@@ -73,6 +74,14 @@ final class ConfigKinds {
           always("MeshGateway", MESH_GATEWAY),
           always("Expose", EXPOSE),
           optional("ExternalSNI", TEXT),
+          later("MutualTLSMode", TEXT),
+          later("Destination", struct(optional("Addresses", TEXTS), optional("Port", INTEGER))),
+          later("MaxInboundConnections", INTEGER),
+          later("MaxRequestHeadersKB", INTEGER),
+          later("LocalConnectTimeoutMs", INTEGER),
+          later("LocalRequestTimeoutMs", INTEGER),
+          later("BalanceInboundConnections", TEXT),
+          later("EnvoyExtensions", new ListOf(ProxyFields.EXTENSION)),
           optional(
               "UpstreamConfig",
               struct(optional("Overrides", new ListOf(UPSTREAM)), optional("Defaults", UPSTREAM))),
@@ -83,6 +92,9 @@ final class ConfigKinds {
           always("Kind", TEXT),
           always("Name", TEXT),
           optional("Config", OPAQUE),
+          later("MutualTLSMode", TEXT),
+          later("AccessLogs", ProxyFields.ACCESS_LOGS),
+          later("EnvoyExtensions", new ListOf(ProxyFields.EXTENSION)),
           optional("Mode", TEXT),
           always("TransparentProxy", TRANSPARENT_PROXY),
           always("MeshGateway", MESH_GATEWAY),
@@ -113,6 +125,7 @@ final class ConfigKinds {
           optional("PathExact", TEXT),
           optional("PathPrefix", TEXT),
           optional("PathRegex", TEXT),
+          later("CaseInsensitive", FLAG),
           optional("Header", HEADERS),
           optional("QueryParam", QUERY_PARAMETERS),
           optional("Methods", TEXTS));
@@ -125,6 +138,10 @@ final class ConfigKinds {
           optional("RequestTimeout", DURATION),
           optional("NumRetries", INTEGER),
           optional("RetryOnConnectFailure", FLAG),
+          later("IdleTimeout", DURATION),
+          later("RetryOn", TEXTS),
+          later("RequestHeaders", ProxyFields.HEADER_CHANGES),
+          later("ResponseHeaders", ProxyFields.HEADER_CHANGES),
           optional("RetryOnStatusCodes", new ListOf(INTEGER)));
 
   private static final Struct SERVICE_ROUTER =
@@ -148,6 +165,8 @@ final class ConfigKinds {
               new ListOf(
                   struct(
                       always("Weight", DECIMAL),
+                      later("RequestHeaders", ProxyFields.HEADER_CHANGES),
+                      later("ResponseHeaders", ProxyFields.HEADER_CHANGES),
                       optional("Service", TEXT),
                       optional("ServiceSubset", TEXT)))),
           optional("Meta", META));
@@ -174,6 +193,10 @@ final class ConfigKinds {
                       optional("SourceIP", FLAG),
                       optional("Terminal", FLAG)))));
 
+  private static final Struct REFERENCE =
+      struct(
+          optional("Service", TEXT), optional("ServiceSubset", TEXT), optional("Datacenter", TEXT));
+
   private static final Struct SERVICE_RESOLVER =
       struct(
           always("Kind", TEXT),
@@ -182,20 +205,17 @@ final class ConfigKinds {
           optional(
               "Subsets",
               new MapOf(struct(optional("Filter", TEXT), optional("OnlyPassing", FLAG)))),
-          optional(
-              "Redirect",
-              struct(
-                  optional("Service", TEXT),
-                  optional("ServiceSubset", TEXT),
-                  optional("Datacenter", TEXT))),
+          optional("Redirect", REFERENCE),
           optional(
               "Failover",
               new MapOf(
                   struct(
                       optional("Service", TEXT),
                       optional("ServiceSubset", TEXT),
-                      optional("Datacenters", TEXTS)))),
+                      optional("Datacenters", TEXTS),
+                      later("Targets", new ListOf(REFERENCE))))),
           optional("ConnectTimeout", DURATION),
+          later("RequestTimeout", DURATION),
           optional("LoadBalancer", LOAD_BALANCER),
           optional("Meta", META));
 
@@ -203,12 +223,14 @@ final class ConfigKinds {
       struct(
           always("Kind", TEXT),
           always("Name", TEXT),
-          always("TLS", struct(always("Enabled", FLAG))),
+          always("TLS", ProxyFields.GATEWAY_TLS),
+          later("Defaults", ProxyFields.LIMITS),
           always(
               "Listeners",
               new ListOf(
                   struct(
                       always("Port", INTEGER),
+                      later("TLS", ProxyFields.GATEWAY_TLS),
                       always("Protocol", WORD),
                       always(
                           "Services",
@@ -216,6 +238,13 @@ final class ConfigKinds {
                               struct(
                                   always("Name", TEXT),
                                   always("Hosts", TEXTS),
+                                  later("TLS", struct(optional("SDS", ProxyFields.SDS))),
+                                  later("RequestHeaders", ProxyFields.HEADER_CHANGES),
+                                  later("ResponseHeaders", ProxyFields.HEADER_CHANGES),
+                                  later("MaxConnections", INTEGER),
+                                  later("MaxPendingRequests", INTEGER),
+                                  later("MaxConcurrentRequests", INTEGER),
+                                  later("PassiveHealthCheck", ProxyFields.PASSIVE_HEALTH_CHECK),
                                   optional("Meta", META))))))),
           optional("Meta", META));
 
@@ -231,21 +260,43 @@ final class ConfigKinds {
                       optional("CAFile", TEXT),
                       optional("CertFile", TEXT),
                       optional("KeyFile", TEXT),
-                      optional("SNI", TEXT)))),
+                      optional("SNI", TEXT),
+                      later("DisableAutoHostRewrite", FLAG)))),
           optional("Meta", META));
 
   private static final Struct MESH_FIELDS =
       struct(
           always("Kind", TEXT),
           always("TransparentProxy", struct(always("MeshDestinationsOnly", FLAG))),
+          later("AllowEnablingPermissiveMutualTLS", FLAG),
+          later("ValidateClusters", FLAG),
+          later(
+              "TLS",
+              struct(
+                  optional("Incoming", ProxyFields.TLS_VERSIONS),
+                  optional("Outgoing", ProxyFields.TLS_VERSIONS))),
+          later("HTTP", ProxyFields.MESH_HTTP),
           optional("Meta", META));
+
+  private static final ListOf PERMISSION_HEADERS =
+      new ListOf(
+          struct(
+              always("Name", TEXT),
+              optional("Present", FLAG),
+              optional("Exact", TEXT),
+              optional("Prefix", TEXT),
+              optional("Suffix", TEXT),
+              optional("Regex", TEXT),
+              optional("Invert", FLAG),
+              later("Contains", TEXT),
+              later("IgnoreCase", FLAG)));
 
   private static final Struct PERMISSION_MATCH =
       struct(
           optional("PathExact", TEXT),
           optional("PathPrefix", TEXT),
           optional("PathRegex", TEXT),
-          optional("Header", HEADERS),
+          optional("Header", PERMISSION_HEADERS),
           optional("Methods", TEXTS));
 
   private static final Struct INTENTIONS =
@@ -288,7 +339,25 @@ final class ConfigKinds {
           SERVICE_INTENTIONS,
           INTENTIONS);
 
+  /// The kinds that only Envoy, cluster peering or Consul's paid edition use.
+  static final Set<String> EXCLUDED =
+      Set.of(
+          "api-gateway",
+          "bound-api-gateway",
+          "http-route",
+          "tcp-route",
+          "inline-certificate",
+          "file-system-certificate",
+          "jwt-provider",
+          "exported-services",
+          "sameness-group",
+          "control-plane-request-limit");
+
   private ConfigKinds() {}
+
+  static Set<String> names() {
+    return KINDS.keySet();
+  }
 
   /// The fields of a kind; empty if there is no such kind.
   static Optional<Struct> fields(String kind) {

@@ -11,6 +11,7 @@ import org.consulkv.server.access.Resource;
 import org.consulkv.server.access.ResultFilter;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
+import org.consulkv.server.filter.Filter;
 import org.consulkv.server.operation.Action;
 import org.consulkv.server.operation.Context;
 import org.consulkv.server.operation.Read;
@@ -96,6 +97,25 @@ public final class ConfigOperations {
     }
   }
 
+  /// Removes an entry if it has this ModifyIndex, and returns whether it had.
+  public record CompareAndDelete(Delete delete, long expectedIndex) implements Action<Boolean> {
+    @Override
+    public void validate() {
+      delete.validate();
+    }
+
+    @Override
+    public Permission permission(Context context) {
+      return delete.permission(context);
+    }
+
+    @Override
+    public CompletableFuture<Boolean> run(Context context) {
+      return propose(
+          context, new ConfigCommand.CompareAndDelete(delete.kind(), delete.name(), expectedIndex));
+    }
+  }
+
   /// One entry, or none.
   public record Get(String kind, String name) implements Read<Optional<ConfigEntry>> {
     @Override
@@ -119,8 +139,9 @@ public final class ConfigOperations {
     }
   }
 
-  /// The entries of a kind.
-  public record OfKind(String kind) implements Read<List<ConfigEntry>> {
+  /// The selected entries of a kind.
+  public record OfKind(String kind, Filter<ConfigEntry> selection)
+      implements Read<List<ConfigEntry>> {
     @Override
     public void validate() {
       requireKindOrNone(kind);
@@ -138,7 +159,7 @@ public final class ConfigOperations {
 
     @Override
     public Indexed<List<ConfigEntry>> evaluate(ReadContext context) {
-      return ConfigQueries.list(context.snapshot(), context.watches(), kind);
+      return ConfigQueries.list(context.snapshot(), context.watches(), kind).map(selection::of);
     }
   }
 

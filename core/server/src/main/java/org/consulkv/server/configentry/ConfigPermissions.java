@@ -51,11 +51,10 @@ public final class ConfigPermissions {
 
   private static Stream<String> targets(ConfigEntry entry) {
     Fields data = entry.data();
-    Fields failover = data.object("Failover");
     List<Fields> targets = new ArrayList<>(data.objects("Splits"));
     targets.add(data.object("Redirect"));
     data.objects("Routes").forEach(route -> targets.add(route.object("Destination")));
-    failover.fields().keySet().forEach(subset -> targets.add(failover.object(subset)));
+    targets.addAll(ConfigEntry.failoverReferences(data));
     return targets.stream().map(target -> target.text("Service")).filter(name -> !name.isEmpty());
   }
 

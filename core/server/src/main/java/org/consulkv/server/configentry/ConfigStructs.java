@@ -69,7 +69,7 @@ public final class ConfigStructs {
     };
   }
 
-  private static boolean isZero(ConfigValue value) {
+  static boolean isZero(ConfigValue value) {
     return switch (value) {
       case Absent _ -> true;
       case Text text -> text.text().isEmpty();
@@ -89,6 +89,9 @@ public final class ConfigStructs {
   private static Map<String, @Nullable Object> struct(Struct struct, Fields given) {
     Map<String, @Nullable Object> fields = new TreeMap<>();
     for (FieldType.Field field : struct.fields()) {
+      if (field.later() && !given.has(field.name())) {
+        continue;
+      }
       // For Consul, 0 in the limits of an upstream is a limit. Here it stands for "not set".
       boolean unset =
           field.always() && field.type() == Scalar.INTEGER && given.number(field.name()) == 0;

@@ -24,13 +24,19 @@ sealed interface FieldType {
   record Struct(List<Field> fields) implements FieldType {}
 
   /// @param always whether readers see the field even if it has its zero value
-  record Field(String name, FieldType type, boolean always) {
+  /// @param later whether Consul added the field after 1.10, so that exports omit it unless it is
+  ///   set
+  record Field(String name, FieldType type, boolean always, boolean later) {
     static Field optional(String name, FieldType type) {
-      return new Field(name, type, false);
+      return new Field(name, type, false, false);
     }
 
     static Field always(String name, FieldType type) {
-      return new Field(name, type, true);
+      return new Field(name, type, true, false);
+    }
+
+    static Field later(String name, FieldType type) {
+      return new Field(name, type, false, true);
     }
   }
 

@@ -113,6 +113,14 @@ public final class ChainCompiler {
         text("ServiceName", request.service())
             .with("Namespace", new Text(NAMESPACE))
             .with("Datacenter", new Text(request.datacenter()));
+    Fields meta =
+        ConfigQueries.get(view, watches, ConfigEntry.SERVICE_DEFAULTS, request.service())
+            .value()
+            .map(defaults -> defaults.data().object("Meta"))
+            .orElse(Fields.NONE);
+    if (!meta.equals(Fields.NONE)) {
+      chain = chain.with("ServiceMeta", meta);
+    }
     var effective =
         new ChainOverrides(
             protocol.equals(configured) ? "" : protocol, changedGatewayMode, changedTimeout);
@@ -211,6 +219,9 @@ public final class ChainCompiler {
     if (Set.of("Kind", "Name", "Meta").containsAll(entry.fields().keySet())) {
       resolver = resolver.with("Default", new Flag(true));
     }
+    if (entry.has("RequestTimeout")) {
+      resolver = resolver.with("RequestTimeout", new Text(entry.text("RequestTimeout")));
+    }
     List<ConfigValue> failover = failover(target, entry.object("Failover"));
     if (!failover.isEmpty()) {
       resolver = resolver.with("Failover", Fields.NONE.with("Targets", new Items(failover)));
@@ -242,9 +253,13 @@ public final class ChainCompiler {
     Fields rule = bySubset.object(bySubset.has(target.subset()) ? target.subset() : "*");
     List<ConfigValue> datacenters =
         rule.get("Datacenters") instanceof Items list ? list.items() : List.of(new Text(""));
+    List<Fields> references =
+        rule.has("Targets")
+            ? rule.objects("Targets")
+            : datacenters.stream().map(datacenter -> rule.with("Datacenter", datacenter)).toList();
     Set<ConfigValue> ids = new LinkedHashSet<>();
-    for (ConfigValue datacenter : datacenters) {
-      Target other = resolve(target.with(rule.with("Datacenter", datacenter)));
+    for (Fields reference : references) {
+      Target other = resolve(target.with(reference));
       if (!other.equals(target)) {
         ids.add(addTarget(other));
       }

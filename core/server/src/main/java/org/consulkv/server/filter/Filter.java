@@ -62,6 +62,17 @@ public final class Filter<T> implements Predicate<T> {
     }
   }
 
+  /// Checks the syntax of a filter that another program evaluates.
+  ///
+  /// @throws ApiException if it is malformed
+  public static void requireSyntax(String text, String errorPrefix) {
+    try {
+      var _ = FilterParser.parse(text, false);
+    } catch (FilterException e) {
+      throw new ApiException(ErrorKind.REFUSED, errorPrefix + e.getMessage(), e);
+    }
+  }
+
   private static <T> Predicate<T> compile(Expression expression, Selectors<T> selectors) {
     return switch (expression) {
       case And(var operands) -> {

@@ -231,12 +231,11 @@ class ConsulFormatTest {
               .concat(
                   RecordBuilder.encode(
                       RecordBuilder.of(
-                          "Entry", RecordBuilder.of("Name", "web").with("MutualTLSMode", mode))));
+                          "Entry", RecordBuilder.of("Name", "web").with("FutureMode", mode))));
       String omitted = restore(file(22, entry)).lostProtections().toString();
       assertThat(store.snapshot().rows(ConfigTable.TABLE).count())
           .isEqualTo(mode.isEmpty() ? 1 : 0);
-      assertThat(omitted)
-          .matches(mode.isEmpty() ? "\\[]" : ".*service-defaults/web.*MutualTLSMode.*");
+      assertThat(omitted).matches(mode.isEmpty() ? "\\[]" : ".*service-defaults/web.*FutureMode.*");
     }
   }
 

@@ -1,5 +1,7 @@
 package org.consulkv.state.configentry;
 
+import java.util.ArrayList;
+import java.util.List;
 import org.consulkv.state.configentry.ConfigValue.Fields;
 
 /// A configuration entry.
@@ -35,4 +37,15 @@ public record ConfigEntry(
 
   /// Identifies an entry. The table compares names without case.
   public record Key(String kind, String name) {}
+
+  /// The rules for failover in the data of a resolver, and their targets. Each may name a service.
+  public static List<Fields> failoverReferences(Fields resolver) {
+    List<Fields> references = new ArrayList<>();
+    Fields failover = resolver.object("Failover");
+    for (String subset : failover.fields().keySet()) {
+      references.add(failover.object(subset));
+      references.addAll(failover.object(subset).objects("Targets"));
+    }
+    return references;
+  }
 }

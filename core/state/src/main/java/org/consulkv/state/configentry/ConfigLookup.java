@@ -40,7 +40,7 @@ record ConfigLookup(
 
   /// Counts the services that an entry names, which its reader is going to visit.
   private static long references(Fields entry) {
-    long rows = entry.object("Failover").fields().size();
+    long rows = ConfigEntry.failoverReferences(entry).size();
     for (Fields split : entry.objects("Splits")) {
       rows += 1 + split.text("Service").length() / CHARS_PER_ROW;
     }

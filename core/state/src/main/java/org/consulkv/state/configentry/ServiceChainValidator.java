@@ -196,8 +196,7 @@ record ServiceChainValidator(ConfigLookup entries) {
     Fields resolver = entries.data(SERVICE_RESOLVER, service);
     if (resolver != null) {
       references.add(resolver.object("Redirect"));
-      Fields failover = resolver.object("Failover");
-      failover.fields().keySet().forEach(subset -> references.add(failover.object(subset)));
+      references.addAll(ConfigEntry.failoverReferences(resolver));
     }
     for (Fields reference : references) {
       String subset = reference.text("ServiceSubset");
