@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.consulkv.base.file.DurableFiles;
+import org.consulkv.cli.acl.AwsSigner;
 import org.consulkv.cli.agent.AgentRuntime;
 import org.consulkv.cli.agent.AgentRuntime.Setting;
 import org.consulkv.cli.catalog.HclReader;
@@ -20,9 +21,11 @@ import org.consulkv.config.ConfigInput;
 import org.consulkv.config.ConfigInput.FlagValue;
 import org.consulkv.config.ConfigLoader;
 import org.consulkv.consensus.LogRecovery;
+import org.consulkv.node.discovery.AwsLogin;
 import org.consulkv.node.lifecycle.AgentException;
 import org.consulkv.node.secure.SecureMode;
 import org.consulkv.node.tls.TlsFiles;
+import org.consulkv.ports.SystemClock;
 import org.consulkv.server.acl.RuleParser;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.migration.ConsulImport;
@@ -60,6 +63,11 @@ final class AgentCommands implements AgentRuntime {
     } catch (ConfigException | AgentException e) {
       return new Validation(String.valueOf(e.getMessage()), List.of());
     }
+  }
+
+  @Override
+  public AwsSigner awsSigner() {
+    return (options, environment) -> AwsLogin.bearerToken(options, environment, new SystemClock());
   }
 
   @Override

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.consulkv.cli.acl.AclCommands;
+import org.consulkv.cli.acl.Login;
 import org.consulkv.cli.acl.TranslateRules;
 import org.consulkv.cli.agent.AgentCommand;
 import org.consulkv.cli.agent.AgentInfo;
@@ -318,7 +319,8 @@ final class CommandTable {
           "intention match" ->
           ConnectCommands.find(name);
       case "acl translate-rules" -> new TranslateRules(agent::translateRules);
-      case "login", "logout" -> AclCommands.find(name, agent.hclReader());
+      case "login" -> new Login(agent.awsSigner());
+      case "logout" -> AclCommands.find(name, agent.hclReader());
       default ->
           name.startsWith("acl ")
               ? AclCommands.find(name, agent.hclReader())

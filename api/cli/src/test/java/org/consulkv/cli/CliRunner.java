@@ -14,7 +14,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.consulkv.base.release.Release;
+import org.consulkv.cli.acl.AwsSigner;
 import org.consulkv.cli.agent.AgentRuntime;
 import org.consulkv.cli.catalog.HclReader;
 import org.consulkv.cli.command.ProgramVersion;
@@ -64,6 +66,11 @@ public final class CliRunner {
     @Override
     public String translateRules(String rules) {
       return "translated " + rules;
+    }
+
+    @Override
+    public AwsSigner awsSigner() {
+      return (options, _) -> "signed " + new TreeMap<>(options);
     }
 
     @Override

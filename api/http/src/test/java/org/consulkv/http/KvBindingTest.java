@@ -302,8 +302,10 @@ class KvBindingTest {
   void tellsAWriterOfTheKeyWhichPermissionIsMissing() {
     String token = api.token(KEYS);
 
-    assertThat(put(token, "/v1/kv/k?tcp=h:1", "").text()).contains("needs node:write");
-    assertThat(put(token, "/v1/kv/k?check=n2/disk", "").text()).contains("needs node:read");
+    assertThat(put(token, "/v1/kv/k?tcp=h:1", "").text())
+        .contains("lacks permission 'node:write' on ");
+    assertThat(put(token, "/v1/kv/k?check=n2/disk", "").text())
+        .endsWith("lacks permission 'node:read' on \"n2\"");
   }
 
   @Test

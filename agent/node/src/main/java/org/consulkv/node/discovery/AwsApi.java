@@ -11,6 +11,7 @@ import org.consulkv.base.http.HttpClients;
 import org.consulkv.base.pem.PemStores;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.FormEncoding;
+import org.consulkv.base.text.XmlElement;
 import org.consulkv.config.Discovery;
 import org.consulkv.ports.Clock;
 
@@ -18,7 +19,7 @@ import org.consulkv.ports.Clock;
 ///
 /// @see "docs.aws.amazon.com/sdkref/latest/guide/standardized-credentials.html"
 final class AwsApi {
-  private static final Map<String, String> FORM =
+  static final Map<String, String> FORM =
       Map.of("Content-Type", "application/x-www-form-urlencoded; charset=utf-8");
 
   /// Limits a chain of `source_profile`, which may be a cycle.
@@ -61,7 +62,15 @@ final class AwsApi {
     return send(AwsSignature.sign(post(service, headers, body), key, region, service, clock.now()));
   }
 
-  private String send(ApiRequest request) throws IOException {
+  /// Returns a signed request without sending it.
+  ApiRequest sign(
+      String endpoint, String region, String service, Map<String, String> headers, String body)
+      throws IOException {
+    return AwsSignature.sign(
+        postTo(endpoint, headers, body), credentials, region, service, clock.now());
+  }
+
+  String send(ApiRequest request) throws IOException {
     Optional<Path> bundle = environment.get("AWS_CA_BUNDLE").map(environment::path);
     return request.send(
         HttpClients.client(
@@ -70,12 +79,19 @@ final class AwsApi {
 
   private ApiRequest post(String service, Map<String, String> headers, String body)
       throws IOException {
-    String url = endpoint(service);
-    url = (url.contains("://") ? "" : "https://") + url + (url.endsWith("/") ? "" : "/");
+    return postTo(endpoint(service), headers, body);
+  }
+
+  private static ApiRequest postTo(String endpoint, Map<String, String> headers, String body)
+      throws IOException {
+    String url =
+        (endpoint.contains("://") ? "" : "https://")
+            + endpoint
+            + (endpoint.endsWith("/") ? "" : "/");
     return new ApiRequest("POST", ApiRequest.uri(url), headers, body);
   }
 
-  private String endpoint(String service) {
+  String endpoint(String service) {
     if (!service.equals("sts") && !entry.get("endpoint").isEmpty()) {
       return entry.get("endpoint");
     }

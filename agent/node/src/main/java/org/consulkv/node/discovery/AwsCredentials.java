@@ -2,6 +2,7 @@ package org.consulkv.node.discovery;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
+import org.consulkv.base.text.XmlElement;
 
 /// An access key of AWS.
 ///

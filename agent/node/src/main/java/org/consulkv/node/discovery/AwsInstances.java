@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.consulkv.base.text.XmlElement;
 import org.consulkv.config.Discovery;
 import org.consulkv.ports.Clock;
 

@@ -71,7 +71,20 @@ final class FakeAws implements AutoCloseable {
     if (!isSigned(request, body)) {
       return "";
     }
-    return "AssumeRole".equals(form.get("Action")) ? assumed(form) : instances(form);
+    return switch (form.getOrDefault("Action", "")) {
+      case "AssumeRole" -> assumed(form);
+      case "GetCallerIdentity" ->
+          """
+          <Response><GetCallerIdentityResult><Arn>arn:aws:sts::12:assumed-role/web/i-1</Arn>
+          <UserId>AROA1:i-1</UserId></GetCallerIdentityResult></Response>\
+          """;
+      case "GetRole" ->
+          """
+          <Response><GetRoleResult><Role><Arn>arn:aws:iam::12:role/shop/web</Arn>
+          <Path>/shop/</Path><RoleId>AROA1</RoleId></Role></GetRoleResult></Response>\
+          """;
+      default -> instances(form);
+    };
   }
 
   private static String metadata(HttpExchange request, String path) {

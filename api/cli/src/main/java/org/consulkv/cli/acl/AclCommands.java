@@ -16,7 +16,6 @@ public final class AclCommands {
       case "acl templated-policy list" -> new TemplatedPolicyCommand("list", hcl);
       case "acl templated-policy read" -> new TemplatedPolicyCommand("read", hcl);
       case "acl templated-policy preview" -> new TemplatedPolicyCommand("preview", hcl);
-      case "login" -> new Login();
       case "logout" -> new Logout();
       case "acl token create" -> new TokenCreate(hcl);
       case "acl token update" -> new TokenUpdate(hcl);

@@ -4,7 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.consulkv.base.file.DurableFiles;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.ClientCommand;
@@ -20,22 +22,38 @@ import org.consulkv.cli.json.JsonObject;
 public final class Login extends ClientCommand {
   private final Flag method = flags.string("method", "NAME", "Auth method to use; required");
   private final Flag bearer =
-      flags.string(
-          "bearer-token-file", "FILE", "File with the JWT; required unless the type is oidc");
+      flags.string("bearer-token-file", "FILE", "File with the JWT or other bearer token");
   private final Flag sink =
       flags.string("token-sink-file", "FILE", "Where to save the token's secret; required");
   private final Flag meta =
       flags.list("meta", "KEY=VALUE", "Records metadata in the description of the token");
   private final Flag type =
-      flags.string("type", "TYPE", "Kind of login: oidc uses a browser, jwt and kubernetes a file");
+      flags.string("type", "TYPE", "One of aws-iam, jwt, kubernetes and oidc");
   private final Flag callbackAddress =
       flags
           .string(
               "oidc-callback-listen-addr", "HOST:PORT", "Where the browser returns after the login")
           .byDefault("localhost:8550");
 
-  public Login() {
+  private final Flag aws =
+      flags.toggle("aws-auto-bearer-token", "Proves your identity with credentials of AWS");
+  private final Flag awsEntity =
+      flags.toggle(
+          "aws-include-entity", "Lets servers read the path and tags of your role or user");
+  private final List<Flag> awsOptions =
+      List.of(
+          flags.string(
+              "aws-server-id-header-value", "TEXT", "The ServerIDHeaderValue of the auth method"),
+          flags.string("aws-region", "NAME", "Region of STS; else AWS_REGION or us-east-1"),
+          flags.string("aws-sts-endpoint", "URL", "The STSEndpoint of the auth method"),
+          flags.string("aws-access-key-id", "ID", "Access key, instead of the usual credentials"),
+          flags.string("aws-secret-access-key", "SECRET", "Secret of that access key"),
+          flags.string("aws-session-token", "SECRET", "Session token of that access key"));
+  private final AwsSigner signer;
+
+  public Login(AwsSigner signer) {
     super(RequestScope.NAMESPACE);
+    this.signer = signer;
   }
 
   @Override
@@ -44,9 +62,9 @@ public final class Login extends ClientCommand {
         "consul login -method=NAME -token-sink-file=FILE [options]",
         "Obtains a token from an auth method",
         """
-        Proves your identity with the JWT in -bearer-token-file or, with -type=oidc, in
-        a browser. The binding rules of the auth method decide what the token may do.
-        Pass the resulting file to other commands with -token-file.
+        Proves your identity with the JWT in -bearer-token-file, with credentials of AWS
+        or, with -type=oidc, in a browser. The binding rules of the auth method decide
+        what the token may do. Pass the resulting file to other commands with -token-file.
         """,
         "consul login -method=k8s -bearer-token-file=pod.jwt -token-sink-file=consul.token",
         "consul login -method=sso -type=oidc -token-sink-file=consul.token");
@@ -64,11 +82,19 @@ public final class Login extends ClientCommand {
     if (sink.text().isEmpty()) {
       return "Missing required '-token-sink-file' flag";
     }
+    if (aws.isOn()) {
+      return bearer.text().isEmpty() && List.of("", "aws-iam").contains(type.text())
+          ? ""
+          : "Cannot use '-aws-auto-bearer-token' with '-bearer-token-file' or another '-type'";
+    }
+    if (!awsOptions().isEmpty()) {
+      return "Missing '-aws-auto-bearer-token' flag, which the other '-aws-' flags require";
+    }
     if (type.text().equals("oidc")) {
       return bearer.text().isEmpty() ? "" : "Cannot use '-bearer-token-file' with '-type=oidc'";
     }
-    if (!List.of("", "jwt", "kubernetes").contains(type.text())) {
-      return "Unsupported -type \"" + type.text() + "\": must be jwt, kubernetes or oidc";
+    if (!List.of("", "aws-iam", "jwt", "kubernetes").contains(type.text())) {
+      return "Unsupported -type \"" + type.text() + "\": must be aws-iam, jwt, kubernetes or oidc";
     }
     return bearer.text().isEmpty() ? "Missing required '-bearer-token-file' flag" : "";
   }
@@ -92,7 +118,7 @@ public final class Login extends ClientCommand {
           type.text().equals("oidc")
               ? new BrowserLogin(client, terminal, method.text())
                   .run(callbackAddress.text(), labels)
-              : withBearerToken(client, labels);
+              : withBearerToken(client, labels, terminal);
     } catch (IOException e) {
       return terminal.fail(String.valueOf(e.getMessage()));
     }
@@ -104,8 +130,25 @@ public final class Login extends ClientCommand {
     return ExitCode.OK;
   }
 
-  private JsonObject withBearerToken(Client client, JsonObject labels) throws IOException {
-    String credentials = new String(InputFiles.read(bearer.text()), UTF_8).strip();
+  private Map<String, String> awsOptions() {
+    Map<String, String> given = new HashMap<>();
+    for (Flag option : awsOptions) {
+      if (!option.text().isEmpty()) {
+        given.put(option.name().substring("aws-".length()), option.text());
+      }
+    }
+    if (awsEntity.isOn()) {
+      given.put("include-entity", "true");
+    }
+    return given;
+  }
+
+  private JsonObject withBearerToken(Client client, JsonObject labels, Terminal terminal)
+      throws IOException {
+    String credentials =
+        aws.isOn()
+            ? signer.bearerToken(awsOptions(), terminal.environment())
+            : new String(InputFiles.read(bearer.text()), UTF_8).strip();
     if (credentials.isEmpty()) {
       throw new IOException("No bearer token found in " + bearer.text());
     }

@@ -183,12 +183,32 @@ class AclCommandsTest {
     assertThat(shell.out()).isEmpty();
   }
 
+  @Test
+  void logsInWithASignedRequestForAws(@TempDir Path folder) {
+    agent.on("POST /v1/acl/login", 200, "{\"SecretID\":\"s\"}");
+    String sink = "-token-sink-file=" + folder.resolve("token");
+    assertThat(shell.run("login", "-method=m", sink, "-aws-region=r")).isOne();
+    assertThat(shell.err()).contains("Missing '-aws-auto-bearer-token'");
+
+    assertThat(
+            shell.run(
+                "login",
+                "-method=m",
+                sink,
+                "-aws-auto-bearer-token",
+                "-aws-region=r",
+                "-aws-include-entity"))
+        .isZero();
+    assertThat(agent.requests().getFirst()).contains("signed {include-entity=true, region=r}");
+  }
+
   @ParameterizedTest
   @CsvSource({
     "master, agent_master",
     "recovery, agent_recovery",
     "default, default",
     "agent, agent",
+    "dns, dns",
     "replication, replication"
   })
   void setsTheTokensOfTheAgent(String type, String path) {

@@ -1,24 +1,16 @@
 package org.consulkv.server.login;
 
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import javax.xml.parsers.DocumentBuilder;
-import javax.xml.parsers.DocumentBuilderFactory;
-import javax.xml.parsers.ParserConfigurationException;
 import org.consulkv.base.text.Ascii;
+import org.consulkv.base.text.XmlElement;
 import org.consulkv.state.configentry.ConfigValue;
 import org.consulkv.state.configentry.ConfigValue.Fields;
-import org.w3c.dom.Element;
-import org.w3c.dom.Node;
-import org.xml.sax.SAXException;
-import org.xml.sax.helpers.DefaultHandler;
 
 /// Logs roles and users of AWS IAM in. The client signs a request `sts:GetCallerIdentity`, and AWS
 /// answers it with the signer's identity. The client must not be able to choose who answers, or
@@ -61,7 +53,7 @@ record AwsIamReview(
 
   /// The region is matched strictly, because other names in this domain belong to customers.
   private static final String AWS_HOST =
-      "(-fips)?(\\.us-gov|\\.[a-z]{2}(-[a-z]+){1,2}-\\d)?\\.amazonaws\\.com(\\.cn)?/?";
+      "(-fips)?(\\.us-gov|\\.[a-z]{2}(-[a-z]+){1,2}-\\d)?\\.(amazonaws\\.com(\\.cn)?|api\\.aws)/?";
 
   private static final Pattern CALLER_QUERY =
       Pattern.compile("Action=GetCallerIdentity&Version=[0-9-]+");
@@ -128,34 +120,34 @@ record AwsIamReview(
         && !(request.header(SERVER_ID).equals(serverId) && request.signs(SERVER_ID))) {
       throw new LoginException("the header X-Consul-IAM-ServerID is missing, wrong or not signed");
     }
-    Element answer = send(request, CALLER_QUERY, endpoint(request, "sts", stsEndpoint));
-    Element caller = child(answer, "GetCallerIdentityResult");
-    Matcher arn = CALLER_ARN.matcher(text(caller, "Arn"));
+    XmlElement answer = send(request, CALLER_QUERY, endpoint(request, "sts", stsEndpoint));
+    Matcher arn = CALLER_ARN.matcher(required(answer, "GetCallerIdentityResult", "Arn"));
     if (!arn.matches()) {
       throw new LoginException("the caller is neither an IAM role nor an IAM user");
     }
     boolean isRole = arn.group(3) != null;
     String name = arn.group(isRole ? 3 : 4);
-    String id = text(caller, "UserId").split(":", 2)[0];
+    String id = required(answer, "GetCallerIdentityResult", "UserId").split(":", 2)[0];
     String account = arn.group(2);
     if (!details) {
       requireBound(
           "arn:" + arn.group(1) + ":iam::" + account + (isRole ? ":role/" : ":user/") + name);
       return new Identity.AwsEntity(name, id, account, "", Map.of());
     }
-    Element entity = entity(request.entityRequest(), isRole ? "Role" : "User", id);
-    requireBound(text(entity, "Arn"));
-    return new Identity.AwsEntity(name, id, account, text(entity, "Path"), tagsOf(entity));
+    XmlElement entity = entity(request.entityRequest(), isRole ? "Role" : "User", id);
+    requireBound(required(entity, "Arn"));
+    return new Identity.AwsEntity(name, id, account, required(entity, "Path"), tagsOf(entity));
   }
 
   /// The client names the entity, so only the unique ID proves that it is the caller.
-  private Element entity(SignedAwsRequest request, String kind, String id)
+  private XmlElement entity(SignedAwsRequest request, String kind, String id)
       throws IOException, LoginException {
     if (request.sortedBody().startsWith("Action=Get" + kind + "&")) {
-      Element answer = send(request, ENTITY_QUERY, endpoint(request, "iam", iamEndpoint));
-      Element entity = child(child(answer, "Get" + kind + "Result"), kind);
-      if (text(entity, kind + "Id").equals(id)) {
-        return entity;
+      XmlElement answer = send(request, ENTITY_QUERY, endpoint(request, "iam", iamEndpoint));
+      for (XmlElement entity : answer.all("Get" + kind + "Result", kind)) {
+        if (required(entity, kind + "Id").equals(id)) {
+          return entity;
+        }
       }
     }
     throw new LoginException("the entity in the bearer token is not the caller");
@@ -172,13 +164,11 @@ record AwsIamReview(
     throw new LoginException(arn + " is not in " + PRINCIPALS);
   }
 
-  private Map<String, String> tagsOf(Element entity) throws IOException {
+  private Map<String, String> tagsOf(XmlElement entity) {
     Map<String, String> values = new TreeMap<>();
     tags.forEach(tag -> values.put(tag, ""));
-    for (Element list : children(entity, "Tags")) {
-      for (Element tag : children(list, "member")) {
-        values.replace(text(tag, "Key"), text(tag, "Value"));
-      }
+    for (XmlElement tag : entity.all("Tags", "member")) {
+      values.replace(tag.text("Key"), tag.text("Value"));
     }
     return values;
   }
@@ -194,7 +184,7 @@ record AwsIamReview(
     return request.url();
   }
 
-  private Element send(SignedAwsRequest request, Pattern query, String url)
+  private XmlElement send(SignedAwsRequest request, Pattern query, String url)
       throws IOException, LoginException {
     if (!query.matcher(request.sortedBody()).matches()) {
       throw new LoginException("the bearer token has an unexpected action or parameter");
@@ -206,7 +196,8 @@ record AwsIamReview(
     }
     for (int attempt = 0; ; attempt++) {
       try {
-        return xml(new JsonClient("").postForXml(url, request.headers(), request.body()));
+        return XmlElement.parse(
+            new JsonClient("").postForXml(url, request.headers(), request.body()));
       } catch (IllegalArgumentException _) {
         throw new LoginException("the bearer token has a malformed header");
       } catch (IOException e) {
@@ -220,35 +211,11 @@ record AwsIamReview(
     }
   }
 
-  private static Element xml(byte[] document) throws IOException {
-    try {
-      DocumentBuilderFactory factory = DocumentBuilderFactory.newDefaultInstance();
-      factory.setFeature("http://apache.org/xml/features/disallow-doctype-decl", true);
-      DocumentBuilder parser = factory.newDocumentBuilder();
-      parser.setErrorHandler(new DefaultHandler()); // the default one prints errors
-      return parser.parse(new ByteArrayInputStream(document)).getDocumentElement();
-    } catch (ParserConfigurationException | SAXException e) {
-      throw new IOException("the answer of AWS is not XML", e);
+  private static String required(XmlElement parent, String... path) throws IOException {
+    String text = parent.text(path);
+    if (text.isEmpty()) {
+      throw new IOException("the answer of AWS lacks " + String.join("/", path));
     }
-  }
-
-  private static List<Element> children(Element parent, String name) {
-    List<Element> found = new ArrayList<>();
-    for (Node node = parent.getFirstChild(); node != null; node = node.getNextSibling()) {
-      if (node instanceof Element element && element.getTagName().equals(name)) {
-        found.add(element);
-      }
-    }
-    return found;
-  }
-
-  private static Element child(Element parent, String name) throws IOException {
-    return children(parent, name).stream()
-        .findFirst()
-        .orElseThrow(() -> new IOException("the answer of AWS lacks " + name));
-  }
-
-  private static String text(Element parent, String name) throws IOException {
-    return child(parent, name).getTextContent();
+    return text;
   }
 }

@@ -72,10 +72,10 @@ record JsonClient(String certificates) {
   ///
   /// @throws IllegalArgumentException if a header is malformed
   /// @throws IOException if there is no answer, or none with a status of success
-  byte[] postForXml(String url, Map<String, String> headers, String body) throws IOException {
+  String postForXml(String url, Map<String, String> headers, String body) throws IOException {
     HttpRequest.Builder request = request(url, "").setHeader("Accept", "text/xml");
     headers.forEach(request::setHeader);
-    return send(request.POST(BodyPublishers.ofString(body)).build());
+    return new String(send(request.POST(BodyPublishers.ofString(body)).build()), UTF_8);
   }
 
   private static HttpRequest.Builder request(String url, String bearer) throws IOException {

@@ -1,4 +1,4 @@
-package org.consulkv.node.discovery;
+package org.consulkv.base.text;
 
 import java.io.IOException;
 import java.io.StringReader;
@@ -13,9 +13,9 @@ import org.xml.sax.InputSource;
 import org.xml.sax.SAXException;
 import org.xml.sax.helpers.DefaultHandler;
 
-/// An element in an answer of EC2 or STS.
-record XmlElement(Element element) {
-  static XmlElement parse(String text) throws IOException {
+/// An element in an answer of AWS.
+public record XmlElement(Element element) {
+  public static XmlElement parse(String text) throws IOException {
     try {
       DocumentBuilderFactory factory = DocumentBuilderFactory.newDefaultInstance();
       factory.setFeature("http://apache.org/xml/features/disallow-doctype-decl", true);
@@ -29,7 +29,7 @@ record XmlElement(Element element) {
   }
 
   /// Returns the elements at a path of names, in which `*` matches any name.
-  List<XmlElement> all(String... path) {
+  public List<XmlElement> all(String... path) {
     List<XmlElement> found = List.of(this);
     for (String name : path) {
       found = found.stream().flatMap(parent -> parent.children(name).stream()).toList();
@@ -38,7 +38,7 @@ record XmlElement(Element element) {
   }
 
   /// Returns the text of the first element at a path; empty if there is none.
-  String text(String... path) {
+  public String text(String... path) {
     List<XmlElement> found = all(path);
     return found.isEmpty() ? "" : found.getFirst().element.getTextContent().strip();
   }
