@@ -70,13 +70,11 @@ final class ChildProcess implements AutoCloseable {
         "CONSUL_LOCK_RUN_" + ProcessHandle.current().pid() + Long.toHexString(System.nanoTime());
     String marker = name + "=1";
     ProcessBuilder builder =
-        ChildProcesses.builder(command)
+        ChildProcesses.builder(command, environment)
             .redirectInput(
                 passInput ? Redirect.INHERIT : Redirect.from(Path.of("/dev/null").toFile()))
             .redirectOutput(Redirect.INHERIT)
             .redirectError(Redirect.INHERIT);
-    builder.environment().clear();
-    builder.environment().putAll(environment);
     builder.environment().put("CONSUL_LOCK_HELD", "true");
     builder.environment().put(name, "1");
     Process watchdog =

@@ -5,7 +5,6 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -98,14 +97,12 @@ public final class ScriptHandler implements WatchHandler {
 
   private String run(String cursor, String input) {
     try {
-      ProcessBuilder builder = ChildProcesses.builder(new ArrayList<>(command));
+      ProcessBuilder builder = ChildProcesses.builder(command, environment);
       if (output == null) {
         builder.redirectOutput(Redirect.INHERIT).redirectError(Redirect.INHERIT);
       } else {
         builder.redirectErrorStream(true);
       }
-      builder.environment().clear();
-      builder.environment().putAll(environment);
       builder.environment().put("CONSUL_INDEX", cursor);
       Process process = builder.start();
       CompletableFuture<Void> read = output == null ? null : collect(process, output);

@@ -9,7 +9,18 @@ public final class ChildProcesses {
   private ChildProcesses() {}
 
   public static ProcessBuilder builder(List<String> command) {
+    return withUsersLocale(new ProcessBuilder(command));
+  }
+
+  /// @param environment replaces the environment of this process
+  public static ProcessBuilder builder(List<String> command, Map<String, String> environment) {
     ProcessBuilder builder = new ProcessBuilder(command);
+    builder.environment().clear();
+    builder.environment().putAll(environment);
+    return withUsersLocale(builder);
+  }
+
+  private static ProcessBuilder withUsersLocale(ProcessBuilder builder) {
     Map<String, String> environment = builder.environment();
     String locale = environment.remove("CONSUL_LC_ALL");
     if (locale != null) {
