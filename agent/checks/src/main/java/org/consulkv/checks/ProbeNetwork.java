@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
@@ -55,12 +56,13 @@ final class ProbeNetwork implements AutoCloseable {
   private final ProxySettings proxies;
 
   ProbeNetwork(Supplier<CheckTls> sharedTls) {
-    this(sharedTls, new ProxySettings(System.getenv()));
+    this(sharedTls, System.getenv());
   }
 
-  ProbeNetwork(Supplier<CheckTls> sharedTls, ProxySettings proxies) {
-    this.proxies = proxies;
-    tls = new TlsContexts(sharedTls);
+  /// @param environment selects the proxies and the authorities of the machine
+  ProbeNetwork(Supplier<CheckTls> sharedTls, Map<String, String> environment) {
+    proxies = new ProxySettings(environment);
+    tls = new TlsContexts(sharedTls, environment);
   }
 
   HostResolver hostResolver() {

@@ -25,9 +25,11 @@ final class TlsContexts {
 
   private final Map<Kind, SslContext> contexts = new ConcurrentHashMap<>();
   private final Supplier<CheckTls> shared;
+  private final Map<String, String> environment;
 
   /// @param shared read again for every connection
-  TlsContexts(Supplier<CheckTls> shared) {
+  TlsContexts(Supplier<CheckTls> shared, Map<String, String> environment) {
+    this.environment = environment;
     this.shared = shared;
   }
 
@@ -49,7 +51,7 @@ final class TlsContexts {
       ByteBufAllocator allocator, Probe.Tls tls, String host, int port, boolean http2) {
     Kind kind = new Kind(tls.skipVerify(), http2, shared.get());
     contexts.keySet().removeIf(cached -> !cached.shared().equals(kind.shared()));
-    SslContext context = contexts.computeIfAbsent(kind, TlsContexts::create);
+    SslContext context = contexts.computeIfAbsent(kind, this::create);
     String name = tls.serverName().isEmpty() ? host : tls.serverName();
     SslHandler handler = context.newHandler(allocator, name, port);
     SSLParameters parameters = handler.engine().getSSLParameters();
@@ -59,7 +61,7 @@ final class TlsContexts {
     return handler;
   }
 
-  private static SslContext create(Kind kind) {
+  private SslContext create(Kind kind) {
     try {
       SslContextBuilder builder = SslContextBuilder.forClient().sslProvider(SslProvider.JDK);
       CheckTls shared = kind.shared();
@@ -77,7 +79,7 @@ final class TlsContexts {
         builder.endpointIdentificationAlgorithm("");
       } else {
         builder.trustManager(
-            shared.trust() == null ? SystemAuthorities.verifier() : shared.trust());
+            shared.trust() == null ? SystemAuthorities.verifier(environment) : shared.trust());
         builder.endpointIdentificationAlgorithm("HTTPS");
       }
       if (kind.http2()) {

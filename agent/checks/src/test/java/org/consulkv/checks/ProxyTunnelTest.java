@@ -9,13 +9,11 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import javax.net.ssl.SSLContext;
-import org.consulkv.base.http.ProxySettings;
 import org.consulkv.base.pem.PemStores;
-import org.consulkv.base.tls.CertificateVerifier;
 import org.consulkv.ports.SystemClock;
 import org.consulkv.testkit.tls.FakeProxy;
 import org.consulkv.testkit.tls.Identity;
@@ -29,14 +27,21 @@ class ProxyTunnelTest {
   private final FakeProxy proxy;
   private final ProbeNetwork network;
 
-  ProxyTunnelTest() throws IOException {
+  ProxyTunnelTest(@TempDir Path folder) throws IOException, GeneralSecurityException {
     proxy = new FakeProxy();
-    var trust = new CertificateVerifier(List.of(WEB.certificate()));
+    Path bundle = Files.writeString(folder.resolve("bundle.pem"), WEB.certificatePem());
     network =
         new ProbeNetwork(
-            () -> new CheckTls(null, trust, List.of(), List.of()),
-            new ProxySettings(
-                Map.of("HTTP_PROXY", "a:b@" + proxy.address(), "HTTPS_PROXY", proxy.address())));
+            () -> CheckTls.SYSTEM,
+            Map.of(
+                "HTTP_PROXY",
+                "a:b@" + proxy.address(),
+                "HTTPS_PROXY",
+                proxy.address(),
+                "SSL_CERT_FILE",
+                bundle.toString(),
+                "SSL_CERT_DIR",
+                "/missing"));
   }
 
   @AfterEach
@@ -60,7 +65,7 @@ class ProxyTunnelTest {
   }
 
   @Test
-  void verifiesTheServerAtTheEndOfATunnel(@TempDir Path folder) throws Exception {
+  void verifiesTheServerAtTheEndOfATunnelWithSslCertFile(@TempDir Path folder) throws Exception {
     Path file = Files.writeString(folder.resolve("web.pem"), WEB.keyPem() + WEB.certificatePem());
     SSLContext context = SSLContext.getInstance("TLS");
     context.init(PemStores.keys(file, file).getKeyManagers(), null, null);

@@ -65,8 +65,7 @@ final class Transport implements AutoCloseable {
         throw new ConsulException(status(), describe(raw.request()), new String(raw.body(), UTF_8));
       }
       if (raw.headers().firstValue("Content-Type").orElse("").startsWith("text/html")
-          && raw.headers().firstValue("X-Consul-Index").isEmpty()
-          && raw.request().uri().getPath().contains("/v1/")) {
+          && !raw.request().method().equals("GET")) {
         throw new ConsulException(
             status(), describe(raw.request()), "a web page, such as the login page of a proxy");
       }
