@@ -70,6 +70,9 @@ final class RequestAdmission {
     if (!call.query().isEmpty()) {
       Parameters.RULE.check(call);
     }
+    if (call.exchange().bodyLength() > 0 && call.methodName().equals("GET")) {
+      Parameters.RULE.reportBody(call);
+    }
     limitRate();
     return true;
   }

@@ -136,6 +136,17 @@ public final class QueryParameters {
         });
   }
 
+  /// Warns about the body of a GET, which usually holds parameters that were meant for the query.
+  public void reportBody(ApiCall call) {
+    String endpoint = call.methodName() + " " + call.route().path();
+    if (call.origin().isEmpty() && logged.add(endpoint)) {
+      LOG.atWarn()
+          .addKeyValue("endpoint", endpoint)
+          .addKeyValue("client", call.clientIp())
+          .log("request body has no effect: parameters belong in the query");
+    }
+  }
+
   private boolean isOwn(String name, ApiCall call) {
     for (Operation operation : operations.getOrDefault(call.route().path(), List.of())) {
       if (operation.method.equals(call.methodName()) && call.path().endsWith(operation.suffix)) {
@@ -176,7 +187,7 @@ public final class QueryParameters {
         LOG.atWarn()
             .addKeyValue("parameter", name)
             .addKeyValue("endpoint", endpoint)
-            .addKeyValue("from", call.clientIp())
+            .addKeyValue("client", call.clientIp())
             .log("query parameter has no effect on this request");
       }
     }
