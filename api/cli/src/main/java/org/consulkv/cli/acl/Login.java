@@ -64,7 +64,7 @@ public final class Login extends ClientCommand {
         """
         Proves your identity with the JWT in -bearer-token-file, with credentials of AWS
         or, with -type=oidc, in a browser. The binding rules of the auth method decide
-        what the token may do. Pass the resulting file to other commands with -token-file.
+        what the token may do. Pass the file to other commands with -token-file.
         """,
         "consul login -method=k8s -bearer-token-file=pod.jwt -token-sink-file=consul.token",
         "consul login -method=sso -type=oidc -token-sink-file=consul.token");
