@@ -18,6 +18,12 @@ import org.consulkv.config.Settings.Setting;
 public final class ConfigLoader {
   static final String DEFAULTS_SOURCE = "defaults of -secure";
 
+  private static final List<String> PAID_AUTOPILOT_KEYS =
+      List.of(
+          "autopilot.disable_upgrade_migration",
+          "autopilot.redundancy_zone_tag",
+          "autopilot.upgrade_version_tag");
+
   private final KeySchema schema = KeySchema.CONSUL;
   private final List<String> warnings = new ArrayList<>();
 
@@ -173,6 +179,15 @@ public final class ConfigLoader {
       warnings.add(
           "auto_encrypt.allow_tls is set without tls.internal_rpc.verify_incoming: callers need no"
               + " certificate");
+    }
+    warnings.addAll(WatchConfigBuilder.warnings(values));
+    for (String path : PAID_AUTOPILOT_KEYS) {
+      if (values.has(path)) {
+        warnings.add("The '" + path + "' field is only stored and reported.");
+      }
+    }
+    if (values.flag("read_replica") && !config.role().server()) {
+      warnings.add("The 'read_replica' field has no effect on a client agent.");
     }
     if (config.checks().scripts() && !values.flag("acl.enabled")) {
       warnings.add(

@@ -39,6 +39,39 @@ final class WatchConfigBuilder {
     return List.copyOf(all);
   }
 
+  /// Returns a warning for each key that does not apply to its watch's type or handler.
+  static List<String> warnings(ConfigValues values) {
+    List<String> warnings = new ArrayList<>();
+    int index = 0;
+    for (Settings settings : values.blocks("watches")) {
+      var block = new ConfigBlock("watches[" + index++ + "]", settings);
+      for (String path : settings.all().keySet()) {
+        String name = path.substring(path.indexOf("].") + 2);
+        if (!applies(name, block.text("type"), block.text("handler_type").equals("http"))) {
+          warnings.add(
+              "The '" + block.path() + "." + name + "' field has no effect on this kind of watch.");
+        }
+      }
+    }
+    return warnings;
+  }
+
+  private static boolean applies(String key, String type, boolean http) {
+    return switch (key) {
+      case "key" -> type.equals("key");
+      case "prefix" -> type.equals("keyprefix");
+      case "service" -> List.of("service", "checks", "connect_leaf").contains(type);
+      case "service_id" -> type.equals("agent_service");
+      case "tag" -> type.equals("service");
+      case "passingonly" -> List.of("service", "key", "keyprefix").contains(type);
+      case "state" -> type.equals("checks");
+      case "name" -> type.equals("event");
+      case "args", "handler" -> !http;
+      case "http_handler_config" -> http;
+      default -> true;
+    };
+  }
+
   private static WatchConfig watch(ConfigBlock block) {
     String type = block.text("type");
     if (type.isEmpty()) {

@@ -1,5 +1,6 @@
 package org.consulkv.config;
 
+import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
@@ -93,6 +94,20 @@ class KeyEffectTest {
       })
   void acceptsValuesThatDescribeTheAgentWithoutAWarning(String text) {
     assertThat(load(text).warnings()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          watches[0].tag | watches = [{ type = "nodes" tag = "a" args = ["true"] }]
+          watches[0].http_handler_config | watches = [{ type = "nodes" args = ["true"] http_handler_config {} }]
+          read_replica | read_replica = true
+          autopilot.redundancy_zone_tag | autopilot { redundancy_zone_tag = "zone" }
+          """)
+  void warnsAboutAnActiveKeyWhereItDoesNotApply(String key, String text) {
+    assertThat(load(text).warnings()).singleElement().asString().contains("'" + key + "'");
   }
 
   @Test
