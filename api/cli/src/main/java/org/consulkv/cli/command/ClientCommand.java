@@ -28,7 +28,9 @@ public abstract class ClientCommand extends Command {
       return terminal.fail("Error connecting to Consul agent: " + e.text());
     }
     try {
-      return run(arguments, client, terminal);
+      int status = run(arguments, client, terminal);
+      clientFlags.recordUse(client.usage());
+      return status;
     } catch (ClientError e) {
       return terminal.fail(failure() + ": " + e.text());
     }

@@ -4,9 +4,11 @@ import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.consulkv.base.text.Quoting;
+import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientConfig;
 import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.flag.Flag;
@@ -132,6 +134,21 @@ public final class ClientFlags {
         partition == null ? terminal.environment(PARTITION) : partition.textOrVariable(environment),
         stale != null && stale.isOn(),
         environment);
+  }
+
+  /// Marks the flags as unused that applied to none of a command's requests.
+  void recordUse(Client.Usage usage) {
+    if (!usage.agent()) {
+      for (Flag flag :
+          List.of(
+              address, token, tokenFile, caFile, caPath, clientCert, clientKey, tlsServerName)) {
+        flag.setUsed(false);
+      }
+    }
+    if (datacenter != null && stale != null) {
+      datacenter.setUsed(usage.servers());
+      stale.setUsed(usage.serverReads());
+    }
   }
 
   /// A token file takes precedence over a token, and flags over the environment. Empty values and

@@ -18,7 +18,8 @@ public abstract class Command {
   /// @return the exit status
   protected abstract int run(List<String> arguments, Terminal terminal);
 
-  /// Parses the flags and runs the command.
+  /// Parses the flags and runs the command. After a success, warns about each flag that the command
+  /// did not use.
   public final int execute(List<String> arguments, Terminal terminal) {
     List<String> rest;
     try {
@@ -29,7 +30,13 @@ public abstract class Command {
       return onInvalidFlags(e, terminal);
     }
     try {
-      return run(rest, terminal);
+      int status = run(rest, terminal);
+      if (status == 0) {
+        for (String name : flags.withoutEffect()) {
+          terminal.error("Warning: -" + name + " has no effect in this command");
+        }
+      }
+      return status;
     } catch (CommandError e) {
       return terminal.fail(e.text());
     }

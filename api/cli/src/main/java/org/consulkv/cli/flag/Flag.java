@@ -21,6 +21,7 @@ public final class Flag {
   private final List<String> values = new ArrayList<>(1);
   private String defaultValue = "";
   private String variable = "";
+  private volatile boolean used;
 
   Flag(String name, FlagKind kind, String valueName, String description, String section) {
     this.name = name;
@@ -85,6 +86,7 @@ public final class Flag {
   }
 
   public boolean isSet() {
+    used = true;
     return !values.isEmpty();
   }
 
@@ -106,6 +108,7 @@ public final class Flag {
 
   /// Returns all values from the command line, in order.
   public List<String> all() {
+    used = true;
     return Collections.unmodifiableList(values);
   }
 
@@ -117,6 +120,23 @@ public final class Flag {
   public Duration duration() {
     String text = text();
     return text.isEmpty() ? Duration.ZERO : GoDuration.parse(text);
+  }
+
+  /// Records whether the command has used the flag. Reading its value counts as a use.
+  public void setUsed(boolean used) {
+    this.used = used;
+  }
+
+  /// Whether the command line asks for something else than the default, and the command has not
+  /// used it.
+  boolean isWithoutEffect() {
+    if (used || values.isEmpty()) {
+      return false;
+    }
+    String value = values.get(values.size() - 1);
+    return kind == FlagKind.SWITCH
+        ? GoValues.isTrue(value) != GoValues.isTrue(defaultValue)
+        : !value.isEmpty() && !value.equals(defaultValue);
   }
 
   /// Adds a value from the command line.

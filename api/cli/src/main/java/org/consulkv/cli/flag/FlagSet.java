@@ -14,7 +14,14 @@ import org.jspecify.annotations.Nullable;
 /// Threading: confined to one thread.
 public final class FlagSet {
   /// A flag from the command line with one value.
-  public record Given(Flag flag, String value) {}
+  public record Given(Flag flag, String value) {
+    /// Counts as a use of the flag.
+    @Override
+    public String value() {
+      flag.setUsed(true);
+      return value;
+    }
+  }
 
   /// The heading of a command's own flags.
   public static final String OWN = "Options";
@@ -129,6 +136,17 @@ public final class FlagSet {
   /// Returns the flags from the command line, in order.
   public List<Given> given() {
     return Collections.unmodifiableList(given);
+  }
+
+  /// Returns the names of the flags from the command line that the command has not used so far.
+  public List<String> withoutEffect() {
+    List<String> names = new ArrayList<>();
+    for (Flag flag : flags) {
+      if (flag.isWithoutEffect()) {
+        names.add(flag.name());
+      }
+    }
+    return names;
   }
 
   /// Returns all flags by heading, with [#COMMON] last. The flags of a section are sorted by name.

@@ -104,7 +104,7 @@ public final class KvGet extends ClientCommand {
           : printTtl(request, key, terminal);
     }
     boolean allNames = keys.isOn() && recurse.isOn() && !separator.isSet() && !hasListFlags();
-    if (!separator.text().isEmpty() && !allNames && (keys.isOn() || hasListFlags())) {
+    if (!allNames && (keys.isOn() || hasListFlags()) && !separator.text().isEmpty()) {
       request.param("separator", separator.text());
     }
     if (count.isOn()) {

@@ -89,9 +89,12 @@ public final class KvPut extends ClientCommand {
       return acquireWithFence(request, terminal);
     }
     if (cas.isOn()) {
+      acquire.setUsed(false);
+      release.setUsed(false);
       return checkAndSet(request, key, terminal);
     }
     if (acquire.isOn()) {
+      release.setUsed(false);
       return lock(request.param("acquire", session.text()), "acquire", key, terminal);
     }
     if (release.isOn()) {
