@@ -142,7 +142,7 @@ public final class QueryParameters {
     if (call.origin().isEmpty() && logged.add(endpoint)) {
       LOG.atWarn()
           .addKeyValue("endpoint", endpoint)
-          .addKeyValue("client", call.clientIp())
+          .addKeyValue("address", call.clientIp())
           .log("request body has no effect: parameters belong in the query");
     }
   }
@@ -168,8 +168,7 @@ public final class QueryParameters {
         value.isEmpty() ? !name.equals("merge-central-config") : isScope && value.equals("default");
     if (feature != null && !isLocal) {
       throw ApiCall.badRequest(
-          "Bad request: Invalid query parameter: \"%s\" - consul-kv excludes %s"
-              .formatted(name, feature));
+          "Bad request: Invalid query parameter: \"" + name + "\" - consul-kv excludes " + feature);
     }
   }
 
@@ -187,7 +186,7 @@ public final class QueryParameters {
         LOG.atWarn()
             .addKeyValue("parameter", name)
             .addKeyValue("endpoint", endpoint)
-            .addKeyValue("client", call.clientIp())
+            .addKeyValue("address", call.clientIp())
             .log("query parameter has no effect on this request");
       }
     }
