@@ -50,6 +50,7 @@ class FlagEffectTest {
     "kv put -stale=false a 1,",
     "kv put -datacenter=dc2 a 1,",
     "kv put -cas -modify-index=1 -acquire -session=s a 1, acquire",
+    "acl policy list -meta -format=json,",
     "kv get -stale a,",
     "kv put -session=s a 1, session",
     "kv get -separator=: a, separator",
@@ -60,6 +61,7 @@ class FlagEffectTest {
     try (FakeAgent agent = new FakeAgent()) {
       agent
           .on("PUT /v1/kv/a", 200, "true")
+          .on("GET /v1/acl/policies", 200, "[]")
           .on("PUT /v1/kv/a?cas=1", 200, "true")
           .on("PUT /v1/kv/a?dc=dc2", 200, "true")
           .on("GET /v1/kv/a?stale=", 200, ENTRY)

@@ -41,6 +41,7 @@ public final class AclList extends AclCommand {
 
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
+    boolean withMeta = meta.isOn(); // JSON always has it
     boolean json = isJson();
     Request request = client.get(kind.listPath());
     if (method != null && method.isSet()) {
@@ -53,7 +54,7 @@ public final class AclList extends AclCommand {
     }
     List<JsonObject> entries = JsonObject.objectsOf(answer);
     if (!entries.isEmpty()) {
-      terminal.print(AclText.list(kind, entries, meta.isOn()));
+      terminal.print(AclText.list(kind, entries, withMeta));
     }
     return ExitCode.OK;
   }
