@@ -25,6 +25,11 @@ class NamesTest {
         "PUT catalog/register {'Node':'n','Address':'a','Service':{'ID':'s','Service':'@'}}",
         "PUT catalog/register {'Node':'n','Address':'a','Service':{'ID':'@','Service':'s'}}",
         "PUT catalog/register {'Node':'n','Address':'a','Check':{'Name':'@'}}",
+        "PUT catalog/register {'Node':'n','Address':'a','Check':{'Name':'c','Type':'session',"
+            + "'Definition':{'SessionName':'@'}}}",
+        "PUT catalog/register {'Node':'n','Address':'a','Service':{'Service':'s',"
+            + "'Ports':[{'Name':'@','Port':1,'Default':true}]}}",
+        "PUT agent/service/register {'Name':'s','Ports':[{'Name':'@','Port':1,'Default':true}]}",
         "PUT txn [{'Node':{'Verb':'set','Node':{'Node':'@','Address':'a'}}}]",
         "PUT txn [{'Service':{'Verb':'set','Node':'node1','Service':{'ID':'s','Service':'@'}}}]",
         "PUT txn [{'Check':{'Verb':'set','Check':{'Node':'node1','CheckID':'@'}}}]",
@@ -46,6 +51,25 @@ class NamesTest {
       assertThat(answer.text()).contains("U+" + point);
       assertThat(answer.status()).isEqualTo(400);
     }
+  }
+
+  /// Apply compares this name once for each check that a new session lists.
+  @Test
+  void refusesACheckThatFollowsASessionWithAVeryLongName() {
+    String register =
+        "PUT txn [{'Check':{'Verb':'set','Check':{'Node':'node1','CheckID':'c','Type':'session',"
+            + ("'Definition':{'SessionName':'" + "s".repeat(1025) + "'}}}}]");
+
+    Answer answer = send(RunningApi.MANAGEMENT, register);
+
+    assertThat(answer.text()).contains("Invalid SessionName: longer than 1024 characters");
+  }
+
+  @Test
+  void theArgumentsOfAnExtensionAreNoNames() {
+    manage(
+        "PUT config {'Kind':'service-defaults','Name':'extended',"
+            + "'EnvoyExtensions':[{'Name':'e','Arguments':{'Name':'two\\nlines'}}]}");
   }
 
   @Test

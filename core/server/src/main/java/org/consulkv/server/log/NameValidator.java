@@ -37,7 +37,7 @@ public final class NameValidator {
   private static final Set<String> ENTRY_NAMES = Set.of("Name", "Service", "ServiceSubset");
 
   /// Fields of configuration entries whose contents the client chooses freely.
-  private static final Set<String> OPAQUE = Set.of("Meta", "LegacyMeta", "Config");
+  private static final Set<String> OPAQUE = Set.of("Meta", "LegacyMeta", "Config", "Arguments");
 
   private NameValidator() {}
 
@@ -80,6 +80,7 @@ public final class NameValidator {
       case Check check ->
           FoldedName.problem("CheckID", check.id())
               .or(() -> FoldedName.problem("ServiceID", check.serviceId()))
+              .or(() -> FoldedName.problem("SessionName", check.definition().sessionName()))
               .or(() -> FoldedName.problem("Node", check.node()));
       case Session session ->
           Stream.concat(
@@ -120,7 +121,11 @@ public final class NameValidator {
             proxy.upstreams().stream()
                 .map(upstream -> FoldedName.problem("DestinationName", upstream.destinationName())))
         .flatMap(Optional::stream)
-        .findFirst();
+        .findFirst()
+        .or(() ->
+            service.ports().stream()
+                .flatMap(port -> FoldedName.problem("port name", port.name()).stream())
+                .findFirst());
   }
 
   private static Optional<String> problem(String field, ConfigValue value) {
