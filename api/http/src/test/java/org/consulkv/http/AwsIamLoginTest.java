@@ -148,6 +148,8 @@ class AwsIamLoginTest {
     assertThat(login(method, headers().put("X-Consul-IAM-ServerID", "dev"))).startsWith("403");
     assertThat(login(method, headers().put("Authorization", unsigned))).startsWith("403");
     assertThat(login(method, headers().put("authorization", unsigned))).startsWith("403");
+    String twoLists = SIGNATURE.replace("A/b", "A/b\tSignedHeaders=host\tSignature=11");
+    assertThat(login(method, headers().put("Authorization", twoLists))).startsWith("403");
     assertThat(aws.requests).isEmpty();
     assertThat(login(method, headers())).startsWith("200");
   }

@@ -22,9 +22,11 @@ import org.consulkv.server.json.JsonReader;
 /// @param headers by their names in lower case
 record SignedAwsRequest(String url, Map<String, String> headers, String body) {
   private static final String ENTITY = "x-consul-iam-getentity-";
+
+  /// Strict, so that AWS cannot find another list of signed headers in the same text.
   private static final Pattern AUTHORIZATION =
       Pattern.compile(
-          "AWS4-HMAC-SHA256 Credential=[^, ]+, ?SignedHeaders=([a-z0-9;_-]+), ?Signature=\\w+");
+          "AWS4-HMAC-SHA256 Credential=[\\w/-]+, ?SignedHeaders=([a-z0-9;_-]+), ?Signature=\\w+");
 
   /// Reads the request `sts:GetCallerIdentity` from a bearer token.
   static SignedAwsRequest parse(String bearerToken) throws LoginException {
