@@ -281,11 +281,14 @@ class IgnoredInputTest {
           """
           POST | query | Partition | {"Service":{"Service":"x","Failover":{"Targets":[{"Partition":"%s"}]}}}
           PUT | catalog/register | PeerName | {"Node":"y","Address":"10.0.0.1","Service":{"Service":"y","PeerName":"%s"}}
+          PUT | catalog/register | PeerName | {"Node":"y","Address":"10.0.0.1","PeerName":"%s"}
+          PUT | catalog/deregister | PeerName | {"Node":"y","PeerName":"%s"}
           """)
   void refusesFieldsThatNameAnotherScope(String method, String path, String field, String body) {
     fill();
     Answer answer = send(method, "/v1/" + path, body.formatted("other"));
     assertThat(answer.status()).isEqualTo(400);
     assertThat(answer.text()).contains(field);
+    assertThat(send(method, "/v1/" + path, body.formatted("")).text()).doesNotContain(field);
   }
 }

@@ -21,14 +21,15 @@ import org.consulkv.state.catalog.Service;
 /// @param datacenter the datacenter that the request names; may be empty
 record RegisterBody<C extends CatalogCommand>(String datacenter, C command) {
   private static final JsonMapping<Node> NODE =
-      CatalogJson.FLAT_NODE.accepts("Service", "Check", "Checks", "SkipNodeUpdate", "Token");
+      CatalogJson.FLAT_NODE.accepts(
+          "Service", "Check", "Checks", "SkipNodeUpdate", "Token", "PeerName");
 
   private static final JsonMapping<Deregister> DEREGISTER =
       JsonMapping.of(Deregister.class)
           .field("Node")
           .field("ServiceID")
           .field("CheckID")
-          .accepts("Datacenter", "Address", "Token");
+          .accepts("Datacenter", "Address", "Token", "PeerName");
 
   /// @param here the datacenter to use if the body has none
   static RegisterBody<Register> register(byte[] body, String here) throws JsonDecodeException {
