@@ -13,6 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// No flag is silently without effect: a command uses it, or names it in a warning.
 class FlagEffectTest {
+  private static final String IGNORED = "X-Consul-Ignored-Parameters: ";
   private static final String ENTRY = "[{\"Key\":\"a\",\"Value\":\"MQ==\"}]";
 
   @Test
@@ -52,6 +53,10 @@ class FlagEffectTest {
     "kv put -cas -modify-index=1 -acquire -session=s a 1, acquire",
     "acl policy list -meta -format=json,",
     "kv get -stale a,",
+    "catalog datacenters -stale, stale",
+    "watch -type=key -key=a -filter=x, filter",
+    "watch -type=nodes -filter=x,",
+    "watch -type=connect_leaf -service=a -datacenter=dc2,",
     "kv put -session=s a 1, session",
     "kv get -separator=: a, separator",
     "services deregister -datacenter=dc2 -id=web, datacenter",
@@ -66,7 +71,13 @@ class FlagEffectTest {
           .on("PUT /v1/kv/a?dc=dc2", 200, "true")
           .on("GET /v1/kv/a?stale=", 200, ENTRY)
           .on("GET /v1/kv/a", 200, ENTRY)
-          .on("PUT /v1/agent/service/deregister/web?dc=dc2", 200, "")
+          .on("PUT /v1/agent/service/deregister/web?dc=dc2", 200, "", IGNORED + "dc")
+          .on("GET /v1/catalog/datacenters?stale=", 200, "[]", IGNORED + "stale")
+          .on("GET /v1/agent/self", 200, "{}")
+          .on("GET /v1/agent/self?dc=dc2", 200, "{}", IGNORED + "dc")
+          .on("GET /v1/agent/connect/ca/leaf/a?dc=dc2", 200, "{}", "X-Consul-Index: 1")
+          .on("GET /v1/kv/a?filter=x", 200, ENTRY, "X-Consul-Index: 1", IGNORED + "filter")
+          .on("GET /v1/catalog/nodes?filter=x", 200, "[]", "X-Consul-Index: 1")
           .on("GET /v1/catalog/node/n", 200, "{\"Services\":{\"w\":{\"Service\":\"w\"}}}");
       CliRunner shell = CliRunner.of(agent);
       assertThat(shell.run(line.split(" "))).as(shell::err).isZero();

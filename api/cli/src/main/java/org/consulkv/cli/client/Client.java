@@ -1,6 +1,9 @@
 package org.consulkv.cli.client;
 
 import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /// An HTTP client for one agent. Opens a connection for each request.
@@ -50,8 +53,7 @@ public final class Client {
 
   /// Creates a request with any method.
   public Request request(String method, String path) {
-    usage.add(method, path);
-    return new Request(config, target, timeout, method, path);
+    return new Request(config, target, timeout, usage, method, path);
   }
 
   /// Returns a client for the same agent that sends another token.
@@ -86,37 +88,41 @@ public final class Client {
     return usage;
   }
 
-  /// The kinds of requests that a client and the clients derived from it have created.
+  /// The requests that a client and the clients derived from it have sent.
   ///
-  /// Threading: thread-safe; the fields are volatile and only become true.
+  /// Threading: thread-safe.
   public static final class Usage {
-    private volatile boolean agent;
-    private volatile boolean servers;
-    private volatile boolean serverReads;
+    private final Set<String> sent = ConcurrentHashMap.newKeySet();
+    private final Set<String> applied = ConcurrentHashMap.newKeySet();
+    private volatile boolean any;
 
-    private void add(String method, String path) {
-      agent = true;
-      if (!path.startsWith("/v1/agent/")) {
-        servers = true;
-        if (method.equals("GET")) {
-          serverReads = true;
+    /// @param parameters as `name=value`
+    void add(List<String> parameters, Response response) {
+      any = true;
+      List<String> ignored =
+          List.of(response.header("X-Consul-Ignored-Parameters").split(", ", -1));
+      for (String parameter : parameters) {
+        String name = parameter.substring(0, parameter.indexOf('='));
+        if (!ignored.contains(name)) {
+          applied.add(name);
         }
+        sent.add(name);
       }
     }
 
     /// Whether there was any request.
-    public boolean agent() {
-      return agent;
+    public boolean any() {
+      return any;
     }
 
-    /// Whether there was a request that is not for the agent itself.
-    public boolean servers() {
-      return servers;
+    /// Whether a request had this query parameter, and the agent did not report it as ignored.
+    public boolean isApplied(String parameter) {
+      return applied.contains(parameter);
     }
 
-    /// Whether such a request was a read.
-    public boolean serverReads() {
-      return serverReads;
+    /// Whether requests had this query parameter, and the agent reported it as ignored in all.
+    public boolean isIgnored(String parameter) {
+      return sent.contains(parameter) && !applied.contains(parameter);
     }
   }
 }

@@ -22,6 +22,7 @@ public final class Request {
   private final ClientConfig config;
   private final AgentAddress target;
   private final @Nullable Duration timeout;
+  private final Client.Usage usage;
   private final String method;
   private final String path;
   private final List<String> params = new ArrayList<>(4);
@@ -35,11 +36,13 @@ public final class Request {
       ClientConfig config,
       AgentAddress target,
       @Nullable Duration timeout,
+      Client.Usage usage,
       String method,
       String path) {
     this.config = config;
     this.target = target;
     this.timeout = timeout;
+    this.usage = usage;
     this.method = method;
     this.path = path;
     paramIfGiven("dc", config.datacenter());
@@ -97,6 +100,7 @@ public final class Request {
       Response response = sendTo(at);
       int status = response.status();
       if (!Redirect.isRedirect(status) || response.header("Location").isEmpty()) {
+        usage.add(params, response);
         return verified(response, at);
       }
       Redirect next;

@@ -3,6 +3,7 @@ package org.consulkv.cli.command;
 import java.util.List;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
+import org.consulkv.cli.flag.FlagSet;
 
 /// A command that sends requests to an agent.
 public abstract class ClientCommand extends Command {
@@ -29,10 +30,21 @@ public abstract class ClientCommand extends Command {
     }
     try {
       int status = run(arguments, client, terminal);
-      clientFlags.recordUse(client.usage());
+      recordUse(client);
       return status;
     } catch (ClientError e) {
       return terminal.fail(failure() + ": " + e.text());
+    }
+  }
+
+  /// Marks the flags as unused that applied to no request so far. These include a flag whose query
+  /// parameter of the same name the agent has ignored.
+  protected final void recordUse(Client client) {
+    clientFlags.recordUse(client.usage());
+    for (FlagSet.Given given : flags.given()) {
+      if (client.usage().isIgnored(given.flag().name())) {
+        given.flag().setUsed(false);
+      }
     }
   }
 }

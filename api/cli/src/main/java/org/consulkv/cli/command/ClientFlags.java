@@ -138,7 +138,7 @@ public final class ClientFlags {
 
   /// Marks the flags as unused that applied to none of a command's requests.
   void recordUse(Client.Usage usage) {
-    if (!usage.agent()) {
+    if (!usage.any()) {
       for (Flag flag :
           List.of(
               address, token, tokenFile, caFile, caPath, clientCert, clientKey, tlsServerName)) {
@@ -146,8 +146,8 @@ public final class ClientFlags {
       }
     }
     if (datacenter != null && stale != null) {
-      datacenter.setUsed(usage.servers());
-      stale.setUsed(usage.serverReads());
+      datacenter.setUsed(usage.isApplied("dc"));
+      stale.setUsed(usage.isApplied("stale"));
     }
   }
 

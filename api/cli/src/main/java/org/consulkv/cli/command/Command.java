@@ -1,13 +1,16 @@
 package org.consulkv.cli.command;
 
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.consulkv.cli.flag.FlagError;
 import org.consulkv.cli.flag.FlagSet;
 
 /// A command with its flags and help. The constructor declares the flags. An object runs only once.
 public abstract class Command {
   protected final FlagSet flags = new FlagSet();
+  private final Set<String> reportedFlags = new HashSet<>();
 
   /// The part of the help that is not derived from the flags.
   public abstract CommandHelp describe();
@@ -32,13 +35,21 @@ public abstract class Command {
     try {
       int status = run(rest, terminal);
       if (status == 0) {
-        for (String name : flags.withoutEffect()) {
-          terminal.error("Warning: -" + name + " has no effect in this command");
-        }
+        warnAboutUnusedFlags(terminal);
       }
       return status;
     } catch (CommandError e) {
       return terminal.fail(e.text());
+    }
+  }
+
+  /// Warns once about each flag that the command has not used. A command that runs until it is
+  /// interrupted calls this itself.
+  protected final void warnAboutUnusedFlags(Terminal terminal) {
+    for (String name : flags.withoutEffect()) {
+      if (reportedFlags.add(name)) {
+        terminal.error("Warning: -" + name + " has no effect in this command");
+      }
     }
   }
 

@@ -19,6 +19,7 @@ import org.consulkv.cli.flag.GoValues;
 import org.consulkv.cli.json.JsonObject;
 import org.consulkv.cli.json.JsonWriter;
 import org.consulkv.cli.watch.Watcher.WatchHandler;
+import org.jspecify.annotations.Nullable;
 
 /// `consul watch`.
 public final class Watch extends ClientCommand {
@@ -101,16 +102,34 @@ public final class Watch extends ClientCommand {
     client.get("/v1/agent/self").sendOk().close();
     try (InterruptExitCode _ = InterruptExitCode.exitsWith(ExitCode.OK)) {
       WatchHandler handler = handler(arguments, terminal);
+      WatchHandler warning = warningFirst(handler, client, terminal);
       if (changes.isOn()) {
-        new ChangeWatcher(client, query, handler, RetryDelay.REAL, terminal::error).run();
+        new ChangeWatcher(client, query, warning, RetryDelay.REAL, terminal::error).run();
       } else {
-        new Watcher(client, query, handler, RetryDelay.REAL, terminal::error).run();
+        new Watcher(client, query, warning, RetryDelay.REAL, terminal::error).run();
       }
       return handler.hasFailed() ? ExitCode.FAILED : ExitCode.OK;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return ExitCode.FAILED;
     }
+  }
+
+  /// A watch does not end, so it warns about unused flags as soon as the agent has answered.
+  private WatchHandler warningFirst(WatchHandler handler, Client client, Terminal terminal) {
+    return new WatchHandler() {
+      @Override
+      public boolean handle(String cursor, @Nullable Object value) {
+        recordUse(client);
+        warnAboutUnusedFlags(terminal);
+        return handler.handle(cursor, value);
+      }
+
+      @Override
+      public boolean hasFailed() {
+        return handler.hasFailed();
+      }
+    };
   }
 
   private WatchSpec spec() {
