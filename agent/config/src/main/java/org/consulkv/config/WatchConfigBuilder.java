@@ -66,6 +66,10 @@ final class WatchConfigBuilder {
       case "passingonly" -> List.of("service", "key", "keyprefix").contains(type);
       case "state" -> type.equals("checks");
       case "name" -> type.equals("event");
+      case "filter" ->
+          List.of("keyprefix", "services", "nodes", "service", "checks").contains(type);
+      case "datacenter" -> !type.equals("agent_service");
+      case "stale" -> !List.of("event", "agent_service", "connect_leaf").contains(type);
       case "args", "handler" -> !http;
       case "http_handler_config" -> http;
       default -> true;

@@ -90,6 +90,7 @@ class KeyEffectTest {
         "disable_update_check = true",
         "disable_remote_exec = true",
         "raft_protocol = 3",
+        "telemetry { retry_failed_connection = true }",
         "peering { enabled = false }"
       })
   void acceptsValuesThatDescribeTheAgentWithoutAWarning(String text) {
@@ -103,6 +104,8 @@ class KeyEffectTest {
           """
           watches[0].tag | watches = [{ type = "nodes" tag = "a" args = ["true"] }]
           watches[0].http_handler_config | watches = [{ type = "nodes" args = ["true"] http_handler_config {} }]
+          watches[0].filter | watches = [{ type = "key" key = "a" filter = "Flags == 1" args = ["true"] }]
+          watches[0].datacenter | watches = [{ type = "agent_service" service_id = "a" datacenter = "b" args = ["true"] }]
           read_replica | read_replica = true
           autopilot.redundancy_zone_tag | autopilot { redundancy_zone_tag = "zone" }
           """)

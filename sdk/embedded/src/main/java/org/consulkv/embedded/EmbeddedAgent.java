@@ -191,6 +191,7 @@ public final class EmbeddedAgent implements AutoCloseable {
     AgentConfig config = loaded.config();
     refuse("watches", !config.watches().isEmpty());
     refuse("pid_file", config.process().pidFile().isPresent());
+    refuse("auto_reload_config", config.process().autoReload());
     refuse("log_file", !config.log().file().isEmpty());
     refuse("log_json", config.log().json());
     refuse("log_level", config.log().level() != LogLevel.INFO);

@@ -69,6 +69,8 @@ class EmbeddedAgentTest {
           .isInstanceOf(IllegalArgumentException.class)
           .hasMessageContaining(key);
     }
+    assertThatThrownBy(EmbeddedAgent.builder().config("auto_reload_config = true")::start)
+        .hasMessageContaining("auto_reload_config is not available");
   }
 
   @Test
