@@ -96,6 +96,55 @@ class CertificateRulesTest {
     assertThat(problem(narrow, narrow.issue("a", names("bank.example")))).isNotEmpty();
   }
 
+  @Test
+  void appliesTheNameConstraintsOfATrustedIntermediate() {
+    Identity narrow = ROOT.issue("narrow", CA, Identity.permits("dc2.consul"));
+    Identity below = narrow.issue("below", CA);
+    assertThat(problem(narrow, narrow.issue("a", names("server.dc2.consul")))).isEmpty();
+    assertThat(problem(narrow, narrow.issue("a", names("server.dc1.consul")))).isNotEmpty();
+    assertThat(problem(narrow, below.issue("a", names("server.dc1.consul")), below)).isNotEmpty();
+    assertThat(problem(narrow, below.issue("a", names("server.dc2.consul")), below)).isEmpty();
+    assertThat(problem(narrow, narrow.issue("alice"))).isEmpty();
+    assertThat(problem(narrow, narrow.issue("alice", names("10.0.0.1")))).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "permits, .consul, server.dc1.consul, true",
+    "permits, .consul, consul, false",
+    "permits, consul, myconsul, false",
+    "permits, eu_west.consul, *.EU_west.consul, true",
+    "permits, a.dc1.consul, *.dc1.consul, false",
+    "excludes, server.dc1.consul, client.dc1.consul, true",
+    "excludes, server.dc1.consul, SERVER.dc1.consul, false",
+    "excludes, server.dc1.consul, *.dc1.consul, false",
+    "excludes, server.dc1.consul, *.dc2.consul, true",
+    "excludes, .consul, server.dc1.consul, false"
+  })
+  void appliesNameConstraintsAsGoDoes(String kind, String domain, String name, boolean accepted) {
+    var constraint = kind.equals("permits") ? Identity.permits(domain) : Identity.excludes(domain);
+    Identity narrow = ROOT.issue("narrow", CA, constraint);
+    Identity leaf = narrow.issue("a", names(name));
+    assertThat(problem(ROOT, leaf, narrow).isEmpty()).as("within the path").isEqualTo(accepted);
+    assertThat(problem(narrow, leaf).isEmpty()).as("as the root").isEqualTo(accepted);
+  }
+
+  @Test
+  void refusesSha1ExceptInTheSignatureOfATrustedCertificate() {
+    Identity weak = ROOT.issueWithSha1("weak", CA);
+    assertThat(problem(ROOT, ROOT.issueWithSha1("a"))).contains("insecure algorithm");
+    assertThat(problem(ROOT, weak.issue("a"), weak)).contains("insecure algorithm");
+    assertThat(problem(weak, weak.issue("a"), weak)).isEmpty();
+  }
+
+  @Test
+  void refusesAnUnknownCriticalExtensionAnywhereInThePath() {
+    Identity odd = ROOT.issue("odd", CA, Identity.UNKNOWN_CRITICAL);
+    assertThat(problem(ROOT, odd.issue("a"), odd)).isNotEmpty();
+    assertThat(problem(odd, odd.issue("a"))).contains("unhandled critical extension");
+    assertThat(problem(odd, odd)).contains("unhandled critical extension");
+  }
+
   @ParameterizedTest
   @CsvSource({
     "server.eu_west.consul, server.eu_west.consul, true",

@@ -1,22 +1,22 @@
 package org.consulkv.base.tls;
 
+import java.io.IOException;
 import java.net.Socket;
+import java.security.AlgorithmParameters;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertPathBuilder;
-import java.security.cert.CertPathValidator;
 import java.security.cert.CertStore;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
-import java.security.cert.CertificateFactory;
 import java.security.cert.CertificateNotYetValidException;
 import java.security.cert.CollectionCertStoreParameters;
 import java.security.cert.PKIXBuilderParameters;
 import java.security.cert.PKIXCertPathBuilderResult;
-import java.security.cert.PKIXParameters;
 import java.security.cert.TrustAnchor;
 import java.security.cert.X509CertSelector;
 import java.security.cert.X509Certificate;
+import java.security.spec.PSSParameterSpec;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -33,14 +33,14 @@ import javax.net.ssl.X509ExtendedTrustManager;
 ///
 /// Unlike the JDK's trust manager, it ignores `nsCertType` and the key usage of the peer's own
 /// certificate, and matches names by [HostNames]. It also applies the validity, the extended key
-/// usage and the constraints of every authority in the path, including the root.
+/// usage and the constraints of every authority in the path, including the root, and refuses
+/// signatures with SHA-1.
 ///
 /// Threading: immutable.
 public final class CertificateVerifier extends X509ExtendedTrustManager {
   private static final String SERVER_AUTH = "1.3.6.1.5.5.7.3.1";
   private static final String CLIENT_AUTH = "1.3.6.1.5.5.7.3.2";
   private static final String ANY_USAGE = "2.5.29.37.0";
-  private static final String NAME_CONSTRAINTS = "2.5.29.30";
   private static final int KEY_CERT_SIGN = 5;
   private static final String UNKNOWN_AUTHORITY = "x509: certificate signed by unknown authority";
 
@@ -112,6 +112,10 @@ public final class CertificateVerifier extends X509ExtendedTrustManager {
               + " to "
               + certificate.getNotAfter().toInstant());
     }
+    if (certificate.hasUnsupportedCriticalExtension()) {
+      throw new CertificateException(
+          "x509: unhandled critical extension in " + subject(certificate));
+    }
     List<String> usages = certificate.getExtendedKeyUsage();
     if (usages != null && !usages.contains(usage) && !usages.contains(ANY_USAGE)) {
       throw new CertificateException(
@@ -133,18 +137,36 @@ public final class CertificateVerifier extends X509ExtendedTrustManager {
     parameters.addCertStore(
         CertStore.getInstance("Collection", new CollectionCertStoreParameters(certificates)));
     var built = (PKIXCertPathBuilderResult) CertPathBuilder.getInstance("PKIX").build(parameters);
-    List<Certificate> path = new ArrayList<>(built.getCertPath().getCertificates());
+    List<? extends Certificate> path = built.getCertPath().getCertificates();
     if (path.isEmpty()) { // the JDK compares only subject and key, and has verified no signature
       throw new CertificateException("the certificate is a changed copy of the authority's");
     }
     requireMaySign(root, path.size() - 1);
-    if (root.getExtensionValue(NAME_CONSTRAINTS) != null && isSelfIssued(root)) {
-      path.add(root); // the JDK applies only the constraints of certificates within the path
-      PKIXParameters again = new PKIXParameters(anchor);
-      again.setRevocationEnabled(false);
-      again.setPolicyQualifiersRejected(false);
-      CertPathValidator.getInstance("PKIX")
-          .validate(CertificateFactory.getInstance("X.509").generateCertPath(path), again);
+    for (Certificate each : path) {
+      requireStrongSignature((X509Certificate) each);
+    }
+    for (Certificate intermediate : path.subList(1, path.size())) {
+      NameConstraints.verify((X509Certificate) intermediate, leaf);
+    }
+    NameConstraints.verify(root, leaf);
+  }
+
+  /// The JDK refuses MD2 and MD5, but SHA-1 only below the authorities of its own store.
+  private static void requireStrongSignature(X509Certificate certificate)
+      throws GeneralSecurityException {
+    String algorithm = certificate.getSigAlgName();
+    if (algorithm.equals("RSASSA-PSS")) {
+      var parameters = AlgorithmParameters.getInstance(algorithm);
+      try {
+        parameters.init(certificate.getSigAlgParams());
+      } catch (IOException e) {
+        throw new CertificateException("malformed parameters of " + algorithm, e);
+      }
+      algorithm = parameters.getParameterSpec(PSSParameterSpec.class).getDigestAlgorithm();
+    }
+    if (algorithm.matches("SHA-?1(with.*)?")) {
+      throw new CertificateException(
+          subject(certificate) + " is signed with the insecure algorithm SHA-1");
     }
   }
 

@@ -16,7 +16,7 @@ import org.consulkv.base.text.Ascii;
 /// Host names in TLS, by Go's rules. A name may contain underscores and end with a dot, a wildcard
 /// stands for the whole first label, and the common name of a certificate never counts.
 public final class HostNames {
-  private static final int DNS_NAME = 2;
+  static final int DNS_NAME = 2;
   private static final int IP_ADDRESS = 7;
 
   private HostNames() {}
@@ -88,6 +88,12 @@ public final class HostNames {
 
   private static String withoutFinalDot(String host) {
     return host.endsWith(".") ? host.substring(0, host.length() - 1) : host;
+  }
+
+  /// Whether a certificate has a subject alternative name of a type.
+  static boolean hasName(X509Certificate certificate, int type) throws CertificateParsingException {
+    Collection<List<?>> all = certificate.getSubjectAlternativeNames();
+    return all != null && all.stream().anyMatch(name -> name.getFirst().equals(type));
   }
 
   private static List<String> names(X509Certificate certificate, int type)

@@ -32,7 +32,8 @@ public record Identity(KeyPair keys, X509Certificate certificate) {
   public static final Extension NETSCAPE_SERVER = extension("6086480186f8420101", hex("03020640"));
   public static final Extension UNKNOWN_CRITICAL = new Extension("300c06032a03040101ff04020500");
 
-  private static final byte[] ECDSA_WITH_SHA256 = hex("300a06082a8648ce3d040302");
+  private static final String SHA256 = "SHA256withECDSA";
+  private static final String SHA1 = "SHA1withECDSA";
   private static final String FAR_FUTURE = "20991231000000Z";
 
   /// Subject alternative names; those that start with a digit or a colon are addresses.
@@ -46,9 +47,14 @@ public record Identity(KeyPair keys, X509Certificate certificate) {
     return extension("551d1e", der(0x30, der(0xa0, der(0x30, name(domain)))));
   }
 
+  /// A name constraint that excludes a domain.
+  public static Extension excludes(String domain) {
+    return extension("551d1e", der(0x30, der(0xa1, der(0x30, name(domain)))));
+  }
+
   public static Identity selfSigned(String name, Extension... extensions) {
     KeyPair keys = newKeys();
-    return sign(name, keys, new X500Principal("CN=" + name), keys, FAR_FUTURE, extensions);
+    return sign(name, keys, new X500Principal("CN=" + name), keys, FAR_FUTURE, SHA256, extensions);
   }
 
   public Identity issue(String name, Extension... extensions) {
@@ -67,7 +73,13 @@ public record Identity(KeyPair keys, X509Certificate certificate) {
   }
 
   private Identity issueUntil(String name, KeyPair subject, String until, Extension... extensions) {
-    return sign(name, subject, certificate.getSubjectX500Principal(), keys, until, extensions);
+    return sign(
+        name, subject, certificate.getSubjectX500Principal(), keys, until, SHA256, extensions);
+  }
+
+  public Identity issueWithSha1(String name, Extension... extensions) {
+    X500Principal issuer = certificate.getSubjectX500Principal();
+    return sign(name, newKeys(), issuer, keys, FAR_FUTURE, SHA1, extensions);
   }
 
   public String certificatePem() throws GeneralSecurityException {
@@ -84,14 +96,17 @@ public record Identity(KeyPair keys, X509Certificate certificate) {
       X500Principal issuer,
       KeyPair issuerKeys,
       String until,
+      String algorithm,
       Extension... extensions) {
+    byte[] algorithmId =
+        hex(algorithm.equals(SHA1) ? "300906072a8648ce3d0401" : "300a06082a8648ce3d040302");
     byte[][] encoded = Stream.of(extensions).map(it -> hex(it.hex())).toArray(byte[][]::new);
     byte[] content =
         der(
             0x30,
             hex("a003020102"),
             der(0x02, BigInteger.valueOf(name.hashCode()).abs().toByteArray()),
-            ECDSA_WITH_SHA256,
+            algorithmId,
             issuer.getEncoded(),
             der(
                 0x30,
@@ -101,11 +116,10 @@ public record Identity(KeyPair keys, X509Certificate certificate) {
             subject.getPublic().getEncoded(),
             encoded.length == 0 ? new byte[0] : der(0xa3, der(0x30, encoded)));
     try {
-      Signature signature = Signature.getInstance("SHA256withECDSA");
+      Signature signature = Signature.getInstance(algorithm);
       signature.initSign(issuerKeys.getPrivate());
       signature.update(content);
-      byte[] signed =
-          der(0x30, content, ECDSA_WITH_SHA256, der(0x03, new byte[1], signature.sign()));
+      byte[] signed = der(0x30, content, algorithmId, der(0x03, new byte[1], signature.sign()));
       var factory = CertificateFactory.getInstance("X.509");
       return new Identity(
           subject, (X509Certificate) factory.generateCertificate(new ByteArrayInputStream(signed)));
