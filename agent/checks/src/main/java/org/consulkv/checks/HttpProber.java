@@ -111,7 +111,7 @@ final class HttpProber implements Prober {
       }
       Consumer<Throwable> failed = cause -> end(failure(GoErrorMessages.text(cause)));
       Optional<HttpProxy> proxy = network.proxy(target.tls(), target.hostPort());
-      HttpProxy forwarder = target.tls() ? null : proxy.orElse(null);
+      HttpProxy forwarder = proxy.filter(it -> it.forwards(target.tls())).orElse(null);
       HttpExchange exchange =
           new HttpExchange(
               HttpRequestWriter.request(

@@ -3,6 +3,7 @@ package org.consulkv.checks;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -91,14 +92,27 @@ final class ProbeNetwork implements AutoCloseable {
         : connect(proxy.get(), new ProxyTunnel(proxy.get(), target, handler, failed), failed);
   }
 
-  /// Opens a TCP connection to a proxy.
+  /// Opens a connection to a proxy, with TLS if its URL says so.
   Prober.Running connect(HttpProxy proxy, ChannelHandler handler, Consumer<Throwable> failed) {
     return ConnectAttempt.to(
         proxy.address(),
         hostResolver,
         tcp(),
-        handler,
+        proxy.protocol() == HttpProxy.Protocol.HTTPS
+            ? withinTls(proxy.address(), handler)
+            : handler,
         e -> failed.accept(new ProbeException("proxyconnect tcp: " + GoErrorMessages.text(e), e)));
+  }
+
+  private ChannelHandler withinTls(HostPort server, ChannelHandler handler) {
+    return new ChannelInitializer<Channel>() {
+      @Override
+      protected void initChannel(Channel channel) {
+        channel
+            .pipeline()
+            .addLast(tls.handler(channel.alloc(), Probe.Tls.DEFAULT, server, false), handler);
+      }
+    };
   }
 
   TlsContexts tls() {

@@ -10,6 +10,7 @@ import io.netty.channel.SimpleChannelInboundHandler;
 import java.io.IOException;
 import java.util.function.Consumer;
 import org.consulkv.base.http.HttpProxy;
+import org.consulkv.base.http.TunnelHandshake;
 import org.consulkv.base.text.HostPort;
 
 /// Asks a proxy for a tunnel, and then passes the connection on as if it had just been opened.
@@ -34,18 +35,22 @@ final class ProxyTunnel extends ChannelInitializer<Channel> {
 
   /// Threading: confined to the event loop.
   private final class Handler extends SimpleChannelInboundHandler<ByteBuf> {
-    private final StringBuilder response = new StringBuilder();
+    private final TunnelHandshake handshake = new TunnelHandshake(proxy, target);
     private boolean ended;
 
     @Override
     public void channelActive(ChannelHandlerContext context) {
-      var _ = context.writeAndFlush(Unpooled.wrappedBuffer(proxy.connectRequest(target)));
+      var _ = context.writeAndFlush(Unpooled.wrappedBuffer(handshake.request()));
     }
 
     @Override
     protected void channelRead0(ChannelHandlerContext context, ByteBuf part) throws IOException {
       while (!ended && part.isReadable()) {
-        if (HttpProxy.isConnected(response.append((char) part.readUnsignedByte()))) {
+        byte[] answer = handshake.receive(part.readByte());
+        if (answer.length > 0) {
+          var _ = context.writeAndFlush(Unpooled.wrappedBuffer(answer));
+        }
+        if (handshake.isComplete()) {
           ended = true;
           context.pipeline().addLast(next);
           context.fireChannelActive();

@@ -20,28 +20,37 @@ import org.consulkv.testkit.tls.Identity;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ProxyTunnelTest {
   private static final Identity WEB = Identity.selfSigned("web", Identity.names("web.invalid"));
 
+  private static final Identity PROXY = Identity.selfSigned("proxy", Identity.names("127.0.0.1"));
+
+  private final Path bundle;
   private final FakeProxy proxy;
   private final ProbeNetwork network;
 
   ProxyTunnelTest(@TempDir Path folder) throws IOException, GeneralSecurityException {
     proxy = new FakeProxy();
-    Path bundle = Files.writeString(folder.resolve("bundle.pem"), WEB.certificatePem());
-    network =
-        new ProbeNetwork(
-            () -> CheckTls.SYSTEM,
-            Map.of(
-                "HTTP_PROXY",
-                "a:b@" + proxy.address(),
-                "HTTPS_PROXY",
-                proxy.address(),
-                "SSL_CERT_FILE",
-                bundle.toString(),
-                "SSL_CERT_DIR",
-                "/missing"));
+    bundle =
+        Files.writeString(folder.resolve("bundle"), WEB.certificatePem() + PROXY.certificatePem());
+    network = network("http://", proxy);
+  }
+
+  private ProbeNetwork network(String scheme, FakeProxy via) {
+    return new ProbeNetwork(
+        () -> CheckTls.SYSTEM,
+        Map.of(
+            "HTTP_PROXY",
+            scheme + "a:b@" + via.address(),
+            "HTTPS_PROXY",
+            scheme + via.address(),
+            "SSL_CERT_FILE",
+            bundle.toString(),
+            "SSL_CERT_DIR",
+            "/missing"));
   }
 
   @AfterEach
@@ -51,6 +60,10 @@ class ProxyTunnelTest {
   }
 
   private CheckResult get(String url) {
+    return get(network, url);
+  }
+
+  private static CheckResult get(ProbeNetwork network, String url) {
     var check = new CheckDefinitionBuilder().http(url).interval(Duration.ofSeconds(10)).build();
     return SingleProbe.result(
         new HttpProber(network, (Probe.Http) check.probe(), new SystemClock(), 4096));
@@ -65,7 +78,27 @@ class ProxyTunnelTest {
   }
 
   @Test
-  void verifiesTheServerAtTheEndOfATunnelWithSslCertFile(@TempDir Path folder) throws Exception {
+  void sendsNothingToAProxyWithAnotherName() throws Exception {
+    try (var impostor = FakeProxy.withTls(WEB);
+        var through = network("https://", impostor)) {
+      assertThat(get(through, "http://web.invalid").output()).contains("x509");
+      assertThat(get(through, "https://web.invalid").output()).contains("x509");
+      assertThat(impostor.heads()).isEmpty();
+    }
+  }
+
+  @Test
+  void letsAProxyWithTlsForwardAPlainRequest() throws Exception {
+    try (var secure = FakeProxy.withTls(PROXY);
+        var through = network("https://", secure)) {
+      assertThat(get(through, "http://web.invalid").status()).isEqualTo(CheckStatus.PASSING);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "https://", "socks5://"})
+  void verifiesTheServerAtTheEndOfATunnelWithSslCertFile(String scheme, @TempDir Path folder)
+      throws Exception {
     Path file = Files.writeString(folder.resolve("web.pem"), WEB.keyPem() + WEB.certificatePem());
     SSLContext context = SSLContext.getInstance("TLS");
     context.init(PemStores.keys(file, file).getKeyManagers(), null, null);
@@ -78,10 +111,11 @@ class ProxyTunnelTest {
           exchange.close();
         });
     server.start();
-    try {
+    try (var via = scheme.equals("https://") ? FakeProxy.withTls(PROXY) : new FakeProxy();
+        var through = network(scheme, via)) {
       int port = server.getAddress().getPort();
-      assertThat(get("https://web.invalid.:" + port).output()).contains("200 OK");
-      assertThat(get("https://db.invalid:" + port).output())
+      assertThat(get(through, "https://web.invalid.:" + port).output()).contains("200 OK");
+      assertThat(get(through, "https://db.invalid:" + port).output())
           .endsWith("x509: certificate is valid for web.invalid, not db.invalid");
     } finally {
       server.stop(0);

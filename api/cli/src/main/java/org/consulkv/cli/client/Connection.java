@@ -18,6 +18,7 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 import org.consulkv.base.http.HttpProxy;
+import org.consulkv.base.http.TunnelHandshake;
 import org.consulkv.base.text.HostPort;
 import org.consulkv.base.tls.HostNames;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +40,7 @@ final class Connection {
   }
 
   /// @param serverName the name that the certificate must have
-  /// @param proxy null for a direct connection; with TLS, it is asked for a tunnel
+  /// @param proxy null for a direct connection
   /// @param timeout how long the connection may stay open; null for no limit
   static Connection open(
       ClientConfig config,
@@ -49,18 +50,19 @@ final class Connection {
       @Nullable Duration timeout)
       throws IOException {
     // Loading TLS is slow, and the agent's handshake timeout starts with the connection.
-    TlsSocket tls = target.tls() ? new TlsSocket(config, target, serverName, proxy) : null;
+    boolean tlsToProxy = proxy != null && proxy.protocol() == HttpProxy.Protocol.HTTPS;
+    TlsSocket tls = target.tls() || tlsToProxy ? new TlsSocket(config) : null;
     Connection plain =
         target.unix()
             ? UnixSocket.open(target.host())
             : of(proxy == null ? connect(target.hostPort()) : connect(proxy));
     if (timeout == null) {
-      return plain.withTlsIfNeeded(tls);
+      return plain.negotiate(target, serverName, proxy, tls);
     }
     var deadline = new RequestDeadline(timeout);
     deadline.start(plain);
     try {
-      return deadline.wrap(plain.withTlsIfNeeded(tls));
+      return deadline.wrap(plain.negotiate(target, serverName, proxy, tls));
     } catch (IOException e) {
       deadline.cancel();
       throw deadline.explain(e);
@@ -71,8 +73,41 @@ final class Connection {
     return new Connection(socket, socket.getInputStream(), socket.getOutputStream());
   }
 
-  private Connection withTlsIfNeeded(@Nullable TlsSocket tls) throws IOException {
-    return tls != null && socket instanceof Socket tcp ? tls.open(tcp) : this;
+  /// Adds the layers that are needed: TLS to the proxy, a tunnel, and TLS to the server.
+  private Connection negotiate(
+      AgentAddress target, String serverName, @Nullable HttpProxy proxy, @Nullable TlsSocket tls)
+      throws IOException {
+    if (!(socket instanceof Socket tcp)) {
+      return this;
+    }
+    Socket top = tcp;
+    try {
+      if (proxy != null) {
+        tcp.setSoTimeout(CONNECT_MILLIS);
+        if (tls != null && proxy.protocol() == HttpProxy.Protocol.HTTPS) {
+          top = tls.open(tcp, proxy.address().host(), proxy.address().port());
+        }
+        if (!proxy.forwards(target.tls())) {
+          openTunnel(top, new TunnelHandshake(proxy, target.hostPort()));
+        }
+        tcp.setSoTimeout(0);
+      }
+      return of(tls != null && target.tls() ? tls.open(top, serverName, target.port()) : top);
+    } catch (IOException e) {
+      tcp.close();
+      throw e;
+    }
+  }
+
+  private static void openTunnel(Socket proxy, TunnelHandshake handshake) throws IOException {
+    proxy.getOutputStream().write(handshake.request());
+    while (!handshake.isComplete()) {
+      int next = proxy.getInputStream().read();
+      if (next < 0) {
+        throw new IOException("proxyconnect: EOF");
+      }
+      proxy.getOutputStream().write(handshake.receive((byte) next));
+    }
   }
 
   private static Socket connect(HttpProxy proxy) throws IOException {
@@ -125,17 +160,10 @@ final class Connection {
   /// Connections over TLS. Nothing of TLS is loaded before the first one.
   static final class TlsSocket {
     private final ClientConfig config;
-    private final AgentAddress target;
-    private final String name;
-    private final @Nullable HttpProxy proxy;
     private final SSLSocketFactory factory;
 
-    TlsSocket(ClientConfig config, AgentAddress target, String name, @Nullable HttpProxy proxy)
-        throws IOException {
-      this.name = name;
-      this.proxy = proxy;
+    TlsSocket(ClientConfig config) throws IOException {
       this.config = config;
-      this.target = target;
       try {
         factory = TlsContext.of(config).getSocketFactory();
       } catch (GeneralSecurityException | IOException e) {
@@ -143,12 +171,9 @@ final class Connection {
       }
     }
 
-    Connection open(Socket plain) throws IOException {
-      if (proxy != null) {
-        openTunnel(plain, proxy);
-      }
+    Socket open(Socket plain, String name, int port) throws IOException {
       try {
-        var socket = (SSLSocket) factory.createSocket(plain, name, target.port(), true);
+        var socket = (SSLSocket) factory.createSocket(plain, name, port, true);
         SSLParameters parameters = socket.getSSLParameters();
         parameters.setServerNames(HostNames.indication(name));
         if (config.tlsVerify()) {
@@ -156,33 +181,13 @@ final class Connection {
         }
         socket.setSSLParameters(parameters);
         socket.startHandshake();
-        return of(socket);
+        return socket;
       } catch (IOException e) {
-        plain.close();
         String reason =
             e.getCause() instanceof CertificateException refusal
                 ? "failed to verify certificate: " + refusal.getMessage()
                 : e.getMessage();
         throw new IOException("tls: " + reason, e);
-      }
-    }
-
-    private void openTunnel(Socket plain, HttpProxy via) throws IOException {
-      try {
-        plain.setSoTimeout(CONNECT_MILLIS);
-        plain.getOutputStream().write(via.connectRequest(target.hostPort()));
-        StringBuilder response = new StringBuilder();
-        while (!HttpProxy.isConnected(response)) {
-          int next = plain.getInputStream().read();
-          if (next < 0) {
-            throw new IOException("proxyconnect: EOF");
-          }
-          response.append((char) next);
-        }
-        plain.setSoTimeout(0);
-      } catch (IOException e) {
-        plain.close();
-        throw e;
       }
     }
   }

@@ -181,7 +181,7 @@ public final class Request {
       connection =
           Connection.open(
               config, server, named ? config.tlsServerName() : server.host(), proxy, timeout);
-      write(to, server.tls() ? null : proxy, connection.out());
+      write(to, proxy != null && proxy.forwards(server.tls()) ? proxy : null, connection.out());
       return Response.read(connection);
     } catch (IOException e) {
       close(connection);

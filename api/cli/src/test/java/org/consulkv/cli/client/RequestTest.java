@@ -113,6 +113,18 @@ class RequestTest {
   }
 
   @Test
+  void sendsAPlainRequestThroughASocksProxy() throws IOException {
+    agent.on("PUT /v1/kv/a", 200, "true");
+    try (var proxy = new FakeProxy()) {
+      shell.with("HTTP_PROXY", "socks5://a:b@" + proxy.address());
+      String address = agent.address().replace("127.0.0.1", "agent.invalid");
+      assertThat(shell.run("kv", "put", "-http-addr=" + address, "a", "b")).isZero();
+      assertThat(proxy.heads()).containsExactly("SOCKS agent.invalid");
+      assertThat(agent.lastHead()).doesNotContain("Proxy-Authorization");
+    }
+  }
+
+  @Test
   void usesTheProxyOfTheEnvironment() throws IOException {
     try (var proxy = new FakeProxy()) {
       shell.with("http_proxy", "a:b@" + proxy.address());

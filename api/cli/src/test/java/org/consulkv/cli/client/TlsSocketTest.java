@@ -25,6 +25,7 @@ import org.consulkv.cli.CliRunner;
 import org.consulkv.pki.CertificateRequest;
 import org.consulkv.pki.Issuer;
 import org.consulkv.testkit.tls.FakeProxy;
+import org.consulkv.testkit.tls.Identity;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -166,6 +167,21 @@ class TlsSocketTest {
                 "-client-cert=" + folder.resolve("client.pem"),
                 "-client-key=" + folder.resolve("client-key.pem")))
         .isZero();
+  }
+
+  @Test
+  void verifiesAProxyThatUsesTls() throws IOException, GeneralSecurityException {
+    Identity identity = Identity.selfSigned("proxy", Identity.names("127.0.0.1"));
+    try (var proxy = FakeProxy.withTls(identity)) {
+      Path bundle = folder.resolve("ca.pem");
+      shell.with("CONSUL_CACERT", bundle.toString());
+      shell.with("HTTPS_PROXY", "https://" + proxy.address());
+      String flag = "-http-addr=server.dc1.consul:" + listener.getLocalPort();
+      assertThat(shell.run("reload", flag)).isEqualTo(1);
+      assertThat(proxy.heads()).isEmpty();
+      Files.writeString(bundle, Files.readString(bundle) + identity.certificatePem());
+      assertThat(shell.run("reload", flag)).isZero();
+    }
   }
 
   @Test

@@ -58,7 +58,13 @@ public final class HttpClients {
 
   private static Optional<HttpProxy> proxy(URI uri) throws IOException {
     int port = uri.getPort() >= 0 ? uri.getPort() : isTls(uri) ? 443 : 80;
-    return PROXIES.select(isTls(uri), new HostPort(String.valueOf(uri.getHost()), port));
+    Optional<HttpProxy> proxy =
+        PROXIES.select(isTls(uri), new HostPort(String.valueOf(uri.getHost()), port));
+    if (proxy.isPresent() && proxy.get().protocol() != HttpProxy.Protocol.HTTP) {
+      throw new IOException(
+          "proxyconnect: this request needs a proxy with http://, or its host in NO_PROXY");
+    }
+    return proxy;
   }
 
   private static boolean isTls(URI uri) {

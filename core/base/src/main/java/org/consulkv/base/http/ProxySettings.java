@@ -5,6 +5,7 @@ import java.math.BigInteger;
 import java.net.InetAddress;
 import java.util.Map;
 import java.util.Optional;
+import org.consulkv.base.http.HttpProxy.Protocol;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.HostPort;
 import org.consulkv.base.tls.HostNames;
@@ -44,17 +45,26 @@ public final class ProxySettings {
 
   /// Errors do not repeat the URL, which may contain a password.
   private static HttpProxy parse(String url, String variable) throws IOException {
-    String rest = url.replaceFirst("(?i)^http://", "");
     String expected =
-        "proxyconnect: " + variable + " must have the form http://[USER:PASSWORD@]HOST[:PORT]";
-    if (rest.contains("://")) {
-      throw new IOException(expected + "; other kinds of proxies are not supported");
-    }
-    int at = rest.lastIndexOf('@');
+        "proxyconnect: "
+            + variable
+            + " must have the form SCHEME://[USER:PASSWORD@]HOST[:PORT], with http, https or"
+            + " socks5";
+    String[] parts = (url.contains("://") ? url : "http://" + url).split("://", 2);
+    Protocol protocol =
+        switch (Ascii.lower(parts[0])) {
+          case "http" -> Protocol.HTTP;
+          case "https" -> Protocol.HTTPS;
+          case "socks5", "socks5h" -> Protocol.SOCKS5;
+          default -> throw new IOException(expected);
+        };
+    int at = parts[1].lastIndexOf('@');
+    String address = parts[1].substring(at + 1).replaceFirst("/.*", "");
     try {
       return new HttpProxy(
-          HostPort.parse(rest.substring(at + 1).replaceFirst("/.*", ""), 80),
-          at < 0 ? "" : UserInfo.basicAuthorization(rest.substring(0, at)));
+          protocol,
+          HostPort.parse(address, protocol.defaultPort),
+          parts[1].substring(0, Math.max(at, 0)));
     } catch (IllegalArgumentException _) {
       throw new IOException(expected);
     }

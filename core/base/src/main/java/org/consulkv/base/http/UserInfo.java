@@ -8,12 +8,16 @@ import java.util.Base64;
 public final class UserInfo {
   private UserInfo() {}
 
-  /// Returns the value of the header for basic authentication (RFC 7617). Percent escapes are
-  /// decoded; a percent sign that starts none stands for itself.
+  /// Returns the value of the header for basic authentication (RFC 7617).
   public static String basicAuthorization(String userInfo) {
-    String escaped = userInfo.replaceAll("%(?!\\p{XDigit}{2})", "%25").replace("+", "%2B");
-    String plain = URLDecoder.decode(escaped, StandardCharsets.UTF_8);
+    String plain = decode(userInfo);
     String pair = userInfo.contains(":") ? plain : plain + ":";
     return "Basic " + Base64.getEncoder().encodeToString(pair.getBytes(StandardCharsets.UTF_8));
+  }
+
+  /// Decodes percent escapes. A percent sign that starts none stands for itself.
+  static String decode(String text) {
+    String escaped = text.replaceAll("%(?!\\p{XDigit}{2})", "%25").replace("+", "%2B");
+    return URLDecoder.decode(escaped, StandardCharsets.UTF_8);
   }
 }

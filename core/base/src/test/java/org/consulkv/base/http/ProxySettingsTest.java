@@ -47,12 +47,22 @@ class ProxySettingsTest {
     var settings = new ProxySettings(Map.of("HTTPS_PROXY", "http://a:b%40@p/", "https_proxy", "q"));
     assertThat(settings.select(false, WEB)).isEmpty();
     assertThat(settings.select(true, WEB))
-        .contains(new HttpProxy(new HostPort("p", 80), "Basic YTpiQA=="));
+        .contains(new HttpProxy(HttpProxy.Protocol.HTTP, new HostPort("p", 80), "a:b%40"));
+    assertThat(settings.select(true, WEB).orElseThrow().authorization())
+        .isEqualTo("Basic YTpiQA==");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"HTTPS://p, HTTPS, 443", "socks5://p, SOCKS5, 1080", "socks5h://p:9, SOCKS5, 9"})
+  void takesTheProtocolFromTheScheme(String url, HttpProxy.Protocol protocol, int port)
+      throws IOException {
+    assertThat(new ProxySettings(Map.of("HTTP_PROXY", url)).select(false, WEB))
+        .contains(new HttpProxy(protocol, new HostPort("p", port), ""));
   }
 
   @Test
   void refusesAnotherKindOfProxyWithoutShowingItsPassword() {
-    var settings = new ProxySettings(Map.of("HTTP_PROXY", "socks5://a:secret@p"));
+    var settings = new ProxySettings(Map.of("HTTP_PROXY", "socks4://a:secret@p"));
     assertThatThrownBy(() -> settings.select(false, WEB))
         .hasMessageContaining("HTTP_PROXY")
         .hasMessageNotContaining("secret");

@@ -2,24 +2,49 @@ package org.consulkv.testkit.tls;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import javax.net.ServerSocketFactory;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
 
-/// A forward proxy. It connects every tunnel to the requested port of this machine, refuses one to
-/// port 1, and answers other requests itself with `true`.
+/// A forward proxy for HTTP and SOCKS 5. It connects every tunnel to the requested port of this
+/// machine, refuses `CONNECT` to port 1, and answers other requests itself with `true`.
 ///
 /// Threading: thread-safe.
 public final class FakeProxy implements AutoCloseable {
-  private final ServerSocket listener = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
+  private final ServerSocket listener;
   private final List<String> heads = new CopyOnWriteArrayList<>();
 
   public FakeProxy() throws IOException {
+    this(ServerSocketFactory.getDefault());
+  }
+
+  private FakeProxy(ServerSocketFactory sockets) throws IOException {
+    listener = sockets.createServerSocket(0, 5, InetAddress.getLoopbackAddress());
     Thread.ofVirtual().start(this::serve);
+  }
+
+  /// A proxy that clients reach with TLS.
+  public static FakeProxy withTls(Identity identity) throws IOException, GeneralSecurityException {
+    KeyStore store = KeyStore.getInstance("JKS");
+    store.load(null, null);
+    Certificate[] chain = {identity.certificate()};
+    store.setKeyEntry("proxy", identity.keys().getPrivate(), new char[0], chain);
+    var keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+    keys.init(store, new char[0]);
+    SSLContext context = SSLContext.getInstance("TLS");
+    context.init(keys.getKeyManagers(), null, null);
+    return new FakeProxy(context.getServerSocketFactory());
   }
 
   public String address() {
@@ -48,6 +73,10 @@ public final class FakeProxy implements AutoCloseable {
       if (next < 0) {
         throw new EOFException();
       }
+      if (next == 5 && head.isEmpty()) {
+        answerSocks(client);
+        return;
+      }
       head.append((char) next);
     }
     heads.add(head.toString());
@@ -58,11 +87,25 @@ public final class FakeProxy implements AutoCloseable {
       write(client, "HTTP/1.1 403 Forbidden\r\n\r\n");
     } else {
       int port = Integer.parseInt(words[1].substring(words[1].lastIndexOf(':') + 1));
-      try (Socket server = new Socket(InetAddress.getLoopbackAddress(), port)) {
-        write(client, "HTTP/1.1 200 Connection established\r\n\r\n");
-        Thread.ofVirtual().start(() -> copy(server, client));
-        copy(client, server);
-      }
+      tunnel(client, port, "HTTP/1.1 200 Connection established\r\n\r\n");
+    }
+  }
+
+  /// Supports only host names, and no authentication.
+  private void answerSocks(Socket client) throws IOException {
+    var in = new DataInputStream(client.getInputStream());
+    in.skipNBytes(in.readUnsignedByte());
+    write(client, "\5\0");
+    in.skipNBytes(4);
+    heads.add("SOCKS " + new String(in.readNBytes(in.readUnsignedByte()), ISO_8859_1));
+    tunnel(client, in.readUnsignedShort(), "\5\0\0\1\0\0\0\0\0\0");
+  }
+
+  private static void tunnel(Socket client, int port, String reply) throws IOException {
+    try (Socket server = new Socket(InetAddress.getLoopbackAddress(), port)) {
+      write(client, reply);
+      Thread.ofVirtual().start(() -> copy(server, client));
+      copy(client, server);
     }
   }
 
