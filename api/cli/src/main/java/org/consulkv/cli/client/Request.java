@@ -125,8 +125,9 @@ public final class Request {
   /// A write keeps its method and body, because a GET in its place would only seem to succeed. It
   /// follows 301 and 302 only to the same endpoint elsewhere, as from HTTP to HTTPS.
   private boolean mayRepeat(int status, Redirect from, Redirect to) {
-    boolean mayHoldSecret =
-        !toAgent || path.startsWith("/v1/acl/") || path.startsWith("/v1/agent/token/");
+    // Other bodies have tokens, gossip keys, private keys, or the passwords of checks.
+    boolean isData = path.matches("/v1/(kv|txn|session|event)(/.*)?");
+    boolean mayHoldSecret = !toAgent || path.startsWith("/v1/acl/") || (body != null && !isData);
     if (stream != null || (mayHoldSecret && !target.isSameHost(to.server()))) {
       return false;
     }

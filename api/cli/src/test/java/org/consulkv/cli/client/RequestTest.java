@@ -58,6 +58,16 @@ class RequestTest {
     assertThat(agent.requests()).isEmpty();
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"/v1/operator/keyring", "/v1/connect/ca/configuration", "/v1/query", "/v1/new"})
+  void sendsNoOtherBodyThanDataToAnotherHost(String path) {
+    front.on("PUT " + path, 307, "", "Location: " + otherHost + path);
+    Request request = new Client(ClientConfig.of(front.address())).put(path).body(new byte[] {'k'});
+    assertThatThrownBy(request::send).hasMessageContaining("refusing to follow the redirect");
+    assertThat(agent.requests()).isEmpty();
+  }
+
   @Test
   void stopsInALoop() {
     front.on("PUT /v1/agent/reload", 307, "", "Location: reload");
