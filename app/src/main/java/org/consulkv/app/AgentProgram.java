@@ -155,10 +155,9 @@ final class AgentProgram {
   }
 
   /// The JDK would refuse clients that indicate a server name with an underscore, although no
-  /// listener needs the name, and would not send the password of `HTTPS_PROXY`.
+  /// listener needs the name.
   private static void configureJdk() {
     System.getProperties().putIfAbsent("jdk.tls.server.disableExtensions", "server_name");
-    System.getProperties().putIfAbsent("jdk.http.auth.tunneling.disabledSchemes", "");
   }
 
   /// Sets an arbitrary machine id: Netty would otherwise search all network interfaces for one that

@@ -30,6 +30,8 @@ public final class Main {
     if (args.length > 0 && (args[0].equals("agent") || UNTIL_INTERRUPTED.contains(args[0]))) {
       disableNameCache();
     }
+    // Otherwise the JDK's HTTP client would not send the password of HTTPS_PROXY.
+    System.getProperties().putIfAbsent("jdk.http.auth.tunneling.disabledSchemes", "");
     // System.exit would initialize the logging of the Java platform, which takes as long as the
     // rest of a command.
     Runtime.getRuntime().halt(run(List.of(args)));
