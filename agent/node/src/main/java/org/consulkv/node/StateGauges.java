@@ -7,6 +7,7 @@ import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import org.consulkv.node.metrics.GaugeMetric;
 import org.consulkv.node.metrics.Metrics;
+import org.consulkv.server.overview.Usage;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.Table;
 import org.consulkv.state.catalog.CatalogQueries;
@@ -70,7 +71,7 @@ final class StateGauges {
         datacenter);
     metrics.gauge(
         GaugeMetric.STATE_BILLABLE_SERVICE_INSTANCES,
-        counted(state, CatalogTables.SERVICES, now -> instances(now, StateGauges::isBillable)),
+        counted(state, CatalogTables.SERVICES, now -> instances(now, Usage::isBillable)),
         datacenter);
     for (String kind : MESH_KINDS) {
       metrics.gauge(
@@ -89,10 +90,6 @@ final class StateGauges {
           datacenter,
           kind);
     }
-  }
-
-  private static boolean isBillable(Service service) {
-    return service.kind().isEmpty() && !service.name().equals("consul");
   }
 
   private static int meshInstances(Snapshot state, String kind) {

@@ -90,29 +90,15 @@ record ApiRequest(String method, URI uri, Map<String, String> headers, String bo
   private String exchange(HttpClient.Builder settings, HttpRequest request, Duration timeout)
       throws IOException {
     String target = uri.getHost() + (uri.getPort() < 0 ? "" : ":" + uri.getPort());
-    HttpClient client = settings.version(HttpClient.Version.HTTP_1_1).build();
-    try {
-      HttpResponse<String> response =
-          client
-              .sendAsync(request, BodyHandlers.limiting(BodyHandlers.ofString(UTF_8), MAX_BYTES))
-              .get(timeout.toMillis(), TimeUnit.MILLISECONDS);
-      if (response.statusCode() / 100 != 2) {
-        throw new IOException(
-            target + " answered with status " + response.statusCode() + reason(response.body()));
-      }
-      return response.body();
-    } catch (TimeoutException e) {
-      throw new IOException("timed out waiting for " + target, e);
-    } catch (ExecutionException e) {
-      String reason =
-          Optional.ofNullable(e.getCause()).map(Throwable::getMessage).orElse("cannot connect");
-      throw new IOException("request to " + target + " failed: " + reason, e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IOException("interrupted while waiting for " + target, e);
-    } finally {
-      client.shutdownNow();
+    HttpResponse<byte[]> response =
+        HttpClients.exchange(
+            settings.version(HttpClient.Version.HTTP_1_1), request, timeout, MAX_BYTES, target);
+    String answer = new String(response.body(), UTF_8);
+    if (response.statusCode() / 100 != 2) {
+      throw new IOException(
+          target + " answered with status " + response.statusCode() + reason(answer));
     }
+    return answer;
   }
 
   private HttpRequest build(boolean proxyVariables) throws IOException {

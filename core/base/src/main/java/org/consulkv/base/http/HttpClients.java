@@ -6,10 +6,16 @@ import java.net.ProxySelector;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.security.GeneralSecurityException;
 import java.security.cert.Certificate;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import org.consulkv.base.pem.SystemAuthorities;
@@ -54,6 +60,33 @@ public final class HttpClients {
     HttpRequest.Builder request = HttpRequest.newBuilder(uri);
     String authorization = proxy(uri).map(HttpProxy::authorization).orElse("");
     return authorization.isEmpty() ? request : request.header("Proxy-Authorization", authorization);
+  }
+
+  /// Sends one request, and then closes the client. Blocks.
+  ///
+  /// @param timeout includes the body of the response, unlike the timeout of a request
+  /// @param server its name in errors
+  /// @throws IOException if there is no complete response of at most `maxBytes`
+  public static HttpResponse<byte[]> exchange(
+      HttpClient.Builder settings, HttpRequest request, Duration timeout, int maxBytes, String server)
+      throws IOException {
+    HttpClient client = settings.build();
+    try {
+      return client
+          .sendAsync(request, BodyHandlers.limiting(BodyHandlers.ofByteArray(), maxBytes))
+          .get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (TimeoutException e) {
+      throw new IOException("timed out waiting for " + server, e);
+    } catch (ExecutionException e) {
+      String reason =
+          Optional.ofNullable(e.getCause()).map(Throwable::getMessage).orElse("cannot connect");
+      throw new IOException("request to " + server + " failed: " + reason, e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IOException("interrupted while waiting for " + server, e);
+    } finally {
+      client.shutdownNow();
+    }
   }
 
   private static Optional<HttpProxy> proxy(URI uri) throws IOException {

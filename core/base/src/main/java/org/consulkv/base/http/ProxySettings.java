@@ -15,9 +15,6 @@ import org.consulkv.base.tls.HostNames;
 ///
 /// Threading: immutable.
 public final class ProxySettings {
-  /// Selects no proxy.
-  public static final ProxySettings NONE = new ProxySettings(Map.of());
-
   private final String http;
   private final String https;
   private final String exceptions;

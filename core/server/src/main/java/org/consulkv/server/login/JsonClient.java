@@ -100,42 +100,20 @@ record JsonClient(String certificates) {
   }
 
   private byte[] send(HttpRequest request) throws IOException {
-    try {
-      return body(request);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IOException("interrupted while asking " + request.uri(), e);
+    URI uri = request.uri();
+    HttpResponse<byte[]> response =
+        HttpClients.exchange(client(uri), request, TIMEOUT, MAX_BYTES, uri.toString());
+    if (response.statusCode() / 100 != 2) {
+      throw new StatusException(uri, response.statusCode());
     }
+    return response.body();
   }
 
-  /// The timeout includes the body, which the timeout of a request does not.
-  private byte[] body(HttpRequest request) throws IOException, InterruptedException {
-    HttpClient client = client(request.uri());
-    try {
-      HttpResponse<byte[]> response =
-          client
-              .sendAsync(request, BodyHandlers.limiting(BodyHandlers.ofByteArray(), MAX_BYTES))
-              .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-      if (response.statusCode() / 100 != 2) {
-        throw new StatusException(request.uri(), response.statusCode());
-      }
-      return response.body();
-    } catch (TimeoutException e) {
-      throw new IOException("timed out waiting for " + request.uri(), e);
-    } catch (ExecutionException e) {
-      String reason =
-          Optional.ofNullable(e.getCause()).map(Throwable::getMessage).orElse("cannot connect");
-      throw new IOException("request to " + request.uri() + " failed: " + reason, e);
-    } finally {
-      client.shutdownNow();
-    }
-  }
-
-  private HttpClient client(URI server) throws IOException {
+  private HttpClient.Builder client(URI server) throws IOException {
     List<Certificate> authorities = PemStores.authorities(certificates.getBytes(UTF_8));
     if (authorities.isEmpty() && !certificates.isEmpty()) {
       throw new IOException("unusable CA certificate: no well-formed certificate in PEM format");
     }
-    return HttpClients.client(server, authorities).connectTimeout(CONNECT_TIMEOUT).build();
+    return HttpClients.client(server, authorities).connectTimeout(CONNECT_TIMEOUT);
   }
 }

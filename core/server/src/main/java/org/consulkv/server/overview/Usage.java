@@ -55,6 +55,11 @@ public record Usage(
           .field("BillableServiceInstances")
           .field("Nodes");
 
+  /// Whether an instance is neither a proxy, a gateway nor a server.
+  public static boolean isBillable(Service service) {
+    return service.kind().isEmpty() && !FoldedName.same(service.name(), "consul");
+  }
+
   /// Counts the catalog of this datacenter.
   public record Count() implements Read<Usage> {
     @Override
@@ -76,7 +81,7 @@ public record Usage(
         instances++;
         if (!service.kind().isEmpty()) {
           kinds.merge(service.kind(), 1, Integer::sum);
-        } else if (!FoldedName.same(service.name(), "consul")) {
+        } else if (isBillable(service)) {
           billable++;
         }
         if (service.mesh().connectNative()) {
