@@ -68,7 +68,11 @@ public final class HttpClients {
   /// @param server its name in errors
   /// @throws IOException if there is no complete response of at most `maxBytes`
   public static HttpResponse<byte[]> exchange(
-      HttpClient.Builder settings, HttpRequest request, Duration timeout, int maxBytes, String server)
+      HttpClient.Builder settings,
+      HttpRequest request,
+      Duration timeout,
+      int maxBytes,
+      String server)
       throws IOException {
     HttpClient client = settings.build();
     try {
