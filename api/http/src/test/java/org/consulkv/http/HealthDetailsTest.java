@@ -101,9 +101,11 @@ class HealthDetailsTest {
   @Test
   void hidesTheOutputsOfAnotherServiceAlsoAfterTheCheckHasMoved() throws JsonDecodeException {
     report("db", "critical", "secret");
-    for (String path : List.of("node/n", "checks/db", "state/any", "service/db", "connect/db")) {
+    for (String path : List.of("node/n", "checks/db", "state/any", "service/db")) {
       assertThat(read(path + "?details")).isEmpty();
     }
+    var denied = api.send(webReader, "GET", "/v1/health/connect/db?details", "");
+    assertThat(denied.status()).isEqualTo(403);
 
     report("web", "critical", "public");
 

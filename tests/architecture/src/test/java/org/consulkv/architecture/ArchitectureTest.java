@@ -149,6 +149,8 @@ class ArchitectureTest {
             "org.consulkv.base..",
             "java..",
             "javax..",
+            "org.w3c.dom",
+            "org.xml.sax..",
             "com.google.errorprone.annotations..",
             "org.jspecify.annotations")
         .check(CLASSES);
@@ -192,10 +194,10 @@ class ArchitectureTest {
 
   /// Java has no API for what these classes do. Speed is no reason to add one.
   @Test
-  void onlySignalsAndSystemdNeedNativeCalls() {
+  void onlySignalsDatagramsAndInodesNeedNativeCalls() {
     onlyUsedBy(
         "(java\\.lang\\.foreign\\.Linker|sun\\.misc)\\..*|java\\.lang\\.(System|Runtime)\\.load(Library)?\\(.*",
-        "checks\\.ProcessGroup|node\\.lifecycle\\.(IgnoredSignals|SystemdNotifier)");
+        "checks\\.ProcessGroup|node\\.(lifecycle\\.IgnoredSignals|unix\\.CLibrary)");
   }
 
   @Test
