@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threading: confined to one thread.
 public final class CliRunner {
-  static final ProgramVersion VERSION = new ProgramVersion("1.2.3", new Release("0.4.5", "abc"));
+  static final ProgramVersion VERSION =
+      new ProgramVersion("1.2.3", Release.parse("0.4.5 abc 2026-02-03T04:05:06Z"));
 
   private final Map<String, String> environment = new HashMap<>();
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();

@@ -64,6 +64,8 @@ public final class Version extends Command {
         + Quoting.go(version.release().number())
         + ",\"Commit\":"
         + Quoting.go(version.release().commit())
+        + ",\"BuildDate\":"
+        + Quoting.go(version.release().date())
         + ",\"Prerelease\":\"\",\"RPC\":{\"Default\":2,\"Min\":2,\"Max\":3}}";
   }
 }

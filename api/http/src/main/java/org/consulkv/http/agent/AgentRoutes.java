@@ -134,6 +134,7 @@ public final class AgentRoutes {
     call.json(json -> {
       json.writeStartObject();
       json.writeStringField("SHA", Release.current().commit());
+      json.writeStringField("BuildDate", Release.current().date());
       json.writeStringField("HumanVersion", String.valueOf(version));
       json.writeStringField("FIPS", "");
       json.writeEndObject();

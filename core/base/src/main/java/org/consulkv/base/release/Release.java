@@ -5,15 +5,17 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 
-/// Identifies a build of the product. `app/src/build/write-release` writes both parts in one line.
+/// Identifies a build of the product. `app/src/build/write-release` writes its parts in one line.
 ///
 /// @param number the version of the Maven project, such as `0.1.0`, or `unknown`
 /// @param commit the start of the Git commit that was built, or `unknown`
+/// @param date when that commit was made, in RFC 3339; the start of 1970 if that is unknown
 /// @see "docs/internals/adr/0052-the-version-is-1-22-100.md"
-public record Release(String number, String commit) {
+public record Release(String number, String commit, String date) {
   public static final String PRODUCT = "consul-kv";
 
   private static final String UNKNOWN = "unknown";
+  private static final String UNKNOWN_DATE = "1970-01-01T00:00:00Z";
 
   /// The launcher passes the line, which is quicker than searching the class path.
   private static final String PROPERTY = "consul.release";
@@ -28,10 +30,15 @@ public record Release(String number, String commit) {
     return CURRENT;
   }
 
-  /// Parses the number and the commit, separated by a space. Both are unknown for any other text.
+  /// Parses the number, the commit and an optional date, separated by spaces. All are unknown for
+  /// any other text.
   public static Release parse(String line) {
     String[] words = line.strip().split(" ", -1);
-    return words.length == 2 ? new Release(words[0], words[1]) : new Release(UNKNOWN, UNKNOWN);
+    return switch (words.length) {
+      case 2 -> new Release(words[0], words[1], UNKNOWN_DATE);
+      case 3 -> new Release(words[0], words[1], words[2]);
+      default -> new Release(UNKNOWN, UNKNOWN, UNKNOWN_DATE);
+    };
   }
 
   private static String line() {

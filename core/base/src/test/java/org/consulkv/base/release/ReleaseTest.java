@@ -12,7 +12,14 @@ class ReleaseTest {
   }
 
   @Test
+  void readsTheDateOfTheCommit() {
+    assertThat(Release.parse("0.1.0 56db3d59 2026-02-03T04:05:06Z\n"))
+        .isEqualTo(new Release("0.1.0", "56db3d59", "2026-02-03T04:05:06Z"));
+  }
+
+  @Test
   void isUnknownWithoutThatLine() {
-    assertThat(Release.parse("")).isEqualTo(new Release("unknown", "unknown"));
+    assertThat(Release.parse(""))
+        .isEqualTo(new Release("unknown", "unknown", "1970-01-01T00:00:00Z"));
   }
 }
