@@ -92,6 +92,7 @@ public final class RunningAgent implements Agent {
             node.router(),
             node.rpcMethods(),
             node.tokens(),
+            metrics,
             dependencies.clock(),
             dependencies.timers(),
             dependencies.randomSource());

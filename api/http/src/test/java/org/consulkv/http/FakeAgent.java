@@ -83,7 +83,8 @@ final class FakeAgent implements Agent {
             new DeferredOutputs(timers, randomSource, Duration.ZERO),
             AgentTokens.DISABLED);
     identities =
-        new ServiceIdentities(config, server, router, rpc, tokens, clock, timers, randomSource);
+        new ServiceIdentities(
+            config, server, router, rpc, tokens, metrics(), clock, timers, randomSource);
     var runners =
         new CheckRunners(
             CheckSettings.DEFAULT,

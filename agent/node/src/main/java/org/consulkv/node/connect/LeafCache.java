@@ -16,7 +16,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import org.consulkv.base.time.Durations;
+import org.consulkv.node.metrics.CounterMetric;
 import org.consulkv.pki.Issuer;
 import org.consulkv.pki.KeyPairs;
 import org.consulkv.ports.AsyncErrors;
@@ -63,6 +65,7 @@ public final class LeafCache implements AutoCloseable {
   private final Timers timers;
   private final RandomSource random;
   private final Executor worker;
+  private final Consumer<CounterMetric> count;
   private final int maxEntries;
 
   /// The least recently used entry comes first.
@@ -102,18 +105,21 @@ public final class LeafCache implements AutoCloseable {
   }
 
   /// @param worker generates keys and receives certificates
+  /// @param count adds one to a counter
   LeafCache(
       CaClient ca,
       Clock clock,
       Timers timers,
       RandomSource random,
       Executor worker,
+      Consumer<CounterMetric> count,
       int maxEntries) {
     this.ca = ca;
     this.clock = clock;
     this.timers = timers;
     this.random = random;
     this.worker = worker;
+    this.count = count;
     this.maxEntries = maxEntries;
   }
 
@@ -220,9 +226,16 @@ public final class LeafCache implements AutoCloseable {
     if (entry.removed || !is(failure, ErrorKind.TOO_MANY_REQUESTS)) {
       return false;
     }
+    countIfRenewal(entry, CounterMetric.LEAF_RENEWAL_RATE_LIMITED);
     timers.after(
         jitter(Durations.multiply(FIRST_BACKOFF, 1L << Math.min(attempt, MAX_DOUBLINGS))), retry);
     return true;
+  }
+
+  private void countIfRenewal(Entry entry, CounterMetric result) {
+    if (entry.leaf != null) {
+      count.accept(result);
+    }
   }
 
   private static boolean is(Throwable failure, ErrorKind kind) {
@@ -231,6 +244,7 @@ public final class LeafCache implements AutoCloseable {
 
   private synchronized void received(Entry entry, CaClient.Signed signed, String privateKey) {
     if (!entry.removed) {
+      countIfRenewal(entry, CounterMetric.LEAF_RENEWAL_SUCCESS);
       long index =
           Math.max(clock.now().toEpochMilli(), entry.leaf == null ? 1 : entry.leaf.index() + 1);
       Leaf leaf = new Leaf(signed, privateKey, index);
@@ -258,6 +272,7 @@ public final class LeafCache implements AutoCloseable {
   private synchronized void failed(Entry entry, Throwable failure) {
     if (!entry.removed) {
       if (entry.leaf != null) {
+        count.accept(CounterMetric.LEAF_RENEWAL_FAILED);
         LOG.atWarn()
             .addKeyValue("service", entry.key.service())
             .addKeyValue("expires", entry.leaf.validBefore())

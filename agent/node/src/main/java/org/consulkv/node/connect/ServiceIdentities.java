@@ -7,6 +7,7 @@ import org.consulkv.config.AgentConfig;
 import org.consulkv.config.ConnectConfig;
 import org.consulkv.config.NodeConfig;
 import org.consulkv.node.acl.AgentTokens;
+import org.consulkv.node.metrics.Metrics;
 import org.consulkv.node.router.CallWorkers;
 import org.consulkv.node.router.Router;
 import org.consulkv.ports.Clock;
@@ -43,6 +44,7 @@ public final class ServiceIdentities implements AutoCloseable {
       Router router,
       RpcMethods methods,
       AgentTokens tokens,
+      Metrics metrics,
       Clock clock,
       Timers timers,
       RandomSource random) {
@@ -80,7 +82,15 @@ public final class ServiceIdentities implements AutoCloseable {
       handler.addTo(methods);
       client = new CaRpcClient(call -> handler.answer(call.method(), call.request()), router);
     }
-    leaves = new LeafCache(client, clock, timers, random, mayBlock, LeafCache.MAX_ENTRIES);
+    leaves =
+        new LeafCache(
+            client,
+            clock,
+            timers,
+            random,
+            mayBlock,
+            metric -> metrics.counter(metric).add(1),
+            LeafCache.MAX_ENTRIES);
     replicator =
         server.flatMap(it -> startReplication(config.node(), it, router, methods, tokens, timers));
   }

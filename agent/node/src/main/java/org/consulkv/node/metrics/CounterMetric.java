@@ -220,6 +220,18 @@ public enum CounterMetric implements Metric {
       "kv.critical_deleted",
       "keys",
       "Keys that the leader deleted after their DeleteAfter. Not in Consul."),
+  LEAF_RENEWAL_FAILED(
+      "leaf-certs.renewal.failed",
+      "certificates",
+      "Renewals of services' certificates that failed."),
+  LEAF_RENEWAL_RATE_LIMITED(
+      "leaf-certs.renewal.failed_rate_limited",
+      "requests",
+      "Attempts to renew them that hit the servers' rate limit."),
+  LEAF_RENEWAL_SUCCESS(
+      "leaf-certs.renewal.success",
+      "certificates",
+      "Certificates of services that this agent renewed."),
   MEMBERLIST_DEGRADED_PROBE(
       "memberlist.degraded.probe",
       "probes",

@@ -10,9 +10,11 @@ import ch.qos.logback.core.read.ListAppender;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.consulkv.node.metrics.CounterMetric;
 import org.consulkv.pki.CertificateRequest;
 import org.consulkv.pki.Issuer;
 import org.consulkv.ports.Bytes;
@@ -37,12 +39,14 @@ class LeafCacheTest {
   private static final Duration LIFE = Duration.ofMinutes(100);
 
   private final VirtualTime time = new VirtualTime();
+  private final List<CounterMetric> counted = new ArrayList<>();
   private final FakeCa ca;
   private final LeafCache cache;
 
   LeafCacheTest() throws GeneralSecurityException {
     ca = new FakeCa(Issuer.newKeys());
-    cache = new LeafCache(ca, time, time, new SeededRandomSource(1), Runnable::run, 10);
+    cache =
+        new LeafCache(ca, time, time, new SeededRandomSource(1), Runnable::run, counted::add, 10);
   }
 
   private final class FakeCa implements CaClient {
@@ -265,6 +269,22 @@ class LeafCacheTest {
     time.advance(Duration.ofMinutes(90));
     assertThat(renewed.exceptionNow()).hasMessage("FORBIDDEN");
     assertThat(cache.cached("web", "")).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    ",LEAF_RENEWAL_SUCCESS",
+    "INTERNAL,LEAF_RENEWAL_FAILED",
+    "TOO_MANY_REQUESTS,LEAF_RENEWAL_RATE_LIMITED"
+  })
+  void countsTheResultsOfRenewals(@Nullable ErrorKind failure, CounterMetric result) {
+    Leaf _ = get("web");
+    time.advance(Duration.ofSeconds(1));
+    assertThat(counted).isEmpty();
+    ca.failure = failure;
+    ca.rotate();
+    time.advance(Duration.ofSeconds(6));
+    assertThat(counted).containsOnly(result);
   }
 
   @Test

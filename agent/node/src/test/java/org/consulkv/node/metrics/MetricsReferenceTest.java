@@ -65,7 +65,7 @@ class MetricsReferenceTest {
                   + " on followers."),
           new Topic(
               "Access control and certificates",
-              "acl|audit|agent\\.tls|mesh",
+              "acl|audit|agent\\.tls|mesh|leaf-certs",
               "The agent that receives an HTTP request measures its duration."),
           new Topic("Gossip", "memberlist|serf", "The label `network` is `lan` or `wan`."),
           new Topic(
