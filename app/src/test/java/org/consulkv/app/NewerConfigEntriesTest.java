@@ -67,6 +67,9 @@ class NewerConfigEntriesTest {
           ingress-gateway | i | 'TLS':{'Enabled':true,'TLSMinVersion':'TLSv1_3'},'Defaults':{'MaxConnections':9}
           terminating-gateway | t | 'Services':[{'Name':'x','DisableAutoHostRewrite':true}]
           mesh | mesh | 'TLS':{'Incoming':{'TLSMinVersion':'TLSv1_2'}},'HTTP':{'SanitizeXForwardedClientCert':true}
+          mesh | mesh | 'TLS':{'Outgoing':{'ECDHCurves':['X25519']}}
+          ingress-gateway | u | 'Defaults':{'PassiveHealthCheck':{'Consecutive5xx':3,'ConsecutiveGatewayFailure':2}}
+          service-resolver | n | 'RequestTimeout':'-1s'
           """)
   void storesNewerFields(String kind, String name, String fields) {
     assertThat(write(kind, name, fields)).startsWith("200");
@@ -95,6 +98,7 @@ class NewerConfigEntriesTest {
         .startsWith("400")
         .contains("Peer", "excludes");
     assertThat(write("api-gateway", "g", "'Listeners':[]")).contains("api-gateway", "excludes");
+    assertThat(write("rate-limit", "global", "'Meta':{}")).contains("rate-limit", "excludes");
   }
 
   @Test

@@ -168,7 +168,6 @@ final class ConfigEntryValidator {
     require(
         !timeout.startsWith("-"),
         String.format(Locale.ROOT, "Bad ConnectTimeout '%s', must be >= 0", timeout));
-    require(!entry.text("RequestTimeout").startsWith("-"), "Bad RequestTimeout, must be >= 0");
     Fields balancer = entry.object("LoadBalancer");
     String policy = balancer.text("Policy");
     require(

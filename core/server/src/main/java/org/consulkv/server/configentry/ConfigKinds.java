@@ -349,6 +349,9 @@ final class ConfigKinds {
           "inline-certificate",
           "file-system-certificate",
           "jwt-provider",
+          "inference-gateway",
+          "product-usage",
+          "rate-limit",
           "exported-services",
           "sameness-group",
           "control-plane-request-limit");

@@ -28,7 +28,10 @@ final class ProxyFields {
       struct(
           optional("Interval", DURATION),
           optional("MaxFailures", INTEGER),
+          later("Consecutive5xx", INTEGER),
+          later("ConsecutiveGatewayFailure", INTEGER),
           later("EnforcingConsecutive5xx", INTEGER),
+          later("EnforcingConsecutiveGatewayFailure", INTEGER),
           later("MaxEjectionPercent", INTEGER),
           later("BaseEjectionTime", DURATION));
 
@@ -70,7 +73,8 @@ final class ProxyFields {
       struct(
           optional("TLSMinVersion", TEXT),
           optional("TLSMaxVersion", TEXT),
-          optional("CipherSuites", TEXTS));
+          optional("CipherSuites", TEXTS),
+          optional("ECDHCurves", TEXTS));
 
   static final Struct MESH_HTTP =
       struct(
