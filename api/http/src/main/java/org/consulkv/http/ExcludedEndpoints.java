@@ -17,6 +17,7 @@ final class ExcludedEndpoints {
   private static final int STATUS = 501;
 
   private static final String PEERING = "cluster peering";
+  private static final String PREVIEWS = "the previews of the service mesh";
   private static final String FEDERATION = "federation through mesh gateways";
   private static final String FEDERATION_STATES = "/v1/internal/federation-states";
 
@@ -35,6 +36,8 @@ final class ExcludedEndpoints {
           Map.entry("/v1/namespaces", "namespaces"),
           Map.entry("/v1/operator/area", "network areas"),
           Map.entry("/v1/operator/audit-hash", "the hashes of Consul Enterprise's audit log"),
+          Map.entry("/v1/operator/feature", PREVIEWS),
+          Map.entry("/v1/operator/features", PREVIEWS),
           Map.entry("/v1/operator/license", "licenses"),
           Map.entry("/v1/operator/segment", "network segments"),
           Map.entry("/v1/operator/utilization", "licenses"),

@@ -113,6 +113,8 @@ class RouteTest {
               "GET namespaces",
               "GET partition/a",
               "GET operator/area/x/members",
+              "GET operator/features",
+              "PUT operator/feature/localized-dns",
               "GET operator/license",
               "GET operator/segment")) {
         String[] words = request.split(" ", 2);

@@ -11,10 +11,12 @@ public final class ExcludedCommands {
   /// Commands that the help does not list, each with its feature. A name includes its subcommands.
   private static final Map<String, String> UNLISTED =
       Map.ofEntries(
+          Map.entry("connect mcp-gateway", "Envoy"),
           Map.entry("license", "licenses"),
           Map.entry("namespace", "namespaces"),
           Map.entry("operator area", "network areas"),
           Map.entry("operator audit", "the hashes of Consul Enterprise's audit log"),
+          Map.entry("operator feature", "the previews of the service mesh"),
           Map.entry("operator utilization", "licenses"),
           Map.entry("partition", "admin partitions"),
           Map.entry("peering", "cluster peering"),

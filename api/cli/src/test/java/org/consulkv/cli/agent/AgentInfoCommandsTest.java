@@ -54,13 +54,21 @@ class AgentInfoCommandsTest {
   }
 
   @Test
+  void showsTheDateOfTheBuildInJson() {
+    assertThat(shell.run("version", "-format=json")).isZero();
+    assertThat(shell.out()).contains("\"BuildDate\":\"2026-02-03T04:05:06Z\"");
+  }
+
+  @Test
   void refusesTheCommandsOfExcludedFeaturesInOneSentence() {
     for (String command :
         List.of(
             "peering list",
             "namespace create -name=a",
             "services export",
+            "connect mcp-gateway",
             "operator area list",
+            "operator feature list",
             "troubleshoot proxy")) {
       assertThat(shell.run(command.split(" "))).as(command).isEqualTo(1);
       assertThat(shell.err()).matches("Error: .* is not available: consul-kv excludes .*\\n");
