@@ -9,10 +9,14 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientConfig;
 import org.consulkv.cli.client.ClientError;
 import org.consulkv.node.lifecycle.AgentException;
+import org.consulkv.node.tls.TlsFiles;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.ProcessTier;
 import org.consulkv.testkit.tls.Identity;
@@ -48,6 +52,27 @@ class HttpsTest {
             settings("ca_file = \"%s\" verify_incoming = true".formatted(file("ca.pem"))))) {
       assertThat(leader(one, "ca.pem", "client")).contains("127.0.0.1");
       assertThatThrownBy(() -> leader(one, "ca.pem", "")).isInstanceOf(ClientError.class);
+    }
+  }
+
+  @Test
+  void limitsTheKeyExchangeToTheConfiguredGroups() throws Exception {
+    SSLContext context = SSLContext.getInstance("TLS");
+    context.init(null, TlsFiles.trust(file("ca.pem"), "").getTrustManagers(), null);
+    try (TestAgent one = new TestAgent(settings("tls_ecdh_curves = \"P-384\""))) {
+      handshake(context, one, "secp384r1");
+      assertThatThrownBy(() -> handshake(context, one, "x25519")).isInstanceOf(IOException.class);
+    }
+  }
+
+  private static void handshake(SSLContext context, TestAgent agent, String group)
+      throws IOException {
+    try (var socket =
+        (SSLSocket) context.getSocketFactory().createSocket("127.0.0.1", agent.securePort)) {
+      SSLParameters parameters = socket.getSSLParameters();
+      parameters.setNamedGroups(new String[] {group});
+      socket.setSSLParameters(parameters);
+      socket.startHandshake();
     }
   }
 

@@ -160,6 +160,7 @@ public final class ConfigLoader {
               name));
     }
     warnings.addAll(JoinConfig.warnings(values));
+    warnings.addAll(TlsConfig.warnings(values));
     if (!config.addresses().https().isEmpty()
         && !config.https().hasCertificate()
         && !config.rpcTls().autoEncrypt().forHttps()) {

@@ -13,6 +13,7 @@ import org.consulkv.base.text.Ascii;
 /// @param verifyIncoming whether clients must have a certificate that one of the authorities issued
 /// @param protocols enabled TLS versions, in Java's naming
 /// @param cipherSuites enabled cipher suites before TLS 1.3; empty for Java's defaults
+/// @param namedGroups enabled groups for the key exchange, in Java's naming; empty for its defaults
 public record TlsConfig(
     String certFile,
     String keyFile,
@@ -20,12 +21,16 @@ public record TlsConfig(
     String caPath,
     boolean verifyIncoming,
     List<String> protocols,
-    List<String> cipherSuites) {
+    List<String> cipherSuites,
+    List<String> namedGroups) {
   public static final TlsConfig DEFAULT = https(ConfigValues.defaults());
 
   /// The cipher suites of TLS 1.3, which cannot be configured.
   private static final List<String> TLS_1_3_SUITES =
       List.of("TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384", "TLS_CHACHA20_POLY1305_SHA256");
+
+  /// The post-quantum group of Consul 2.1, which Java 25 does not have.
+  private static final String HYBRID_GROUP = "X25519MLKEM768";
 
   /// Whether a certificate and its key are set. Without them, every handshake of a listener fails.
   public boolean hasCertificate() {
@@ -42,6 +47,7 @@ public record TlsConfig(
   public TlsConfig {
     protocols = List.copyOf(protocols);
     cipherSuites = List.copyOf(cipherSuites);
+    namedGroups = List.copyOf(namedGroups);
   }
 
   static TlsConfig https(ConfigValues values) {
@@ -65,7 +71,8 @@ public record TlsConfig(
             values.text(key(values, block, "ca_path")),
             verify,
             protocols(values.text(key(values, block, "tls_min_version"))),
-            suites(values.text(key(values, block, "tls_cipher_suites"))));
+            suites(values.text(key(values, block, "tls_cipher_suites"))),
+            namedGroups(curves(values, block)));
     if (verify && config.caFile().isEmpty() && config.caPath().isEmpty()) {
       throw new ConfigException("verify_incoming set, and no CA certificate provided!");
     }
@@ -107,9 +114,55 @@ public record TlsConfig(
   }
 
   private static List<String> suites(String text) {
-    return text.isBlank()
-        ? List.of()
-        : Stream.of(text.strip().split("\\s*,\\s*", -1)).map(TlsConfig::platformName).toList();
+    return names(text).stream().map(TlsConfig::platformName).toList();
+  }
+
+  private static List<String> names(String text) {
+    return text.isBlank() ? List.of() : List.of(text.strip().split("\\s*,\\s*", -1));
+  }
+
+  static List<String> warnings(ConfigValues values) {
+    return Stream.of("https", "internal_rpc")
+            .anyMatch(block -> curves(values, block).contains(HYBRID_GROUP))
+        ? List.of(
+            "tls_ecdh_curves: "
+                + HYBRID_GROUP
+                + " is not available. Connections use the other groups, which are not post-quantum")
+        : List.of();
+  }
+
+  private static List<String> curves(ConfigValues values, String block) {
+    return names(
+        values.text(
+            values.firstSet("tls." + block + ".tls_ecdh_curves", "tls.defaults.tls_ecdh_curves")));
+  }
+
+  private static List<String> namedGroups(List<String> curves) {
+    List<String> groups =
+        curves.stream()
+            .filter(curve -> !curve.equals(HYBRID_GROUP))
+            .distinct()
+            .map(TlsConfig::namedGroup)
+            .toList();
+    if (groups.isEmpty() && !curves.isEmpty()) {
+      throw new ConfigException(
+          "tls_ecdh_curves: " + HYBRID_GROUP + " is not available; add X25519 to the list");
+    }
+    return groups;
+  }
+
+  private static String namedGroup(String curve) {
+    return switch (curve) {
+      case "X25519" -> "x25519";
+      case "P-256" -> "secp256r1";
+      case "P-384" -> "secp384r1";
+      case "P-521" -> "secp521r1";
+      default ->
+          throw new ConfigException(
+              "tls_ecdh_curves: unsupported group \""
+                  + curve
+                  + "\"; expected X25519, P-256, P-384 or P-521");
+    };
   }
 
   /// Converts Consul's name of a cipher suite to Java's. They differ only for ChaCha20-Poly1305.

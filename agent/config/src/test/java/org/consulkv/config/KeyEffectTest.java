@@ -1,6 +1,7 @@
 package org.consulkv.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -117,6 +118,18 @@ class KeyEffectTest {
   void warnsAboutScriptChecksThatEveryCallerMayRegister() {
     assertThat(load("enable_script_checks = true").warnings()).hasSize(1);
     assertThat(load("enable_script_checks = true acl { enabled = true }").warnings()).isEmpty();
+  }
+
+  @Test
+  void skipsThePostQuantumGroupWithAWarningButNeverFallsBackToAllGroups() {
+    String curves = "tls { defaults { tls_ecdh_curves = \"%s\" } }";
+    LoadedConfig loaded = load(curves.formatted("X25519MLKEM768, X25519"));
+    assertThat(loaded.config().https().namedGroups()).containsExactly("x25519");
+    assertThat(loaded.config().rpcTls().certificates().namedGroups()).containsExactly("x25519");
+    assertThat(loaded.warnings()).singleElement().asString().contains("X25519MLKEM768");
+    for (String refused : List.of("X25519MLKEM768", "P-224")) {
+      assertThatThrownBy(() -> load(curves.formatted(refused))).hasMessageContaining(refused);
+    }
   }
 
   @Test

@@ -3,6 +3,7 @@ package org.consulkv.http;
 import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ApplicationProtocolNames;
 import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.DelegatingSslContext;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.OpenSsl;
 import io.netty.handler.ssl.SslContext;
@@ -12,7 +13,9 @@ import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLParameters;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.config.TlsConfig;
@@ -56,6 +59,7 @@ final class Certificates {
     boolean usual =
         List.of("EC", "RSA").contains(keyAlgorithm)
             && config.cipherSuites().isEmpty()
+            && config.namedGroups().isEmpty()
             && !config.verifyIncoming();
     return usual && OpenSsl.isAvailable() ? SslProvider.OPENSSL : SslProvider.JDK;
   }
@@ -83,9 +87,20 @@ final class Certificates {
       if (context instanceof JdkSslContext jdk) {
         TlsFiles.requireSupported(config.enabledSuites(), jdk.context().createSSLEngine());
       }
-      return context;
+      return config.namedGroups().isEmpty() ? context : withGroups(context, config.namedGroups());
     } catch (SSLException | IllegalArgumentException e) {
       throw new AgentException("Failed to start the HTTPS API: " + e.getMessage(), e);
     }
+  }
+
+  private static SslContext withGroups(SslContext context, List<String> groups) {
+    return new DelegatingSslContext(context) {
+      @Override
+      protected void initEngine(SSLEngine engine) {
+        SSLParameters parameters = engine.getSSLParameters();
+        parameters.setNamedGroups(groups.toArray(String[]::new));
+        engine.setSSLParameters(parameters);
+      }
+    };
   }
 }

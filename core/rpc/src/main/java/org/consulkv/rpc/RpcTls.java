@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// @param verifyOutgoing whether outgoing connections use TLS
 /// @param protocols names as in the Java platform; empty for its defaults
 /// @param cipherSuites empty for the defaults of the Java platform
+/// @param namedGroups groups for the key exchange; empty for the defaults of the Java platform
 /// @param serverName the name that a server's certificate must have; null to accept any trusted
 ///   certificate
 /// @param callers determines the roles of callers if `verifyIncoming` is set
@@ -28,6 +29,7 @@ public record RpcTls(
     boolean verifyOutgoing,
     List<String> protocols,
     List<String> cipherSuites,
+    List<String> namedGroups,
     @Nullable ServerName serverName,
     CallerPolicy callers) {
 
@@ -62,9 +64,10 @@ public record RpcTls(
   public RpcTls {
     protocols = List.copyOf(protocols);
     cipherSuites = List.copyOf(cipherSuites);
+    namedGroups = List.copyOf(namedGroups);
   }
 
-  /// With the default protocols and cipher suites.
+  /// With the default protocols, cipher suites and groups.
   public RpcTls(
       SSLContext context,
       boolean verifyIncoming,
@@ -74,6 +77,7 @@ public record RpcTls(
         context,
         verifyIncoming,
         verifyOutgoing,
+        List.of(),
         List.of(),
         List.of(),
         serverName,
@@ -90,6 +94,7 @@ public record RpcTls(
             verifyOutgoing,
             protocols,
             cipherSuites,
+            namedGroups,
             serverName.in(datacenter),
             callers);
   }
@@ -132,6 +137,9 @@ public record RpcTls(
     }
     if (!cipherSuites.isEmpty()) {
       parameters.setCipherSuites(cipherSuites.toArray(String[]::new));
+    }
+    if (!namedGroups.isEmpty()) {
+      parameters.setNamedGroups(namedGroups.toArray(String[]::new));
     }
     return parameters;
   }

@@ -223,8 +223,28 @@ class RpcTlsTest {
     }
   }
 
+  @Test
+  void bothSidesNeedACommonGroupForTheKeyExchange() throws Exception {
+    listen(withGroups("secp384r1", "secp521r1"));
+    assertThat(echo(withGroups("secp384r1"))).isEqualTo("hello");
+    assertThatThrownBy(() -> echo(withGroups("x25519"))).isInstanceOf(ExecutionException.class);
+  }
+
+  private RpcTls withGroups(String... groups) {
+    return new RpcTls(
+        member,
+        true,
+        true,
+        List.of(),
+        List.of(),
+        List.of(groups),
+        null,
+        RpcTls.CallerPolicy.ALL_SERVERS);
+  }
+
   private RpcTls limited(List<String> protocols, List<String> suites) {
-    return new RpcTls(member, true, true, protocols, suites, null, RpcTls.CallerPolicy.ALL_SERVERS);
+    return new RpcTls(
+        member, true, true, protocols, suites, List.of(), null, RpcTls.CallerPolicy.ALL_SERVERS);
   }
 
   private void listen(RpcTls tls) throws IOException {

@@ -76,6 +76,7 @@ final class RpcCertificates {
             config.verifyOutgoing(),
             files.protocols(),
             files.enabledSuites(),
+            files.namedGroups(),
             name,
             verifier == null ? _ -> CallerRole.ANONYMOUS : verifier));
   }
