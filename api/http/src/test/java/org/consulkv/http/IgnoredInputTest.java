@@ -61,8 +61,6 @@ class IgnoredInputTest {
           "runTransaction?details",
           "readKeyHealth?separator",
           "readKeyHealth?seperator",
-          "readKey?separator",
-          "readKey?seperator",
           "writeKey?check",
           "writeKey?details",
           "writeKey?grpc",
@@ -206,6 +204,7 @@ class IgnoredInputTest {
       String other = parameter.path("name").asText();
       boolean lists =
           other.equals("recurse") && operation.method.equals("GET") && !name.equals("raw");
+      lists |= other.equals("keys") && name.matches("sep[ae]rator");
       if (!other.equals(name) && (lists || parameter.path("required").asBoolean())) {
         pairs.add(other + "=" + values.getOrDefault(other, "x"));
       }
@@ -243,6 +242,7 @@ class IgnoredInputTest {
   @ValueSource(
       strings = {
         "/v1/kv/?recurse&limit=1&stale&wait=1s&datacenter=dc1&token=" + RunningApi.MANAGEMENT,
+        "/v1/kv/?recurse&separator=/&limit=1",
         "/v1/health/service/x?passing=1&near=_agent&cached&dc=dc1"
       })
   void reportsNoParameterThatHasAnEffect(String target) {
@@ -258,6 +258,8 @@ class IgnoredInputTest {
           /v1/session/list?filter=a&near=b&filter=c | filter, near
           /v1/catalog/nodes?peer=&ns=default&_=1&a%0Ab | peer, ns, _
           /v1/kv/x?filter=a&separator=/ | filter, separator
+          /v1/kv/x?recurse&separator=/&raw | separator, raw
+          /v1/kv/x?keys&separator=/&raw | raw
           """)
   void answersRequestsWithParametersThatDoNotApply(String target, String ignored) {
     fill();

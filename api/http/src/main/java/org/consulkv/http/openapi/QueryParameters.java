@@ -42,10 +42,31 @@ public final class QueryParameters {
 
   private static final int MAX_REPORTED = 16;
 
-  /// @param needs one of these parameters must be present too; empty if there is no condition
-  private record Parameter(List<String> needs) {
+  /// @param needs of each list, one parameter must be present too
+  /// @param excludedBy none of these parameters may be present
+  private record Parameter(List<List<String>> needs, List<String> excludedBy) {
+    static Parameter of(TableRow row) {
+      return new Parameter(
+          row.marked('&').stream().map(names -> List.of(names.split("\\|", -1))).toList(),
+          row.marked('!'));
+    }
+
     boolean appliesTo(QueryString query) {
-      return needs.isEmpty() || needs.stream().anyMatch(query::has);
+      for (List<String> names : needs) {
+        if (!hasAny(query, names)) {
+          return false;
+        }
+      }
+      return !hasAny(query, excludedBy);
+    }
+
+    private static boolean hasAny(QueryString query, List<String> names) {
+      for (String name : names) {
+        if (query.has(name)) {
+          return true;
+        }
+      }
+      return false;
     }
   }
 
@@ -68,7 +89,7 @@ public final class QueryParameters {
       for (String marked : row.marked('?')) {
         String reference = marked.replace("!", "");
         TableRow meaning = Objects.requireNonNull(meanings.get(reference), reference);
-        parameters.put(name(reference), new Parameter(meaning.marked('&')));
+        parameters.put(name(reference), Parameter.of(meaning));
       }
       String path = "/v1/" + row.words().get(1);
       int variable = path.indexOf('{');
