@@ -142,7 +142,7 @@ final class AgentProgram {
         autoReload) {
       agent.onReload(watches::prepare);
       watches.prepare(agent.config()).run();
-      autoReload.start(agent::config, agent::reload);
+      autoReload.start(agent::config, agent::reloadAutomatically);
       return shutdown.await(agent);
     }
   }

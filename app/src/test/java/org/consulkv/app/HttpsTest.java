@@ -77,6 +77,26 @@ class HttpsTest {
   }
 
   @Test
+  void stopsVerifyingOnlyIfAnOperatorReloads() throws IOException {
+    String strict =
+        """
+         ca_file = "%s" cert_file = "%s" key_file = "%s"
+        verify_incoming = true verify_outgoing = true verify_server_hostname = true
+        """
+            .formatted(file("ca.pem"), file("server.pem"), file("server-key.pem"));
+    try (TestAgent one = new TestAgent(settings("") + strict)) {
+      one.agent.reloadAutomatically();
+      one.change(settings(""));
+      assertThatThrownBy(one.agent::reloadAutomatically)
+          .hasMessageContainingAll(
+              "https.verify_incoming", "rpc.verify_incoming", "outgoing", "server_hostname");
+      assertThatThrownBy(() -> leader(one, "ca.pem", "")).isInstanceOf(ClientError.class);
+      one.reload(settings("") + strict.replace("verify_incoming = true", ""));
+      assertThat(leader(one, "ca.pem", "")).contains("127.0.0.1");
+    }
+  }
+
+  @Test
   void servesLargeBodiesAndBlockingQueries() throws IOException {
     try (TestAgent one = new TestAgent(settings(""))) {
       Client client = client(one, "ca.pem", "");

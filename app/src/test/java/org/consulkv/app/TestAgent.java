@@ -109,8 +109,13 @@ final class TestAgent implements AutoCloseable {
 
   /// Reloads the agent with these settings.
   void reload(String settings) {
-    fragments.set(1, settings.replace("HTTPS", Integer.toString(securePort)));
+    change(settings);
     agent.reload();
+  }
+
+  /// Sets the settings for the next reload.
+  void change(String settings) {
+    fragments.set(1, settings.replace("HTTPS", Integer.toString(securePort)));
   }
 
   /// The sum of the Prometheus series that start with this text after `consul_`; 0 without any.

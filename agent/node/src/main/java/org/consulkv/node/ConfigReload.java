@@ -36,14 +36,18 @@ final class ConfigReload {
     preparations.add(preparation);
   }
 
+  /// @param automatic whether a changed file caused it, and not an operator
   /// @return the configuration in effect
   /// @throws AgentException if the new configuration cannot be applied; nothing changes then
-  LoadedConfig reload(LoadedConfig current) {
+  LoadedConfig reload(LoadedConfig current, boolean automatic) {
     try {
       LoadedConfig loaded = reader.get();
       loaded.warnings().forEach(LOG::warn);
       LoadedConfig applied = current.reloaded(loaded);
       AgentConfig newer = applied.config();
+      if (automatic) {
+        requireNoLessVerification(current.config(), newer);
+      }
       List<Runnable> steps = new ArrayList<>();
       preparations.forEach(preparation -> steps.add(preparation.apply(newer)));
       local.reload(newer); // the last step that may fail
@@ -60,5 +64,34 @@ final class ConfigReload {
       LOG.atError().addKeyValue("error", e.getMessage()).log("Failed to reload configs");
       throw new AgentException(e.getMessage() == null ? "" : e.getMessage(), e);
     }
+  }
+
+  /// A file that is empty or missing while a tool rewrites it must not open the agent to everybody.
+  private static void requireNoLessVerification(AgentConfig current, AgentConfig newer) {
+    List<String> lost = verifications(current);
+    lost.removeAll(verifications(newer));
+    if (!lost.isEmpty()) {
+      throw new AgentException(
+          "an automatic reload does not turn off "
+              + String.join(", ", lost)
+              + "; run \"consul reload\" if you intend that");
+    }
+  }
+
+  private static List<String> verifications(AgentConfig config) {
+    List<String> keys = new ArrayList<>();
+    if (config.https().verifyIncoming()) {
+      keys.add("tls.https.verify_incoming");
+    }
+    if (config.rpcTls().certificates().verifyIncoming()) {
+      keys.add("tls.internal_rpc.verify_incoming");
+    }
+    if (config.rpcTls().verifyOutgoing()) {
+      keys.add("tls.internal_rpc.verify_outgoing");
+    }
+    if (config.rpcTls().verifyServerHostname()) {
+      keys.add("tls.internal_rpc.verify_server_hostname");
+    }
+    return keys;
   }
 }

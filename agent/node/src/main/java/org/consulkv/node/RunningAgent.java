@@ -402,7 +402,12 @@ public final class RunningAgent implements Agent {
 
   @Override
   public synchronized void reload() {
-    loaded = configReload.reload(loaded);
+    loaded = configReload.reload(loaded, false);
+  }
+
+  /// Like [#reload], but refuses to turn off the verification of certificates.
+  public synchronized void reloadAutomatically() {
+    loaded = configReload.reload(loaded, true);
   }
 
   /// Compares the local services with the catalog now, and not at the next interval.
