@@ -243,6 +243,8 @@ class IgnoredInputTest {
       strings = {
         "/v1/kv/?recurse&limit=1&stale&wait=1s&datacenter=dc1&token=" + RunningApi.MANAGEMENT,
         "/v1/kv/?recurse&separator=/&limit=1",
+        "/v1/connect/intentions/check?source=a&destination=b&stale",
+        "/v1/kv-rollback/x?at=now&stale",
         "/v1/health/service/x?passing=1&near=_agent&cached&dc=dc1"
       })
   void reportsNoParameterThatHasAnEffect(String target) {
