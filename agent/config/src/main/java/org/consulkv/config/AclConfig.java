@@ -43,10 +43,12 @@ public record AclConfig(
   }
 
   static AclConfig of(ConfigValues values) {
+    boolean enabled = values.flag("acl.enabled");
     return new AclConfig(
-        values.flag("acl.enabled"),
-        values.text("acl.default_policy"),
-        values.text("acl.down_policy"),
+        enabled,
+        // With access control, an empty value is an error: the default allows everything.
+        enabled ? values.text("acl.default_policy") : values.nonEmptyText("acl.default_policy"),
+        values.nonEmptyText("acl.down_policy"),
         values.flag("acl.enable_key_list_policy"),
         values.flag("acl.enable_token_persistence"),
         values.flag("acl.enable_token_replication"),

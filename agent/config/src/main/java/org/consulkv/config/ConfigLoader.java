@@ -141,12 +141,12 @@ public final class ConfigLoader {
   /// Whether a setting asks for something that the agent does not do.
   private static boolean asksInVain(Setting setting) {
     KeySpec spec = setting.spec();
-    if (spec.state() != State.IGNORED) {
-      return spec.state() == State.INACTIVE;
+    if (spec.state() != State.IGNORED && spec.state() != State.INACTIVE) {
+      return false;
     }
     String actual = spec.defaultValue(false, false);
     String value = String.valueOf(setting.value());
-    return actual == null ? !List.of("", "false", "0").contains(value) : !actual.equals(value);
+    return actual == null ? !List.of("", "false", "0", "[]", "{}").contains(value) : !actual.equals(value);
   }
 
   private void addWarnings(AgentConfig config, ConfigValues values) {

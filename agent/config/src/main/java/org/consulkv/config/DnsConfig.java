@@ -81,7 +81,7 @@ public record DnsConfig(
             altDomain(values, datacenter),
             recursors(values, host),
             randomRecursor(values),
-            values.duration("dns_config.recursor_timeout"),
+            values.nonZeroDuration("dns_config.recursor_timeout"),
             useCache || values.flag("dns_config.allow_stale"),
             values.duration("dns_config.max_stale"),
             values.duration("dns_config.node_ttl"),
@@ -124,7 +124,7 @@ public record DnsConfig(
   }
 
   private static boolean randomRecursor(ConfigValues values) {
-    String strategy = values.text("dns_config.recursor_strategy");
+    String strategy = values.nonEmptyText("dns_config.recursor_strategy");
     return switch (strategy) {
       case "sequential" -> false;
       case "random" -> true;

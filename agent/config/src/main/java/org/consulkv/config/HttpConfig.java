@@ -58,8 +58,8 @@ public record HttpConfig(
         values.texts("http_config.allowed_origins"),
         values.texts("http_config.allowed_hosts"),
         values.flag("http_config.use_cache"),
-        values.integer("http_config.max_header_bytes"),
-        values.duration("http_config.read_header_timeout"),
+        values.nonZeroInteger("http_config.max_header_bytes"),
+        values.nonZeroDuration("http_config.read_header_timeout"),
         new Timeouts(
             values.duration("http_config.read_timeout"),
             values.duration("http_config.write_timeout"),

@@ -44,9 +44,9 @@ public record LimitConfig(
     return new LimitConfig(
         values.integer("limits.http_max_conns_per_client"),
         values.duration("limits.https_handshake_timeout"),
-        values.duration("limits.rpc_handshake_timeout"),
+        values.nonZeroDuration("limits.rpc_handshake_timeout"),
         values.integer("limits.rpc_max_conns_per_client"),
-        values.duration("limits.rpc_client_timeout"),
+        values.nonZeroDuration("limits.rpc_client_timeout"),
         values.number("limits.rpc_rate"),
         values.integer("limits.rpc_max_burst"),
         values.whole("limits.kv_max_value_size"),

@@ -50,7 +50,7 @@ public record RaftConfig(
 
   static RaftConfig of(ConfigValues values) {
     return new RaftConfig(
-        values.integer("raft_protocol"),
+        values.nonZeroInteger("raft_protocol"),
         values.integer("performance.raft_multiplier"),
         !values.flag("raft_prevote_disabled"),
         values.nonZeroInteger("raft_snapshot_threshold"),

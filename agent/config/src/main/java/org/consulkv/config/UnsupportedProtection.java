@@ -59,6 +59,7 @@ final class UnsupportedProtection {
   private static boolean asksForSomething(Object value) {
     return switch (value) {
       case Boolean flag -> flag;
+      case Long number -> number != 0;
       case String text -> !NEUTRAL.contains(Ascii.lower(text));
       case Map<?, ?> block -> isEnabled(block);
       case List<?> blocks -> blocks.stream().anyMatch(UnsupportedProtection::asksForSomething);

@@ -90,13 +90,15 @@ class ConfigurationReferenceTest {
         "Refused keys",
         """
         These keys ask for a protection that is not available, so the agent does not start with them. Values that ask for
-        nothing are accepted: `false`, `""`, `"default"`, an empty list, or a block that enables nothing.\
+        nothing are accepted: `false`, `0`, `""`, `"default"`, an empty list, or a block that enables nothing.\
         """);
     withoutEffect(
         State.INACTIVE,
         "Inactive keys",
-        "These keys belong to features that are not available. The agent accepts them and logs a"
-            + " warning.");
+        """
+        These keys belong to features that are not available. The agent accepts them, and logs a warning unless the value
+        asks for nothing, such as `false`, an empty list or the port -1.\
+        """);
     withoutEffect(
         State.IGNORED,
         "Ignored keys",

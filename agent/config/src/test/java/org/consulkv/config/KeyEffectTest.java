@@ -92,6 +92,9 @@ class KeyEffectTest {
         "disable_remote_exec = true",
         "raft_protocol = 3",
         "telemetry { retry_failed_connection = true }",
+        "ports { grpc = -1 grpc_tls = -1 }",
+        "cloud {} experiments = [] server_name = \"\" tls { grpc { use_auto_cert = false } }",
+        "limits { http_max_request_body_size = 0 }",
         "peering { enabled = false }"
       })
   void acceptsValuesThatDescribeTheAgentWithoutAWarning(String text) {
@@ -112,6 +115,32 @@ class KeyEffectTest {
           """)
   void warnsAboutAnActiveKeyWhereItDoesNotApply(String key, String text) {
     assertThat(load(text).warnings()).singleElement().asString().contains("'" + key + "'");
+  }
+
+  /// Generated files have the zero value for a setting that their author left out.
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "acl { default_policy = \"\" down_policy = \"\" }",
+        "acl_default_policy = \"\" acl_down_policy = \"\"",
+        "dns_config { recursor_strategy = \"\" recursor_timeout = \"0s\" }",
+        "http_config { max_header_bytes = 0 read_header_timeout = \"0s\" }",
+        "limits { rpc_client_timeout = \"0s\" rpc_handshake_timeout = \"0s\" }",
+        "raft_protocol = 0"
+      })
+  void takesTheDefaultForAZeroValue(String text) {
+    AgentConfig config = load(text).config();
+    assertThat(config)
+        .usingRecursiveComparison()
+        .comparingOnlyFields("acl", "dns", "http", "limits", "raft")
+        .isEqualTo(load("").config());
+  }
+
+  /// An unset variable of a template must not open a cluster.
+  @Test
+  void refusesAnEmptyDefaultPolicyWithAccessControl() {
+    assertThatThrownBy(() -> load("acl { enabled = true default_policy = \"\" }"))
+        .hasMessageContaining("acl.default_policy must be");
   }
 
   @Test
