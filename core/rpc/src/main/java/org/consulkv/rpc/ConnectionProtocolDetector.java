@@ -12,6 +12,7 @@ import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.handler.timeout.ReadTimeoutHandler;
 import io.netty.util.concurrent.Future;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
@@ -41,6 +42,9 @@ final class ConnectionProtocolDetector extends ByteToMessageDecoder {
   private static final int MAX_UNFLUSHED_WRITES = 256;
 
   private static final int PREFACE_BYTES = 5;
+
+  /// The first byte of a TLS connection (RFC 8446, section 5.1).
+  private static final int TLS_HANDSHAKE = 22;
 
   /// Space for the header of a frame and the name of a method.
   private static final int HEADER_BYTES = 1024;
@@ -211,11 +215,16 @@ final class ConnectionProtocolDetector extends ByteToMessageDecoder {
         .remove(this);
   }
 
-  private static void reject(ChannelHandlerContext context, ByteBuf in, int unrecognized) {
-    LOG.atError()
-        .addKeyValue("byte", unrecognized)
-        .addKeyValue("address", context.channel().remoteAddress())
-        .log("unrecognized RPC byte");
+  private void reject(ChannelHandlerContext context, ByteBuf in, int unrecognized) {
+    SocketAddress peer = context.channel().remoteAddress();
+    if (tls.isEmpty() && unrecognized == TLS_HANDSHAKE) {
+      HandshakeFailures.INCOMING.log(peer, "the peer uses TLS, but this agent has no certificate");
+    } else {
+      LOG.atError()
+          .addKeyValue("byte", unrecognized)
+          .addKeyValue("address", peer)
+          .log("unrecognized RPC byte");
+    }
     in.skipBytes(in.readableBytes());
     var _ = context.close();
   }

@@ -103,27 +103,22 @@ class RpcTlsTest {
     assertThat(echo(new RpcTls(context, true, true, west))).isEqualTo("hello");
     assertThat(stream(new RpcTls(context, true, true, west))).isEqualTo("hello");
 
-    List<String> logged = new CopyOnWriteArrayList<>();
-    var appender =
-        new AppenderBase<ILoggingEvent>() {
-          @Override
-          protected void append(ILoggingEvent event) {
-            logged.add(event.getLevel() + " " + event.getKeyValuePairs());
-          }
-        };
-    appender.start();
-    var logger = (Logger) LoggerFactory.getLogger("agent.tls");
-    logger.setLevel(Level.DEBUG);
-    logger.addAppender(appender);
-    try {
+    try (var log = new TlsLog()) {
       assertUnreachable(new RpcTls(context, true, true, DC1));
       assertThatThrownBy(() -> stream(new RpcTls(context, true, true, DC1)))
           .isInstanceOf(RpcException.class);
-      assertThat(logged).anyMatch(it -> it.matches("WARN.*valid for server.eu_west.consul, not.*"));
-      Await.until(() -> logged.stream().anyMatch(it -> it.contains("rpc-in")));
-    } finally {
-      logger.detachAppender(appender);
-      logger.setLevel(null);
+      assertThat(log.lines).anyMatch(it -> it.matches("WARN.*valid for server.eu_west.consul, not.*"));
+      Await.until(() -> log.lines.stream().anyMatch(it -> it.contains("rpc-in")));
+    }
+  }
+
+  @Test
+  void aServerWithoutACertificateLogsThatThePeerUsesTls() throws IOException {
+    server.close();
+    listen(Optional::empty, LONG_TIMEOUT);
+    try (var log = new TlsLog()) {
+      assertUnreachable(new RpcTls(member, true, true, DC1));
+      assertThat(log.lines).anyMatch(it -> it.contains("this agent has no certificate"));
     }
   }
 
@@ -344,5 +339,28 @@ class RpcTlsTest {
     SSLContext context = SSLContext.getInstance("TLS");
     context.init(own.getKeyManagers(), trust.getTrustManagers(), null);
     return context;
+  }
+
+  /// Collects the messages about handshakes until it is closed.
+  private static final class TlsLog extends AppenderBase<ILoggingEvent> implements AutoCloseable {
+    final List<String> lines = new CopyOnWriteArrayList<>();
+    private final Logger logger = (Logger) LoggerFactory.getLogger("agent.tls");
+
+    TlsLog() {
+      start();
+      logger.setLevel(Level.DEBUG);
+      logger.addAppender(this);
+    }
+
+    @Override
+    protected void append(ILoggingEvent event) {
+      lines.add(event.getLevel() + " " + event.getKeyValuePairs());
+    }
+
+    @Override
+    public void close() {
+      logger.detachAppender(this);
+      logger.setLevel(null);
+    }
   }
 }
