@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -97,8 +98,17 @@ class NewerConfigEntriesTest {
     assertThat(write("service-intentions", "p", source.formatted("east")))
         .startsWith("400")
         .contains("Peer", "excludes");
-    assertThat(write("api-gateway", "g", "'Listeners':[]")).contains("api-gateway", "excludes");
     assertThat(write("rate-limit", "global", "'Meta':{}")).contains("rate-limit", "excludes");
+  }
+
+  @Test
+  void answers501ForTheKindsOfExcludedFeatures() {
+    assertThat(
+            List.of(
+                write("api-gateway", "g", "'Listeners':[]"),
+                secured.agent.get("/v1/config/api-gateway"),
+                secured.agent.get("/v1/config/api-gateway/g")))
+        .allSatisfy(answer -> assertThat(answer).startsWith("501").contains("api-gateway", "excludes"));
   }
 
   @Test

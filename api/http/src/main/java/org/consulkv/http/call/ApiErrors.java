@@ -53,6 +53,7 @@ public final class ApiErrors {
       case GONE -> 410;
       case TOO_LARGE -> 413;
       case TOO_MANY_REQUESTS -> 429;
+      case EXCLUDED -> 501;
       case OVERLOADED, UNREACHABLE -> 503;
       case NO_LEADER, STORAGE, UNKNOWN_OUTCOME, REFUSED, INTERNAL -> 500;
     };

@@ -21,6 +21,7 @@ public final class ConfigEntries {
   /// @param error how to refuse another kind
   /// @throws ApiException if there is no such kind
   public static void requireKind(String kind, ErrorKind error) {
+    refuseExcluded(kind);
     if (ConfigKinds.fields(kind).isEmpty()) {
       throw new ApiException(error, unknownKind(kind));
     }
@@ -36,6 +37,7 @@ public final class ConfigEntries {
     if (!(given.get(given.has("Kind") ? "Kind" : "kind") instanceof Text(String kind))) {
       throw undecodable("Kind value in payload is not a string");
     }
+    refuseExcluded(kind);
     Struct fields = ConfigKinds.fields(kind).orElseThrow(() -> undecodable(unknownKind(kind)));
     var normalizer = new ConfigEntryNormalizer();
     Fields normalized = normalizer.normalize(fields, given);
@@ -49,11 +51,15 @@ public final class ConfigEntries {
   }
 
   private static String unknownKind(String kind) {
-    return "invalid config entry kind: "
-        + kind
-        + (ConfigKinds.EXCLUDED.contains(kind)
-            ? "; it configures a feature that consul-kv excludes"
-            : "");
+    return "invalid config entry kind: " + kind;
+  }
+
+  private static void refuseExcluded(String kind) {
+    if (ConfigKinds.EXCLUDED.contains(kind)) {
+      throw new ApiException(
+          ErrorKind.EXCLUDED,
+          unknownKind(kind) + "; it configures a feature that consul-kv excludes");
+    }
   }
 
   private static ApiException undecodable(String problem) {

@@ -30,5 +30,7 @@ public enum ErrorKind {
   /// The request was refused with an error message of Consul.
   REFUSED,
   /// A bug.
-  INTERNAL
+  INTERNAL,
+  /// The request needs a feature of Consul that consul-kv excludes.
+  EXCLUDED
 }
