@@ -108,7 +108,8 @@ class NewerConfigEntriesTest {
                 write("api-gateway", "g", "'Listeners':[]"),
                 secured.agent.get("/v1/config/api-gateway"),
                 secured.agent.get("/v1/config/api-gateway/g")))
-        .allSatisfy(answer -> assertThat(answer).startsWith("501").contains("api-gateway", "excludes"));
+        .allSatisfy(
+            answer -> assertThat(answer).startsWith("501").contains("api-gateway", "excludes"));
   }
 
   @Test

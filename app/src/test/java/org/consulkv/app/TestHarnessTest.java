@@ -24,8 +24,9 @@ class TestHarnessTest {
         peering { enabled = true } ports { grpc = 8502 grpc_tls = 8503 } cloud {} experiments = []
         acl { default_policy = "" tokens { initial_management = "" } }
         connect { enabled = true ca_config { cluster_id = "11111111-2222-3333-4444-555555555555" } }
-        """;
-    try (var agent = new TestAgent(false, settings.formatted(folder))) {
+        """
+            .formatted(folder);
+    try (var agent = new TestAgent(false, settings)) {
       Await.until(() -> agent.get("/v1/status/leader").contains("127.0.0.1:"));
       Await.until(() -> agent.get("/v1/catalog/nodes").contains("\"lan\":\"127.0.0.1\""));
       agent.awaitRegistered();

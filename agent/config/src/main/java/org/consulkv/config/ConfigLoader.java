@@ -146,7 +146,9 @@ public final class ConfigLoader {
     }
     String actual = spec.defaultValue(false, false);
     String value = String.valueOf(setting.value());
-    return actual == null ? !List.of("", "false", "0", "[]", "{}").contains(value) : !actual.equals(value);
+    return actual == null
+        ? !List.of("", "false", "0", "[]", "{}").contains(value)
+        : !actual.equals(value);
   }
 
   private void addWarnings(AgentConfig config, ConfigValues values) {

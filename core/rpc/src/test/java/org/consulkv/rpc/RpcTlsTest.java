@@ -107,7 +107,8 @@ class RpcTlsTest {
       assertUnreachable(new RpcTls(context, true, true, DC1));
       assertThatThrownBy(() -> stream(new RpcTls(context, true, true, DC1)))
           .isInstanceOf(RpcException.class);
-      assertThat(log.lines).anyMatch(it -> it.matches("WARN.*valid for server.eu_west.consul, not.*"));
+      assertThat(log.lines)
+          .anyMatch(it -> it.matches("WARN.*valid for server.eu_west.consul, not.*"));
       Await.until(() -> log.lines.stream().anyMatch(it -> it.contains("rpc-in")));
     }
   }
