@@ -48,6 +48,7 @@ nav:
       - Locks: guides/locks.md
       - Java: guides/jvm.md
       - Web interface: guides/web-interface.md
+      - Installation: guides/install.md
       - Operations: guides/operations.md
       - Sizing: guides/sizing.md
       - Security: guides/security.md
