@@ -10,6 +10,7 @@
   <description>Entry point, launcher and distribution</description>
 
   <properties>
+    <!-- release/build chooses another directory -->
     <dist>${project.build.directory}/dist</dist>
     <!-- true skips the start-up caches -->
     <train.skip>false</train.skip>
@@ -46,7 +47,7 @@
 
   <build>
     <plugins>
-      <!-- Libraries of an earlier build must not get into the archive, whose bill of materials does not list them. -->
+      <!-- Libraries of an earlier build must not stay in the distribution, whose bill of materials does not list them. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-clean-plugin</artifactId>
@@ -69,7 +70,7 @@
           </execution>
         </executions>
       </plugin>
-      <!-- target/dist is the unpacked distribution, which ./consul in the root directory runs. -->
+      <!-- target/dist is the distribution, which ./consul in the root directory runs. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-resources-plugin</artifactId>
@@ -92,10 +93,6 @@
                   <includes>
                     <include>LICENSE</include>
                     <include>NOTICE</include>
-                    <include>README.md</include>
-                    <include>CHANGELOG.md</include>
-                    <include>CONTRIBUTING.md</include>
-                    <include>SECURITY.md</include>
                   </includes>
                 </resource>
               </resources>
@@ -192,28 +189,6 @@
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-assembly-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>dist-archive</id>
-            <phase>package</phase>
-            <goals>
-              <goal>single</goal>
-            </goals>
-            <configuration>
-              <finalName>consul-kv-${project.version}</finalName>
-              <appendAssemblyId>false</appendAssemblyId>
-              <attach>false</attach>
-              <tarLongFileMode>posix</tarLongFileMode>
-              <descriptors>
-                <descriptor>src/build/archive.xml</descriptor>
-              </descriptors>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <excludes>
@@ -222,7 +197,7 @@
           </excludes>
         </configuration>
       </plugin>
-      <!-- The smoke test, which needs the archive. -->
+      <!-- The smoke test, which needs the distribution. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
@@ -237,7 +212,7 @@
               <groups>${test.tags}</groups>
               <classesDirectory>${project.build.outputDirectory}</classesDirectory>
               <systemPropertyVariables>
-                <consul.archive>${project.build.directory}/consul-kv-${project.version}.tar.gz</consul.archive>
+                <consul.dist>${dist}</consul.dist>
               </systemPropertyVariables>
             </configuration>
           </execution>

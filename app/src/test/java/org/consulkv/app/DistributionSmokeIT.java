@@ -33,7 +33,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Unpacks the archive that the build has made, and uses it as a new user would.
+/// Copies the distribution that the build has made to another directory, and uses it as a new user
+/// would.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class DistributionSmokeIT {
   @TempDir static Path directory;
@@ -41,8 +42,8 @@ class DistributionSmokeIT {
   private final int httpPort = FreePort.next();
 
   @BeforeAll
-  void unpack() throws Exception {
-    run("tar", "xzf", System.getProperty("consul.archive"));
+  void copy() throws Exception {
+    run("cp", "-Rp", System.getProperty("consul.dist"), "consul-kv");
   }
 
   @Test
@@ -85,7 +86,7 @@ class DistributionSmokeIT {
   }
 
   @Test
-  void aServerFromTheArchiveKeepsAKeyAcrossARestart() throws Exception {
+  void aServerKeepsAKeyAcrossARestart() throws Exception {
     assertThat(run(consul(), "version")).startsWith("Consul v").contains("consul-kv");
     List<String> server = serverCommand();
 

@@ -1,0 +1,115 @@
+# Tests, builds and publishes the release of a tag such as v1.2.3. docs/internals/releasing.md lists its settings.
+name: release
+
+on:
+  push:
+    tags: ["v*"]
+
+permissions:
+  contents: read
+
+defaults:
+  run:
+    shell: bash
+
+jobs:
+  test:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    container:
+      image: debian:12
+      options: --privileged --init # the tests create namespaces and mount disk images
+    steps:
+      - run: apt-get update && apt-get install -y bzip2 ca-certificates git maven
+      - uses: actions/checkout@v4
+      - run: git config --global safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/setup-java@v4
+        with: { distribution: temurin, java-version: 25 }
+      - uses: mamba-org/setup-micromamba@v2
+      - run: .ci/run
+
+  build:
+    strategy:
+      matrix:
+        include:
+          - { processor: amd64, runner: ubuntu-24.04 }
+          - { processor: arm64, runner: ubuntu-24.04-arm }
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 45
+    container:
+      image: debian:12
+      options: --privileged --init --volume /tmp # Buildah's storage cannot be on the container's own file system
+    steps:
+      - run: apt-get update && apt-get install -y ca-certificates git
+      - uses: actions/checkout@v4
+      - run: git config --global safe.directory "$GITHUB_WORKSPACE"
+      - run: tests/run packages release | xargs apt-get install -y
+      - uses: actions/setup-java@v4
+        with: { distribution: temurin, java-version: 25 }
+      - run: release/build
+      - name: Compare the tag with the version
+        run: test "v$(cut -d' ' -f1 target/release/tree/lib/release)" = "$GITHUB_REF_NAME"
+      - run: release/reproduce
+      - uses: actions/upload-artifact@v4
+        with:
+          name: ${{ matrix.processor }}
+          path: target/release/consul-kv[-_]*
+          if-no-files-found: error
+
+  publish:
+    needs: [test, build]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    environment: release
+    permissions:
+      contents: write
+      id-token: write
+      attestations: write
+    steps:
+      - uses: actions/checkout@v4
+      # Both processors make the same portable archive. The second download replaces the first.
+      - uses: actions/download-artifact@v4
+        with: { name: arm64, path: target/release }
+      - uses: actions/download-artifact@v4
+        with: { name: amd64, path: target/release }
+      - run: sha256sum consul-kv* >SHA256SUMS
+        working-directory: target/release
+      - uses: actions/attest-build-provenance@v2
+        with:
+          subject-checksums: target/release/SHA256SUMS
+
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: 25
+          server-id: central
+          server-username: CENTRAL_USERNAME
+          server-password: CENTRAL_PASSWORD
+          gpg-private-key: ${{ secrets.GPG_PRIVATE_KEY }}
+      - name: Upload the libraries for review
+        run: >
+          mvn -B deploy -Prelease "-Drelease.url=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" -DskipTests -Dtrain.skip=true
+          -pl sdk/bom,sdk/junit -am
+        env:
+          CENTRAL_USERNAME: ${{ secrets.CENTRAL_USERNAME }}
+          CENTRAL_PASSWORD: ${{ secrets.CENTRAL_PASSWORD }}
+          MAVEN_GPG_PASSPHRASE: ${{ secrets.GPG_PASSPHRASE }}
+
+      - name: Push the image for both processors
+        run: |
+          version=${GITHUB_REF_NAME#v}
+          buildah login --username "$IMAGE_USERNAME" --password-stdin "${IMAGE%%/*}" <<<"$IMAGE_PASSWORD"
+          buildah manifest create images
+          for archive in target/release/*-image-*.tar.gz; do
+            buildah manifest add images "docker-archive:$archive"
+          done
+          buildah manifest push --all --format v2s2 images "docker://$IMAGE:$version"
+        env:
+          IMAGE: ${{ vars.IMAGE }}
+          IMAGE_USERNAME: ${{ secrets.IMAGE_USERNAME }}
+          IMAGE_PASSWORD: ${{ secrets.IMAGE_PASSWORD }}
+
+      - name: Publish the archives, packages and checksums
+        run: gh release create "$GITHUB_REF_NAME" --verify-tag --notes-file CHANGELOG.md target/release/*
+        env:
+          GH_TOKEN: ${{ github.token }}
