@@ -4,6 +4,9 @@ service {
   port = 8080
   tags = ["v1"]
 
+  # With access control: the SecretID from `consul acl token create -service-identity=web`.
+  # token = "…"
+
   check {
     id       = "web-http"
     name     = "responds over HTTP"

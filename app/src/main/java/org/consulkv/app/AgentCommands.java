@@ -56,13 +56,18 @@ final class AgentCommands implements AgentRuntime {
             paths.stream().map(Path::of).toList(),
             Optional.of(format).filter(text -> !text.isEmpty()));
     try {
-      ConfigLoader.LoadedConfig loaded = ConfigLoader.check(input);
+      ConfigLoader.LoadedConfig loaded = SecureMode.check(input);
       TlsFiles.requireSupported(loaded.config().https().cipherSuites());
       TlsFiles.requireSupported(loaded.config().rpcTls().certificates().cipherSuites());
       return new Validation("", loaded.warnings());
     } catch (ConfigException | AgentException e) {
       return new Validation(String.valueOf(e.getMessage()), List.of());
     }
+  }
+
+  @Override
+  public List<Path> createJoinFiles(Path directory) throws IOException {
+    return SecureMode.createJoinFiles(directory);
   }
 
   @Override

@@ -25,43 +25,76 @@ public final class ConfigLoader {
           "autopilot.upgrade_version_tag");
 
   private final KeySchema schema = KeySchema.CONSUL;
-  private final List<String> warnings = new ArrayList<>();
+  private final List<String> sourceWarnings = new ArrayList<>();
 
-  private final String defaults;
+  private final ConfigInput input;
+  private final Settings given;
 
-  ConfigLoader(String defaults) {
-    this.defaults = defaults;
+  private ConfigLoader(ConfigInput input) {
+    this.input = input;
+    given = readSources();
   }
 
-  /// Loads the configuration of an agent that is about to start.
+  /// Reads each source once, because a file may be a pipe.
+  ///
+  /// @throws ConfigException with all errors of the first source that has any
+  public static ConfigLoader read(ConfigInput input) {
+    return new ConfigLoader(input);
+  }
+
+  /// Loads the configuration of an agent that is about to start, and that does not support
+  /// `secure`.
   ///
   /// @throws ConfigException with the first error, or with all errors of the first source that has
   ///   any
   public static LoadedConfig load(ConfigInput input) {
-    return load(input, "");
+    ConfigLoader loader = read(input);
+    if (loader.secure().enabled()) {
+      throw new ConfigException("secure and secure_join are available only in \"consul agent\"");
+    }
+    return loader.loadOver("");
   }
 
-  /// Like [#load(ConfigInput)], with settings in HCL that all sources of the input override.
-  public static LoadedConfig load(ConfigInput input, String defaults) {
-    return new ConfigLoader(defaults).load(input, Host.thisMachine());
-  }
-
-  /// Validates a configuration. The result does not depend on the machine.
+  /// Validates a configuration without the settings that `secure` supplies.
   ///
   /// @throws ConfigException as [#load]
   public static LoadedConfig check(ConfigInput input) {
-    LoadedConfig loaded = new ConfigLoader("").load(input, Host.forValidation());
+    return read(input).checkOver("");
+  }
+
+  /// The keys that decide which defaults the others have.
+  public SecureConfig secure() {
+    return SecureConfig.of(new ConfigValues(given, input.dev()));
+  }
+
+  /// Builds the configuration for this machine.
+  ///
+  /// @param defaults settings in HCL that all sources override
+  /// @throws ConfigException with the first error
+  public LoadedConfig loadOver(String defaults) {
+    return build(defaults, Host.thisMachine());
+  }
+
+  /// Like [#loadOver], but the result does not depend on the machine.
+  public LoadedConfig checkOver(String defaults) {
+    LoadedConfig loaded = build(defaults, Host.forValidation());
     PortCollisions.requireNone(loaded.config());
     return loaded;
   }
 
-  LoadedConfig load(ConfigInput input, Host host) {
-    Settings settings = settings(input);
+  LoadedConfig build(String defaults, Host host) {
+    Settings settings = new Settings();
+    if (!defaults.isEmpty()) {
+      settings.addAll(SourceFiles.parse(schema, DEFAULTS_SOURCE, "hcl", defaults));
+    }
+    settings.addAll(given);
     ConfigValues values = new ConfigValues(settings, input.dev());
     AgentConfig config = AgentConfig.of(values, host, host);
-    addWarnings(config, values);
     return new LoadedConfig(
-        config, warnings, values.debugValues(), new SourceSettings(settings, host, input));
+        config,
+        warningsAbout(config, values),
+        values.debugValues(),
+        new SourceSettings(settings, host, input));
   }
 
   /// Returns the paths of all keys that are read when a configuration is built.
@@ -72,12 +105,9 @@ public final class ConfigLoader {
     return values.requestedPaths();
   }
 
-  private Settings settings(ConfigInput input) {
+  private Settings readSources() {
     Settings settings = new Settings();
-    if (!defaults.isEmpty()) {
-      settings.addAll(SourceFiles.parse(schema, DEFAULTS_SOURCE, "hcl", defaults));
-    }
-    SourceFiles files = new SourceFiles(input.format(), warnings);
+    SourceFiles files = new SourceFiles(input.format(), sourceWarnings);
     for (Path file : input.files()) {
       settings.addAll(files.read(schema, file));
     }
@@ -99,7 +129,7 @@ public final class ConfigLoader {
       KeySpec spec = setting.spec();
       if (spec.state() == State.RENAMED) {
         String replacement = Objects.requireNonNull(spec.replacement());
-        warnings.add(
+        sourceWarnings.add(
             String.format(
                 Locale.ROOT,
                 "The '%s' field is deprecated. Use the '%s' field instead.",
@@ -114,7 +144,8 @@ public final class ConfigLoader {
           settings.add(replacement, newer);
         }
       } else if (spec.state() == State.REMOVED) {
-        warnings.add(String.format(Locale.ROOT, "The '%s' field has no effect any more.", path));
+        sourceWarnings.add(
+            String.format(Locale.ROOT, "The '%s' field has no effect any more.", path));
       }
     }
     settings.all().forEach(this::warnIfInactive);
@@ -122,7 +153,7 @@ public final class ConfigLoader {
 
   private void warnIfInactive(String path, Setting setting) {
     if (asksInVain(setting)) {
-      warnings.add(
+      sourceWarnings.add(
           String.format(
               Locale.ROOT,
               "The '%s' field (%s) is accepted but not in effect in this version.",
@@ -151,7 +182,8 @@ public final class ConfigLoader {
         : !actual.equals(value);
   }
 
-  private void addWarnings(AgentConfig config, ConfigValues values) {
+  private List<String> warningsAbout(AgentConfig config, ConfigValues values) {
+    List<String> warnings = new ArrayList<>(sourceWarnings);
     String name = config.node().name();
     if (!name.matches("[a-zA-Z0-9-]+")) {
       warnings.add(
@@ -197,6 +229,15 @@ public final class ConfigLoader {
           "enable_script_checks is set without acl.enabled: every caller of the HTTP API can run"
               + " programs on this machine. Prefer enable_local_script_checks");
     }
+    // The operator cannot act on a warning about a value that `secure` supplies.
+    if (given.all().containsKey("bootstrap_expect") || values.whole("bootstrap_expect") == 0) {
+      warnings.addAll(bootstrapWarnings(config, values));
+    }
+    return warnings;
+  }
+
+  private static List<String> bootstrapWarnings(AgentConfig config, ConfigValues values) {
+    List<String> warnings = new ArrayList<>();
     if (values.whole("bootstrap_expect") == 1) {
       warnings.add("BootstrapExpect is set to 1; this is the same as Bootstrap mode.");
     } else if (config.role().bootstrap()) {
@@ -219,6 +260,7 @@ public final class ConfigLoader {
               + " servers survive no more failures than "
               + (expect - 1));
     }
+    return warnings;
   }
 
   /// A valid configuration with warnings for the operator.

@@ -42,7 +42,7 @@ class ConfigurationReferenceTest {
 
       The agent merges its sources in this order:
 
-      1. The defaults on this page. `-dev` changes those that say so, and `-secure` supplies
+      1. The defaults on this page. `-dev` changes those that say so, and `secure` supplies
          [security settings](../guides/security.md).
       2. Each `-config-file` and `-config-dir`, in the order of the command line. A directory contributes its `.hcl` and
          `.json` files in the order of their names, without subdirectories.

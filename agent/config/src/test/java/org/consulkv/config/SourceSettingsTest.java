@@ -65,7 +65,7 @@ class SourceSettingsTest {
             List.of(
                 new InterfaceAddress(
                     "eth0", InetAddress.ofLiteral(address.get()), 8, Set.of("up"), true));
-    return new ConfigLoader("").load(input(hcl), new Host(name, true, interfaces));
+    return ConfigLoader.read(input(hcl)).build("", new Host(name, true, interfaces));
   }
 
   private static ConfigInput input(String hcl) {
@@ -73,6 +73,6 @@ class SourceSettingsTest {
   }
 
   private static SourceSettings load(String defaults, String hcl) {
-    return ConfigLoader.load(input(hcl), defaults).sources();
+    return ConfigLoader.read(input(hcl)).loadOver(defaults).sources();
   }
 }

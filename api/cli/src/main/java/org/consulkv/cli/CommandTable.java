@@ -16,6 +16,7 @@ import org.consulkv.cli.agent.Leave;
 import org.consulkv.cli.agent.Members;
 import org.consulkv.cli.agent.Monitor;
 import org.consulkv.cli.agent.Reload;
+import org.consulkv.cli.agent.SecureInit;
 import org.consulkv.cli.agent.TroubleshootPorts;
 import org.consulkv.cli.agent.Validate;
 import org.consulkv.cli.agent.Version;
@@ -179,6 +180,7 @@ final class CommandTable {
           "operator usage instances",
           "reload",
           "rtt",
+          "secure init",
           "services deregister",
           "services register",
           "snapshot decode",
@@ -248,6 +250,7 @@ final class CommandTable {
       case "info" -> new AgentInfo();
       case "join" -> new Join();
       case "keygen" -> new Keygen();
+      case "secure init" -> new SecureInit(agent);
       case "kv bind" -> new KvBind();
       case "kv delete" -> new KvDelete();
       case "kv diff" -> new KvDiff();

@@ -129,6 +129,7 @@ final class HelpPages {
       case "operator autopilot" -> "Controls the automatic promotion and removal of servers";
       case "operator raft" -> "Shows and changes the members and the leader of the Raft group";
       case "operator usage" -> "Shows the size of the catalog";
+      case "secure" -> "Prepares a cluster with access control and encryption";
       case "services" -> "Adds services to the agent, and removes them";
       case "snapshot" -> "Backs up and restores the state of the cluster";
       case "tls" -> "Creates certificate files for agents";

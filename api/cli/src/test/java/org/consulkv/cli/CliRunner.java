@@ -70,6 +70,11 @@ public final class CliRunner {
     }
 
     @Override
+    public List<Path> createJoinFiles(Path directory) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
     public AwsSigner awsSigner() {
       return (options, _) -> "signed " + new TreeMap<>(options);
     }

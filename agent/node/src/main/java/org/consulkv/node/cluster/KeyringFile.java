@@ -62,13 +62,14 @@ public final class KeyringFile {
   Keyring load(String configured) {
     try {
       if (exists()) {
-        if (!configured.isEmpty()) {
+        Keyring stored = read(path.get());
+        if (!configured.isEmpty() && !stored.keys().contains(Keyring.decoded(configured))) {
           LOG.atWarn()
               .addKeyValue("file", path.get())
               .log(
                   "ignoring the encrypt key of the configuration, because there is a keyring file");
         }
-        return read(path.get());
+        return stored;
       }
       Keyring keys = configured.isEmpty() ? Keyring.NONE : Keyring.of(configured);
       if (!keys.isEmpty()) {

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.StringWriter;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
@@ -18,6 +19,7 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.consulkv.base.file.DurableFiles;
@@ -83,24 +85,51 @@ record SecureFiles(Path directory) {
     }
   }
 
-  /// Creates the secrets of a new cluster.
+  /// Creates the secrets of a new cluster for its first server.
   void create(String clusterSettings) throws IOException, GeneralSecurityException {
+    for (Map.Entry<String, String> secret : newSecrets().entrySet()) {
+      write(secret.getKey(), secret.getValue());
+    }
+    write(CLUSTER, clusterSettings);
+  }
+
+  /// Creates the join files of a new cluster, and the files that its operator needs.
+  List<Path> createJoinFiles() throws IOException, GeneralSecurityException {
+    List<Path> created =
+        Stream.of(JOIN_SERVER, JOIN_CLIENT, MANAGEMENT_TOKEN, CA).map(this::path).toList();
+    for (Path file : created) {
+      if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
+        throw new IOException(file + " already exists");
+      }
+    }
+    Map<String, String> secrets = newSecrets();
+    secrets.put(CLUSTER, "# The agent's configuration names the datacenter and the servers.");
+    write(JOIN_SERVER, joinFile(true, secrets));
+    write(JOIN_CLIENT, joinFile(false, secrets));
+    for (String name : List.of(MANAGEMENT_TOKEN, CA)) {
+      write(name, Objects.requireNonNull(secrets.get(name)));
+    }
+    return created;
+  }
+
+  private static Map<String, String> newSecrets() throws GeneralSecurityException {
+    Map<String, String> secrets = new HashMap<>();
     KeyPair keys = Issuer.newKeys();
     String name = "Consul Agent CA " + UUID.randomUUID();
-    write(
+    secrets.put(
         CA,
         Issuer.of(name, keys)
             .sign(
                 CertificateRequest.ofAuthority(name, LIFE),
                 keys.getPublic(),
                 InstantSource.system()));
-    write(CA_KEY, Issuer.pem(keys.getPrivate()));
+    secrets.put(CA_KEY, Issuer.pem(keys.getPrivate()));
     byte[] gossipKey = new byte[GOSSIP_KEY_BYTES];
     new SecureRandom().nextBytes(gossipKey);
-    write(GOSSIP_KEY, Base64.getEncoder().encodeToString(gossipKey));
-    write(AGENT_TOKEN, UUID.randomUUID().toString());
-    write(MANAGEMENT_TOKEN, UUID.randomUUID().toString());
-    write(CLUSTER, clusterSettings);
+    secrets.put(GOSSIP_KEY, Base64.getEncoder().encodeToString(gossipKey));
+    secrets.put(AGENT_TOKEN, UUID.randomUUID().toString());
+    secrets.put(MANAGEMENT_TOKEN, UUID.randomUUID().toString());
+    return secrets;
   }
 
   /// Creates this server's certificate if it is missing. A lifetime shorter than the authority's
@@ -126,17 +155,28 @@ record SecureFiles(Path directory) {
 
   /// Writes the join file for servers or for client agents.
   void writeJoinFile(boolean server, String clusterSettings) throws IOException {
+    Map<String, String> contents = new HashMap<>();
+    for (String name : server ? OF_SERVERS : OF_CLIENTS) {
+      if (has(name)) {
+        contents.put(name, name.equals(CLUSTER) ? clusterSettings : read(name));
+      }
+    }
+    write(server ? JOIN_SERVER : JOIN_CLIENT, joinFile(server, contents));
+  }
+
+  /// Encodes those of the files that an agent with this role may have.
+  private static String joinFile(boolean server, Map<String, String> contents) throws IOException {
     StringWriter text = new StringWriter();
     try (JsonGenerator json = new JsonFactory().createGenerator(text).useDefaultPrettyPrinter()) {
       json.writeStartObject();
       for (String name : server ? OF_SERVERS : OF_CLIENTS) {
-        if (has(name)) {
-          json.writeStringField(name, name.equals(CLUSTER) ? clusterSettings : read(name));
+        if (contents.containsKey(name)) {
+          json.writeStringField(name, contents.get(name));
         }
       }
       json.writeEndObject();
     }
-    write(server ? JOIN_SERVER : JOIN_CLIENT, text.toString());
+    return text.toString();
   }
 
   /// Copies the contents of a join file. Writes nothing if it is incomplete or for the other role.

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -30,54 +29,62 @@ import org.consulkv.node.tls.ServerNames;
 import org.consulkv.ports.Timers;
 import org.consulkv.server.Server;
 
-/// Loads the configuration of an agent according to the flags `-secure` and `-secure-join`.
+/// Loads the configuration of an agent according to the keys `secure` and `secure_join`.
 ///
 /// Threading: one thread at a time.
 public final class SecureMode {
   private final ConfigInput input;
-  private final boolean enabled;
-  private final Optional<Path> joinFile;
   private final CompletableFuture<Void> tokensCreated = new CompletableFuture<>();
+  private boolean runsUnprotected;
 
   /// @param flags all flags of `consul agent`
   public SecureMode(List<FlagValue> flags) {
-    List<FlagValue> others = new ArrayList<>();
-    boolean secure = false;
-    Optional<Path> join = Optional.empty();
-    for (FlagValue flag : flags) {
-      switch (flag.name()) {
-        case "secure" -> secure = ConfigFlags.bool(flag);
-        case "secure-join" -> join = Optional.of(Path.of(flag.value()));
-        default -> others.add(flag);
-      }
-    }
-    input = ConfigFlags.input(others);
-    enabled = secure || join.isPresent();
-    joinFile = join;
+    input = ConfigFlags.input(flags);
   }
 
-  /// Loads the configuration at start-up or for a reload. With `-secure`, creates the files that
-  /// are missing and updates the join files.
+  /// Validates a configuration without reading or creating secrets.
+  ///
+  /// @throws ConfigException if an agent would refuse it
+  public static LoadedConfig check(ConfigInput input) {
+    ConfigLoader sources = ConfigLoader.read(input);
+    if (!sources.secure().enabled()) {
+      return sources.checkOver("");
+    }
+    LoadedConfig loaded = sources.checkOver(SecureSettings.withoutSecrets());
+    SecureSettings.requireProtections(loaded.config());
+    return loaded;
+  }
+
+  /// Creates the secrets of a new cluster before any of its agents starts.
+  ///
+  /// @return the new files
+  /// @throws IOException also if one of them exists; then nothing is written
+  public static List<Path> createJoinFiles(Path directory) throws IOException {
+    try {
+      return new SecureFiles(directory).createJoinFiles();
+    } catch (GeneralSecurityException e) {
+      throw new IOException("cannot create the certificate authority: " + e.getMessage(), e);
+    }
+  }
+
+  /// Loads the configuration at start-up or for a reload. With `secure`, creates the files that are
+  /// missing and updates the join files.
   ///
   /// @throws ConfigException if the configuration or a file cannot be used
   public LoadedConfig load() {
-    if (!enabled) {
-      LoadedConfig loaded = ConfigLoader.load(input);
-      Optional<Path> data = loaded.config().process().dataDir();
-      if (data.isPresent() && SecureFiles.in(data.get()).has(SecureFiles.CLUSTER)) {
-        throw new ConfigException(
-            "data directory \""
-                + data.get()
-                + "\" was created with -secure; add this flag, or the data would be unprotected");
-      }
-      return loaded;
+    ConfigLoader sources = ConfigLoader.read(input);
+    if (!sources.secure().enabled()) {
+      return loadUnprotected(sources);
     }
     if (input.dev()) {
       throw new ConfigException(
           "-secure cannot be used with -dev, because it needs a data directory");
     }
+    if (runsUnprotected) {
+      throw new ConfigException("a reload cannot enable secure: it needs a new data directory");
+    }
     try {
-      return loadSecure();
+      return loadSecure(sources);
     } catch (IOException e) {
       throw new ConfigException("-secure: " + FileErrors.describe(e));
     } catch (GeneralSecurityException | AgentException e) {
@@ -85,13 +92,24 @@ public final class SecureMode {
     }
   }
 
-  private LoadedConfig loadSecure() throws IOException, GeneralSecurityException {
-    // The first pass finds the data directory and the role. It opens none of these files.
-    SecureFiles placeholder = new SecureFiles(Path.of("secure"));
-    AgentConfig given =
-        ConfigLoader.load(
-                input, SecureSettings.common(placeholder) + SecureSettings.certificate(placeholder))
-            .config();
+  private LoadedConfig loadUnprotected(ConfigLoader sources) {
+    LoadedConfig loaded = sources.loadOver("");
+    Optional<Path> data = loaded.config().process().dataDir();
+    if (data.isPresent() && SecureFiles.in(data.get()).has(SecureFiles.CLUSTER)) {
+      throw new ConfigException(
+          "data directory \""
+              + data.get()
+              + "\" was created with -secure; add this flag or secure = true, or the data would be"
+              + " unprotected");
+    }
+    runsUnprotected = true;
+    return loaded;
+  }
+
+  private static LoadedConfig loadSecure(ConfigLoader sources)
+      throws IOException, GeneralSecurityException {
+    // The first pass finds the data directory and the role.
+    AgentConfig given = sources.loadOver(SecureSettings.withoutSecrets()).config();
     Path data = given.process().dataDir().orElseThrow();
     SecureFiles files = SecureFiles.in(data);
     if (!files.has(SecureFiles.CLUSTER)) {
@@ -99,15 +117,16 @@ public final class SecureMode {
         initialize(given, locked, files);
       }
     }
-    LoadedConfig loaded = ConfigLoader.load(input, SecureSettings.of(files, given.role().server()));
+    Optional<String> keyInUse = KeyringFile.primaryKey(given.gossip().encrypt(), data);
+    if (keyInUse.isPresent()) {
+      files.write(SecureFiles.GOSSIP_KEY, keyInUse.get());
+    }
+    LoadedConfig loaded = sources.loadOver(SecureSettings.of(files, given.role().server()));
     AgentConfig config = loaded.config();
     SecureSettings.requireProtections(config);
     if (config.role().server()) {
       files.certify(config);
-      files.write(
-          SecureFiles.GOSSIP_KEY,
-          KeyringFile.primaryKey(config.gossip().encrypt(), data)
-              .orElse(config.gossip().encrypt().key()));
+      files.write(SecureFiles.GOSSIP_KEY, keyInUse.orElse(config.gossip().encrypt().key()));
       files.writeJoinFile(true, SecureSettings.ofJoiningAgent(config, true));
       files.writeJoinFile(false, SecureSettings.ofJoiningAgent(config, false));
       files.write(SecureFiles.CLI, environment(config, files));
@@ -115,7 +134,7 @@ public final class SecureMode {
     return loaded;
   }
 
-  private void initialize(AgentConfig config, DataDirectory data, SecureFiles files)
+  private static void initialize(AgentConfig config, DataDirectory data, SecureFiles files)
       throws IOException, GeneralSecurityException {
     if (Files.exists(data.raft()) || Files.exists(data.path().resolve("serf"))) {
       throw new ConfigException(
@@ -124,13 +143,15 @@ public final class SecureMode {
               + "\" was used without it; docs/guides/security.md describes how to secure an"
               + " existing cluster");
     }
+    Optional<Path> joinFile = config.secure().joinFile();
     if (joinFile.isPresent()) {
       files.importJoinFile(joinFile.get(), config.role().server());
     } else if (config.role().server()) {
       files.create(SecureSettings.ofFirstServer(config));
     } else {
       throw new ConfigException(
-          "-secure needs -server to create a cluster, or -secure-join=FILE to join one");
+          "-secure needs -server to create a cluster, or -secure-join=FILE (the key secure_join) to"
+              + " join one");
     }
   }
 
@@ -173,7 +194,7 @@ public final class SecureMode {
 
   /// The paths and commands that the operator needs next; empty without `-secure`.
   public String instructions(AgentConfig config) {
-    if (!enabled) {
+    if (!config.secure().enabled()) {
       return "";
     }
     SecureFiles files = SecureFiles.in(config.process().dataDir().orElseThrow());
@@ -210,7 +231,7 @@ public final class SecureMode {
   ///
   /// @throws AgentException if the file of a token cannot be read
   public void createTokens(RunningAgent agent, Timers timers) {
-    if (!enabled || agent.server().isEmpty()) {
+    if (!agent.config().secure().enabled() || agent.server().isEmpty()) {
       tokensCreated.complete(null);
       return;
     }

@@ -1,6 +1,7 @@
 package org.consulkv.node.secure;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import org.consulkv.base.text.AddressFormat;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.config.ConfigException;
@@ -10,8 +11,14 @@ import org.consulkv.config.GossipConfig;
 final class SecureSettings {
   private SecureSettings() {}
 
+  /// Stand-ins for all settings, with which a configuration can be built before the files exist.
+  static String withoutSecrets() {
+    SecureFiles absent = new SecureFiles(Path.of("secure"));
+    return common(absent) + certificate(absent) + "encrypt = " + quote("A".repeat(43) + "=");
+  }
+
   /// The settings that contain no secret and do not depend on the agent's role.
-  static String common(SecureFiles files) {
+  private static String common(SecureFiles files) {
     return """
     acl { enabled = true default_policy = "deny" enable_token_persistence = true }
     addresses { http = "127.0.0.1" }
@@ -23,7 +30,7 @@ final class SecureSettings {
         + " } }\n";
   }
 
-  static String certificate(SecureFiles files) {
+  private static String certificate(SecureFiles files) {
     return "tls { defaults { cert_file = "
         + quote(files.path(SecureFiles.CERTIFICATE))
         + " key_file = "

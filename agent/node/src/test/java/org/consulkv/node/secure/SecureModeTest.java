@@ -14,7 +14,9 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.consulkv.base.file.DurableFiles;
 import org.consulkv.config.AgentConfig;
+import org.consulkv.config.ConfigFlags;
 import org.consulkv.config.ConfigInput.FlagValue;
+import org.consulkv.config.ConfigLoader;
 import org.consulkv.config.ListenAddress;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,6 +27,14 @@ class SecureModeTest {
   @TempDir Path folder;
 
   private AgentConfig load(String directory, String... flags) {
+    return mode(directory, flags).load().config();
+  }
+
+  private SecureMode mode(String directory, String... flags) {
+    return new SecureMode(flags(directory, flags));
+  }
+
+  private List<FlagValue> flags(String directory, String... flags) {
     List<FlagValue> all =
         new ArrayList<>(
             List.of(
@@ -34,7 +44,7 @@ class SecureModeTest {
       String[] parts = flag.split("=", 2);
       all.add(new FlagValue(parts[0], parts.length == 1 ? "true" : parts[1]));
     }
-    return new SecureMode(all).load().config();
+    return all;
   }
 
   private Path file(String name) {
@@ -78,6 +88,91 @@ class SecureModeTest {
     assertThat(Path.of(server.https().certFile())).exists();
     assertThat(client.node().datacenter()).isEqualTo("east");
     assertThat(client.addresses().http()).containsExactly(new ListenAddress.Tcp("127.0.0.1", 8500));
+  }
+
+  @Test
+  void takesTheKeysOfAFileInPlaceOfTheFlags() {
+    AgentConfig first = load("first", "server", "hcl=secure = true");
+    AgentConfig client = load("client", "hcl=secure_join = \"" + file("join-client.json") + "\"");
+
+    assertThat(first.acl().enabled()).isTrue();
+    assertThat(client.gossip().encrypt().key()).isEqualTo(first.gossip().encrypt().key());
+  }
+
+  @Test
+  void startsAllAgentsFromSecretsThatWereCreatedBeforehand() throws IOException {
+    SecureMode.createJoinFiles(file(""));
+    String join = "secure-join=" + file("join-server.json");
+
+    AgentConfig one = load("one", "server", "datacenter=east", "bootstrap-expect=3", join);
+    AgentConfig two = load("two", "server", join);
+    AgentConfig client = load("client", "secure-join=" + file("join-client.json"));
+
+    assertThat(one.node().datacenter()).isEqualTo("east");
+    assertThat(two.role().canBootstrapAlone()).isFalse();
+    assertThat(List.of(two.acl(), client.acl())).containsOnly(one.acl());
+    assertThat(folder.resolve("two/secure/management.token"))
+        .hasSameTextualContentAs(file("management.token"));
+    assertThat(folder.resolve("client/secure/ca.pem")).hasSameTextualContentAs(file("ca.pem"));
+    assertThat(file("join-client.json")).content().doesNotContain("PRIVATE KEY", "management");
+    Files.delete(file("join-server.json"));
+    assertThat(load("two", "server", join).acl()).isEqualTo(two.acl());
+  }
+
+  @Test
+  void neverReplacesSecretsThatWereCreatedBeforehand() throws IOException {
+    SecureMode.createJoinFiles(file(""));
+    Files.delete(file("join-server.json"));
+    Map<Path, String> before = contents();
+
+    assertThatThrownBy(() -> SecureMode.createJoinFiles(file("")))
+        .hasMessageEndingWith("join-client.json already exists");
+    assertThat(contents()).isEqualTo(before);
+  }
+
+  @Test
+  void warnsAboutNoValueThatItSupplies() {
+    assertThat(mode("alone", "server", "secure").load().warnings()).isEmpty();
+    assertThat(mode("first", "server", "secure", "bootstrap-expect=2").load().warnings())
+        .isNotEmpty();
+    assertThat(mode("two", "server", "secure-join=" + file("join-server.json")).load().warnings())
+        .isEmpty();
+    assertThat(mode("client", "secure-join=" + file("join-client.json")).load().warnings())
+        .isEmpty();
+  }
+
+  @Test
+  void suppliesTheGossipKeyOfTheKeyringAfterARotation() throws IOException {
+    load("first", "server", "secure");
+    load("client", "secure-join=" + file("join-client.json"));
+    String key = "MDEyMzQ1Njc4OWFiY2RlZg==";
+    DurableFiles.write(folder.resolve("client/serf/local.keyring"), "[\"" + key + "\"]");
+
+    assertThat(load("client", "secure").gossip().encrypt().key()).isEqualTo(key);
+  }
+
+  @Test
+  void validatesWithItsSettingsAndCreatesNothing() {
+    String secure = "hcl=secure = true tls { https { verify_incoming = true } }";
+
+    assertThat(SecureMode.check(ConfigFlags.input(flags("first", "server", secure))).warnings())
+        .isEmpty();
+    assertThatThrownBy(
+            () -> SecureMode.check(ConfigFlags.input(flags("first", secure, "hcl=encrypt = \"\""))))
+        .hasMessageStartingWith("-secure requires");
+    assertThat(folder).isEmptyDirectory();
+  }
+
+  @Test
+  void isRefusedWhereItWouldHaveNoEffect() throws IOException {
+    Path settings = Files.writeString(folder.resolve("agent.hcl"), "secure = false");
+    SecureMode running = mode("first", "server", "config-file=" + settings);
+    running.load();
+    Files.writeString(settings, "secure = true");
+
+    assertThatThrownBy(running::load).hasMessageStartingWith("a reload cannot enable secure");
+    assertThatThrownBy(() -> ConfigLoader.load(ConfigFlags.input(flags("embedded", "secure"))))
+        .hasMessageContaining("available only in");
   }
 
   @Test
@@ -134,6 +229,7 @@ class SecureModeTest {
       strings = {
         "acl { enabled = false }",
         "acl { default_policy = \"allow\" }",
+        "acl_default_policy = \"allow\"",
         "encrypt = \"\"",
         "encrypt_verify_incoming = false",
         "tls { internal_rpc { verify_incoming = false } }",

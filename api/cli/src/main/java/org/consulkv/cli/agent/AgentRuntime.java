@@ -1,6 +1,7 @@
 package org.consulkv.cli.agent;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import org.consulkv.cli.acl.AwsSigner;
 import org.consulkv.cli.catalog.HclReader;
@@ -35,6 +36,11 @@ public interface AgentRuntime {
   ///
   /// @param format `hcl` or `json` for all files; empty to use the file extensions
   Validation validate(List<String> paths, String format);
+
+  /// Writes the secrets of a new cluster to a directory, and returns the files.
+  ///
+  /// @throws IOException also if one of them exists
+  List<Path> createJoinFiles(Path directory) throws IOException;
 
   /// Returns the reader for the state in snapshot files.
   StateReader stateReader();
