@@ -50,6 +50,7 @@ nav:
       - Web interface: guides/web-interface.md
       - Installation: guides/install.md
       - Operations: guides/operations.md
+      - Monitoring: guides/monitoring.md
       - Sizing: guides/sizing.md
       - Security: guides/security.md
       - Service identity: guides/service-identity.md

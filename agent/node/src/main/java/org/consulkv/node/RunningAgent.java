@@ -29,7 +29,7 @@ import org.consulkv.node.log.LogStream;
 import org.consulkv.node.maintenance.MaintenanceRelay;
 import org.consulkv.node.metrics.AgentMetrics;
 import org.consulkv.node.metrics.CertificateExpiry;
-import org.consulkv.node.metrics.DirectorySizeGauge;
+import org.consulkv.node.metrics.DirectoryGauges;
 import org.consulkv.node.metrics.GaugeMetric;
 import org.consulkv.node.metrics.HostGauges;
 import org.consulkv.node.metrics.Metrics;
@@ -284,8 +284,9 @@ public final class RunningAgent implements Agent {
         .ifPresent(server -> ServerHealthGauges.register(metrics, server, cluster, datacenter));
     if (node.server().isPresent() && config().process().dataDir().isPresent()) {
       Path raft = config().process().dataDir().get().resolve("raft");
-      metrics.gauge(
-          GaugeMetric.RAFT_DISK_BYTES, new DirectorySizeGauge(raft, Thread::startVirtualThread));
+      var disk = new DirectoryGauges(raft, Thread::startVirtualThread);
+      metrics.gauge(GaugeMetric.RAFT_DISK_BYTES, disk::usedBytes);
+      metrics.gauge(GaugeMetric.RAFT_DISK_AVAILABLE_BYTES, disk::availableBytes);
     }
   }
 

@@ -19,6 +19,7 @@ final class ServerHealthGauges {
     metrics.gauge(GaugeMetric.RAFT_APPLIED_INDEX, () -> server.status().appliedIndex());
     metrics.gauge(GaugeMetric.RAFT_LAST_INDEX, () -> server.status().lastLogIndex());
     metrics.gauge(GaugeMetric.RAFT_COMMIT_INDEX, () -> server.status().commitIndex());
+    metrics.gauge(GaugeMetric.RAFT_TERM, () -> server.status().term());
     metrics.gauge(GaugeMetric.SERVER_IS_LEADER, () -> server.leads() ? 1 : 0);
     metrics.gauge(GaugeMetric.AUTOPILOT_FAILURE_TOLERANCE, () -> failureTolerance(server));
     metrics.gauge(GaugeMetric.AUTOPILOT_HEALTHY, () -> healthy(server));

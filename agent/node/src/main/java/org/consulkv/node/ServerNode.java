@@ -24,6 +24,7 @@ import org.consulkv.node.lifecycle.LostStateCheck;
 import org.consulkv.node.lifecycle.ServerMetadataFile;
 import org.consulkv.node.lifecycle.ServerPort;
 import org.consulkv.node.metrics.CounterMetric;
+import org.consulkv.node.metrics.GaugeMetric;
 import org.consulkv.node.metrics.Metrics;
 import org.consulkv.node.snapshot.ScheduledSnapshots;
 import org.consulkv.ports.AsyncErrors;
@@ -203,7 +204,7 @@ final class ServerNode implements AutoCloseable {
         server,
         clusterRpc,
         bootstrap,
-        snapshots(config, dependencies, server),
+        snapshots(config, dependencies, metrics, server),
         dependencies
             .identity()
             .directory()
@@ -269,7 +270,7 @@ final class ServerNode implements AutoCloseable {
 
   /// Without a data directory, snapshots are only saved if a directory for them is configured.
   private static Optional<ScheduledSnapshots> snapshots(
-      AgentConfig config, AgentDependencies dependencies, Server server) {
+      AgentConfig config, AgentDependencies dependencies, Metrics metrics, Server server) {
     SnapshotSchedule schedule = config.raft().schedule();
     Optional<ScheduledSnapshots> snapshots =
         schedule
@@ -285,7 +286,12 @@ final class ServerNode implements AutoCloseable {
                     dependencies.timers(),
                     SnapshotOperations.THREADS));
     snapshots.ifPresent(
-        started -> server.snapshots().reportSchedule(() -> started.status(config.node().name())));
+        started -> {
+server.snapshots().reportSchedule(() -> started.status(config.node().name()));
+if (!schedule.interval().isZero()) {
+metrics.gauge(GaugeMetric.SNAPSHOT_AGENT_FAILING, () -> started.isFailing() ? 1 : 0);
+}
+});
     return snapshots;
   }
 

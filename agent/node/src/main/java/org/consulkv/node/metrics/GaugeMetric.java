@@ -107,6 +107,10 @@ public enum GaugeMetric implements Metric {
       "raft.commitIndex", "index", "Index up to which this server knows the log to be committed."),
   RAFT_COMMIT_NUM_LOGS(
       "raft.commitNumLogs", "commands", "Commands in the log entry that was applied last."),
+  RAFT_DISK_AVAILABLE_BYTES(
+      "raft.disk_available_bytes",
+      "bytes",
+      "Free space on the file system of the log, as of the previous reading. Not in Consul."),
   RAFT_DISK_BYTES(
       "raft.disk_bytes",
       "bytes",
@@ -117,6 +121,7 @@ public enum GaugeMetric implements Metric {
       "Time that the last loading of a snapshot of the log took."),
   RAFT_LAST_INDEX("raft.last_index", "index", "Index of the last entry in this server's log."),
   RAFT_PEERS("raft.peers", "servers", "Servers in the Raft group, with or without a vote."),
+  RAFT_TERM("raft.term", "term", "Current term, which each election raises. Not in Consul."),
   RPC_QUERIES_BLOCKING(
       "rpc.queries_blocking", "queries", "Blocking queries that wait on this server."),
   RUNTIME_ALLOC_BYTES("runtime.alloc_bytes", "bytes", "Java heap in use, including garbage."),
@@ -141,6 +146,11 @@ public enum GaugeMetric implements Metric {
   SERVER_IS_LEADER("server.isLeader", "0 or 1", "1 if this server is the leader."),
   SESSION_TTL_ACTIVE(
       "session_ttl.active", "sessions", "Sessions whose TTL the leader monitors; 0 on followers."),
+  SNAPSHOT_AGENT_FAILING(
+      "snapshot_agent.failing",
+      "0 or 1",
+      "1 if this server's last scheduled snapshot failed; absent without a schedule. Not in"
+          + " Consul."),
   STATE_BILLABLE_SERVICE_INSTANCES(
       "state.billable_service_instances",
       "instances",

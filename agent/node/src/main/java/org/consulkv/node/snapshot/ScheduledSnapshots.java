@@ -112,6 +112,11 @@ public final class ScheduledSnapshots implements AutoCloseable {
         node, schedule.interval(), schedule.retain(), directory.toString(), last, saved);
   }
 
+  /// Returns whether the latest attempt of this server failed.
+  public synchronized boolean isFailing() {
+    return last != null && !last.error().isEmpty();
+  }
+
   /// Publishes an attempt, if there was one, together with the files, and starts the next interval.
   private void endInterval(ScheduleStatus.@Nullable Attempt attempt) {
     List<ScheduleStatus.File> found = newestFiles();

@@ -60,7 +60,7 @@ class MetricsReferenceTest {
                   + " of its time."),
           new Topic(
               "Tasks of the leader",
-              "leader",
+              "leader|snapshot_agent",
               "Only servers of secondary datacenters report `leader.replication.*`. The status is 0"
                   + " on followers."),
           new Topic(

@@ -107,6 +107,18 @@ class ScheduledSnapshotsTest {
   }
 
   @Test
+  void isFailingFromAFailedAttemptToTheNextSuccess() {
+    diskFull = true;
+    ScheduledSnapshots snapshots = start(HOUR, 2);
+    assertThat(snapshots.isFailing()).isFalse();
+    time.advance(HOUR);
+    assertThat(snapshots.isFailing()).isTrue();
+    diskFull = false;
+    time.advance(HOUR);
+    assertThat(snapshots.isFailing()).isFalse();
+  }
+
+  @Test
   void reportsTheFilesFromBeforeARestart() {
     ScheduledSnapshots before = start(HOUR, 2);
     time.advance(HOUR);

@@ -1,0 +1,280 @@
+# Cases for `promtool test rules`. A series has one value a minute: `1x9` is ten times 1, and `_` is a failed scrape.
+rule_files: [../../dist/share/prometheus-alerts.yml]
+evaluation_interval: 1m
+tests:
+  - name: a single idle server
+    interval: 1m
+    input_series:
+      - { series: 'up{job="consul-kv",instance="a"}', values: 1x60 }
+      - { series: 'consul_server_isLeader{job="consul-kv",instance="a"}', values: 1x60 }
+      - { series: 'consul_autopilot_healthy{job="consul-kv",instance="a"}', values: 1x60 }
+      - { series: 'consul_autopilot_failure_tolerance{job="consul-kv",instance="a"}', values: 0x60 }
+      - { series: 'consul_members_servers{job="consul-kv",instance="a"}', values: 1x60 }
+      - { series: 'consul_raft_term{job="consul-kv",instance="a"}', values: 2x60 }
+      - { series: 'consul_raft_commitTime_sum{job="consul-kv",instance="a"}', values: 900x60 }
+      - { series: 'consul_raft_commitTime_count{job="consul-kv",instance="a"}', values: 3x60 }
+      - { series: 'consul_autopilot_replicas_differing{job="consul-kv",instance="a"}', values: 0x60 }
+      - { series: 'consul_state_store_bytes{job="consul-kv",instance="a"}', values: 1000x60 }
+      - { series: 'consul_state_store_capacity_bytes{job="consul-kv",instance="a"}', values: 1e9x60 }
+      - { series: 'consul_raft_disk_bytes{job="consul-kv",instance="a"}', values: 1e6x60 }
+      - { series: 'consul_raft_disk_available_bytes{job="consul-kv",instance="a"}', values: 1e9x60 }
+      - { series: 'consul_snapshot_agent_failing{job="consul-kv",instance="a"}', values: 0x60 }
+      - { series: 'consul_agent_tls_cert_expiry{job="consul-kv",instance="a"}', values: 3e8x60 }
+      - { series: 'consul_mesh_active_signing_ca_expiry{job="consul-kv",instance="a"}', values: 3e8x60 }
+    promql_expr_test:
+      - { expr: 'count_over_time(ALERTS{alertstate="firing"}[60m])', eval_time: 60m, exp_samples: [] }
+
+  - name: a rolling restart that always stops the leader, for four minutes and without a pause
+    interval: 1m
+    input_series:
+      - { series: 'up{job="consul-kv",instance="a"}', values: 1x4 0x3 1x51 }
+      - { series: 'consul_server_isLeader{job="consul-kv",instance="a"}', values: 1x4 stale _x3 0x3 1x47 }
+      - { series: 'consul_autopilot_healthy{job="consul-kv",instance="a"}', values: 1x4 stale _x3 1x3 0x3 1x43 }
+      - { series: 'consul_autopilot_failure_tolerance{job="consul-kv",instance="a"}', values: 1x4 stale _x3 1x3 0x3 1x43 }
+      - { series: 'consul_members_servers{job="consul-kv",instance="a"}', values: 3x4 stale _x3 3x51 }
+      - { series: 'consul_raft_term{job="consul-kv",instance="a"}', values: 2x4 stale _x3 4x3 5x47 }
+      - { series: 'up{job="consul-kv",instance="b"}', values: 1x8 0x3 1x47 }
+      - { series: 'consul_server_isLeader{job="consul-kv",instance="b"}', values: 0x4 1x3 stale _x3 0x47 }
+      - { series: 'consul_autopilot_healthy{job="consul-kv",instance="b"}', values: 1x4 0x3 stale _x3 1x47 }
+      - { series: 'consul_autopilot_failure_tolerance{job="consul-kv",instance="b"}', values: 1x4 0x3 stale _x3 1x47 }
+      - { series: 'consul_members_servers{job="consul-kv",instance="b"}', values: 3x8 stale _x3 3x47 }
+      - { series: 'consul_raft_term{job="consul-kv",instance="b"}', values: 2x4 3x3 stale _x3 5x47 }
+      - { series: 'up{job="consul-kv",instance="c"}', values: 1x12 0x3 1x43 }
+      - { series: 'consul_server_isLeader{job="consul-kv",instance="c"}', values: 0x8 1x3 stale _x3 0x43 }
+      - { series: 'consul_autopilot_healthy{job="consul-kv",instance="c"}', values: 1x8 0x3 stale _x3 1x43 }
+      - { series: 'consul_autopilot_failure_tolerance{job="consul-kv",instance="c"}', values: 1x8 0x3 stale _x3 1x43 }
+      - { series: 'consul_members_servers{job="consul-kv",instance="c"}', values: 3x12 stale _x3 3x43 }
+      - { series: 'consul_raft_term{job="consul-kv",instance="c"}', values: 2x4 3x3 4x3 stale _x3 5x43 }
+    promql_expr_test:
+      - { expr: 'count_over_time(ALERTS{alertstate="firing"}[60m])', eval_time: 60m, exp_samples: [] }
+
+  - name: one of two datacenters is scraped, but has no metrics of servers
+    interval: 1m
+    input_series:
+      - { series: 'up{job="consul-kv",instance="a"}', values: 1x10 }
+      - { series: 'up{job="consul-kv-dc2",instance="b"}', values: 1x10 }
+      - { series: 'consul_server_isLeader{job="consul-kv-dc2",instance="b"}', values: 1x10 }
+    alert_rule_test:
+      - { alertname: ConsulNoServerMetrics, eval_time: 4m, exp_alerts: [] }
+      - alertname: ConsulNoServerMetrics
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: consul-kv }
+            exp_annotations:
+              summary: No server reports metrics, so the other alerts cannot fire.
+              guide: docs/guides/monitoring.md#consulnoservermetrics
+
+  - name: there is no job
+    interval: 1m
+    input_series:
+      - { series: 'up{job="other",instance="a"}', values: 1x10 }
+    alert_rule_test:
+      - alertname: ConsulNoServerMetrics
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: { severity: critical }
+            exp_annotations:
+              summary: No server reports metrics, so the other alerts cannot fire.
+              guide: docs/guides/monitoring.md#consulnoservermetrics
+
+  - name: the leader is not scraped, and then the majority is lost
+    interval: 1m
+    input_series:
+      - { series: 'consul_server_isLeader{job="consul-kv",instance="a"}', values: 0x20 }
+      - { series: 'consul_autopilot_healthy{job="consul-kv",instance="a"}', values: 1x9 0x10 }
+      - { series: 'consul_server_isLeader{job="consul-kv-dc2",instance="b"}', values: 1x20 }
+      - { series: 'consul_autopilot_healthy{job="consul-kv-dc2",instance="b"}', values: 1x20 }
+    alert_rule_test:
+      - { alertname: ConsulNoLeader, eval_time: 11m, exp_alerts: [] }
+      - alertname: ConsulNoLeader
+        eval_time: 12m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: consul-kv }
+            exp_annotations:
+              summary: The cluster has no leader and accepts no writes.
+              guide: docs/guides/monitoring.md#consulnoleader
+
+  - name: one of three servers stays down, also across an election
+    interval: 1m
+    input_series:
+      - { series: 'consul_server_isLeader{job="consul-kv",instance="a"}', values: 1x9 0x30 }
+      - { series: 'consul_server_isLeader{job="consul-kv",instance="b"}', values: 0x9 1x30 }
+      - { series: 'consul_autopilot_failure_tolerance{job="consul-kv",instance="a"}', values: 0x9 1x30 }
+      - { series: 'consul_autopilot_failure_tolerance{job="consul-kv",instance="b"}', values: 1x9 0x30 }
+      - { series: 'consul_autopilot_healthy{job="consul-kv",instance="a"}', values: 0x9 1x30 }
+      - { series: 'consul_autopilot_healthy{job="consul-kv",instance="b"}', values: 1x9 0x30 }
+      - { series: 'consul_members_servers{job="consul-kv",instance="a"}', values: 3x40 }
+      - { series: 'consul_members_servers{job="consul-kv",instance="b"}', values: 3x40 }
+      - { series: 'up{job="consul-kv",instance="c"}', values: 0x40 }
+      - { series: 'up{job="other",instance="d"}', values: 0x40 }
+    alert_rule_test:
+      - { alertname: ConsulNoFailureTolerance, eval_time: 14m, exp_alerts: [] }
+      - alertname: ConsulNoFailureTolerance
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: consul-kv }
+            exp_annotations:
+              summary: The failure of one more server stops all writes.
+              guide: docs/guides/monitoring.md#consulnofailuretolerance
+      - { alertname: ConsulServerUnhealthy, eval_time: 29m, exp_alerts: [] }
+      - alertname: ConsulServerUnhealthy
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: consul-kv }
+            exp_annotations:
+              summary: A server has failed, or does not keep up with the leader.
+              guide: docs/guides/monitoring.md#consulserverunhealthy
+      - { alertname: ConsulScrapeFailing, eval_time: 14m, exp_alerts: [] }
+      - alertname: ConsulScrapeFailing
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: consul-kv, instance: c }
+            exp_annotations:
+              summary: Prometheus cannot read the metrics of an agent.
+              guide: docs/guides/monitoring.md#consulscrapefailing
+      - { alertname: ConsulNoLeader, eval_time: 30m, exp_alerts: [] }
+
+  - name: one of five servers stays down
+    interval: 1m
+    input_series:
+      - { series: 'consul_server_isLeader{job="consul-kv",instance="a"}', values: 1x30 }
+      - { series: 'consul_autopilot_failure_tolerance{job="consul-kv",instance="a"}', values: 1x30 }
+      - { series: 'consul_autopilot_healthy{job="consul-kv",instance="a"}', values: 0x30 }
+      - { series: 'consul_members_servers{job="consul-kv",instance="a"}', values: 5x30 }
+    alert_rule_test:
+      - { alertname: ConsulNoFailureTolerance, eval_time: 30m, exp_alerts: [] }
+      - alertname: ConsulServerUnhealthy
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: consul-kv }
+            exp_annotations:
+              summary: A server has failed, or does not keep up with the leader.
+              guide: docs/guides/monitoring.md#consulserverunhealthy
+
+  - name: four elections, and later one each minute
+    interval: 1m
+    input_series:
+      - { series: 'consul_raft_term{job="consul-kv",instance="a"}', values: 1+1x4 5x24 6+1x15 }
+      - { series: 'consul_members_servers{job="consul-kv",instance="a"}', values: 3x45 }
+    alert_rule_test:
+      - { alertname: ConsulFrequentElections, eval_time: 12m, exp_alerts: [] }
+      - alertname: ConsulFrequentElections
+        eval_time: 45m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: consul-kv }
+            exp_annotations:
+              summary: The servers elect a leader again and again.
+              guide: docs/guides/monitoring.md#consulfrequentelections
+
+  - name: writes take 200 ms, and later 400 ms
+    interval: 1m
+    input_series:
+      - { series: 'consul_raft_commitTime_count{job="consul-kv",instance="a"}', values: 0+10x60 }
+      - { series: 'consul_raft_commitTime_sum{job="consul-kv",instance="a"}', values: 0+2000x30 64000+4000x29 }
+    alert_rule_test:
+      - { alertname: ConsulSlowWrites, eval_time: 30m, exp_alerts: [] }
+      - alertname: ConsulSlowWrites
+        eval_time: 55m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: consul-kv }
+            exp_annotations:
+              summary: A write takes more than 250 ms on average.
+              guide: docs/guides/monitoring.md#consulslowwrites
+
+  - name: the data of a server differs
+    interval: 1m
+    input_series:
+      - { series: 'consul_autopilot_replicas_differing{job="consul-kv",instance="a"}', values: 0x4 1x5 }
+      - { series: 'consul_autopilot_replicas_differing{job="consul-kv",instance="b"}', values: 0x10 }
+    alert_rule_test:
+      - { alertname: ConsulDataDiffers, eval_time: 4m, exp_alerts: [] }
+      - alertname: ConsulDataDiffers
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: consul-kv }
+            exp_annotations:
+              summary: A server has other data than the leader.
+              guide: docs/guides/monitoring.md#consuldatadiffers
+
+  - name: the memory of the smaller server fills
+    interval: 1m
+    input_series:
+      - { series: 'consul_state_store_bytes{job="consul-kv",instance="a"}', values: 79x9 81x9 }
+      - { series: 'consul_state_store_bytes{job="consul-kv",instance="b"}', values: 79x9 81x9 }
+      - { series: 'consul_state_store_capacity_bytes{job="consul-kv",instance="a"}', values: 100x20 }
+      - { series: 'consul_state_store_capacity_bytes{job="consul-kv",instance="b"}', values: 200x20 }
+    alert_rule_test:
+      - { alertname: ConsulMemoryNearlyFull, eval_time: 9m, exp_alerts: [] }
+      - alertname: ConsulMemoryNearlyFull
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: consul-kv, instance: a }
+            exp_annotations:
+              summary: The data takes more than 80 % of the memory that a server has for it.
+              guide: docs/guides/monitoring.md#consulmemorynearlyfull
+
+  - name: the log outgrows the free space
+    interval: 1m
+    input_series:
+      - { series: 'consul_raft_disk_available_bytes{job="consul-kv",instance="a"}', values: 2e9x20 }
+      - { series: 'consul_raft_disk_bytes{job="consul-kv",instance="a"}', values: 1e9x9 1.5e9x10 }
+    alert_rule_test:
+      - { alertname: ConsulDiskNearlyFull, eval_time: 9m, exp_alerts: [] }
+      - alertname: ConsulDiskNearlyFull
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: consul-kv, instance: a }
+            exp_annotations:
+              summary: A server may soon have no space for its log or its next snapshot.
+              guide: docs/guides/monitoring.md#consuldisknearlyfull
+
+  - name: the snapshot of a former leader failed, and later that of the leader
+    interval: 1m
+    input_series:
+      - { series: 'consul_server_isLeader{job="consul-kv",instance="a"}', values: 0x20 }
+      - { series: 'consul_server_isLeader{job="consul-kv",instance="b"}', values: 1x20 }
+      - { series: 'consul_snapshot_agent_failing{job="consul-kv",instance="a"}', values: 1x20 }
+      - { series: 'consul_snapshot_agent_failing{job="consul-kv",instance="b"}', values: 0x9 1x10 }
+    alert_rule_test:
+      - { alertname: ConsulSnapshotsFailing, eval_time: 9m, exp_alerts: [] }
+      - alertname: ConsulSnapshotsFailing
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: consul-kv }
+            exp_annotations:
+              summary: The leader failed to save its last scheduled snapshot.
+              guide: docs/guides/monitoring.md#consulsnapshotsfailing
+
+  - name: certificates with 14 days, 22 hours and 12 hours left
+    interval: 1m
+    input_series:
+      - { series: 'consul_agent_tls_cert_expiry{job="consul-kv",instance="file"}', values: 1210800-60x60 }
+      - { series: 'consul_agent_tls_cert_expiry{job="consul-kv",instance="renewed-in-time"}', values: 79200-60x60 }
+      - { series: 'consul_agent_tls_cert_expiry{job="consul-kv",instance="not-renewed"}', values: 44400-60x60 }
+    alert_rule_test:
+      - { alertname: ConsulAgentCertificateExpiring, eval_time: 20m, exp_alerts: [] }
+      - alertname: ConsulAgentCertificateExpiring
+        eval_time: 40m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: consul-kv, instance: file }
+            exp_annotations:
+              summary: The certificate of an agent expires soon.
+              guide: docs/guides/monitoring.md#consulagentcertificateexpiring
+          - exp_labels: { severity: warning, job: consul-kv, instance: not-renewed }
+            exp_annotations:
+              summary: The certificate of an agent expires soon.
+              guide: docs/guides/monitoring.md#consulagentcertificateexpiring
+
+  - name: the authority for services has 30 days left
+    interval: 1m
+    input_series:
+      - { series: 'consul_mesh_active_signing_ca_expiry{job="consul-kv",instance="a"}', values: 2593200-60x60 }
+    alert_rule_test:
+      - { alertname: ConsulServiceAuthorityExpiring, eval_time: 20m, exp_alerts: [] }
+      - alertname: ConsulServiceAuthorityExpiring
+        eval_time: 40m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: consul-kv }
+            exp_annotations:
+              summary: The certificate that signs for services expires within 30 days.
+              guide: docs/guides/monitoring.md#consulserviceauthorityexpiring
