@@ -83,8 +83,7 @@ class PrometheusTest {
     // A query with a fallback returns data even if a name is wrong, so the names are queried too.
     Set<String> queries = new TreeSet<>(dashboardQueries());
     assertThat(queries).hasSizeGreaterThanOrEqualTo(dashboard.path("panels").size());
-    queries.addAll(
-        find("\\b(consul_\\w+)", queries + Files.readString(AlertRulesTest.RULES)));
+    queries.addAll(find("\\b(consul_\\w+)", queries + Files.readString(AlertRulesTest.RULES)));
     await(
         "data for these queries",
         () -> {
@@ -109,7 +108,8 @@ class PrometheusTest {
   }
 
   private TestAgent start(String name, String role) throws IOException {
-    String schedule = "snapshot_agent { snapshot { interval = \"1h\" } } connect { enabled = true }";
+    String schedule =
+        "snapshot_agent { snapshot { interval = \"1h\" } } connect { enabled = true }";
     return cluster.start(
         name,
         """
@@ -246,7 +246,8 @@ class PrometheusTest {
 
   /// Returns the body of Prometheus' response, or the reason for having none.
   private String send(String path) {
-    HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path)).build();
+    HttpRequest request =
+        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path)).build();
     return http.sendAsync(request, HttpResponse.BodyHandlers.ofString())
         .thenApply(HttpResponse::body)
         .exceptionally(Throwable::toString)

@@ -285,13 +285,12 @@ final class ServerNode implements AutoCloseable {
                     dependencies.clock(),
                     dependencies.timers(),
                     SnapshotOperations.THREADS));
-    snapshots.ifPresent(
-        started -> {
-server.snapshots().reportSchedule(() -> started.status(config.node().name()));
-if (!schedule.interval().isZero()) {
-metrics.gauge(GaugeMetric.SNAPSHOT_AGENT_FAILING, () -> started.isFailing() ? 1 : 0);
-}
-});
+    snapshots.ifPresent(started -> {
+      server.snapshots().reportSchedule(() -> started.status(config.node().name()));
+      if (!schedule.interval().isZero()) {
+        metrics.gauge(GaugeMetric.SNAPSHOT_AGENT_FAILING, () -> started.isFailing() ? 1 : 0);
+      }
+    });
     return snapshots;
   }
 

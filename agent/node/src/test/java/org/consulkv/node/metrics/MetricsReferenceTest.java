@@ -99,7 +99,7 @@ class MetricsReferenceTest {
       | gauge | the value at the end of the interval | a gauge: the current value |
 
       Counters and samples appear once they have a value. If the Prometheus format or a
-      [collector](../guides/operations.md#statsd-and-datadog) is configured, the name of a gauge has the node name after the
+      [collector](../guides/monitoring.md#statsd-and-datadog) is configured, the name of a gauge has the node name after the
       prefix, as in `consul.web1.state.nodes`, unless you set `telemetry.disable_hostname`.
 
       On Linux, the format of Prometheus also has its usual metrics of a process, without prefix or filter:
