@@ -51,6 +51,7 @@ nav:
       - Installation: guides/install.md
       - Operations: guides/operations.md
       - Monitoring: guides/monitoring.md
+      - Finding problems: guides/doctor.md
       - Sizing: guides/sizing.md
       - Security: guides/security.md
       - Service identity: guides/service-identity.md

@@ -138,6 +138,8 @@ class RpcPermissionsTest {
       case "members.is-agent" ->
           new Call(
               "operator = \"write\"", secret -> message(1, secret, 2, "node1"), "\b\1"::equals);
+      case "vitals.examine" ->
+          new Call("operator = \"read\"", secret -> message(1, secret), "ca.pem");
       case "acl.resolve" -> new Call(READ_KEY, secret -> message(1, secret), KEY_RULE);
       case "acl.global-token" ->
           new Call(READ_KEY, secret -> message(1, secret, 2, "dc2"), KEY_RULE);
@@ -242,7 +244,7 @@ class RpcPermissionsTest {
                 secured.token(call.rules()).secret(),
                 "management",
                 SecuredServer.MANAGEMENT));
-    (call.rules().contains("write") ? denied : permitted)
+    (call.rules().matches(".*(write|operator).*") ? denied : permitted)
         .put("read-only", secured.token(SecuredServer.READ_ONLY).secret());
     long nodes = secured.server.reads().snapshot().lastIndex(CatalogTables.NODES);
     denied.forEach((caller, secret) ->

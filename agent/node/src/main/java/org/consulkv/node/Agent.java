@@ -17,6 +17,7 @@ import org.consulkv.node.local.Registrations;
 import org.consulkv.node.log.LogStream;
 import org.consulkv.node.metrics.Metrics;
 import org.consulkv.node.router.Router;
+import org.consulkv.node.vitals.Vitals;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.server.Server;
 import org.consulkv.server.catalog.Maintenance;
@@ -90,6 +91,9 @@ public interface Agent extends AutoCloseable {
 
   /// Lists and changes the keys that encrypt gossip.
   KeyringOperations keyrings();
+
+  /// Examines this agent and its servers.
+  Vitals vitals();
 
   Metrics metrics();
 

@@ -4,6 +4,7 @@ import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.consulkv.config.AclConfig;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.config.RequestLimitConfig;
@@ -15,6 +16,7 @@ import org.consulkv.node.cluster.AgentNetwork;
 import org.consulkv.node.cluster.ClusterMembership;
 import org.consulkv.node.cluster.ServerDirectory;
 import org.consulkv.node.cluster.VerifiedServers;
+import org.consulkv.node.connect.ServiceIdentities;
 import org.consulkv.node.keycheck.KeyCheckClient;
 import org.consulkv.node.keycheck.RemoteKeyCheckClient;
 import org.consulkv.node.keycheck.ServerKeyCheckClient;
@@ -37,7 +39,13 @@ import org.consulkv.node.sync.ServerCatalogClient;
 import org.consulkv.node.tls.AgentTls;
 import org.consulkv.node.tls.AutoEncryptClient;
 import org.consulkv.node.tls.AutoEncryptHandler;
+import org.consulkv.node.vitals.CertificateProbe;
+import org.consulkv.node.vitals.ServerLinks;
+import org.consulkv.node.vitals.TokenProbe;
+import org.consulkv.node.vitals.Vitals;
+import org.consulkv.node.vitals.VitalsCollector;
 import org.consulkv.ports.AddressBook;
+import org.consulkv.ports.Clock;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.rpc.RpcClient;
 import org.consulkv.ports.rpc.RpcMethods;
@@ -227,6 +235,23 @@ record ClusterNode(
         serverNode == null
             ? new RemoteTokens(router::toServer, router::nanos, acl)
             : serverNode.server().tokens());
+  }
+
+  /// Assembles the probes of this agent. A server also offers them to other agents.
+  Vitals startVitals(
+      Supplier<AgentConfig> config,
+      ClusterMembership cluster,
+      ServiceIdentities identities,
+      Clock clock) {
+    var vitals =
+        new VitalsCollector(
+            config,
+            server(),
+            new ServerLinks(cluster, servers, rpc, clock),
+            new TokenProbe(tokens, () -> newTokenSource(config.get().acl())),
+            new CertificateProbe(tls()::certificateExpiry, identities::rootExpiry));
+    vitals.addTo(rpcMethods);
+    return vitals;
   }
 
   /// Transfers leadership and completes open requests. Completes when this agent may stop, and

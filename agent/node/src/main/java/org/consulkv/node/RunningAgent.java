@@ -35,6 +35,7 @@ import org.consulkv.node.metrics.HostGauges;
 import org.consulkv.node.metrics.Metrics;
 import org.consulkv.node.metrics.ProcessGauges;
 import org.consulkv.node.router.Router;
+import org.consulkv.node.vitals.Vitals;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.server.Server;
 import org.consulkv.server.catalog.Maintenance;
@@ -55,6 +56,7 @@ public final class RunningAgent implements Agent {
   private final ClusterMembership cluster;
   private final UserEvents events;
   private final DatacenterKeyrings keyrings;
+  private final Vitals vitals;
   private final ServiceIdentities identities;
   private final MaintenanceRelay maintenance;
   private final CompletableFuture<Integer> ended;
@@ -109,6 +111,7 @@ public final class RunningAgent implements Agent {
     leaveSequence = new LeaveSequence(node, cluster, dependencies.timers());
     keyrings = new DatacenterKeyrings(cluster, node.router(), config.node().datacenter());
     node.server().ifPresent(server -> keyrings.addTo(node.rpcMethods(), server));
+    vitals = node.startVitals(this::config, cluster, identities, dependencies.clock());
     configReload = new ConfigReload(loaded.sources(), dependencies.reloaded(), local);
     configReload.add(node::prepare);
     configReload.add(newer -> () -> dependencies.log().setLevel(newer.log().level()));
@@ -318,6 +321,11 @@ public final class RunningAgent implements Agent {
   @Override
   public KeyringOperations keyrings() {
     return keyrings;
+  }
+
+  @Override
+  public Vitals vitals() {
+    return vitals;
   }
 
   @Override

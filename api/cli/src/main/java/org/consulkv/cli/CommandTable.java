@@ -35,6 +35,7 @@ import org.consulkv.cli.configentry.ConfigRead;
 import org.consulkv.cli.configentry.ConfigWrite;
 import org.consulkv.cli.connect.ConnectCommands;
 import org.consulkv.cli.debug.Debug;
+import org.consulkv.cli.doctor.Doctor;
 import org.consulkv.cli.event.Event;
 import org.consulkv.cli.event.Keyring;
 import org.consulkv.cli.event.Rtt;
@@ -133,6 +134,7 @@ final class CommandTable {
           "connect proxy",
           "connect redirect-traffic",
           "debug",
+          "doctor",
           "event",
           "exec",
           "force-leave",
@@ -281,6 +283,7 @@ final class CommandTable {
       case "validate" -> new Validate(agent);
       case "version" -> new Version(version);
       case "debug" -> new Debug();
+      case "doctor" -> new Doctor();
       case "watch" -> new Watch();
       default -> other(name);
     };

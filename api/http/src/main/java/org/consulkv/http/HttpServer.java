@@ -41,6 +41,7 @@ import org.consulkv.http.connect.IntentionRoutes;
 import org.consulkv.http.connect.LeafRoutes;
 import org.consulkv.http.coordinate.CoordinateRoutes;
 import org.consulkv.http.diagnostics.DiagnosticsRoutes;
+import org.consulkv.http.diagnostics.VitalsRoutes;
 import org.consulkv.http.event.EventRoutes;
 import org.consulkv.http.forward.ForwardTimeouts;
 import org.consulkv.http.forward.ForwardedRequestHandler;
@@ -290,6 +291,7 @@ public final class HttpServer implements AutoCloseable {
     new OpenApiRoute(mayBlock).addTo(routes);
     new MonitorRoute(agent.logs()).addTo(routes);
     new DiagnosticsRoutes(() -> agent.config().process().enableDebug(), mayBlock).addTo(routes);
+    new VitalsRoutes(agent.vitals()).addTo(routes);
     new MetricsHistoryRoute(agent.metrics()).addTo(routes);
     new MetricsStreamRoute(agent.metrics()).addTo(routes);
     addAcl(agent, reading, routing, mayBlock, routes);

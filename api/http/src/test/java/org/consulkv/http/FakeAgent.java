@@ -41,6 +41,8 @@ import org.consulkv.node.metrics.MetricsDump;
 import org.consulkv.node.metrics.MetricsHistory;
 import org.consulkv.node.metrics.SampleMetric;
 import org.consulkv.node.router.Router;
+import org.consulkv.node.vitals.Vitals;
+import org.consulkv.node.vitals.VitalsCalls;
 import org.consulkv.ports.SystemClock;
 import org.consulkv.ports.SystemRandomSource;
 import org.consulkv.ports.Timers;
@@ -170,6 +172,36 @@ final class FakeAgent implements Agent {
             .filter(name -> name.equals("dc1") || router().knows(name))
             .map(name -> new DatacenterCoordinates(name, List.of(here)))
             .toList());
+  }
+
+  @Override
+  public Vitals vitals() {
+    var own =
+        new VitalsCalls.AgentVitals(
+            "fake",
+            true,
+            0,
+            0,
+            1,
+            new VitalsCalls.Protection("", false, false, false),
+            new VitalsCalls.Disk("", 0, 0, 0, ""),
+            new VitalsCalls.Replica(true, true, 1, 0, 0, 0, 0),
+            new VitalsCalls.Backups(0, 0, "", 0),
+            List.of(),
+            List.of(),
+            "",
+            "");
+    return new Vitals() {
+      @Override
+      public CompletableFuture<VitalsCalls.AgentVitals> ofAgent() {
+        return CompletableFuture.completedFuture(own);
+      }
+
+      @Override
+      public CompletableFuture<List<ServerVitals>> ofServers(String token) {
+        return CompletableFuture.completedFuture(List.of(new ServerVitals("fake", own, 0, "")));
+      }
+    };
   }
 
   @Override

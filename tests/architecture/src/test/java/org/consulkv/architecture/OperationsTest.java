@@ -55,6 +55,8 @@ class OperationsTest {
           "counts the rows of the state for metrics",
           "node.ServerHealthGauges",
           "reports the state of components as metrics",
+          "node.vitals.VitalsCollector",
+          "reports the state of components to consul doctor",
           "node.LeaderContactMetrics",
           "reports autopilot's view as metrics",
           "node.GracefulShutdown",
@@ -88,6 +90,7 @@ class OperationsTest {
           "http.call", "enforces the guards of routes, and limits the size of requests",
           "http.event", "lists the events that this agent has received",
           "node.keyring", "changes the gossip keys",
+          "node.vitals", "examines a server, and the tokens of the agent",
           "node.local", "resolves aliases of local checks",
           "node.sync", "refuses a large change before it is decoded",
           "node.tls", "refuses a request for a certificate before it checks its names");

@@ -10,6 +10,9 @@ public final class ExitCode {
   /// The request succeeded, but there is no result.
   public static final int NO_MATCH = 2;
 
+  /// The examination succeeded, and found problems.
+  public static final int PROBLEMS = 2;
+
   /// The request succeeded, and a health check is critical.
   public static final int CRITICAL = 3;
 

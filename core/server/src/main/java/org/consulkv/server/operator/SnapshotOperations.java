@@ -4,9 +4,11 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -71,6 +73,7 @@ public final class SnapshotOperations {
   private final RandomSource randomSource;
   private final AtomicBoolean restoring = new AtomicBoolean();
   private volatile Supplier<ScheduleStatus> schedule = () -> ScheduleStatus.OFF;
+  private volatile @Nullable Instant lastSaved;
 
   public SnapshotOperations(
       ReplicatedLog<Outcome> log,
@@ -100,8 +103,13 @@ public final class SnapshotOperations {
     schedule = status;
   }
 
-  ScheduleStatus schedule() {
+  public ScheduleStatus schedule() {
     return schedule.get();
+  }
+
+  /// When a caller last took a snapshot from this server; empty if none has since its start.
+  public Optional<Instant> lastSaved() {
+    return Optional.ofNullable(lastSaved);
   }
 
   /// An archive has all secrets, and replaces all tokens.
@@ -136,6 +144,12 @@ public final class SnapshotOperations {
   public record Save(boolean forConsul) implements OnArchive<Export> {
     @Override
     public Export runBlocking(SnapshotOperations snapshots, Caller caller) {
+      Export export = export(snapshots);
+      snapshots.lastSaved = snapshots.clock.now();
+      return export;
+    }
+
+    private Export export(SnapshotOperations snapshots) {
       if (!forConsul) {
         return new Export(snapshots.save(), Map.of());
       }

@@ -60,7 +60,7 @@ record CallInput(Bytes bytes, int calls) {
 
   /// Methods that may wait for a change or for other members.
   private static final List<String> WAITING =
-      List.of("catalog.alias", "catalog.entry", "dns.watch", "keyring");
+      List.of("catalog.alias", "catalog.entry", "dns.watch", "keyring", "vitals.examine");
 
   /// @param node the id of the server
   static CallInput make(Gen gen, Corpus corpus, List<String> ids, String node) {

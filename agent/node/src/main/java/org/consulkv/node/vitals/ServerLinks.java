@@ -1,0 +1,133 @@
+package org.consulkv.node.vitals;
+
+import static org.consulkv.node.cluster.MemberCalls.DESCRIBE;
+import static org.consulkv.node.vitals.VitalsCalls.EXAMINE;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.Socket;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.consulkv.base.text.AddressFormat;
+import org.consulkv.node.cluster.ClusterMembership;
+import org.consulkv.node.cluster.Member;
+import org.consulkv.node.cluster.MemberTags;
+import org.consulkv.node.cluster.ServerDirectory;
+import org.consulkv.node.vitals.Vitals.ServerVitals;
+import org.consulkv.node.vitals.VitalsCalls.AgentVitals;
+import org.consulkv.node.vitals.VitalsCalls.Link;
+import org.consulkv.node.vitals.VitalsCalls.VitalsQuery;
+import org.consulkv.ports.AsyncErrors;
+import org.consulkv.ports.Bytes;
+import org.consulkv.ports.Clock;
+import org.consulkv.ports.rpc.RpcClient;
+
+/// Contacts all other servers of the datacenter at the same time.
+///
+/// Threading: immutable.
+///
+/// @param verified the servers that may receive tokens
+public record ServerLinks(
+    ClusterMembership cluster, ServerDirectory verified, RpcClient rpc, Clock clock) {
+  /// Anybody who can gossip can claim to be a server.
+  private static final int MAX_SERVERS = 64;
+
+  private static final int LEFT = 3;
+  private static final int FAILED = 4;
+
+  /// Tries the server port with a call, which includes TLS, and the gossip port with a connection.
+  CompletableFuture<List<Link>> probe(Duration timeout) {
+    return all(others().stream().map(server -> probe(server, timeout)).toList());
+  }
+
+  CompletableFuture<List<ServerVitals>> examine(String token, Duration timeout) {
+    return all(others().stream().map(server -> examine(server, token, timeout)).toList());
+  }
+
+  private List<Member> others() {
+    String self = cluster.self().name();
+    return cluster.members(false).stream()
+        .filter(member -> MemberTags.isServer(member.tags()) && serverPort(member) > 0)
+        .filter(member -> member.status() != LEFT && !member.name().equals(self))
+        .sorted(Comparator.comparingInt(Member::status).thenComparing(Member::name))
+        .limit(MAX_SERVERS)
+        .toList();
+  }
+
+  private CompletableFuture<Link> probe(Member server, Duration timeout) {
+    CompletableFuture<String> call =
+        rpc.call(address(server, serverPort(server)), DESCRIBE.name(), Bytes.EMPTY, timeout)
+            .handle((_, failure) -> failure == null ? "" : reason(failure));
+    CompletableFuture<String> gossip =
+        CompletableFuture.supplyAsync(
+            () -> connect(address(server, server.port()), timeout), Thread::startVirtualThread);
+    return call.thenCombine(
+        gossip,
+        (callError, gossipError) ->
+            new Link(
+                server.name(),
+                server.status() == FAILED,
+                AddressFormat.hostPort(server.address(), serverPort(server)),
+                callError,
+                AddressFormat.hostPort(server.address(), server.port()),
+                gossipError));
+  }
+
+  private static String connect(InetSocketAddress address, Duration timeout) {
+    try (var socket = new Socket(Proxy.NO_PROXY)) {
+      socket.connect(address, (int) timeout.toMillis());
+      return "";
+    } catch (IOException e) {
+      return reason(e);
+    }
+  }
+
+  private CompletableFuture<ServerVitals> examine(Member server, String token, Duration timeout) {
+    InetSocketAddress address = address(server, serverPort(server));
+    if (verified.servers().stream().noneMatch(known -> known.address().equals(address))) {
+      return CompletableFuture.completedFuture(
+          new ServerVitals(server.name(), null, 0, "it has not answered this agent yet"));
+    }
+    Instant sent = clock.now();
+    return rpc.call(address, EXAMINE.name(), EXAMINE.encodeRequest(new VitalsQuery(token)), timeout)
+        .thenApply(encoded -> {
+          AgentVitals vitals = EXAMINE.decodeResponse(encoded);
+          long offset = leastOffsetMillis(sent, vitals.timeMillis(), clock.now());
+          return new ServerVitals(server.name(), vitals, offset, "");
+        })
+        .exceptionally(failure -> new ServerVitals(server.name(), null, 0, reason(failure)));
+  }
+
+  /// The other clock was read at some time during the call, so a slow call shows no offset.
+  static long leastOffsetMillis(Instant sent, long otherMillis, Instant received) {
+    long ahead = otherMillis - received.toEpochMilli();
+    return ahead > 0 ? ahead : Math.min(0, otherMillis - sent.toEpochMilli());
+  }
+
+  private static InetSocketAddress address(Member member, int port) {
+    return new InetSocketAddress(InetAddress.ofLiteral(member.address()), port);
+  }
+
+  /// Returns 0 if the tag is invalid.
+  private static int serverPort(Member member) {
+    String text = member.tags().getOrDefault("port", "");
+    int port = text.matches("[0-9]{1,5}") ? Integer.parseInt(text) : 0;
+    return port <= 0xffff ? port : 0;
+  }
+
+  private static String reason(Throwable failure) {
+    Throwable cause = AsyncErrors.cause(failure);
+    return Objects.requireNonNullElse(cause.getMessage(), cause.toString());
+  }
+
+  private static <T> CompletableFuture<List<T>> all(List<CompletableFuture<T>> futures) {
+    return CompletableFuture.allOf(futures.toArray(CompletableFuture[]::new))
+        .thenApply(_ -> futures.stream().map(CompletableFuture::join).toList());
+  }
+}

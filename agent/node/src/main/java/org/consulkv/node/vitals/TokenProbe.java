@@ -1,0 +1,59 @@
+package org.consulkv.node.vitals;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.consulkv.node.acl.AgentTokens;
+import org.consulkv.ports.AuditTrail;
+import org.consulkv.server.access.Access;
+import org.consulkv.server.access.Permission;
+import org.consulkv.server.access.Resource;
+import org.consulkv.server.access.TokenSource;
+import org.consulkv.server.catalog.AgentPermissions;
+import org.consulkv.server.error.ApiException;
+
+/// Finds out whether the agent's own tokens permit what they are for. The results are those of
+/// `AgentVitals.agent_token`.
+///
+/// Threading: immutable.
+///
+/// @param sources creates a source without cached answers; empty without access control
+public record TokenProbe(AgentTokens tokens, Supplier<Optional<TokenSource>> sources) {
+  static final String UNUSED = "";
+  static final String UNCONFIRMED = "unconfirmed";
+
+  CompletableFuture<String> agent(String node) {
+    return examine(tokens.agent(), AgentPermissions.toWriteNode(node));
+  }
+
+  CompletableFuture<String> dns() {
+    return examine(
+        tokens.dns(),
+        Permission.all(
+            List.of(
+                Permission.any(Resource.NODE, Access.READ),
+                Permission.any(Resource.SERVICE, Access.READ))));
+  }
+
+  private CompletableFuture<String> examine(String secret, Permission needed) {
+    TokenSource source = sources.get().orElse(null);
+    if (source == null) {
+      return CompletableFuture.completedFuture(UNUSED);
+    }
+    return source
+        .refresh(secret)
+        .orElseGet(() -> CompletableFuture.completedFuture(null))
+        .thenCompose(_ -> source.confirm(secret))
+        .thenApply(confirmed -> {
+          try {
+            boolean permitted = source.authenticate(secret, AuditTrail.NONE).has(needed);
+            // Without a confirmation, these are the permissions of acl.down_policy.
+            return !confirmed ? UNCONFIRMED : permitted ? "ok" : "denied";
+          } catch (ApiException _) {
+            return "unknown";
+          }
+        })
+        .exceptionally(_ -> UNCONFIRMED); // there is no leader, which is reported by itself
+  }
+}

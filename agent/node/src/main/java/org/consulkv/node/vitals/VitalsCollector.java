@@ -1,0 +1,186 @@
+package org.consulkv.node.vitals;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static org.consulkv.node.vitals.VitalsCalls.EXAMINE;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.consulkv.config.AgentConfig;
+import org.consulkv.node.router.RpcErrors;
+import org.consulkv.node.vitals.VitalsCalls.AgentVitals;
+import org.consulkv.node.vitals.VitalsCalls.Backups;
+import org.consulkv.node.vitals.VitalsCalls.Disk;
+import org.consulkv.node.vitals.VitalsCalls.Link;
+import org.consulkv.node.vitals.VitalsCalls.Protection;
+import org.consulkv.node.vitals.VitalsCalls.Replica;
+import org.consulkv.ports.AuditTrail;
+import org.consulkv.ports.Bytes;
+import org.consulkv.ports.Clock;
+import org.consulkv.ports.LogStatus;
+import org.consulkv.ports.rpc.RpcMethods;
+import org.consulkv.server.Server;
+import org.consulkv.server.access.Caller;
+import org.consulkv.server.access.Permission;
+import org.consulkv.server.operator.ScheduleStatus;
+import org.jspecify.annotations.Nullable;
+
+/// Runs the probes of a running agent. Callers share the examination that is in progress.
+///
+/// Threading: guarded by its own lock; an examination runs on a virtual thread.
+public final class VitalsCollector implements Vitals {
+  private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(4);
+  private static final Duration CALL_TIMEOUT = Duration.ofSeconds(8);
+  private static final Executor MAY_BLOCK = Thread::startVirtualThread;
+
+  private final Supplier<AgentConfig> config;
+  private final Optional<Server> server;
+  private final ServerLinks links;
+  private final TokenProbe tokens;
+  private final CertificateProbe certificates;
+  private final Optional<DiskProbe> disk;
+  private final Clock clock;
+  private final long startedNanos;
+  private @Nullable CompletableFuture<AgentVitals> latest;
+
+  /// @param server empty for a client agent
+  public VitalsCollector(
+      Supplier<AgentConfig> config,
+      Optional<Server> server,
+      ServerLinks links,
+      TokenProbe tokens,
+      CertificateProbe certificates) {
+    this.config = config;
+    this.server = server;
+    this.links = links;
+    this.tokens = tokens;
+    this.certificates = certificates;
+    clock = links.clock();
+    startedNanos = clock.nanos();
+    disk =
+        config
+            .get()
+            .process()
+            .dataDir()
+            .map(directory ->
+                new DiskProbe(directory, server.isPresent(), links.clock(), MAY_BLOCK));
+  }
+
+  /// Lets other agents examine this one, if it is a server.
+  public void addTo(RpcMethods methods) {
+    server.ifPresent(own ->
+        methods.on(
+            EXAMINE.name(),
+            encoded -> {
+              String token = EXAMINE.decodeRequest(encoded).token();
+              return RpcErrors.translate(
+                  () -> own.calls().asCaller(token, AuditTrail.NONE, this::answer));
+            }));
+  }
+
+  private CompletableFuture<Bytes> answer(Caller caller) {
+    caller.require(Permission.OPERATOR_READ);
+    return ofAgent().thenApply(EXAMINE::encodeResponse);
+  }
+
+  @Override
+  public synchronized CompletableFuture<AgentVitals> ofAgent() {
+    if (latest == null || latest.isDone()) {
+      latest = CompletableFuture.supplyAsync(this::examine, MAY_BLOCK);
+    }
+    return latest.copy();
+  }
+
+  @Override
+  public CompletableFuture<List<ServerVitals>> ofServers(String token) {
+    CompletableFuture<List<ServerVitals>> others = links.examine(token, CALL_TIMEOUT);
+    if (server.isEmpty()) {
+      return others;
+    }
+    return ofAgent()
+        .thenApply(own -> new ServerVitals(own.node(), own, 0, ""))
+        .thenCombine(others, (own, rest) -> Stream.concat(Stream.of(own), rest.stream()).toList());
+  }
+
+  private AgentVitals examine() {
+    AgentConfig now = config.get();
+    CompletableFuture<List<Link>> reached = links.probe(PROBE_TIMEOUT);
+    String hangs = "no answer within " + PROBE_TIMEOUT.toSeconds() + " s";
+    CompletableFuture<Disk> measured =
+        disk.map(probe -> inTime(probe.measure(), probe.failed(hangs)))
+            .orElseGet(() -> completedFuture(new Disk("", 0, 0, 0, "")));
+    CompletableFuture<String> agentToken =
+        inTime(tokens.agent(now.node().name()), TokenProbe.UNCONFIRMED);
+    CompletableFuture<String> dnsToken =
+        now.ports().dns() > 0
+            ? inTime(tokens.dns(), TokenProbe.UNCONFIRMED)
+            : completedFuture(TokenProbe.UNUSED);
+    CompletableFuture.allOf(reached, measured, agentToken, dnsToken).join();
+    return new AgentVitals(
+        now.node().name(),
+        server.isPresent(),
+        clock.now().toEpochMilli(),
+        Duration.ofNanos(clock.nanos() - startedNanos).toMillis(),
+        links.cluster().members(false).size(),
+        protection(now),
+        measured.join(),
+        server.map(own -> replica(own, now)).orElse(new Replica(false, false, 0, 0, 0, 0, 0)),
+        server.map(VitalsCollector::backups).orElse(new Backups(0, 0, "", 0)),
+        certificates.list(now),
+        reached.join(),
+        agentToken.join(),
+        dnsToken.join());
+  }
+
+  private static <T> CompletableFuture<T> inTime(CompletableFuture<T> probe, T otherwise) {
+    return probe.completeOnTimeout(otherwise, PROBE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  private Protection protection(AgentConfig now) {
+    var tls = now.rpcTls();
+    boolean verifiesServers = tls.verifyOutgoing() && tls.verifyServerHostname();
+    return new Protection(
+        now.acl().enabled() ? now.acl().defaultPolicy() : "",
+        Boolean.parseBoolean(links.cluster().stats(false).get("encrypted")),
+        server.isPresent()
+            ? verifiesServers && tls.certificates().verifyIncoming()
+            : verifiesServers || tls.autoEncrypt().tls(),
+        now.checks().scripts());
+  }
+
+  private static Replica replica(Server server, AgentConfig now) {
+    LogStatus log = server.status();
+    List<String> voters =
+        log.peers().stream().filter(LogStatus.Peer::voter).map(LogStatus.Peer::id).toList();
+    return new Replica(
+        log.leads(),
+        voters.contains(log.id()),
+        voters.size(),
+        now.role().bootstrapExpect(),
+        server.capacity().used(),
+        server.capacity().known(),
+        server.replicas().differing());
+  }
+
+  private static Backups backups(Server server) {
+    ScheduleStatus schedule = server.snapshots().schedule();
+    ScheduleStatus.Attempt last = schedule.last();
+    long latest =
+        Stream.concat(
+                schedule.files().stream().map(ScheduleStatus.File::time),
+                server.snapshots().lastSaved().stream())
+            .mapToLong(Instant::toEpochMilli)
+            .max()
+            .orElse(0);
+    long interval = schedule.interval().toMillis();
+    return last == null || last.error().isEmpty()
+        ? new Backups(interval, latest, "", 0)
+        : new Backups(interval, latest, last.error(), last.time().toEpochMilli());
+  }
+}

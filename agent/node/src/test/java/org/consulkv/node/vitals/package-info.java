@@ -1,0 +1,4 @@
+@NullMarked
+package org.consulkv.node.vitals;
+
+import org.jspecify.annotations.NullMarked;

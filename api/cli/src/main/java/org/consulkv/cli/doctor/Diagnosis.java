@@ -1,0 +1,428 @@
+package org.consulkv.cli.doctor;
+
+import static org.consulkv.cli.doctor.Report.Severity.CRITICAL;
+import static org.consulkv.cli.doctor.Report.Severity.WARNING;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import org.consulkv.cli.doctor.Examination.Facts;
+import org.consulkv.cli.json.JsonObject;
+
+/// Judges facts. A fact that is missing causes no finding. The guide states the thresholds.
+///
+/// Threading: confined to one thread.
+final class Diagnosis {
+  private static final int MEMORY_WARNING_PERCENT = 80;
+  private static final int MEMORY_CRITICAL_PERCENT = 95;
+  private static final long DISK_AMPLE_BYTES = 10L << 30;
+  private static final long DISK_CRITICAL_BYTES = 100L << 20;
+  private static final Duration SLOW_SYNC = Duration.ofMillis(50);
+  private static final Duration CERTIFICATE_WARNING = Duration.ofDays(30);
+  private static final Duration CERTIFICATE_CRITICAL = Duration.ofDays(7);
+
+  /// An agent renews its certificate while more than 21 of its 72 hours are left.
+  private static final Duration RENEWAL_OVERDUE = Duration.ofHours(12);
+
+  private static final Duration CLOCK_SKEW = Duration.ofSeconds(5);
+
+  /// Leaves a daily job an hour to be late.
+  private static final Duration RECENT_SNAPSHOT = Duration.ofHours(25);
+
+  private static final int ALIVE = 1;
+  private static final int FAILED = 4;
+  private static final int NAMED_NODES = 3;
+
+  private final Facts facts;
+  private final Report report;
+
+  /// The vitals of the agent that was asked, and of all servers that answered.
+  private final List<JsonObject> agents;
+
+  private final List<JsonObject> servers;
+
+  /// Servers that were reported as failed. Their other symptoms are left out.
+  private final Set<String> down = new HashSet<>();
+
+  Diagnosis(Facts facts, Report report) {
+    this.facts = facts;
+    this.report = report;
+    Map<String, JsonObject> byNode = new LinkedHashMap<>();
+    facts.agent().ifPresent(own -> byNode.put(own.text("Node"), own));
+    for (JsonObject server : facts.servers()) {
+      if (server.get("Vitals") instanceof JsonObject vitals) {
+        byNode.put(vitals.text("Node"), vitals);
+      }
+    }
+    agents = List.copyOf(byNode.values());
+    servers = agents.stream().filter(agent -> agent.isTrue("Server")).toList();
+  }
+
+  void run() {
+    leader();
+    failedMembers();
+    releases();
+    facts.health().ifPresent(this::health);
+    clocks();
+    snapshots();
+    for (JsonObject agent : agents) {
+      String node = agent.text("Node");
+      report.examined(node);
+      links(node, agent.objects("Links"));
+      replica(node, agent.object("Replica"));
+      disk(node, agent.object("Disk"), agent.isTrue("Server"));
+      protection(node, agent.object("Protection"));
+      token(Problem.AGENT_TOKEN, agent, "AgentToken", "node:write for its node");
+      for (JsonObject certificate : agent.objects("Certificates")) {
+        certificate(node, certificate, agent.number("TimeMillis"));
+      }
+    }
+    // Programs ask their own agent, so other servers need no token for DNS.
+    facts
+        .agent()
+        .ifPresent(own -> token(Problem.DNS_TOKEN, own, "DNSToken", "node:read and service:read"));
+  }
+
+  private void leader() {
+    facts
+        .agent()
+        .filter(own -> !own.isTrue("Server") && own.objects("Links").isEmpty())
+        .ifPresent(own ->
+            report.add(
+                CRITICAL,
+                Problem.NO_SERVERS,
+                own.text("Node")
+                    + " knows "
+                    + (own.number("Members") - 1)
+                    + " other client agents"));
+    if (!facts.leader().equals(Optional.of(""))) {
+      return;
+    }
+    long voters = largest("Voters");
+    long expected = largest("BootstrapExpect");
+    long answering = servers.stream().filter(it -> it.object("Replica").isTrue("Voter")).count();
+    String evidence;
+    if (facts.servers().isEmpty() || servers.isEmpty()) {
+      evidence = "/v1/status/leader is empty";
+    } else if (voters > 0) {
+      evidence =
+          answering + " of " + voters + " voters answered; an election needs " + (voters / 2 + 1);
+    } else if (expected > 0) {
+      evidence =
+          "the cluster has not formed: "
+              + servers.size()
+              + " of "
+              + expected
+              + " expected servers answered";
+    } else {
+      evidence = "the cluster has not formed, and no server has bootstrap_expect";
+    }
+    report.add(CRITICAL, Problem.NO_LEADER, evidence);
+  }
+
+  private long largest(String field) {
+    return servers.stream().mapToLong(it -> it.object("Replica").number(field)).max().orElse(0);
+  }
+
+  private void failedMembers() {
+    for (JsonObject link : facts.agent().map(own -> own.objects("Links")).orElse(List.of())) {
+      if (link.isTrue("Failed") && down.add(link.text("Node"))) {
+        String error = link.text("ServerError");
+        report.add(
+            WARNING,
+            Problem.SERVER_DOWN,
+            link.text("Node")
+                + " at "
+                + link.text("ServerAddress")
+                + ": "
+                + (error.isEmpty()
+                    ? "it answers calls, but no gossip at " + link.text("GossipAddress")
+                    : error));
+      }
+    }
+    for (JsonObject member : facts.members()) {
+      if (member.number("Status") == FAILED && !down.contains(member.text("Name"))) {
+        String evidence = member.text("Name") + " at " + member.text("Address");
+        if (member.isTrue("Server")) {
+          down.add(member.text("Name"));
+          report.add(WARNING, Problem.SERVER_DOWN, evidence);
+        } else {
+          report.add(WARNING, Problem.MEMBERS_FAILED, evidence);
+        }
+      }
+    }
+  }
+
+  private void releases() {
+    Map<String, List<String>> byRelease = new TreeMap<>();
+    for (JsonObject member : facts.members()) {
+      if (member.number("Status") == ALIVE) {
+        String release =
+            member.text("Release").isEmpty()
+                ? "Consul " + member.text("Version").replaceFirst(":.*", "")
+                : member.text("Release") + " (" + member.text("Commit") + ")";
+        byRelease.computeIfAbsent(release, _ -> new ArrayList<>()).add(member.text("Name"));
+      }
+    }
+    if (byRelease.size() > 1) {
+      byRelease.forEach((release, nodes) ->
+          report.add(WARNING, Problem.MIXED_RELEASES, release + ": " + some(nodes)));
+    }
+  }
+
+  private void health(JsonObject health) {
+    int voters = 0;
+    int healthyVoters = 0;
+    for (JsonObject server : health.objects("Servers")) {
+      voters += server.isTrue("Voter") ? 1 : 0;
+      healthyVoters += server.isTrue("Voter") && server.isTrue("Healthy") ? 1 : 0;
+      if (server.isTrue("Healthy") || down.contains(server.text("Name"))) {
+        continue;
+      }
+      String named = server.text("Name") + " at " + server.text("Address");
+      if (server.text("SerfStatus").equals("alive")) {
+        report.add(
+            WARNING,
+            Problem.SERVER_UNHEALTHY,
+            named
+                + ": last contact "
+                + server.text("LastContact")
+                + ", log index "
+                + server.text("LastIndex"));
+      } else {
+        down.add(server.text("Name"));
+        report.add(WARNING, Problem.SERVER_DOWN, named + ": it does not answer the leader");
+      }
+    }
+    if (voters > 0 && health.number("FailureTolerance") == 0) {
+      report.add(
+          WARNING,
+          Problem.NO_FAILURE_TOLERANCE,
+          "healthy voters: "
+              + healthyVoters
+              + " of "
+              + voters
+              + "; writes need "
+              + (voters / 2 + 1));
+    } else if (voters > 0 && voters % 2 == 0) {
+      report.add(WARNING, Problem.EVEN_VOTERS, voters + " voters");
+    }
+  }
+
+  private void links(String node, List<JsonObject> links) {
+    for (JsonObject link : links) {
+      for (String port : List.of("Server", "Gossip")) {
+        String error = link.text(port + "Error");
+        if (!error.isEmpty() && !down.contains(link.text("Node"))) {
+          report.add(
+              CRITICAL,
+              Problem.PORT_UNREACHABLE,
+              "from "
+                  + node
+                  + " to "
+                  + link.text("Node")
+                  + " at "
+                  + link.text(port + "Address")
+                  + ": "
+                  + error);
+        }
+      }
+    }
+  }
+
+  private void replica(String node, JsonObject replica) {
+    long used = replica.number("StoreBytes");
+    long capacity = replica.number("CapacityBytes");
+    long percent = used * 100 / Math.max(1, capacity);
+    if (percent >= MEMORY_WARNING_PERCENT) {
+      report.add(
+          percent >= MEMORY_CRITICAL_PERCENT ? CRITICAL : WARNING,
+          Problem.MEMORY_FULL,
+          node
+              + ": the data takes "
+              + size(used)
+              + " of "
+              + size(capacity)
+              + " ("
+              + percent
+              + " %)");
+    }
+    if (replica.isTrue("Leader") && replica.number("Differing") > 0) {
+      report.add(
+          CRITICAL,
+          Problem.DATA_DIFFERS,
+          "servers with another checksum than " + node + ": " + replica.number("Differing"));
+    }
+  }
+
+  private void disk(String node, JsonObject disk, boolean server) {
+    if (disk.text("Path").isEmpty()) {
+      if (server) {
+        report.add(WARNING, Problem.NOT_PERSISTENT, node + " has no data directory");
+      }
+      return;
+    }
+    String place = node + ", " + disk.text("Path") + ": ";
+    if (!disk.text("Error").isEmpty()) {
+      report.add(CRITICAL, Problem.DISK_FAILING, place + disk.text("Error"));
+      return;
+    }
+    long free = disk.number("FreeBytes");
+    long total = disk.number("TotalBytes");
+    if (free < Math.min(total / 10, DISK_AMPLE_BYTES)) {
+      report.add(
+          free < DISK_CRITICAL_BYTES ? CRITICAL : WARNING,
+          Problem.DISK_FULL,
+          place + size(free) + " of " + size(total) + " are free");
+    }
+    long syncMillis = disk.number("SyncMicros") / 1000;
+    if (syncMillis >= SLOW_SYNC.toMillis()) {
+      report.add(WARNING, Problem.DISK_SLOW, place + "a sync takes " + syncMillis + " ms");
+    }
+  }
+
+  private void protection(String node, JsonObject protection) {
+    String policy = protection.text("ACLPolicy");
+    if (!policy.equals("deny")) {
+      String setting =
+          policy.isEmpty() ? "acl.enabled is false" : "acl.default_policy is " + policy;
+      report.add(WARNING, Problem.NO_ACCESS_CONTROL, node + ": " + setting);
+      if (protection.isTrue("RemoteScripts")) {
+        report.add(
+            CRITICAL,
+            Problem.REMOTE_SCRIPTS,
+            node + ": enable_script_checks is true, and " + setting);
+      }
+    }
+    if (!protection.isTrue("GossipEncrypted")) {
+      report.add(WARNING, Problem.NO_ENCRYPTION, node + ": gossip is not encrypted");
+    }
+    if (!protection.isTrue("CallsVerified")) {
+      report.add(
+          WARNING,
+          Problem.NO_ENCRYPTION,
+          node + ": calls between agents do not require verified TLS");
+    }
+  }
+
+  private void token(Problem problem, JsonObject agent, String field, String needed) {
+    String reason =
+        switch (agent.text(field)) {
+          case "unknown" -> "its token does not exist";
+          case "denied" -> "it has no token with " + needed;
+          default -> "";
+        };
+    if (facts.leader().orElse("").isEmpty()) {
+      return; // a server may not have the tokens yet
+    }
+    if (!reason.isEmpty()) {
+      report.add(WARNING, problem, agent.text("Node") + ": " + reason);
+    } else if (agent.text(field).equals("unconfirmed")) {
+      report.skip(
+          problem.id() + " of " + agent.text("Node"),
+          "no server confirmed the token in time",
+          "Run the command again.");
+    }
+  }
+
+  private void certificate(String node, JsonObject certificate, long nowMillis) {
+    String named = node + ": the " + certificate.text("Purpose");
+    if (!certificate.text("Error").isEmpty()) {
+      report.add(
+          WARNING,
+          Problem.CERTIFICATE_EXPIRES,
+          named + " cannot be read: " + certificate.text("Error"));
+      return;
+    }
+    long end = certificate.number("ExpiresMillis");
+    long left = end - nowMillis;
+    Duration limit = certificate.isTrue("Renewed") ? RENEWAL_OVERDUE : CERTIFICATE_WARNING;
+    if (left < limit.toMillis()) {
+      report.add(
+          left < CERTIFICATE_CRITICAL.toMillis() ? CRITICAL : WARNING,
+          Problem.CERTIFICATE_EXPIRES,
+          named + (left < 0 ? " expired at " : " expires at ") + time(end));
+    }
+  }
+
+  private void clocks() {
+    for (JsonObject server : facts.servers()) {
+      long offset = server.number("ClockOffsetMillis");
+      if (Math.abs(offset) >= CLOCK_SKEW.toMillis()) {
+        report.add(
+            WARNING,
+            Problem.CLOCK_SKEW,
+            server.text("Node")
+                + " is "
+                + Math.abs(offset) / 1000
+                + " s "
+                + (offset > 0 ? "ahead of" : "behind")
+                + " this agent");
+      }
+    }
+  }
+
+  /// Each server has the snapshots of its own time as the leader.
+  private void snapshots() {
+    long latest =
+        servers.stream()
+            .mapToLong(it -> it.object("Backups").number("LatestMillis"))
+            .max()
+            .orElse(0);
+    for (JsonObject server : servers) {
+      JsonObject backups = server.object("Backups");
+      if (backups.number("ErrorMillis") > latest) {
+        report.add(
+            WARNING, Problem.SNAPSHOT_FAILED, server.text("Node") + ": " + backups.text("Error"));
+      }
+    }
+    if (facts.servers().isEmpty()) {
+      return;
+    }
+    servers.stream()
+        .filter(server -> server.object("Replica").isTrue("Leader"))
+        .filter(leader -> !leader.object("Disk").text("Path").isEmpty())
+        .findFirst()
+        .ifPresent(leader -> snapshotAge(leader, latest));
+  }
+
+  private void snapshotAge(JsonObject leader, long latest) {
+    long interval = leader.object("Backups").number("IntervalMillis");
+    // A change of the leader can delay a snapshot by one interval.
+    long due = 2 * interval;
+    String schedule = interval > 0 ? "" : ", and the leader has no schedule";
+    if (latest == 0 && leader.number("UptimeMillis") >= due) {
+      report.add(WARNING, Problem.NO_RECENT_SNAPSHOT, "no server knows of a snapshot" + schedule);
+    } else if (latest > 0
+        && leader.number("TimeMillis") - latest > Math.max(due, RECENT_SNAPSHOT.toMillis())) {
+      report.add(
+          WARNING, Problem.NO_RECENT_SNAPSHOT, "the latest is from " + time(latest) + schedule);
+    }
+  }
+
+  private static String some(List<String> nodes) {
+    String first = String.join(", ", nodes.stream().sorted().limit(NAMED_NODES).toList());
+    return nodes.size() > NAMED_NODES
+        ? first + " and " + (nodes.size() - NAMED_NODES) + " more"
+        : first;
+  }
+
+  private static String size(long bytes) {
+    return bytes < 1L << 30
+        ? (bytes >> 20) + " MiB"
+        : String.format(Locale.ROOT, "%.1f GiB", bytes / (double) (1L << 30));
+  }
+
+  private static String time(long millis) {
+    return Instant.ofEpochMilli(millis).truncatedTo(ChronoUnit.SECONDS).toString();
+  }
+}

@@ -1,0 +1,148 @@
+package org.consulkv.cli.doctor;
+
+import java.util.Locale;
+
+/// The kinds of findings, in the order of the report. The guide has a row for each.
+enum Problem {
+  NO_SERVERS(
+      "The agent knows no server",
+      """
+      Check that the servers run, and that retry_join names them. Port 8301 must be open for TCP \
+      and UDP, and encrypt and datacenter must be those of the servers. The agent's log says why \
+      a join failed.\
+      """),
+  NO_LEADER(
+      "The cluster has no leader, so it accepts no writes",
+      """
+      Start the missing servers, and open port 8300 between all servers. A new cluster waits for \
+      bootstrap_expect servers. If a majority is lost for good, follow "Recover from a lost \
+      majority" in the operations guide.\
+      """),
+  DATA_DIFFERS(
+      "The data of a server differs from the leader's",
+      """
+      This is a bug. The leader's log names the server. Follow "The data of a server differs" in \
+      the operations guide.\
+      """),
+  SERVER_DOWN(
+      "A server has failed",
+      """
+      Start it, or repair the network to it. If it will not return, start a new server and run \
+      "consul force-leave NAME".\
+      """),
+  PORT_UNREACHABLE(
+      "A port of a server cannot be used",
+      """
+      Check that the server runs, and that firewalls and its advertise_addr let all agents reach \
+      the port. If the error concerns TLS, compare the certificates and authorities of both agents.\
+      """),
+  SERVER_UNHEALTHY(
+      "A server does not keep up with the leader",
+      """
+      Wait if it has just started. Otherwise read its log, and check its disk, its processors and \
+      the network to the leader.\
+      """),
+  NO_FAILURE_TOLERANCE(
+      "The loss of one server would stop all writes",
+      "Run three or five healthy voters. Do not restart a server until then."),
+  EVEN_VOTERS(
+      "The number of voters is even",
+      """
+      One voter fewer survives as many failures. Add a server, remove one with "consul leave", or \
+      restart one with read_replica = true.\
+      """),
+  MEMORY_FULL(
+      "The memory of a server is nearly full",
+      """
+      At 100 % the cluster refuses writes. Delete data, or restart one server after the other with \
+      a larger heap, such as CONSUL_JAVA_OPTS=-Xmx8g.\
+      """),
+  DISK_FAILING(
+      "A data directory cannot be used",
+      "Check its permissions, its free space and the kernel's log on that machine."),
+  DISK_FULL(
+      "A disk is nearly full",
+      "Free some space or enlarge the volume. A server with a full disk cannot store writes."),
+  DISK_SLOW(
+      "The disk of a server is slow",
+      """
+      Every write waits for the disks of a majority. Move the data directory to an SSD, or move \
+      other programs off that disk.\
+      """),
+  CERTIFICATE_EXPIRES(
+      "A certificate expires soon, has expired or cannot be read",
+      """
+      Replace its file and run "consul reload". For a certificate that the agent renews itself, \
+      its log says why that fails. "Rotate secrets" in the security guide covers all kinds.\
+      """),
+  CLOCK_SKEW(
+      "The clocks of agents differ",
+      """
+      Synchronize them with NTP. Each agent uses its own clock to decide whether tokens and \
+      certificates have expired.\
+      """),
+  AGENT_TOKEN(
+      "An agent cannot update its node in the catalog",
+      """
+      Run "consul acl token create -node-identity=NODE:DATACENTER", and put the secret into \
+      acl.tokens.agent of that agent.\
+      """),
+  DNS_TOKEN(
+      "DNS finds no services, because its token may not read them",
+      """
+      Run "consul acl token create -templated-policy=builtin/dns", put the secret into \
+      acl.tokens.dns, and run "consul reload". If you do not use DNS, set ports.dns = -1.\
+      """),
+  MEMBERS_FAILED(
+      "Client agents have failed",
+      """
+      Start them, or open port 8301 for TCP and UDP between all agents. Remove those that will \
+      not return with "consul force-leave NAME".\
+      """),
+  MIXED_RELEASES(
+      "The agents run different releases",
+      """
+      Complete the upgrade. Until all servers have the new release, the cluster refuses data that \
+      only it can store.\
+      """),
+  NOT_PERSISTENT(
+      "A server keeps its data only in memory",
+      "Do not use -dev for data that you need. Start a server with a data_dir."),
+  NO_RECENT_SNAPSHOT(
+      "There is no recent snapshot",
+      """
+      Configure snapshot_agent on all servers, or run "consul snapshot save" daily. Copy the \
+      files to another machine.\
+      """),
+  SNAPSHOT_FAILED(
+      "The last scheduled snapshot failed",
+      "Give the agent's user a writable directory with enough space in snapshot_agent."),
+  REMOTE_SCRIPTS(
+      "Everybody who reaches the API can run programs on a machine",
+      "Replace enable_script_checks by enable_local_script_checks."),
+  NO_ACCESS_CONTROL(
+      "Everybody who reaches an agent can read and change all data",
+      """
+      Start a new cluster with secure = true. For this one, follow "Enable access control" in the \
+      security guide.\
+      """),
+  NO_ENCRYPTION(
+      "Traffic between agents is not protected",
+      """
+      Everybody who reaches the ports 8300 to 8302 can act as an agent. Follow "Encryption" in the \
+      operations guide.\
+      """);
+
+  final String summary;
+  final String advice;
+
+  Problem(String summary, String advice) {
+    this.summary = summary;
+    this.advice = advice;
+  }
+
+  /// The name in reports and in `-ignore`.
+  String id() {
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+}

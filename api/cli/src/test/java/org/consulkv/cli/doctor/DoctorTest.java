@@ -1,0 +1,373 @@
+package org.consulkv.cli.doctor;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.consulkv.cli.CliRunner;
+import org.consulkv.cli.FakeAgent;
+import org.consulkv.cli.json.JsonNumber;
+import org.consulkv.cli.json.JsonObject;
+import org.consulkv.cli.json.JsonReader;
+import org.consulkv.cli.json.JsonWriter;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// Each test changes the answers of a healthy cluster with the client agent `c` and three servers.
+class DoctorTest {
+  private static final long NOW = Instant.parse("2030-01-01T00:00:00Z").toEpochMilli();
+  private static final long HOUR = Duration.ofHours(1).toMillis();
+  private static final long DAY = 24 * HOUR;
+
+  private final JsonObject own = vitals("c");
+  private final List<JsonObject> servers = new ArrayList<>();
+  private final List<JsonObject> peers = new ArrayList<>();
+  private final List<JsonObject> members = new ArrayList<>(List.of(member("c", 1)));
+  private final JsonObject health =
+      new JsonObject().put("FailureTolerance", 1).put("Servers", peers);
+  private final Map<String, Integer> refused = new HashMap<>();
+  private String leader = "10.0.0.1:8300";
+  private String out = "";
+  private List<String> requests = List.of();
+
+  DoctorTest() {
+    List.of("s1", "s2", "s3").forEach(this::addServer);
+    server(0).object("Replica").put("Leader", true);
+  }
+
+  private void addServer(String name) {
+    servers.add(new JsonObject().put("Node", name).put("Vitals", vitals(name)));
+    members.add(member(name, 1).put("Server", true));
+    peers.add(
+        parse("{'Address':'a','SerfStatus':'alive','Healthy':true,'Voter':true}")
+            .put("Name", name));
+  }
+
+  private static JsonObject vitals(String node) {
+    return parse(
+        """
+        {'Node':'%s','Server':%b,'TimeMillis':%d,'UptimeMillis':%d,'Members':4,
+         'Protection':{'ACLPolicy':'deny','GossipEncrypted':true,'CallsVerified':true},
+         'Disk':{'Path':'/d','TotalBytes':21474836480,'FreeBytes':4294967296,'SyncMicros':900},
+         'Replica':{'Voter':true,'Voters':3,'StoreBytes':10485760,'CapacityBytes':104857600},
+         'Backups':{'IntervalMillis':%d,'LatestMillis':%d},
+         'Certificates':[{'Purpose':'certificate','ExpiresMillis':%d}],
+         'Links':[{'Node':'s3','ServerAddress':'h:8300','GossipAddress':'h:8301'}],
+         'AgentToken':'ok','DNSToken':'ok'}\
+        """
+            .formatted(node, node.startsWith("s"), NOW, DAY, HOUR, NOW - HOUR, NOW + 31 * DAY));
+  }
+
+  private static JsonObject member(String name, int status) {
+    return parse("{'Address':'a','Release':'1.2.3','Commit':'abc'}")
+        .put("Name", name)
+        .put("Status", status);
+  }
+
+  private static JsonObject parse(String json) {
+    return (JsonObject) requireNonNull(JsonReader.read(json.replace('\'', '"').getBytes(UTF_8)));
+  }
+
+  private JsonObject server(int index) {
+    return servers.get(index).object("Vitals");
+  }
+
+  private JsonObject certificate() {
+    return own.objects("Certificates").getFirst();
+  }
+
+  private JsonObject link() {
+    return own.objects("Links").getFirst();
+  }
+
+  private void backups(long interval, long latest) {
+    servers.forEach(it ->
+        it.object("Vitals")
+            .object("Backups")
+            .put("IntervalMillis", interval)
+            .put("LatestMillis", latest));
+  }
+
+  private int run(String... flags) {
+    try (var agent = new FakeAgent()) {
+      Map.of(
+              "agent/vitals", own,
+              "status/leader?stale=", leader,
+              "operator/vitals", servers,
+              "operator/autopilot/health", health,
+              "internal/ui/agents", members)
+          .forEach((path, body) -> {
+            int status = refused.getOrDefault(path, 200);
+            String text = status == 200 ? JsonWriter.compact(body) : "refused";
+            agent.on("GET /v1/" + path, status, text);
+          });
+      CliRunner shell = CliRunner.of(agent);
+      int status =
+          shell.run(Stream.concat(Stream.of("doctor"), Stream.of(flags)).toArray(String[]::new));
+      out = shell.out() + shell.err();
+      requests = agent.requests();
+      return status;
+    }
+  }
+
+  /// @param expected the severity, the ID and the start of the first evidence; empty for none
+  record Case(String expected, Consumer<DoctorTest> change) {
+    @Override
+    public String toString() {
+      return expected;
+    }
+  }
+
+  static List<Case> faults() {
+    return List.of(
+        new Case("critical no-servers c knows 3 other", t -> t.own.put("Links", List.of())),
+        new Case(
+            "critical no-leader 1 of 3 voters answered; an election needs 2",
+            t -> {
+              t.leader = "";
+              t.servers.subList(1, 3).clear();
+              t.own.put("DNSToken", "unknown");
+            }),
+        new Case(
+            "critical no-leader the cluster has not formed: 1 of 3 expected",
+            t -> {
+              t.leader = "";
+              t.servers.subList(1, 3).clear();
+              t.server(0).put("Replica", parse("{'BootstrapExpect':3}"));
+            }),
+        new Case(
+            "critical data-differs servers with another checksum than s1: 1",
+            t -> t.server(0).object("Replica").put("Differing", 1)),
+        new Case(
+            "warning server-down s3 at h:8300: refused",
+            t -> {
+              t.link().put("Failed", true).put("ServerError", "refused");
+              t.members.getLast().put("Status", 4);
+              t.peers.getLast().put("Healthy", false);
+            }),
+        new Case(
+            "warning server-down s3 at a: it does not answer the leader",
+            t -> t.peers.getLast().put("Healthy", false).put("SerfStatus", "failed")),
+        new Case(
+            "critical port-unreachable from c to s3 at h:8300: timed out",
+            t -> t.link().put("ServerError", "timed out")),
+        new Case(
+            "critical port-unreachable from s2 to s3 at h:8301: refused",
+            t -> t.server(1).objects("Links").getFirst().put("GossipError", "refused")),
+        new Case(
+            "warning server-unhealthy s3 at a: last contact 4s",
+            t -> t.peers.getLast().put("Healthy", false).put("LastContact", "4s")),
+        new Case(
+            "warning no-failure-tolerance healthy voters: 2 of 2; writes need 2",
+            t -> {
+              t.peers.removeLast();
+              t.health.put("FailureTolerance", 0);
+            }),
+        new Case("warning even-voters 4 voters", t -> t.addServer("s4")),
+        new Case(
+            "warning memory-full s2: the data takes 80 MiB of 100 MiB (80 %)",
+            t -> t.server(1).object("Replica").put("StoreBytes", 80 << 20)),
+        new Case(
+            "critical memory-full s2",
+            t -> t.server(1).object("Replica").put("StoreBytes", 95 << 20)),
+        new Case(
+            "critical disk-failing s2, /d: read-only",
+            t -> t.server(1).object("Disk").put("Error", "read-only")),
+        new Case(
+            "warning disk-full c, /d: 1.0 GiB of 20.0 GiB",
+            t -> t.own.object("Disk").put("FreeBytes", 1 << 30)),
+        new Case("critical disk-full c, /d: 0 MiB", t -> t.own.object("Disk").put("FreeBytes", 0)),
+        new Case(
+            "warning disk-slow s3, /d: a sync takes 50 ms",
+            t -> t.server(2).object("Disk").put("SyncMicros", 50_000)),
+        new Case(
+            "warning certificate-expires c: the certificate expires at 2030-01-30T00:00:00Z",
+            t -> t.certificate().put("ExpiresMillis", NOW + 29 * DAY)),
+        new Case(
+            "critical certificate-expires c: the certificate expired",
+            t -> t.certificate().put("ExpiresMillis", NOW - 1)),
+        new Case(
+            "critical certificate-expires c",
+            t -> t.certificate().put("Renewed", true).put("ExpiresMillis", NOW + HOUR)),
+        new Case(
+            "warning certificate-expires c: the certificate cannot be read: gone",
+            t -> t.certificate().put("Error", "gone")),
+        new Case(
+            "warning clock-skew s2 is 90 s behind",
+            t -> t.servers.get(1).put("ClockOffsetMillis", new JsonNumber("-90000"))),
+        new Case(
+            "warning agent-token s2: its token does not exist",
+            t -> t.server(1).put("AgentToken", "unknown")),
+        new Case("warning dns-token c: it has no token with", t -> t.own.put("DNSToken", "denied")),
+        new Case("warning members-failed web at a", t -> t.members.add(member("web", 4))),
+        new Case(
+            "warning mixed-releases 1.2.3 (abc): c, s1, s2 and 1 more",
+            t -> t.members.add(member("web", 1).put("Release", "1.3.0"))),
+        new Case("warning not-persistent s1", t -> t.server(0).put("Disk", new JsonObject())),
+        new Case(
+            "warning no-recent-snapshot no server knows of a snapshot, and the leader has no",
+            t -> t.backups(0, 0)),
+        new Case(
+            "warning no-recent-snapshot the latest is from 2029-12-30",
+            t -> t.backups(HOUR, NOW - 2 * DAY)),
+        new Case(
+            "warning snapshot-failed s1: denied",
+            t -> t.server(0).object("Backups").put("Error", "denied").put("ErrorMillis", NOW)),
+        new Case(
+            "critical remote-scripts c",
+            t -> t.own.object("Protection").put("ACLPolicy", "").put("RemoteScripts", true)),
+        new Case(
+            "warning no-access-control c: acl.default_policy is allow",
+            t -> t.own.object("Protection").put("ACLPolicy", "allow")),
+        new Case(
+            "warning no-encryption c: gossip",
+            t -> t.own.object("Protection").put("GossipEncrypted", false)),
+        new Case(
+            "warning no-encryption s1: calls",
+            t -> t.server(0).object("Protection").put("CallsVerified", false)));
+  }
+
+  @ParameterizedTest
+  @MethodSource("faults")
+  void reportsEachFaultOnceWithEvidence(Case fault) {
+    fault.change().accept(this);
+    assertThat(run("-format=json")).as(out).isEqualTo(2);
+    List<JsonObject> findings =
+        ((JsonObject) requireNonNull(JsonReader.read(out.getBytes(UTF_8)))).objects("Findings");
+    JsonObject first = findings.getFirst();
+    assertThat(
+            first.text("Severity")
+                + " "
+                + first.text("ID")
+                + " "
+                + first.list("Evidence").getFirst())
+        .startsWith(fault.expected());
+    // Remote scripts are only a risk together with the lack of access control.
+    assertThat(findings).hasSize(first.text("ID").equals("remote-scripts") ? 2 : 1);
+  }
+
+  static List<Case> harmless() {
+    return List.of(
+        new Case("nothing changed", _ -> {}),
+        new Case(
+            "an old member has left", t -> t.members.add(member("web", 3).put("Release", "0"))),
+        new Case(
+            "a read replica",
+            t -> {
+              t.addServer("s4");
+              t.peers.getLast().put("Voter", false);
+            }),
+        new Case(
+            "a renewed certificate",
+            t -> t.certificate().put("Renewed", true).put("ExpiresMillis", NOW + DAY)),
+        new Case("a daily snapshot by hand", t -> t.backups(0, NOW - DAY)),
+        new Case("a weekly schedule", t -> t.backups(7 * DAY, NOW - 6 * DAY)),
+        new Case("the first snapshot is not due", t -> t.backups(DAY, 0)),
+        new Case(
+            "only the former leader has snapshots",
+            t -> t.server(0).object("Backups").put("LatestMillis", 0)),
+        new Case(
+            "a snapshot succeeded after a failure",
+            t -> t.server(1).object("Backups").put("ErrorMillis", NOW - DAY)),
+        new Case("another server has no token for DNS", t -> t.server(1).put("DNSToken", "denied")),
+        new Case(
+            "a large disk",
+            t -> t.own.object("Disk").put("TotalBytes", 1L << 40).put("FreeBytes", 50L << 30)));
+  }
+
+  @ParameterizedTest
+  @MethodSource("harmless")
+  void isQuietAboutAHealthyCluster(Case change) {
+    change.change().accept(this);
+    assertThat(run()).as(out).isZero();
+    assertThat(out).startsWith("No problems found. Examined: c, s1, s2, s3").hasLineCount(1);
+  }
+
+  @Test
+  void everyProblemHasATestAndARowInTheGuide() throws IOException {
+    List<String> ids = Stream.of(Problem.values()).map(Problem::id).toList();
+    assertThat(faults().stream().map(fault -> fault.expected().split(" ", -1)[1]))
+        .hasSameElementsAs(ids);
+    assertThat(
+            Files.readAllLines(Path.of("../../docs/guides/doctor.md")).stream()
+                .filter(line -> line.matches("\\| `[a-z-]+` \\|.*"))
+                .map(line -> line.split("`", -1)[1]))
+        .containsExactlyElementsOf(ids);
+  }
+
+  @Test
+  void namesTheMissingRuleAndExaminesTheRest() {
+    refused.put("operator/vitals", 403);
+    assertThat(run()).isEqualTo(1);
+    assertThat(out).contains("NOT EXAMINED: the ports", "operator = \"read\"", "is incomplete");
+    own.put("DNSToken", "denied");
+    assertThat(run()).isEqualTo(2);
+  }
+
+  @Test
+  void noticesMembersThatTheTokenMayNotRead() {
+    members.removeLast();
+    assertThat(run()).isEqualTo(1);
+    assertThat(out).contains("only 3 of the members", "node_prefix");
+  }
+
+  @Test
+  void namesAServerThatDidNotAnswer() {
+    servers.getLast().put("Vitals", null).put("Error", "unknown method");
+    assertThat(run()).isEqualTo(1);
+    assertThat(out).contains("NOT EXAMINED: the server s3\n  - unknown method");
+  }
+
+  @Test
+  void saysWhatToDoIfTheAgentIsNotReachable() {
+    var agent = new FakeAgent();
+    CliRunner shell = CliRunner.of(agent);
+    agent.close();
+    assertThat(shell.run("doctor")).isEqualTo(1);
+    assertThat(shell.out()).contains("connection refused", "systemctl status consul");
+  }
+
+  @Test
+  void namesATokenThatNoServerConfirmed() {
+    own.put("DNSToken", "unconfirmed");
+    assertThat(run()).isEqualTo(1);
+    assertThat(out).contains("NOT EXAMINED: dns-token of c");
+  }
+
+  @Test
+  void recognizesAnotherProgram() {
+    refused.put("agent/vitals", 404);
+    assertThat(run()).isEqualTo(1);
+    assertThat(out).contains("an agent of consul-kv");
+  }
+
+  @Test
+  void staysShortWithFiveThousandFailedMembers() {
+    for (int i = 0; i < 5000; i++) {
+      members.add(member("web\u001b" + i, 4));
+    }
+    assertThat(run()).isEqualTo(2);
+    assertThat(out).contains("- and 4990 more").doesNotContain("\u001b").hasSizeLessThan(1000);
+    assertThat(requests).hasSize(5);
+  }
+
+  @Test
+  void ignoresAcceptedRisks() {
+    backups(0, 0);
+    assertThat(run("-ignore=no-recent-snapshot")).isZero();
+    assertThat(run("-ignore=snapshots")).isEqualTo(1);
+    assertThat(out).contains("must be one of: no-servers, ");
+  }
+}

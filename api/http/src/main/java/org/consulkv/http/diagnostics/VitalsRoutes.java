@@ -1,0 +1,103 @@
+package org.consulkv.http.diagnostics;
+
+import org.consulkv.http.call.ApiCall;
+import org.consulkv.http.call.Guard;
+import org.consulkv.http.call.Route;
+import org.consulkv.http.call.Routes;
+import org.consulkv.node.vitals.Vitals;
+import org.consulkv.node.vitals.Vitals.ServerVitals;
+import org.consulkv.node.vitals.VitalsCalls.AgentVitals;
+import org.consulkv.node.vitals.VitalsCalls.Backups;
+import org.consulkv.node.vitals.VitalsCalls.Certificate;
+import org.consulkv.node.vitals.VitalsCalls.Disk;
+import org.consulkv.node.vitals.VitalsCalls.Link;
+import org.consulkv.node.vitals.VitalsCalls.Protection;
+import org.consulkv.node.vitals.VitalsCalls.Replica;
+import org.consulkv.server.json.FieldOption;
+import org.consulkv.server.json.JsonMapping;
+
+/// `GET /v1/agent/vitals` and `/v1/operator/vitals`, for `consul doctor`. The agent that receives a
+/// request answers it, so both work without a leader. Consul has neither.
+public record VitalsRoutes(Vitals vitals) {
+  private static final JsonMapping<Protection> PROTECTION =
+      JsonMapping.of(Protection.class)
+          .field("ACLPolicy")
+          .field("GossipEncrypted")
+          .field("CallsVerified")
+          .field("RemoteScripts");
+  private static final JsonMapping<Disk> DISK =
+      JsonMapping.of(Disk.class)
+          .field("Path")
+          .field("TotalBytes")
+          .field("FreeBytes")
+          .field("SyncMicros")
+          .field("Error");
+  private static final JsonMapping<Replica> REPLICA =
+      JsonMapping.of(Replica.class)
+          .field("Leader")
+          .field("Voter")
+          .field("Voters")
+          .field("BootstrapExpect")
+          .field("StoreBytes")
+          .field("CapacityBytes")
+          .field("Differing");
+  private static final JsonMapping<Backups> BACKUPS =
+      JsonMapping.of(Backups.class)
+          .field("IntervalMillis")
+          .field("LatestMillis")
+          .field("Error")
+          .field("ErrorMillis");
+  private static final JsonMapping<Certificate> CERTIFICATE =
+      JsonMapping.of(Certificate.class)
+          .field("Purpose")
+          .field("ExpiresMillis")
+          .field("Renewed")
+          .field("Error");
+  private static final JsonMapping<Link> LINK =
+      JsonMapping.of(Link.class)
+          .field("Node")
+          .field("Failed")
+          .field("ServerAddress")
+          .field("ServerError")
+          .field("GossipAddress")
+          .field("GossipError");
+  private static final JsonMapping<AgentVitals> AGENT =
+      JsonMapping.of(AgentVitals.class)
+          .field("Node")
+          .field("Server")
+          .field("TimeMillis")
+          .field("UptimeMillis")
+          .field("Members")
+          .field("Protection", PROTECTION)
+          .field("Disk", DISK)
+          .field("Replica", REPLICA)
+          .field("Backups", BACKUPS)
+          .field("Certificates", CERTIFICATE.list())
+          .field("Links", LINK.list())
+          .field("AgentToken")
+          .field("DNSToken");
+  private static final JsonMapping<ServerVitals> SERVER =
+      JsonMapping.of(ServerVitals.class)
+          .field("Node")
+          .field("Vitals", AGENT, FieldOption.NULLABLE)
+          .field("ClockOffsetMillis")
+          .field("Error");
+
+  public void addTo(Routes routes) {
+    routes.at("/v1/agent/vitals").on("GET", Guard.AGENT_READ, this::agent);
+    routes
+        .at("/v1/operator/vitals")
+        .on("GET", Guard.OPERATOR_READ, this::servers)
+        .answeredBy(Route.Scope.AGENT);
+  }
+
+  private void agent(ApiCall call) {
+    call.follow(vitals.ofAgent(), own -> call.json(json -> AGENT.write(json, own)));
+  }
+
+  private void servers(ApiCall call) {
+    call.follow(
+        vitals.ofServers(call.effectiveToken()),
+        servers -> call.json(json -> SERVER.list().write(json, servers)));
+  }
+}

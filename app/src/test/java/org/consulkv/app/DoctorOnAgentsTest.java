@@ -1,0 +1,99 @@
+package org.consulkv.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.util.List;
+import java.util.stream.Stream;
+import org.consulkv.node.acl.AgentTokens;
+import org.consulkv.testkit.machine.Await;
+import org.consulkv.testkit.tier.ProcessTier;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// `consul doctor` with real agents. `DoctorTest` has all findings.
+@Timeout(180)
+@ProcessTier
+class DoctorOnAgentsTest {
+  @TempDir Path folder;
+
+  /// Ignores the findings that depend on the machine of the test.
+  private static String doctor(TestAgent agent, String... flags) {
+    return agent.consul(
+        Stream.concat(
+                Stream.of("doctor", "-ignore=disk-slow", "-ignore=disk-full"), Stream.of(flags))
+            .toArray(String[]::new));
+  }
+
+  @Test
+  void followsAClusterFromItsStartToTheLossOfItsMajority() throws IOException {
+    try (var cluster = new TestCluster(folder)) {
+      TestAgent client =
+          cluster.start("c", TestCluster.CLIENT + " performance { rpc_hold_timeout = \"100ms\" }");
+      assertThat(doctor(client)).startsWith("2 CRITICAL").contains("[no-servers]");
+
+      TestAgent first = cluster.start("s1", TestCluster.SERVER);
+      Await.until(() -> doctor(client).contains("1 of 3 expected servers answered"));
+
+      List<TestAgent> others =
+          List.of(cluster.start("s2", TestCluster.SERVER), cluster.start("s3", TestCluster.SERVER));
+      Await.until(() -> doctor(client).endsWith("\n3 problems found. Examined: c, s1, s2, s3.\n"));
+      assertThat(doctor(client))
+          .contains("[no-access-control]", "[no-encryption]", "[no-recent-snapshot]");
+
+      assertThat(client.consul("snapshot", "save", folder.resolve("a.snap").toString()))
+          .startsWith("Saved");
+      Await.until(() ->
+          doctor(first, "-ignore=no-access-control", "-ignore=no-encryption")
+              .startsWith("No problems found."));
+
+      cluster.stop(others.get(0));
+      Await.until(() -> doctor(client).contains("healthy voters: 2 of 3"));
+
+      cluster.stop(others.get(1));
+      Await.until(() -> doctor(client).contains("1 of 3 voters answered"));
+      assertThat(doctor(first)).contains("s2 at 127.0.0.1:", "s3 at 127.0.0.1:");
+    }
+  }
+
+  @Test
+  void examinesTokensAndCertificates() throws IOException, GeneralSecurityException {
+    new TestCertificateAuthority(folder).certify("server", "server.dc1.consul");
+    try (var secured =
+        new SecuredServer(
+            false,
+            """
+            server = true bootstrap = true bind_addr = "127.0.0.1" data_dir = "%1$s/d"
+            encrypt = "pUqJrVyVRj5jsiYEkM/tFQYfWyJIv4s3XkvDwy7Cu5s=" performance { raft_multiplier = 1 }
+            ca_file = "%1$s/ca.pem" cert_file = "%1$s/server.pem" key_file = "%1$s/server-key.pem"
+            verify_incoming = true verify_outgoing = true verify_server_hostname = true
+            """
+                .formatted(folder))) {
+      TestAgent agent = secured.agent;
+      assertThat(doctor(agent))
+          .startsWith("1 NOT EXAMINED")
+          .contains("agent_prefix", "node_prefix", "operator = ");
+
+      String rules =
+          """
+          agent_prefix "" { policy = "read" } node_prefix "" { policy = "read" } operator = "read"\
+          """;
+      String token = "-token=" + secured.token(rules).secret();
+      agent.agent.tokens().set(AgentTokens.Kind.AGENT, "deleted");
+      assertThat(doctor(agent, token))
+          .contains("[dns-token]", "its token does not exist")
+          .contains("the certificate for calls between agents expires at", "ca.pem expires at")
+          .doesNotContain("NOT EXAMINED", "[no-access-control]", "[no-encryption]");
+
+      agent.agent.tokens().set(AgentTokens.Kind.AGENT, SecuredServer.MANAGEMENT);
+      agent
+          .agent
+          .tokens()
+          .set(AgentTokens.Kind.DNS, secured.token(SecuredServer.READ_ONLY).secret());
+      assertThat(doctor(agent, token)).doesNotContain("[dns-token]", "[agent-token]");
+    }
+  }
+}
