@@ -40,7 +40,7 @@ after_installation() {
   has_systemd || return 0
   systemctl daemon-reload
   if [ -e $stopped_for_upgrade ]; then
-    # A failure fails the installation, so that a rolling upgrade does not continue with the next server.
+    # A failure is reported, so that the operator does not continue with the next server.
     systemctl start consul.service || return
     rm $stopped_for_upgrade
   fi
