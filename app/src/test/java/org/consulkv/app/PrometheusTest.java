@@ -77,6 +77,7 @@ class PrometheusTest {
     start("s3", TestCluster.SERVER);
     TestAgent client =
         start("c1", TestCluster.CLIENT + " limits { rpc_rate = 5 rpc_max_burst = 5 }");
+    await("a leader", () -> server.get("/v1/status/leader"), leader -> leader.contains(":"));
     await("a write", () -> server.put("/v1/kv/a?token=root", "1"), "200 true"::equals);
     startPrometheus(server);
 
