@@ -23,6 +23,8 @@ class AgentCommandsTest {
           server = true ports { server = 8302 } | ports.serf_wan and ports.server cannot both use port 8302
           ports { server = 8302 serf_wan = 8500 } | ''
           ports { http = 8301 } bind_addr = "10.0.0.1" | ''
+          secure = true ports { http = 8501 } | ports.http and ports.https cannot both use port 8501
+          secure_join = "absent.json" acl { enabled = false } | -secure requires acl.enabled = true
           ports { http = -1 dns = -1 grpc = 8301 } | ''
           tls { https { tls_cipher_suites = "X" } } | tls_cipher_suites: unsupported cipher "X"; expected an IANA name such as TLS_AES_128_GCM_SHA256
           tls { internal_rpc { tls_cipher_suites = "X" } } | tls_cipher_suites: unsupported cipher "X"; expected an IANA name such as TLS_AES_128_GCM_SHA256

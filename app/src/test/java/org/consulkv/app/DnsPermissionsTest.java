@@ -2,17 +2,32 @@ package org.consulkv.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.consulkv.node.acl.AgentTokens;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.LoggerFactory;
+import org.xbill.DNS.DClass;
+import org.xbill.DNS.Message;
+import org.xbill.DNS.Name;
+import org.xbill.DNS.Rcode;
+import org.xbill.DNS.Record;
+import org.xbill.DNS.SimpleResolver;
+import org.xbill.DNS.Type;
 
 /// Every kind of DNS name with every kind of token, on a server and on a client agent.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -27,12 +42,19 @@ class DnsPermissionsTest {
           """
               .formatted(secured.agent.lanPort));
 
+  private final Logger logger = (Logger) LoggerFactory.getLogger("agent.dns");
+  private final ListAppender<ILoggingEvent> logged = new ListAppender<>();
+
   DnsPermissionsTest() throws IOException {
+    logged.list = new CopyOnWriteArrayList<>();
+    logged.start();
+    logger.addAppender(logged);
     Await.until(() -> client.get("/v1/kv/key?token=root").startsWith("200"));
   }
 
   @AfterAll
   void close() throws IOException {
+    logger.detachAppender(logged);
     client.close();
     secured.close();
   }
@@ -40,6 +62,38 @@ class DnsPermissionsTest {
   private static String ask(TestAgent agent, String secret, String name, String type) {
     agent.agent.tokens().set(AgentTokens.Kind.DNS, secret);
     return agent.dns(name, type).toString();
+  }
+
+  /// The response code and the options of the response to a question with EDNS.
+  private static String explanation(TestAgent agent, String secret, String name)
+      throws IOException {
+    agent.agent.tokens().set(AgentTokens.Kind.DNS, secret);
+    var resolver =
+        new SimpleResolver(new InetSocketAddress(InetAddress.getLoopbackAddress(), agent.dnsPort));
+    Message response =
+        resolver.send(Message.newQuery(Record.newRecord(Name.fromString(name), Type.A, DClass.IN)));
+    return Rcode.string(response.getRcode()) + " " + response.getOPT().getOptions();
+  }
+
+  @Test
+  void aResponseSaysWhatIsWrongWithTheToken() throws IOException {
+    for (TestAgent agent : List.of(secured.agent, client)) {
+      assertThat(explanation(agent, "", "web.service.consul."))
+          .contains("NXDOMAIN", "PROHIBITED", "may not read all nodes and services")
+          .isEqualTo(explanation(agent, "", "web.service.consul."))
+          .isEqualTo(explanation(agent, "", "x.service.consul."))
+          .isEqualTo(explanation(agent, "", "n.node.consul."))
+          .isEqualTo(explanation(agent, "", "q.query.consul."));
+      for (String name : List.of("web.service.consul.", "q.query.consul.")) {
+        assertThat(explanation(agent, "unknown", name))
+            .contains("SERVFAIL", "PROHIBITED", "is unknown or has expired");
+      }
+      assertThat(explanation(agent, SecuredServer.MANAGEMENT, "x.service.consul."))
+          .isEqualTo("NXDOMAIN []");
+    }
+    // Each of the two agents logs both problems.
+    Await.until(() ->
+        logged.list.stream().filter(event -> event.getMessage().contains("emptied")).count() >= 4);
   }
 
   @ParameterizedTest

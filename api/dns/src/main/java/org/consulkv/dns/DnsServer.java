@@ -75,7 +75,8 @@ public final class DnsServer implements AutoCloseable {
         new PreparedQueryExecutor(server.operations(), agent.config().node().name(), token),
         token,
         serial,
-        Optional.of(servers));
+        Optional.of(servers),
+        servers.warnings());
   }
 
   /// The addresses on which it listens.

@@ -9,6 +9,7 @@ import java.util.Optional;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.config.ConfigInput;
 import org.consulkv.config.ConfigLoader;
+import org.consulkv.dns.forward.TokenWarnings;
 import org.consulkv.dns.listener.AnswerSource;
 import org.consulkv.dns.lookup.Answer;
 import org.consulkv.dns.lookup.Lookup;
@@ -93,7 +94,13 @@ public final class TestCatalog {
 
   public AnswerSource.Local source() {
     return new AnswerSource.Local(
-        this::config, server, queries, () -> "", () -> SERIAL, Optional.empty());
+        this::config,
+        server,
+        queries,
+        () -> "",
+        () -> SERIAL,
+        Optional.empty(),
+        new TokenWarnings(() -> 0));
   }
 
   public List<Health> health(String service) {

@@ -33,6 +33,12 @@ import org.consulkv.server.Server;
 ///
 /// Threading: one thread at a time.
 public final class SecureMode {
+  private static final String DNS_INSTRUCTIONS =
+      """
+          DNS needs a token in acl.tokens.dns. To create one:
+              consul acl token create -templated-policy=builtin/dns
+      """;
+
   private final ConfigInput input;
   private final CompletableFuture<Void> tokensCreated = new CompletableFuture<>();
   private boolean runsUnprotected;
@@ -201,7 +207,10 @@ public final class SecureMode {
     String summary =
         "==> Access control, TLS and gossip encryption are enabled. The secrets are in "
             + files.directory()
-            + "\n";
+            + "\n"
+            + (config.acl().tokens().dns().isEmpty() && !config.addresses().dns().isEmpty()
+                ? DNS_INSTRUCTIONS
+                : "");
     if (!config.role().server()) {
       return summary;
     }

@@ -4,17 +4,24 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Predicate;
 import org.consulkv.config.GossipConfig;
 import org.consulkv.gossip.serf.Keyring;
 import org.consulkv.node.lifecycle.AgentException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 class KeyringFileTest {
   private static final String ONE = "pUqJrVyVRj5jsiYEkM/tFQYfWyJIv4s3XkvDwy7Cu5s=";
@@ -36,6 +43,29 @@ class KeyringFileTest {
     file(true).load(ONE);
     assertThat(file(true).load(OTHER)).isEqualTo(Keyring.of(ONE));
     assertThat(file(true).load("")).isEqualTo(Keyring.of(ONE));
+  }
+
+  @Test
+  void warnsOnlyAboutAConfiguredKeyThatIsNotStored() {
+    file(true).load(ONE);
+    var logger = (Logger) LoggerFactory.getLogger("agent");
+    var logged = new ListAppender<ILoggingEvent>();
+    logged.list = new CopyOnWriteArrayList<>();
+    Predicate<ILoggingEvent> aboutThisFile =
+        event -> String.valueOf(event.getKeyValuePairs()).contains(folder.toString());
+    Level level = logger.getLevel();
+    logger.setLevel(Level.WARN);
+    logged.start();
+    logger.addAppender(logged);
+    try {
+      file(true).load(ONE);
+      assertThat(logged.list).noneMatch(aboutThisFile);
+      file(true).load(OTHER);
+      assertThat(logged.list).anyMatch(aboutThisFile);
+    } finally {
+      logger.detachAppender(logged);
+      logger.setLevel(level);
+    }
   }
 
   @Test

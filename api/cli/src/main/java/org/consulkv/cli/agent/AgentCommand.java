@@ -57,7 +57,7 @@ public final class AgentCommand extends Command {
         '{{ GetInterfaceIP "eth0" }}'.
         """,
         "consul agent -dev",
-        "consul agent -server -secure -data-dir=/var/lib/consul",
+        "consul agent -server -secure -data-dir=/opt/consul",
         "consul agent -config-dir=/etc/consul.d -retry-join=10.0.0.1");
   }
 

@@ -57,7 +57,7 @@ public final class RaftRecover extends Command {
         applies at its next start. Without -peer, the list has only this server.
         Otherwise give every survivor the same list, which must include itself.
         """,
-        "consul operator raft recover -data-dir=/var/lib/consul -address=10.0.0.1:8300 -write");
+        "consul operator raft recover -data-dir=/opt/consul -address=10.0.0.1:8300 -write");
   }
 
   @Override

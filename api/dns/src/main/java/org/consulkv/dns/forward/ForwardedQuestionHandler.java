@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -161,7 +160,7 @@ public final class ForwardedQuestionHandler {
                 .value()
                 .map(answer ->
                     new ResponseBuilder(asked.config(), recursion).answer(query, record, answer));
-    Bytes message =
+    DnsMessage message =
         lookup.isAboutService(question)
             ? responses.answer(
                 asked,
@@ -170,9 +169,9 @@ public final class ForwardedQuestionHandler {
                 () -> response.get().orElseThrow())
             : response
                 .get()
-                .map(built -> built.written(asked.message(), ThreadLocalRandom.current()))
-                .orElse(Bytes.EMPTY);
-    return DnsCalls.ASK.encodeResponse(new DnsMessage(message));
+                .map(built -> ServiceResponses.written(built, asked))
+                .orElseGet(() -> new DnsMessage(Bytes.EMPTY, false));
+    return DnsCalls.ASK.encodeResponse(message);
   }
 
   private static InetAddress sender(ForwardedQuestion asked) {

@@ -7,10 +7,13 @@ import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.function.Supplier;
 import org.consulkv.config.AgentConfig;
+import org.consulkv.dns.forward.DnsCalls.DnsMessage;
 import org.consulkv.dns.forward.DnsCalls.ServiceWatch;
 import org.consulkv.dns.forward.DnsCalls.WatchedAnswer;
+import org.consulkv.dns.message.TokenProblem;
 import org.consulkv.node.cache.AgentCache;
 import org.consulkv.node.cache.CacheKey;
 import org.consulkv.node.cache.CacheLimits;
@@ -20,6 +23,7 @@ import org.consulkv.node.router.RoutedCall;
 import org.consulkv.node.router.Router;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.HeapShare;
+import org.consulkv.server.acl.AclResolver;
 
 /// Forwards questions to servers that can answer them.
 ///
@@ -35,11 +39,13 @@ public final class RemoteServers {
   private final Supplier<AgentConfig> config;
   private final AgentCache<Bytes> cache;
   private final Supplier<String> token;
+  private final TokenWarnings warnings;
 
   /// @param token returns the secret of the agent's token for DNS
   public RemoteServers(Router router, Supplier<AgentConfig> config, Supplier<String> token) {
     this.router = router;
     this.token = token;
+    warnings = new TokenWarnings(router::nanos);
     this.config = config;
     cache =
         router.cache(
@@ -60,10 +66,34 @@ public final class RemoteServers {
       Optional<String> datacenter, byte[] message, boolean tcp, InetAddress sender) {
     CompletableFuture<Bytes> response =
         ask(datacenter, question(message, tcp, sender, datacenter.isEmpty()));
-    CompletableFuture<Bytes> decoded =
-        response.thenApply(found -> ASK.decodeResponse(found).message());
-    var _ = decoded.whenComplete((_, _) -> response.cancel(false));
+    CompletableFuture<Bytes> decoded = response.thenApply(this::received);
+    var _ =
+        decoded.whenComplete((_, _) -> {
+          response.cancel(false);
+          if (refusedToken(response)) {
+            warnings.report(TokenProblem.UNKNOWN);
+          }
+        });
     return decoded;
+  }
+
+  private Bytes received(Bytes encoded) {
+    DnsMessage response = ASK.decodeResponse(encoded);
+    if (response.restricted()) {
+      warnings.report(TokenProblem.RESTRICTED);
+    }
+    return response.message();
+  }
+
+  /// Whether a question has failed because the server does not know the agent's token.
+  public static boolean refusedToken(CompletableFuture<Bytes> response) {
+    return response.state() == Future.State.FAILED
+        && String.valueOf(response.exceptionNow().getMessage()).endsWith(AclResolver.NOT_FOUND);
+  }
+
+  /// The warnings about this agent's token, which answers from its own state share.
+  public TokenWarnings warnings() {
+    return warnings;
   }
 
   private ForwardedQuestion question(

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.consulkv.dns.forward.DnsCalls.DnsMessage;
 import org.consulkv.dns.limit.DnsLimits;
 import org.consulkv.dns.message.DnsResponse;
 import org.consulkv.ports.Bytes;
@@ -41,7 +42,7 @@ final class ServiceResponses {
   /// Returns the message for the client.
   ///
   /// @param lastChange of the catalog, from before `build` runs
-  Bytes answer(
+  DnsMessage answer(
       ForwardedQuestion asked,
       Caller caller,
       Indexed<Long> lastChange,
@@ -55,8 +56,13 @@ final class ServiceResponses {
       put(key, entry);
     }
     synchronized (entry.response()) {
-      return entry.response().written(asked.message(), ThreadLocalRandom.current());
+      return written(entry.response(), asked);
     }
+  }
+
+  static DnsMessage written(DnsResponse response, ForwardedQuestion asked) {
+    return new DnsMessage(
+        response.written(asked.message(), ThreadLocalRandom.current()), response.restricted());
   }
 
   private boolean mayOutlast(Entry entry, Indexed<Long> change, ForwardedQuestion asked) {

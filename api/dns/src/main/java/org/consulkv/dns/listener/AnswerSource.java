@@ -8,6 +8,7 @@ import org.consulkv.config.AgentConfig;
 import org.consulkv.config.DnsConfig;
 import org.consulkv.dns.forward.RemoteServers;
 import org.consulkv.dns.forward.StalenessPolicy;
+import org.consulkv.dns.forward.TokenWarnings;
 import org.consulkv.dns.lookup.QueryExecutor;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.server.Server;
@@ -28,7 +29,8 @@ public sealed interface AnswerSource {
       QueryExecutor queries,
       Supplier<String> token,
       LongSupplier serial,
-      Optional<RemoteServers> servers)
+      Optional<RemoteServers> servers,
+      TokenWarnings warnings)
       implements AnswerSource {
     /// The caller while the agent's token for DNS does not exist.
     static final Caller UNKNOWN_TOKEN = Caller.unauthenticated(AuditTrail.NONE);

@@ -18,6 +18,7 @@ import org.consulkv.dns.lookup.Zone;
 import org.consulkv.dns.message.DnsQuery;
 import org.consulkv.dns.message.DnsResponse;
 import org.consulkv.dns.message.ResponseBuilder;
+import org.consulkv.dns.message.TokenProblem;
 import org.consulkv.dns.recursion.Recursor;
 import org.consulkv.rpc.SocketTransport;
 import org.consulkv.server.access.Caller;
@@ -95,6 +96,7 @@ final class LocalQuestionHandler implements QuestionHandler {
     cache.setVersion(zone, caller, lastChange(caller));
     DnsResponse cached = cache.find(message, tcp);
     if (cached != null) {
+      warnIfRestricted(cached);
       responder.reply(cached, message.getUnsignedShort(message.readerIndex()));
       return;
     }
@@ -207,7 +209,8 @@ final class LocalQuestionHandler implements QuestionHandler {
     Caller caller = asked.caller();
     cache.setVersion(zone, caller, asked.lastChange());
     if (caller == AnswerSource.Local.UNKNOWN_TOKEN && zone.contains(question.name())) {
-      responder.reply(responses().refusal(asked.query(), Rcode.SERVFAIL), asked.message());
+      source.warnings().report(TokenProblem.UNKNOWN);
+      responder.reply(responses().unknownToken(asked.query()), asked.message());
       return;
     }
     Optional<Answer> found;
@@ -289,7 +292,14 @@ final class LocalQuestionHandler implements QuestionHandler {
     if (answer.order() != Answer.Order.NEAREST) {
       cache.put(message, query.tcp(), response);
     }
+    warnIfRestricted(response);
     responder.reply(response, message);
+  }
+
+  private void warnIfRestricted(DnsResponse response) {
+    if (response.restricted()) {
+      source.warnings().report(TokenProblem.RESTRICTED);
+    }
   }
 
   private ResponseBuilder responses() {

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 import org.consulkv.config.AgentConfig;
+import org.consulkv.dns.forward.RemoteServers;
 import org.consulkv.dns.listener.QuestionHandler.Responder;
 import org.consulkv.dns.lookup.Lookup;
 import org.consulkv.dns.lookup.QueryExecutor;
@@ -157,7 +158,9 @@ final class RemoteQuestionHandler implements QuestionHandler {
                     .servers()
                     .ask(Optional.empty(), asked.message(), asked.query().tcp(), asked.sender()),
             answer -> {
-              if (answer.isCompletedExceptionally()) {
+              if (RemoteServers.refusedToken(answer)) {
+                asked.reply(responses().unknownToken(asked.query()));
+              } else if (answer.isCompletedExceptionally()) {
                 fail(asked);
               } else if (!answer.join().isEmpty()) {
                 relay(answer.join(), asked);

@@ -18,13 +18,15 @@ import org.xbill.DNS.Type;
 /// @param most maximum number of choices for a client; 0 for no limit
 /// @param authority the records of the authority section
 /// @param extras additional records that do not belong to a choice, and may be omitted
+/// @param restricted whether it is empty, and the caller may not read everything of its kind
 public record Answer(
     int rcode,
     List<RecordGroup> choices,
     Order order,
     int most,
     List<Record> authority,
-    List<Record> extras) {
+    List<Record> extras,
+    boolean restricted) {
 
   /// The order of the choices.
   public enum Order {
@@ -87,6 +89,21 @@ public record Answer(
     choices = List.copyOf(choices);
     authority = List.copyOf(authority);
     extras = List.copyOf(extras);
+  }
+
+  /// An answer that is not restricted.
+  public Answer(
+      int rcode,
+      List<RecordGroup> choices,
+      Order order,
+      int most,
+      List<Record> authority,
+      List<Record> extras) {
+    this(rcode, choices, order, most, authority, extras, false);
+  }
+
+  Answer asRestricted() {
+    return new Answer(rcode, choices, order, most, authority, extras, true);
   }
 
   /// An answer without records.

@@ -64,11 +64,29 @@ public final class Lookup {
   /// Returns the answer; empty if the name is not in the agent's domains.
   public Optional<Answer> answer(CatalogReader catalogReader, Question question) {
     if (zone.contains(question.name())) {
-      return Optional.of(answer(catalogReader, question, FOLLOWED_ALIASES));
+      Answer answer = answer(catalogReader, question, FOLLOWED_ALIASES);
+      boolean foundNothing =
+          answer.rcode() == Rcode.NXDOMAIN
+              || (question.type() == Type.NS && answer.choices().isEmpty());
+      return Optional.of(
+          foundNothing && !seesAll(catalogReader, question) ? answer.asRestricted() : answer);
     }
     return Zone.isReverse(question.name())
         ? new ReverseAnswers(zone).answer(catalogReader, question.name())
         : Optional.empty();
+  }
+
+  /// Whether the caller may read everything that questions of this kind can find.
+  private boolean seesAll(CatalogReader catalogReader, Question question) {
+    if (question.type() == Type.NS) {
+      return catalogReader.seesAllInstances();
+    }
+    return otherDatacenter(question).isPresent()
+        || switch (ParsedName.of(zone.labels(question.name()), question.type())) {
+          case Apex _, Unknown _, OfAddress _ -> true;
+          case OfNode _ -> catalogReader.seesAllNodes();
+          case OfService _, OfConnect _, OfIngress _, OfQuery _ -> catalogReader.seesAllInstances();
+        };
   }
 
   /// Whether the question is about a service of this datacenter.

@@ -26,6 +26,7 @@ public final class DnsResponse {
   private final Limits limits;
   private final EncodedRecord[] authority;
   private final EncodedRecord[] extras;
+  private final boolean restricted;
   private final int room;
   private final int bytes;
 
@@ -47,7 +48,8 @@ public final class DnsResponse {
       boolean shuffled,
       Limits limits,
       EncodedRecord[] authority,
-      EncodedRecord[] extras) {}
+      EncodedRecord[] extras,
+      boolean restricted) {}
 
   DnsResponse(Content content) {
 
@@ -59,6 +61,7 @@ public final class DnsResponse {
     limits = content.limits();
     authority = content.authority();
     extras = content.extras();
+    restricted = content.restricted();
     int fixed = HEADER + question.length + opt.length + EncodedRecord.size(authority, true);
     room = limits.bytes() - fixed;
     int all = fixed + EncodedRecord.size(extras, true);
@@ -102,7 +105,13 @@ public final class DnsResponse {
                 sent.bytes(),
                 sent.cutFlag()),
             EncodedRecord.of(parts.authority()),
-            EncodedRecord.of(parts.extras())));
+            EncodedRecord.of(parts.extras()),
+            false)); // Agents cache responses only without access control.
+  }
+
+  /// Whether it reports [TokenProblem#RESTRICTED], or would if the client supported EDNS.
+  public boolean restricted() {
+    return restricted;
   }
 
   /// The length with all records, which is also about the memory that it uses.

@@ -8,6 +8,7 @@ import org.xbill.DNS.ClientSubnetOption;
 import org.xbill.DNS.DNSOutput;
 import org.xbill.DNS.Flags;
 import org.xbill.DNS.Name;
+import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Record;
 import org.xbill.DNS.Type;
 
@@ -45,28 +46,42 @@ public record ResponseBuilder(DnsConfig config, boolean recursion) {
         new DnsResponse.Content(
             flags(query, answer.rcode()) | DnsQuery.bit(Flags.AA),
             bytes(question),
-            opt(query, answer.order() == Order.NEAREST),
+            opt(
+                query,
+                answer.order() == Order.NEAREST,
+                answer.restricted() ? TokenProblem.RESTRICTED.option() : NOTHING),
             choices,
             answer.order() == Order.ANY,
             new DnsResponse.Limits(
                 offered, Math.min(offered, mostAnswers(query)), query.mostBytes(), cutFlag()),
             EncodedRecord.all(answer.authority(), name),
-            EncodedRecord.all(answer.extras(), name)));
+            EncodedRecord.all(answer.extras(), name),
+            answer.restricted()));
   }
 
   /// A response that has only an error code.
   public DnsResponse refusal(DnsQuery query, int rcode) {
+    return refusal(query, rcode, NOTHING);
+  }
+
+  /// The response while the agent's token for DNS does not exist.
+  public DnsResponse unknownToken(DnsQuery query) {
+    return refusal(query, Rcode.SERVFAIL, opt(query, false, TokenProblem.UNKNOWN.option()));
+  }
+
+  private DnsResponse refusal(DnsQuery query, int rcode, byte[] opt) {
     Record question = query.question();
     return new DnsResponse(
         new DnsResponse.Content(
             flags(query, rcode),
             question == null ? NOTHING : bytes(question),
-            NOTHING,
+            opt,
             new EncodedRecordGroup[0],
             false,
             new DnsResponse.Limits(0, 0, query.mostBytes(), 0),
             new EncodedRecord[0],
-            new EncodedRecord[0]));
+            new EncodedRecord[0],
+            false));
   }
 
   /// The response when recursion failed. Like Consul's, it announces recursion even if there are no
@@ -105,7 +120,8 @@ public record ResponseBuilder(DnsConfig config, boolean recursion) {
   /// The OPT record for a client that supports EDNS: the accepted length, and its subnet.
   ///
   /// @param local whether the answer is valid for this client only
-  private static byte[] opt(DnsQuery query, boolean local) {
+  /// @param error the option with an Extended DNS Error, or nothing
+  private static byte[] opt(DnsQuery query, boolean local, byte[] error) {
     if (!query.hasEdns()) {
       return NOTHING;
     }
@@ -115,8 +131,9 @@ public record ResponseBuilder(DnsConfig config, boolean recursion) {
     out.writeU16(Type.OPT);
     out.writeU16(query.ednsBytes());
     out.writeU32(0);
-    out.writeU16(subnet.length);
+    out.writeU16(subnet.length + error.length);
     out.writeByteArray(subnet);
+    out.writeByteArray(error);
     return out.toByteArray();
   }
 

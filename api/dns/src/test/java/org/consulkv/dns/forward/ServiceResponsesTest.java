@@ -126,18 +126,20 @@ class ServiceResponsesTest {
             dns);
     var change = catalog.server().operations().read(Caller.SYSTEM, new CatalogLookup.LastChange());
     Bytes response =
-        responses.answer(
-            asked,
-            caller,
-            new Indexed<>(change.index(), change.value() + restores),
-            () -> {
-              built++;
-              return new ResponseBuilder(dns, false)
-                  .answer(
-                      query,
-                      Objects.requireNonNull(query.question()),
-                      catalog.look(name, Type.A).orElseThrow());
-            });
+        responses
+            .answer(
+                asked,
+                caller,
+                new Indexed<>(change.index(), change.value() + restores),
+                () -> {
+                  built++;
+                  return new ResponseBuilder(dns, false)
+                      .answer(
+                          query,
+                          Objects.requireNonNull(query.question()),
+                          catalog.look(name, Type.A).orElseThrow());
+                })
+            .message();
     return new Message(response.shared());
   }
 }

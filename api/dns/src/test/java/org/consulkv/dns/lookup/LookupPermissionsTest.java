@@ -2,8 +2,11 @@ package org.consulkv.dns.lookup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import org.consulkv.dns.TestCatalog;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.xbill.DNS.Type;
 
 /// Entries that the agent's token may not read do not exist in DNS.
@@ -28,6 +31,32 @@ class LookupPermissionsTest {
     assertThat(ask("web.service.consul", Type.SRV)).contains("NXDOMAIN");
     assertThat(catalog.ask("consul", Type.NS)).isEmpty();
     assertThat(catalog.look("1.0.0.10.in-addr.arpa", Type.PTR)).isEmpty();
+  }
+
+  private boolean isRestricted(String name, int type) {
+    return catalog.look(name, type).orElseThrow().restricted();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"node", "service", "connect", "ingress", "query"})
+  void marksAnEmptyAnswerAsRestrictedWhetherOrNotTheNameExists(String kind) {
+    assertThat(isRestricted("absent." + kind + ".consul", Type.A)).isFalse();
+    catalog.askingWith("service \"absent\" { policy = \"read\" }");
+    for (String name : List.of("n1", "web", "absent")) {
+      assertThat(isRestricted(name + "." + kind + ".consul", Type.A)).isTrue();
+    }
+  }
+
+  @Test
+  void marksNoAnswerThatAnotherTokenWouldNotChange() {
+    catalog.askingWith(
+        "node_prefix \"\" { policy = \"read\" } service \"web\" { policy = \"read\" }");
+    assertThat(isRestricted("consul", Type.NS)).isTrue();
+    assertThat(isRestricted("web.service.consul", Type.A)).isFalse();
+    assertThat(isRestricted("web.service.consul", Type.AAAA)).isFalse();
+    assertThat(isRestricted("absent.node.consul", Type.A)).isFalse();
+    assertThat(isRestricted("web.service.nowhere.consul", Type.A)).isFalse();
+    assertThat(isRestricted("web.consul", Type.A)).isFalse();
   }
 
   @Test

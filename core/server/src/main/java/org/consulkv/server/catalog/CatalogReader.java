@@ -53,6 +53,16 @@ public final class CatalogReader {
     return ++rows <= MAX_ROWS_FOR_ALIASES;
   }
 
+  /// Whether the caller sees all nodes, whichever exist.
+  public boolean seesAllNodes() {
+    return caller.allows(Resource.NODE, Access.READ);
+  }
+
+  /// Whether the caller sees all instances of all services, whichever exist.
+  public boolean seesAllInstances() {
+    return readsAll(caller);
+  }
+
   /// The node with this name or id.
   public Optional<Node> node(String name) {
     Optional<Node> node = snapshot.first(CatalogTables.NODE_NAME, name, watches);
