@@ -32,9 +32,10 @@ import org.consulkv.server.filter.Selectors;
 import org.consulkv.server.json.Json;
 import org.consulkv.server.json.JsonObject;
 import org.consulkv.server.json.JsonReader;
+import org.consulkv.server.operator.Readiness;
 
 /// The endpoints of `/v1/agent` that concern the agent itself: `self`, `members`, `metrics`,
-/// `host`, `version`, `reload`, `leave` and `token`; and the members for the web interface.
+/// `host`, `version`, `ready`, `reload`, `leave` and `token`; and the members for the web interface.
 public final class AgentRoutes {
   private static final String PROMETHEUS = "text/plain; version=0.0.4; charset=utf-8";
 
@@ -60,6 +61,7 @@ public final class AgentRoutes {
     routes.at("/v1/agent/metrics").on("GET", Guard.AGENT_READ, this::metrics);
     routes.at("/v1/agent/host").on("GET", Guard.OPERATOR_READ, this::host);
     routes.at("/v1/agent/version").on("GET", Guard.NONE, this::version);
+    routes.at("/v1/agent/ready").on("GET", Guard.NONE, this::ready);
     routes.at("/v1/agent/reload").on("PUT", Guard.AGENT_WRITE, this::reload);
     routes.at("/v1/agent/leave").on("PUT", Guard.AGENT_WRITE, this::leave);
     routes.at("/v1/agent/token/").on("PUT", Guard.AGENT_WRITE, this::setToken);
@@ -139,6 +141,20 @@ public final class AgentRoutes {
       json.writeStringField("FIPS", "");
       json.writeEndObject();
     });
+  }
+
+  /// Answers the readiness probe of a server. Consul has no such endpoint.
+  private void ready(ApiCall call) {
+    if (agent.server().isEmpty()) {
+      throw ApiCall.badRequest("this is a client agent; probe /v1/status/leader instead");
+    }
+    call.run(
+        new Readiness.Probe(),
+        readiness ->
+            call.send(
+                call.reply(readiness == Readiness.READY ? 200 : 503)
+                    .header(Response.CONTENT_TYPE, Response.PLAIN_TEXT)
+                    .body(readiness.description().getBytes(UTF_8))));
   }
 
   private void reload(ApiCall call) {

@@ -178,6 +178,17 @@ public final class RaftOperations {
         .orElse("");
   }
 
+  /// As [Readiness#of], for this server.
+  CompletableFuture<Readiness> readiness(Supplier<CompletableFuture<Void>> barrier) {
+    LogStatus status = log.get();
+    boolean readReplica =
+        Optional.ofNullable(known().get(status.id()))
+            .flatMap(ClusterMember::server)
+            .filter(server -> !server.voter())
+            .isPresent();
+    return Readiness.of(status, readReplica, barrier);
+  }
+
   /// Removes a server from the Raft group.
   ///
   /// @param key `id` or `address`
