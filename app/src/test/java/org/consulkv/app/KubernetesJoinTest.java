@@ -2,14 +2,11 @@ package org.consulkv.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.consulkv.app.KubernetesControlPlane.CA;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -17,8 +14,6 @@ import org.consulkv.config.Discovery;
 import org.consulkv.node.discovery.AddressDiscovery;
 import org.consulkv.ports.SystemClock;
 import org.consulkv.testkit.machine.Await;
-import org.consulkv.testkit.machine.FreePort;
-import org.consulkv.testkit.machine.Programs;
 import org.consulkv.testkit.tier.ProgramTier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -33,40 +28,19 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(180)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class KubernetesJoinTest {
-  private static final String CA = "certificate-authority: ca.pem";
   private static final String TOKEN = "token: reader-token";
 
   @TempDir static Path folder;
-  private final List<Process> processes = new ArrayList<>();
-  private final int port = FreePort.next();
+  private KubernetesControlPlane kubernetes;
 
   @BeforeAll
   void startKubernetes() throws Exception {
-    TestCertificateAuthority authority = new TestCertificateAuthority(folder);
-    authority.certify("api", "kubernetes.test");
-    authority.certify("reader", "reader.test");
-    Files.writeString(
-        folder.resolve("tokens"), "admin-token,admin,1,system:masters\nreader-token,reader,2\n");
-    String etcd = "http://127.0.0.1:" + FreePort.next();
-    start(
-        "etcd --listen-client-urls=%1$s --advertise-client-urls=%1$s --listen-peer-urls=http://127.0.0.1:%2$d"
-            .formatted(etcd, FreePort.next()));
-    start(
-        """
-        kube-apiserver --etcd-servers=%s --secure-port=%d --bind-address=127.0.0.1
-        --advertise-address=192.0.2.1 --endpoint-reconciler-type=none --service-cluster-ip-range=10.96.0.0/24
-        --tls-cert-file=api.pem --tls-private-key-file=api-key.pem --client-ca-file=ca.pem
-        --token-auth-file=tokens --authorization-mode=RBAC --disable-admission-plugins=ServiceAccount
-        --service-account-issuer=test --service-account-key-file=api.pem
-        --service-account-signing-key-file=api-key.pem\
-        """
-            .formatted(etcd, port));
-    Await.until(
-        Duration.ofMinutes(2),
-        () -> kubectl("get --raw /readyz").equals("ok"),
-        () -> kubectl("get --raw /readyz"));
-    assertThat(kubectl("create role pods --verb=list --resource=pods")).endsWith("created");
-    assertThat(kubectl("create rolebinding pods --role=pods --user=reader")).endsWith("created");
+    kubernetes = new KubernetesControlPlane(folder);
+    kubernetes.startApiServer();
+    assertThat(kubernetes.kubectl("create role pods --verb=list --resource=pods"))
+        .endsWith("created");
+    assertThat(kubernetes.kubectl("create rolebinding pods --role=pods --user=reader"))
+        .endsWith("created");
     pod("plain", "app=consul", "", "10.0.0.1", "Running", "True");
     pod("number", "app=consul", "8400", "fd00::2", "Running", "True");
     pod("named", "app=consul", "serf", "10.0.0.3", "Running", "True");
@@ -76,10 +50,8 @@ class KubernetesJoinTest {
   }
 
   @AfterAll
-  void stop() throws InterruptedException {
-    for (Process process : processes.reversed()) {
-      process.destroyForcibly().waitFor();
-    }
+  void stop() {
+    kubernetes.close();
   }
 
   @Test
@@ -119,7 +91,8 @@ class KubernetesJoinTest {
 
   @Test
   void anAgentJoinsAPodThatAppearsLater() throws IOException {
-    String entry = "provider=k8s label_selector=app=server kubeconfig=" + kubeconfig(CA, TOKEN);
+    String entry =
+        "provider=k8s label_selector=app=server kubeconfig=" + kubernetes.kubeconfig(CA, TOKEN);
     try (TestAgent server = new TestAgent("");
         TestAgent client =
             new TestAgent(
@@ -130,25 +103,10 @@ class KubernetesJoinTest {
   }
 
   private List<String> addresses(String cluster, String user, String settings) {
-    String entry = "provider=k8s kubeconfig=" + kubeconfig(cluster, user) + " " + settings;
+    String entry =
+        "provider=k8s kubeconfig=" + kubernetes.kubeconfig(cluster, user) + " " + settings;
     return new AddressDiscovery(Map.of(), new SystemClock())
         .addresses(Discovery.parse(entry).orElseThrow());
-  }
-
-  private Path kubeconfig(String cluster, String user) {
-    try {
-      return Files.writeString(
-          Files.createTempFile(folder, "kubeconfig", ""),
-          """
-          current-context: test
-          contexts: [{name: test, context: {cluster: test, user: test}}]
-          clusters: [{name: test, cluster: {server: "https://127.0.0.1:%d", %s}}]
-          users: [{name: test, user: {%s}}]
-          """
-              .formatted(port, cluster, user));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 
   private void pod(
@@ -158,7 +116,7 @@ class KubernetesJoinTest {
     String spec =
         "{'spec':{'containers':[{'name':'c','image':'c','ports':[{'name':'serf','containerPort':8311,'hostPort':9311}]}]}}";
     assertThat(
-            kubectl(
+            kubernetes.kubectl(
                 "run "
                     + name
                     + " --image=c --labels="
@@ -170,29 +128,9 @@ class KubernetesJoinTest {
     String status =
         "{'status':{'phase':'%s','podIP':'%s','hostIP':'192.0.2.7','conditions':[{'type':'Ready','status':'%s'}]}}"
             .formatted(phase, ip, ready);
-    assertThat(kubectl("patch pod " + name + " --subresource=status --type=merge -p " + status))
+    assertThat(
+            kubernetes.kubectl(
+                "patch pod " + name + " --subresource=status --type=merge -p " + status))
         .endsWith("patched");
-  }
-
-  private String kubectl(String arguments) {
-    String options =
-        "kubectl --cache-dir=cache --kubeconfig=" + kubeconfig(CA, "token: admin-token");
-    try {
-      Process process = command(options + " " + arguments.replace('\'', '"')).start();
-      return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  private void start(String line) throws IOException {
-    processes.add(
-        command(line).redirectOutput(folder.resolve(processes.size() + ".log").toFile()).start());
-  }
-
-  private static ProcessBuilder command(String line) {
-    List<String> words = new ArrayList<>(List.of(line.split("\\s+", -1)));
-    words.set(0, Programs.executable(words.getFirst()));
-    return new ProcessBuilder(words).directory(folder.toFile()).redirectErrorStream(true);
   }
 }

@@ -157,11 +157,16 @@ final class TestAgent implements AutoCloseable {
   }
 
   /// The DNS records of a name, sorted, or the error message.
-  @SuppressWarnings({"BanJNDI", "JdkObsolete"}) // the platform's client of DNS; it asks our agent
   List<String> dns(String name, String type) {
+    return dns("127.0.0.1:" + dnsPort, name, type);
+  }
+
+  /// The same from the agent at another host and port.
+  @SuppressWarnings({"BanJNDI", "JdkObsolete"}) // the platform's client of DNS; it asks our agent
+  static List<String> dns(String agent, String name, String type) {
     Hashtable<String, String> settings = new Hashtable<>();
     settings.put(Context.INITIAL_CONTEXT_FACTORY, "com.sun.jndi.dns.DnsContextFactory");
-    settings.put(Context.PROVIDER_URL, "dns://127.0.0.1:" + dnsPort);
+    settings.put(Context.PROVIDER_URL, "dns://" + agent);
     try {
       Attribute records =
           new InitialDirContext(settings).getAttributes(name, new String[] {type}).get(type);

@@ -44,6 +44,11 @@ public interface Agent extends AutoCloseable {
   /// The tokens that this agent uses for its own calls.
   AgentTokens tokens();
 
+  /// Whether this server still lacks the tokens that `secure` creates in a new cluster.
+  default boolean awaitsInitialTokens() {
+    return false;
+  }
+
   /// Presents the latest certificate of `auto_encrypt`; empty if this agent requests none.
   default Optional<KeyManager> autoCertificate() {
     return Optional.empty();

@@ -334,6 +334,11 @@ public final class RunningAgent implements Agent {
   }
 
   @Override
+  public boolean awaitsInitialTokens() {
+    return !dependencies.tokensCreated().toCompletableFuture().isDone();
+  }
+
+  @Override
   public AgentTokens tokens() {
     return node.tokens();
   }

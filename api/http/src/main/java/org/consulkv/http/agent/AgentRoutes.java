@@ -35,7 +35,8 @@ import org.consulkv.server.json.JsonReader;
 import org.consulkv.server.operator.Readiness;
 
 /// The endpoints of `/v1/agent` that concern the agent itself: `self`, `members`, `metrics`,
-/// `host`, `version`, `ready`, `reload`, `leave` and `token`; and the members for the web interface.
+/// `host`, `version`, `ready`, `reload`, `leave` and `token`; and the members for the web
+/// interface.
 public final class AgentRoutes {
   private static final String PROMETHEUS = "text/plain; version=0.0.4; charset=utf-8";
 
@@ -149,7 +150,7 @@ public final class AgentRoutes {
       throw ApiCall.badRequest("this is a client agent; probe /v1/status/leader instead");
     }
     call.run(
-        new Readiness.Probe(),
+        new Readiness.Probe(agent.awaitsInitialTokens()),
         readiness ->
             call.send(
                 call.reply(readiness == Readiness.READY ? 200 : 503)

@@ -20,7 +20,8 @@ public enum Readiness {
   NOT_A_MEMBER("this server is not a member of the Raft group"),
   NO_VOTE("this server has no vote yet"),
   NO_LEADER("this server knows no leader"),
-  NOT_CURRENT("this server is behind the leader, or no majority confirms the leader");
+  NOT_CURRENT("this server is behind the leader, or no majority confirms the leader"),
+  NO_TOKENS("the tokens of the new cluster do not exist yet");
 
   private final String description;
 
@@ -33,7 +34,10 @@ public enum Readiness {
   }
 
   /// The readiness of this server. It is public, because probes have no token.
-  public record Probe() implements Action<Readiness> {
+  ///
+  /// @param awaitsTokens whether the agent still has to create or receive the cluster's first
+  ///   tokens
+  public record Probe(boolean awaitsTokens) implements Action<Readiness> {
     @Override
     public Permission permission(Context context) {
       return Permission.NONE;
@@ -44,7 +48,8 @@ public enum Readiness {
       ReadBarrier reads = context.component(ReadBarrier.class);
       return context
           .component(RaftOperations.class)
-          .readiness(() -> reads.barrier(Consistency.CONSISTENT));
+          .readiness(() -> reads.barrier(Consistency.CONSISTENT))
+          .thenApply(readiness -> readiness == READY && awaitsTokens ? NO_TOKENS : readiness);
     }
   }
 
