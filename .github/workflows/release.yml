@@ -100,7 +100,7 @@ jobs:
           version=${GITHUB_REF_NAME#v}
           buildah login --username "$IMAGE_USERNAME" --password-stdin "${IMAGE%%/*}" <<<"$IMAGE_PASSWORD"
           buildah manifest create images
-          for archive in target/release/*-image-*.tar.gz; do
+          for archive in target/release/*-image-*.tar.zst; do
             buildah manifest add images "docker-archive:$archive"
           done
           buildah manifest push --all --format v2s2 images "docker://$IMAGE:$version"

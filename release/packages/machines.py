@@ -1,16 +1,12 @@
 """Debian machines for tests: real systemd in namespaces, on a root file system from debootstrap, without Java."""
 
 import contextlib
-import fcntl
-import os
-import shutil
 import subprocess
 import tempfile
 import time
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
-SUITE = "bookworm"
 PACKAGES = ["systemd", "curl", "iproute2", "bind9-dnsutils", "rpm"]
 ENVIRONMENT = {"PATH": "/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "HOME": "/root", "DEBIAN_FRONTEND": "noninteractive"}
 TIMEOUT_SECONDS = 240
@@ -38,33 +34,9 @@ def wait_for(what, condition):
     raise AssertionError(f"timed out after {TIMEOUT_SECONDS} s waiting for {what}\n{failure}")
 
 
-def debian_mirror():
-    """Returns the address from which apt gets Debian on this machine."""
-    def listed():
-        targets = host("apt-get", "indextargets", "--format", "$(REPO_URI)", "Label: Debian", "Identifier: Packages")
-        return targets.split()
-
-    if not listed():
-        host("apt-get", "-qq", "update")
-    assert listed(), "apt has no source for Debian"
-    return listed()[0]
-
-
 def base_system():
     """Returns the root file system, which is made once and never changed."""
-    cache = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "consul-kv"
-    cache.mkdir(parents=True, exist_ok=True)
-    base = cache / "-".join([SUITE, *PACKAGES])
-    with open(cache / "debootstrap.lock", "w") as lock:
-        fcntl.flock(lock, fcntl.LOCK_EX)
-        if not base.exists():
-            print(f"creating {base}", flush=True)
-            partial = cache / "debootstrap.partial"
-            shutil.rmtree(partial, ignore_errors=True)
-            host("unshare", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc", "debootstrap",
-                 "--variant=minbase", "--include=" + ",".join(PACKAGES), SUITE, partial, debian_mirror())
-            partial.rename(base)
-    return base
+    return Path(subprocess.check_output([HERE.parent / "debian-root", *PACKAGES], text=True).strip())
 
 
 class Machine:
