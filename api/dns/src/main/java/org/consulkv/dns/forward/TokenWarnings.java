@@ -33,7 +33,7 @@ public final class TokenWarnings {
   public void report(TokenProblem problem) {
     if (isDue(problem)) {
       LOG.atWarn()
-          .addKeyValue("reason", problem.text())
+          .addKeyValue("error", problem.text())
           .addKeyValue(
               "advice", "set acl.tokens.dns to a token with the templated policy builtin/dns")
           .log("access control may have emptied a DNS answer");
