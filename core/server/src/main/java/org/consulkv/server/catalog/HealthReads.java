@@ -117,7 +117,7 @@ public final class HealthReads {
       return new Indexed<>(found.index(), addresses.health(selected));
     }
 
-    /// Without it, a proxy could not tell a missing permission from a service without instances.
+    /// Without it, a missing permission would look to a proxy like a service without instances.
     @Override
     public Permission permission(Context context) {
       return target == Target.DIRECT

@@ -74,7 +74,7 @@ public final class RecordPrinter {
     }
   }
 
-  /// Consul's MessagePack does not tell text, binary data and times apart, so the name does.
+  /// Consul's MessagePack encodes text, binary data and times alike, so the name decides.
   private static void write(JsonGenerator json, boolean isKey, String name, @Nullable Object value)
       throws IOException {
     switch (value) {
