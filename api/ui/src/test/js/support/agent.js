@@ -3,7 +3,6 @@ import { spawn } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { once } from "node:events";
 import { request } from "node:http";
-import { createServer } from "node:net";
 import { setTimeout } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 
@@ -32,11 +31,12 @@ export async function listen(server) {
 
 export class Agent {
   #process;
+  #reservation;
 
   async start(flags = ["-dev", "-node=server-1"]) {
-    const probes = [createServer(), createServer(), createServer()];
-    const [http, server, lan] = await Promise.all(probes.map(listen));
-    await Promise.all(probes.map((probe) => once(probe.close(), "close")));
+    this.#reservation = spawn("python3", [`${REPOSITORY}tests/testkit/ports.py`]);
+    const http = Number(await once(this.#reservation.stdout, "data"));
+    const [server, lan] = [http + 1, http + 2];
     Object.assign(this, { url: `http://127.0.0.1:${http}`, lanAddress: `127.0.0.1:${lan}` });
     const config = `
       ports { http = ${http} server = ${server} serf_lan = ${lan} serf_wan = -1 dns = -1 grpc = -1 }
@@ -58,6 +58,7 @@ export class Agent {
 
   stop() {
     this.#process?.kill("SIGKILL");
+    this.#reservation?.kill();
   }
 
   /** Returns the body of the response; null for status 404. */

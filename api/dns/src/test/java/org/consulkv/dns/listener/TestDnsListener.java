@@ -14,6 +14,7 @@ import org.consulkv.dns.TestCatalog;
 import org.consulkv.ports.SystemClock;
 import org.consulkv.ports.SystemRandomSource;
 import org.consulkv.rpc.SocketTransport;
+import org.consulkv.testkit.machine.FreePort;
 import org.xbill.DNS.DClass;
 import org.xbill.DNS.Message;
 import org.xbill.DNS.Name;
@@ -37,7 +38,7 @@ final class TestDnsListener implements AutoCloseable {
       listener =
           DnsListener.start(
               source,
-              List.of(new ListenAddress.Tcp(address, 0)),
+              List.of(new ListenAddress.Tcp(address, FreePort.next())),
               new SystemRandomSource(),
               new SystemClock(),
               (_, _, _) -> {},
