@@ -42,9 +42,11 @@ import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.slf4j.LoggerFactory;
 
 @ProcessTier
+@Isolated
 class RunningAgentTest {
   private final SystemTimers timers = new SystemTimers();
   private volatile String logLevel = "info";

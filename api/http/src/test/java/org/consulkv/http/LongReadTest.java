@@ -20,8 +20,10 @@ import org.consulkv.testkit.machine.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /// Reads that visit too many rows for an event loop.
+@Isolated
 class LongReadTest {
   private static final int KEYS = 20_000;
 

@@ -15,8 +15,10 @@ import org.consulkv.testkit.machine.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /// Reads of 20 keys whose values have 500 kB each.
+@Isolated
 class StreamedResponseTest {
   private static final int KEYS = 20;
   private static final String VALUE = "0123456789".repeat(50_000);

@@ -11,10 +11,12 @@ import org.consulkv.ports.OutputBudget;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Transactions whose results are much longer than their requests.
+@Isolated
 class TxnOutputTest {
   private static final int READS = 8;
 

@@ -21,8 +21,10 @@ import org.consulkv.gossip.serf.Keyring;
 import org.consulkv.node.lifecycle.AgentException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.slf4j.LoggerFactory;
 
+@Isolated
 class KeyringFileTest {
   private static final String ONE = "pUqJrVyVRj5jsiYEkM/tFQYfWyJIv4s3XkvDwy7Cu5s=";
   private static final String OTHER = "AAECAwQFBgcICQoLDA0ODw==";

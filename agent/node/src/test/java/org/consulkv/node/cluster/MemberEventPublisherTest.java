@@ -12,8 +12,10 @@ import org.consulkv.ports.Bytes;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.slf4j.LoggerFactory;
 
+@Isolated
 class MemberEventPublisherTest {
   private final Logger logger = (Logger) LoggerFactory.getLogger("agent.server");
   private final ListAppender<ILoggingEvent> logged = new ListAppender<>();

@@ -10,7 +10,9 @@ import org.consulkv.config.TelemetryConfig;
 import org.consulkv.node.metrics.Metrics.Sample;
 import org.consulkv.testkit.time.VirtualTime;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
+@Isolated
 class AgentMetricsTest {
   private final VirtualTime time = new VirtualTime();
 

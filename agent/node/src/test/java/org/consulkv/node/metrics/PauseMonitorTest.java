@@ -15,8 +15,10 @@ import org.consulkv.testkit.time.VirtualTime;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.slf4j.LoggerFactory;
 
+@Isolated
 class PauseMonitorTest {
   private final VirtualTime time = new VirtualTime();
   private final AgentMetrics metrics = new AgentMetrics(TelemetryConfig.DEFAULT, "n1", time, time);

@@ -32,9 +32,11 @@ import org.consulkv.ports.SystemClock;
 import org.consulkv.testkit.machine.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Isolated
 class Http2ServerConnectionTest {
   private static final int CONNECTIONS = 5;
   private static final int WIDE = 1 << 30;

@@ -18,6 +18,7 @@ import org.consulkv.rpc.SocketTransport;
 import org.consulkv.testkit.machine.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @ParameterizedClass
 @EnumSource(SocketTransport.class)
+@Isolated
 class HttpConnectionTest {
   private static final int LIMIT_BYTES = 200_000;
   private static final int HEADER_BYTES = 1 << 20;

@@ -9,7 +9,9 @@ import org.consulkv.ports.OutputBudget;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
+@Isolated
 class ResponseTest {
   private final UnpooledByteBufAllocator allocator = new UnpooledByteBufAllocator(true);
 
