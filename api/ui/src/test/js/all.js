@@ -18,6 +18,7 @@ describe("web interface", () => {
   before(start);
   after(stop);
   describe("on call", onCallTests);
+  if (process.env.SMOKE_TEST) return;
   describe("health", healthTests);
   describe("instances and nodes", instanceTests);
   describe("keys", keyTests);

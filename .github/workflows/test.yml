@@ -1,0 +1,38 @@
+# Runs the gate for each change. The other workflows call it with --all.
+name: test
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+  workflow_call:
+    inputs:
+      options:
+        description: The options of .ci/run
+        type: string
+        required: true
+
+permissions:
+  contents: read
+
+defaults:
+  run:
+    shell: bash
+
+jobs:
+  test:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 165 # .ci/run has a lower limit of its own
+    container:
+      image: debian:12
+      # The tests create namespaces, and mount disk images and overlays. Those cannot be on the container's own overlay.
+      options: --privileged --init --volume /tmp
+    steps:
+      - run: apt-get update && apt-get install -y bzip2 ca-certificates git maven
+      - uses: actions/checkout@v4
+        with: { fetch-depth: 0 } # RollingUpgradeTest builds release 1.0.0 from its commit
+      - run: git config --global safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/setup-java@v4
+        with: { distribution: temurin, java-version: 25 }
+      - uses: mamba-org/setup-micromamba@v2
+      - run: .ci/run ${{ inputs.options }}
