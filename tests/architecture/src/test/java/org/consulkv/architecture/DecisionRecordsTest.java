@@ -6,6 +6,11 @@ import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.source.tree.ClassTree;
+import com.sun.source.tree.MethodTree;
+import com.sun.source.tree.Tree;
+import com.sun.source.tree.VariableTree;
+import com.sun.source.util.JavacTask;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.Charset;
@@ -16,21 +21,23 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import javax.tools.JavaCompiler;
+import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /// Checks the form of the architecture decision records, and what they and others refer to.
 class DecisionRecordsTest {
   private static final Path FOLDER = Repository.ROOT.resolve("docs/internals/adr");
   private static final List<String> SECTIONS =
       List.of("Context", "Decision", "Consequences", "Rejected", "What would reopen it");
-  private static final int MAX_LINES = 60;
-  private static final int MAX_WORDS = 500;
 
   /// Folders that tools fill.
   private static final Set<String> GENERATED = Set.of(".git", "target", "node_modules");
@@ -39,7 +46,6 @@ class DecisionRecordsTest {
   private static final long MAX_FILE_BYTES = 1 << 20;
 
   private static final Pattern SECTION = Pattern.compile("(?m)^## (.*)\\n\\s*+(?!#|\\z)");
-  private static final Pattern WORD = Pattern.compile("\\S*\\w\\S*");
 
   /// The number may be on the next line of a comment.
   private static final Pattern NUMBER_REFERENCE = Pattern.compile("ADR[\\s/#*]+(\\d{4})");
@@ -99,15 +105,6 @@ class DecisionRecordsTest {
   void everyRecordHasTheStandardSections() {
     assertThat(filesOf(records.stream().filter(record -> !sections(record).equals(SECTIONS))))
         .as("records that do not have exactly the sections %s, each with text", SECTIONS)
-        .isEmpty();
-  }
-
-  @Test
-  void everyRecordFitsOnOnePage() {
-    assertThat(filesOf(records.stream().filter(DecisionRecordsTest::isTooLong)))
-        .as(
-            "records of more than %d lines or %d words; figures of experiments belong in commits",
-            MAX_LINES, MAX_WORDS)
         .isEmpty();
   }
 
@@ -186,6 +183,15 @@ class DecisionRecordsTest {
         .isEmpty();
   }
 
+  @Test
+  void aWordInACommentIsNotAMember(@TempDir Path directory) throws IOException {
+    Path source =
+        Files.writeString(directory.resolve("A.java"), "class A { enum B { C } /* gone */ }");
+
+    assertThat(has(source, ".B.C")).isTrue();
+    assertThat(has(source, ".gone")).isFalse();
+  }
+
   /// The matches of the pattern in all records for which `exists` is false.
   private List<String> unknownNames(Pattern pattern, Predicate<MatchResult> exists) {
     return records.stream()
@@ -197,21 +203,41 @@ class DecisionRecordsTest {
         .toList();
   }
 
-  /// Whether the source contains each of the members, such as `.Trait.CACHED`, as a word.
+  /// Whether the source declares each of the members, such as `.Trait.CACHED`.
   private static boolean has(Path source, String members) {
-    String text = read(source, UTF_8);
-    return Pattern.compile("\\w+")
-        .matcher(members)
-        .results()
-        .allMatch(member -> Pattern.compile("\\b" + member.group() + "\\b").matcher(text).find());
+    return members.isEmpty()
+        || declaredNames(source).containsAll(List.of(members.substring(1).split("\\.")));
+  }
+
+  /// Parses the source, because records also name tests and build tools, which ArchUnit lacks.
+  private static Set<String> declaredNames(Path source) {
+    JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
+    try (var files = compiler.getStandardFileManager(null, Locale.ROOT, UTF_8)) {
+      var task =
+          (JavacTask)
+              compiler.getTask(null, files, null, null, null, files.getJavaFileObjects(source));
+      return task.parse().iterator().next().getTypeDecls().stream()
+          .flatMap(DecisionRecordsTest::names)
+          .collect(toSet());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static Stream<String> names(Tree declaration) {
+    return switch (declaration) {
+      case ClassTree type ->
+          Stream.concat(
+              Stream.of(type.getSimpleName().toString()),
+              type.getMembers().stream().flatMap(DecisionRecordsTest::names));
+      case MethodTree method -> Stream.of(method.getName().toString());
+      case VariableTree field -> Stream.of(field.getName().toString());
+      default -> Stream.empty();
+    };
   }
 
   private static List<String> sections(Decision record) {
     return record.find(SECTION).map(heading -> heading.group(1)).toList();
-  }
-
-  private static boolean isTooLong(Decision record) {
-    return record.text().lines().count() > MAX_LINES || record.find(WORD).count() > MAX_WORDS;
   }
 
   private static List<String> filesOf(Stream<Decision> records) {

@@ -15,14 +15,18 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /// Checks that the compatibility ledger names only keys, tests and scenarios that exist.
-class CompatibilityTableTest {
+///
+/// This proves no behaviour: the tests and scenarios do that when they run.
+class LedgerReferencesTest {
   private static final String LEDGER = "docs/internals/compatibility-ledger.md";
   private static final Pattern ROW = Pattern.compile("\\| (.*) \\| ([a-z ]+) \\| (.*) \\|");
   private static final Pattern SCENARIO = Pattern.compile("`([a-z]+/[a-z_]+)`");
   private static final Pattern TEST = Pattern.compile("`(\\w+Test)`");
+  private static final Pattern TESTS_OF_MODULE =
+      Pattern.compile("([a-z]+): ((?:`\\w+Test`(?:, )?)+)");
 
   @Test
-  void provesOnlyConfigurationKeysThatAreActive() throws IOException {
+  void namesOnlyConfigurationKeysThatAreActive() throws IOException {
     List<String> active =
         lines("docs/reference/configuration.md").stream()
             .takeWhile(line -> !line.equals("## Renamed keys"))
@@ -46,6 +50,28 @@ class CompatibilityTableTest {
     assertThat(TEST.matcher(String.join("\n", lines(LEDGER))).results().map(name -> name.group(1)))
         .isNotEmpty()
         .filteredOn(name -> !sources.contains("/" + name + ".java"))
+        .isEmpty();
+  }
+
+  @Test
+  void namesEachTestWithItsOwnModule() throws IOException {
+    List<String> tests =
+        Repository.projects()
+            .flatMap(module ->
+                Repository.sources(module).stream()
+                    .map(source -> module.getFileName() + ": " + source.getFileName()))
+            .toList();
+
+    assertThat(
+            TESTS_OF_MODULE
+                .matcher(String.join("\n", lines(LEDGER)))
+                .results()
+                .flatMap(list ->
+                    TEST.matcher(list.group(2))
+                        .results()
+                        .map(test -> list.group(1) + ": " + test.group(1))))
+        .isNotEmpty()
+        .filteredOn(test -> !tests.contains(test + ".java"))
         .isEmpty();
   }
 
