@@ -12,6 +12,15 @@
 
   <properties>
     <maven.install.skip>true</maven.install.skip>
+    <!-- Our Error Prone checks use types inside the compiler, which the option "release" hides. -->
+    <maven.compiler.release/>
+    <maven.compiler.source>25</maven.compiler.source>
+    <maven.compiler.target>25</maven.compiler.target>
+    <!-- These tests run long enough for the optimizing compiler to pay off, but only for the most frequent methods. -->
+    <jit.options>
+      -XX:Tier4InvocationThreshold=15000 -XX:Tier4MinInvocationThreshold=2000 -XX:Tier4CompileThreshold=40000
+      -XX:MaxInlineLevel=5 -XX:FreqInlineSize=60
+    </jit.options>
     <compiler.internals>
       --add-opens=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED
       --add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED
@@ -69,12 +78,21 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <configuration>
+          <compilerArgs combine.children="append">
+            <arg>--add-exports=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
+            <arg>--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
+            <arg>--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
+          </compilerArgs>
+        </configuration>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- These tests run long enough for the optimizing compiler to pay off, but only for the most frequent methods. -->
           <argLine>
-            -XX:+UseParallelGC -Xms1g -XX:Tier4InvocationThreshold=15000 -XX:Tier4MinInvocationThreshold=2000
-            -XX:Tier4CompileThreshold=40000 -XX:MaxInlineLevel=5 -XX:FreqInlineSize=60 --sun-misc-unsafe-memory-access=allow
+            -XX:+UseParallelGC -Xms1g ${jit.options} --sun-misc-unsafe-memory-access=allow
             -Dslf4j.provider=org.slf4j.nop.NOPServiceProvider -Dslf4j.internal.verbosity=WARN ${compiler.internals}
           </argLine>
           <!-- The only assertions here are those of the compiler and the analysers. -->
@@ -147,6 +165,43 @@
           <scope>test</scope>
         </dependency>
       </dependencies>
+    </profile>
+    <!-- The script `check` skips the tests of all modules, and this profile exempts the rules. -->
+    <profile>
+      <id>changed-files</id>
+      <activation>
+        <property>
+          <name>changed.files</name>
+        </property>
+      </activation>
+      <properties>
+        <jit.options>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=200m</jit.options>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-resources-plugin</artifactId>
+            <configuration>
+              <skip>false</skip>
+            </configuration>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <skip>false</skip>
+            </configuration>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <skip>false</skip>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
   </profiles>
 </project>

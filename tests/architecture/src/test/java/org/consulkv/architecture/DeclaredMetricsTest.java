@@ -2,37 +2,48 @@ package org.consulkv.architecture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.HashSet;
-import java.util.Set;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaField;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The compiler ensures that every recorded metric is declared. This test ensures the reverse.
 class DeclaredMetricsTest {
-  private static final Pattern DECLARATION = Pattern.compile("(?m)^  ([A-Z_0-9]+)\\(");
-  private static final Pattern USE = Pattern.compile("(?:Counter|Sample|Gauge)Metric\\.[A-Z_0-9]+");
+  private enum Example {
+    RECORDED,
+    FORGOTTEN
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"CounterMetric", "GaugeMetric", "SampleMetric"})
+  void everyDeclaredMetricIsRecorded(String type) {
+    assertThat(unrecorded(ArchitectureTest.CLASSES.get("org.consulkv.node.metrics." + type)))
+        .isEmpty();
+  }
 
   @Test
-  void everyDeclaredMetricIsRecorded() throws IOException {
-    Set<String> declared = new HashSet<>();
-    Set<String> used = new HashSet<>();
-    for (Path source : Repository.sources()) {
-      String type = source.getFileName().toString().replace(".java", "");
-      if (type.matches("(Counter|Sample|Gauge)Metric")) {
-        DECLARATION
-            .matcher(Files.readString(source))
-            .results()
-            .forEach(name -> declared.add(type + "." + name.group(1)));
-      } else if (source.toString().contains("/src/main/")
-          && !type.equals("HistoryRecorder")) { // it only reads
-        USE.matcher(Files.readString(source)).results().map(MatchResult::group).forEach(used::add);
-      }
-    }
+  void findsAMetricThatNothingRecords() {
+    JavaClass metrics =
+        new ClassFileImporter().importClasses(Example.class, getClass()).get(Example.class);
 
-    assertThat(declared).isNotEmpty().containsExactlyInAnyOrderElementsOf(used);
+    assertThat(unrecorded(metrics)).contains("FORGOTTEN").doesNotContain(Example.RECORDED.name());
+  }
+
+  private static Stream<String> unrecorded(JavaClass metrics) {
+    return metrics.getEnumConstants().stream()
+        .map(constant -> constant.name())
+        .filter(name -> !isRecorded(metrics.getField(name)));
+  }
+
+  /// `HistoryRecorder` only reads metrics.
+  private static boolean isRecorded(JavaField metric) {
+    return metric.getAccessesToSelf().stream()
+        .filter(access -> !access.getOriginOwner().equals(metric.getOwner()))
+        .map(access -> access.getOriginOwner().getName())
+        .anyMatch(
+            user -> !user.matches(".*\\.((Counter|Gauge|Sample)Metric|HistoryRecorder)(\\$.*)?"));
   }
 }

@@ -35,6 +35,19 @@ final class Repository {
     return Files.isDirectory(folder) ? filesUnder(folder, ".java").sorted().toList() : List.of();
   }
 
+  /// The files to format and analyse: all, or those that the file `-Dchanged.files` lists.
+  static List<Path> selected(List<Path> files) {
+    String list = System.getProperty("changed.files");
+    if (list == null) {
+      return files;
+    }
+    try (Stream<String> lines = Files.lines(Path.of(list))) {
+      return lines.map(ROOT::resolve).distinct().filter(files::contains).toList();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   /// The same path under `src/main`, for one under `src/test`; any other path is unchanged.
   static Path mainCounterpart(Path path) {
     return Path.of(path.toString().replace("/src/test/", "/src/main/"));

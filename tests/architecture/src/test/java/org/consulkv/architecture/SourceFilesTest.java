@@ -21,12 +21,16 @@ class SourceFilesTest {
 
   @Test
   void everyFileIsFormatted() throws Exception {
+    List<Path> sources = Repository.selected(Repository.sources());
+    if (sources.isEmpty()) {
+      return; // the formatter refuses an empty list
+    }
     StringWriter changed = new StringWriter();
     StringWriter errors = new StringWriter();
     Main formatter =
         new Main(new PrintWriter(changed), new PrintWriter(errors), InputStream.nullInputStream());
     String[] arguments =
-        Stream.concat(Stream.of("--dry-run"), Repository.sources().stream().map(Path::toString))
+        Stream.concat(Stream.of("--dry-run"), sources.stream().map(Path::toString))
             .toArray(String[]::new);
 
     formatter.format(arguments);
@@ -66,7 +70,7 @@ class SourceFilesTest {
   }
 
   private static List<Path> longerThan(int lines) {
-    return Repository.sources().stream()
+    return Repository.selected(Repository.sources()).stream()
         .filter(source -> text(source).lines().count() > lines)
         .map(Repository.ROOT::relativize)
         .toList();

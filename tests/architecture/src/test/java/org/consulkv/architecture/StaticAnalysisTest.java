@@ -1,24 +1,14 @@
 package org.consulkv.architecture;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
-import com.sun.source.util.JavacTask;
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.stream.Stream;
-import javax.tools.DiagnosticCollector;
-import javax.tools.JavaCompiler;
-import javax.tools.JavaFileObject;
-import javax.tools.StandardJavaFileManager;
-import javax.tools.StandardLocation;
-import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -30,29 +20,26 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// `-Dmodule=state` selects one module.
 @Execution(CONCURRENT)
 class StaticAnalysisTest {
-  private static final String ERROR_PRONE =
-      "-Xplugin:ErrorProne -Xep:MissingSummary:OFF -Xep:DoNotCallSuggester:OFF -Xep:NullAway:ERROR"
-          + " -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true";
-
   /// Its libraries, which are other projects' clients, are not on this class path.
   private static final Path EXCLUDED = Repository.module("interop");
 
+  /// The largest come first, so that the cores finish at about the same time.
   static Stream<Path> modules() {
     String selected = System.getProperty("module");
     return (selected == null ? Repository.projects() : Stream.of(Repository.module(selected)))
-        .filter(module -> !module.equals(EXCLUDED) && !Repository.sources(module).isEmpty())
+        .filter(module -> !module.equals(EXCLUDED) && !sources(module).isEmpty())
+        .sorted(Comparator.comparingInt(module -> -sources(module).size()))
         .map(Repository.ROOT::relativize);
   }
 
-  @ParameterizedTest(name = "{0}")
+  @ParameterizedTest(name = "{0}", allowZeroInvocations = true)
   @MethodSource("modules")
   void findsNothingIn(Path module) throws IOException {
-    List<Path> sources =
-        Repository.sources(Repository.ROOT.resolve(module)).stream()
-            .filter(source -> !repeatsPackageInfo(source))
-            .toList();
+    Path folder = Repository.ROOT.resolve(module);
+    List<Path> sourcePath =
+        Stream.of("src/test/java", "src/build/java").map(folder::resolve).toList();
 
-    assertThat(findings(sources)).isEmpty();
+    assertThat(StaticAnalysis.findings(sources(folder), sourcePath)).isEmpty();
   }
 
   @Test
@@ -72,40 +59,19 @@ class StaticAnalysisTest {
             }
             """);
 
-    assertThat(findings(List.of(source))).contains("[NullAway]", "[UnusedVariable]");
+    assertThat(StaticAnalysis.findings(List.of(source), List.of()))
+        .contains("[NullAway]", "[UnusedVariable]");
+  }
+
+  private static List<Path> sources(Path module) {
+    return Repository.selected(Repository.sources(module)).stream()
+        .filter(source -> !repeatsPackageInfo(source))
+        .toList();
   }
 
   /// Main code and tests are analysed together, and a package can have only one such file.
   private static boolean repeatsPackageInfo(Path source) {
     Path main = Repository.mainCounterpart(source);
     return source.endsWith("package-info.java") && !main.equals(source) && Files.exists(main);
-  }
-
-  private static String findings(List<Path> sources) throws IOException {
-    JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
-    var findings = new DiagnosticCollector<JavaFileObject>();
-    try (StandardJavaFileManager files =
-        compiler.getStandardFileManager(findings, Locale.ROOT, UTF_8)) {
-      files.setLocationFromPaths(StandardLocation.CLASS_PATH, classPath());
-      // The plugin then comes from this JVM's class path, and is loaded once.
-      files.setLocationFromPaths(StandardLocation.ANNOTATION_PROCESSOR_PATH, List.of());
-      List<String> options =
-          List.of(
-              "-proc:none", "-XDcompilePolicy=simple", "--should-stop=ifError=FLOW", ERROR_PRONE);
-      var task =
-          (JavacTask)
-              compiler.getTask(
-                  null, files, findings, options, null, files.getJavaFileObjectsFromPaths(sources));
-      task.analyze();
-      return findings.getDiagnostics().stream().map(Object::toString).collect(joining("\n"));
-    }
-  }
-
-  private static List<Path> classPath() {
-    return Stream.concat(
-            Repository.modules().stream().map(Repository::classes),
-            Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
-                .map(Path::of))
-        .toList();
   }
 }

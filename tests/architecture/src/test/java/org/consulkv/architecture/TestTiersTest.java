@@ -15,6 +15,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /// Checks the rules of docs/internals/testing.md in the sources of all tests.
+///
+/// It reads text because the rules also cover `tests/interop`. `mvn verify` lacks the libraries to
+/// compile that module, so neither ArchUnit nor Error Prone can read it.
 class TestTiersTest {
   private static final Pattern TEST =
       Pattern.compile("@(Test|ParameterizedTest|SeededTest|RepeatedTest|TestFactory)\\b");

@@ -1,0 +1,97 @@
+package org.consulkv.architecture;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Shows that each of our Error Prone checks reports violations, and nothing else.
+class CustomChecksTest {
+  @TempDir Path directory;
+
+  @Test
+  void reportsLogMessagesThatAreNotFixedPhrases() throws IOException {
+    assertReportsMarkedLines(
+        "LogMessageStyle",
+        """
+        log.warn("failed to " + "write", new Exception());
+        log.info("HTTP server stopped");
+        log.info("Consul agent running!");
+        log.info("Stopped"); // violation
+        log.info("stopped."); // violation
+        log.info("stopped {}", name); // violation
+        log.info("stopped " + name.strip()); // violation
+        log.atInfo().log(name.isEmpty() ? "stopped" : "Started"); // violation
+        logProgress("node=a"); // violation
+        """);
+  }
+
+  @Test
+  void reportsUnusualKeysOfDetails() throws IOException {
+    assertReportsMarkedLines(
+        "LogMessageStyle",
+        """
+        log.atInfo().addKeyValue("check_id", name).log("stopped");
+        log.atInfo().addKeyValue("checkId", name).log("stopped"); // violation
+        log.atInfo().addKeyValue("addr", name).log("stopped"); // violation
+        """);
+  }
+
+  @Test
+  void reportsInternalsOfGoAndLinksToConsul() throws IOException {
+    assertReportsMarkedLines(
+        "ForeignText",
+        """
+        name = "invalid number"; // Consul says "strconv.Atoi"
+        name = "strconv.Atoi: invalid syntax"; // violation
+        name = "see https://www.consul.io/docs"; // violation
+        """);
+  }
+
+  @Test
+  void reportsDecisionsByTheSizeOfAConcurrentCollection() throws IOException {
+    assertReportsMarkedLines(
+        "ConcurrentCollectionSize",
+        """
+        Map<String, String> plain = new HashMap<>();
+        Map<String, String> initialized = new ConcurrentHashMap<>();
+        assigned = ConcurrentHashMap.newKeySet();
+        if (plain.isEmpty()) return initialized.size() + queue.size();
+        if (initialized.isEmpty()) return 1; // violation
+        if (this.assigned.size() > 1) return 1; // violation
+        if (plain.isEmpty()) return queue.size() > 1 ? 1 : 0; // violation
+        """);
+  }
+
+  private void assertReportsMarkedLines(String check, String statements) throws IOException {
+    Path source = Files.createDirectories(directory.resolve("src/main")).resolve("Sample.java");
+    Files.writeString(
+        source,
+        """
+        import java.util.*;
+        import java.util.concurrent.*;
+        import org.slf4j.Logger;
+
+        abstract class Sample {
+          Set<String> assigned;
+          abstract void logProgress(String message);
+          int run(Logger log, String name, BlockingQueue<String> queue) {
+        %s
+            return 0;
+          }
+        }
+        """
+            .formatted(statements));
+
+    String findings = StaticAnalysis.findingsOf(check, List.of(source));
+
+    assertThat(findings).contains("[" + check + "]");
+    assertThat(statements.lines().filter(findings::contains))
+        .containsExactlyElementsOf(
+            statements.lines().filter(line -> line.endsWith("// violation")).toList());
+  }
+}
