@@ -35,7 +35,9 @@ export class Agent {
 
   async start(flags = ["-dev", "-node=server-1"]) {
     this.#reservation = spawn("python3", [`${REPOSITORY}tests/testkit/ports.py`]);
-    const http = Number(await once(this.#reservation.stdout, "data"));
+    this.#reservation.stderr.pipe(process.stderr);
+    const signal = AbortSignal.timeout(TIMEOUT_MILLIS);
+    const http = Number(await once(this.#reservation.stdout, "data", { signal }));
     const [server, lan] = [http + 1, http + 2];
     Object.assign(this, { url: `http://127.0.0.1:${http}`, lanAddress: `127.0.0.1:${lan}` });
     const config = `

@@ -13,7 +13,9 @@ import org.consulkv.http.listener.RawClient;
 import org.consulkv.testkit.machine.Await;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
+@Isolated
 class DiagnosticsRoutesTest {
   private static final String THREADS = "/v1/agent/debug/threads";
   private static final String RECORDING = "/v1/agent/debug/recording?seconds=";

@@ -32,6 +32,12 @@ class StaticAnalysisTest {
         .map(Repository.ROOT::relativize);
   }
 
+  @Test
+  void readsSomeModuleUnlessOnlyChangedFilesAreSelected() {
+    assertThat(modules().findAny().isPresent() || System.getProperty("changed.files") != null)
+        .isTrue();
+  }
+
   @ParameterizedTest(name = "{0}", allowZeroInvocations = true)
   @MethodSource("modules")
   void findsNothingIn(Path module) throws IOException {

@@ -14,9 +14,11 @@ import org.consulkv.ports.SystemClock;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+@Isolated
 class AgentLogTest {
   private static final Logger LOG = LoggerFactory.getLogger("agent");
 

@@ -24,11 +24,13 @@ import org.consulkv.testkit.machine.Await;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The daemon of these tests accepts a stream. `SystemdTest` covers sending datagrams.
 @Timeout(60)
+@Isolated
 class SyslogTest {
   private static final Logger LOG = LoggerFactory.getLogger("agent");
 

@@ -16,7 +16,9 @@ import org.consulkv.config.TelemetryConfig;
 import org.consulkv.node.log.AgentLog;
 import org.consulkv.testkit.time.VirtualTime;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
+@Isolated
 class CertificateExpiryTest {
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
   private final VirtualTime time = new VirtualTime();
