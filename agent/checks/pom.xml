@@ -34,10 +34,6 @@
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
-    <dependency>
-      <groupId>com.google.re2j</groupId>
-      <artifactId>re2j</artifactId>
-    </dependency>
     <!-- HTTP, TCP, UDP, gRPC, PING of HTTP/2. -->
     <dependency>
       <groupId>io.netty</groupId>

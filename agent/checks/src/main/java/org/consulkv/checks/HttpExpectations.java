@@ -1,14 +1,12 @@
 package org.consulkv.checks;
 
-import com.google.re2j.Pattern;
-import com.google.re2j.PatternSyntaxException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.consulkv.base.text.Ascii;
-import org.consulkv.ports.RegexLimits;
+import org.consulkv.ports.regex.Regex;
 
 /// The conditions under which the response to an HTTP check passes.
 ///
@@ -19,7 +17,7 @@ import org.consulkv.ports.RegexLimits;
 ///   zero for no warning
 public record HttpExpectations(
     List<Integer> statuses, String expectBody, String rejectBody, int certificateWarningDays) {
-  /// In units of [RegexLimits]. The time of a search is proportional to cost times length.
+  /// In units of [Regex#cost]. The time of a search is proportional to cost times length.
   private static final int MAX_PATTERN_COST = 2048;
 
   private static final int MAX_PATTERN_LENGTH = 1024;
@@ -64,12 +62,11 @@ public record HttpExpectations(
       return Optional.empty();
     }
     try {
-      if (pattern.length() > MAX_PATTERN_LENGTH || RegexLimits.check(pattern) > MAX_PATTERN_COST) {
+      if (pattern.length() > MAX_PATTERN_LENGTH || Regex.parse(pattern).cost() > MAX_PATTERN_COST) {
         return Optional.of(field + " is too large; use a shorter pattern or fewer repetitions");
       }
-      Pattern _ = Pattern.compile(pattern);
       return Optional.empty();
-    } catch (PatternSyntaxException | RegexLimits.Exceeded e) {
+    } catch (Regex.Invalid e) {
       return Optional.of(field + " is not a valid pattern: " + e.getMessage());
     }
   }
@@ -94,7 +91,7 @@ public record HttpExpectations(
 
   /// The most work that [#bodyProblem] can take: the cost of the patterns times the body's length.
   long searchWork(BodySample body) {
-    return ((long) RegexLimits.check(expectBody) + RegexLimits.check(rejectBody)) * body.length();
+    return ((long) Regex.parse(expectBody).cost() + Regex.parse(rejectBody).cost()) * body.length();
   }
 
   /// Why a body fails; empty if it passes. This can take long, and must not run on an event loop.
@@ -117,7 +114,7 @@ public record HttpExpectations(
 
   /// Compiles the pattern for each search, so that idle checks hold no compiled programs.
   private static boolean matches(String pattern, String text) {
-    return Pattern.compile(pattern).matcher(text).find();
+    return Regex.parse(pattern).find(text);
   }
 
   /// Warns about a certificate; empty if it is valid for long enough. The text has no countdown,

@@ -38,6 +38,7 @@ import org.consulkv.node.router.Router;
 import org.consulkv.node.takeover.Takeover;
 import org.consulkv.node.tls.AgentTls;
 import org.consulkv.node.vitals.Vitals;
+import org.consulkv.ports.WorkerThreads;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.server.Server;
 import org.consulkv.server.catalog.Maintenance;
@@ -88,7 +89,8 @@ public final class RunningAgent implements Agent {
             config.node().name(),
             () -> LocalService.tagsByName(local.state().services()),
             dependencies.randomSource(),
-            cluster::fire);
+            cluster::fire,
+            WorkerThreads.of("events", 1));
     cluster.onEvent(events::receive);
     identities =
         new ServiceIdentities(

@@ -8,9 +8,11 @@ import java.util.function.Supplier;
 import org.consulkv.base.text.AddressFormat;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.dns.lookup.QueryExecutor;
+import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.server.access.Caller;
 import org.consulkv.server.error.ApiException;
+import org.consulkv.server.error.ErrorKind;
 import org.consulkv.server.operation.OperationExecutor;
 import org.consulkv.server.query.ExecuteOptions;
 import org.consulkv.server.query.QueryOperations;
@@ -48,10 +50,19 @@ record PreparedQueryExecutor(OperationExecutor operations, String node, Supplier
     try {
       return operations
           .run(ANYBODY, new QueryOperations.Execute(nameOrId, options(asker)))
-          .thenApply(found -> (_, _) -> found.map(PreparedQueryExecutor::result));
-    } catch (ApiException _) {
-      return CompletableFuture.completedFuture(this);
+          .<QueryExecutor>thenApply(found -> (_, _) -> found.map(PreparedQueryExecutor::result))
+          .exceptionallyCompose(PreparedQueryExecutor::failed);
+    } catch (ApiException e) {
+      return failed(e);
     }
+  }
+
+  /// A query that can never be executed under this name and with this token counts as missing.
+  private static CompletableFuture<QueryExecutor> failed(Throwable failure) {
+    return AsyncErrors.cause(failure) instanceof ApiException e
+            && (e.kind() == ErrorKind.FORBIDDEN || e.kind() == ErrorKind.REFUSED)
+        ? CompletableFuture.completedFuture(NONE)
+        : CompletableFuture.failedFuture(failure);
   }
 
   /// Instances of another datacenter keep the order in which that datacenter returned them.

@@ -48,6 +48,7 @@ import org.consulkv.node.vitals.VitalsCalls;
 import org.consulkv.ports.SystemClock;
 import org.consulkv.ports.SystemRandomSource;
 import org.consulkv.ports.Timers;
+import org.consulkv.ports.WorkerThreads;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.server.Server;
 import org.consulkv.server.catalog.Maintenance;
@@ -69,7 +70,11 @@ final class FakeAgent implements Agent {
   private final AtomicLong lamportTime = new AtomicLong(1);
   private final UserEvents events =
       new UserEvents(
-          "node1", () -> Map.of("web", Set.of("v1")), new SystemRandomSource(), this::loopBack);
+          "node1",
+          () -> Map.of("web", Set.of("v1")),
+          new SystemRandomSource(),
+          this::loopBack,
+          WorkerThreads.of("events", 1));
   private final List<LogStream.Sink> sinks = new CopyOnWriteArrayList<>();
 
   /// @param server empty for a client agent

@@ -2,23 +2,20 @@ package org.consulkv.node.event;
 
 import static org.consulkv.server.error.ApiException.refused;
 
-import com.google.re2j.Pattern;
-import com.google.re2j.PatternSyntaxException;
 import java.util.Collection;
-import java.util.List;
 import java.util.Map;
-import org.consulkv.ports.RegexLimits;
+import org.consulkv.ports.regex.Regex;
 import org.consulkv.server.error.ApiException;
 
 /// Decides whether an event is for this node. The regular expressions have RE2's syntax and match
 /// any part of a name.
 final class EventFilter {
-  private final Pattern node;
-  private final Pattern service;
-  private final Pattern tag;
+  private final Regex node;
+  private final Regex service;
+  private final Regex tag;
   private final boolean needsService;
 
-  private EventFilter(Pattern node, Pattern service, Pattern tag, boolean needsService) {
+  private EventFilter(Regex node, Regex service, Regex tag, boolean needsService) {
     this.node = node;
     this.service = service;
     this.tag = tag;
@@ -32,33 +29,35 @@ final class EventFilter {
       throw refused("Cannot provide tag filter without service filter");
     }
     return new EventFilter(
-        compile("node", event.nodeFilter()),
-        compile("service", event.serviceFilter()),
-        compile("tag", event.tagFilter()),
+        parse("node", event.nodeFilter()),
+        parse("service", event.serviceFilter()),
+        parse("tag", event.tagFilter()),
         !event.serviceFilter().isEmpty());
   }
 
-  private static Pattern compile(String what, String expression) {
+  private static Regex parse(String what, String expression) {
     try {
-      RegexLimits.check(expression);
-      return Pattern.compile(expression);
-    } catch (PatternSyntaxException | RegexLimits.Exceeded e) {
+      return Regex.parse(expression);
+    } catch (Regex.Invalid e) {
       throw refused("Invalid " + what + " filter: " + e.getMessage());
     }
   }
 
   /// @param services the node's services by name, with the tags of each
   boolean matches(String nodeName, Map<String, ? extends Collection<String>> services) {
-    if (!node.matcher(nodeName).find()) {
+    if (!finds(node, nodeName)) {
       return false;
     }
     return !needsService
         || services.entrySet().stream()
-            .anyMatch(one -> service.matcher(one.getKey()).find() && tagged(one.getValue()));
+            .anyMatch(one -> finds(service, one.getKey()) && tagged(one.getValue()));
   }
 
   private boolean tagged(Collection<String> tags) {
-    return tag.pattern().isEmpty()
-        || List.copyOf(tags).stream().anyMatch(one -> tag.matcher(one).find());
+    return tag.cost() == 0 || tags.stream().anyMatch(one -> finds(tag, one));
+  }
+
+  private static boolean finds(Regex regex, String name) {
+    return regex.cost() == 0 || (regex.isAffordableFor(name) && regex.find(name));
   }
 }

@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.consulkv.ports.Bytes;
@@ -25,6 +27,11 @@ public final class UserEvents {
 
   private static final Logger LOG = LoggerFactory.getLogger("agent");
 
+  /// Limits the events that wait for their filters; as many as gossip delivers at once.
+  private static final int MAX_WAITING = 2048;
+
+  private final Semaphore waiting = new Semaphore(MAX_WAITING);
+  private final Executor worker;
   private final String node;
   private final Supplier<? extends Map<String, ? extends Collection<String>>> services;
   private final RandomSource randomSource;
@@ -37,11 +44,14 @@ public final class UserEvents {
   /// @param broadcast sends an event to all nodes, including this one, which receives it with
   ///   [#receive]; its future completes when this node has received it, or fails with an
   ///   [ApiException]
+  /// @param worker evaluates the filters, one event at a time and in order
   public UserEvents(
       String node,
       Supplier<? extends Map<String, ? extends Collection<String>>> services,
       RandomSource randomSource,
-      Function<UserEvent, CompletableFuture<Void>> broadcast) {
+      Function<UserEvent, CompletableFuture<Void>> broadcast,
+      Executor worker) {
+    this.worker = worker;
     this.node = node;
     this.services = services;
     this.randomSource = randomSource;
@@ -62,11 +72,22 @@ public final class UserEvents {
   /// Sends an event that has its id already.
   public CompletableFuture<UserEvent> fire(UserEvent event) {
     EventFilter _ = EventFilter.of(event);
-    return broadcast.apply(event).thenApply(_ -> event);
+    return broadcast.apply(event).thenApplyAsync(_ -> event, worker);
   }
 
   /// Receives an event. It is ignored if its filters do not match this node, or are malformed.
   public void receive(UserEvent event) {
+    if (!waiting.tryAcquire()) {
+      LOG.atWarn().addKeyValue("name", event.name()).log("dropped an event: too many are waiting");
+      return;
+    }
+    worker.execute(() -> {
+      waiting.release();
+      deliver(event);
+    });
+  }
+
+  private void deliver(UserEvent event) {
     if (!matchesThisNode(event)) {
       return;
     }

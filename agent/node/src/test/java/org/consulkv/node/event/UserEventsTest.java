@@ -17,7 +17,11 @@ class UserEventsTest {
   private final AtomicLong lamportTime = new AtomicLong(1);
   private final UserEvents events =
       new UserEvents(
-          "node1", () -> Map.of("web", List.of("v1")), new SeededRandomSource(1), this::loopBack);
+          "node1",
+          () -> Map.of("web", List.of("v1")),
+          new SeededRandomSource(1),
+          this::loopBack,
+          Runnable::run);
 
   @Test
   void listsTheOldestEventFirst() {

@@ -131,35 +131,33 @@ public final class QueryRoutes {
   private void get(ApiCall call) {
     ReadOptions options = reading.options(call);
     var get = new QueryOperations.Get(call.restText());
-    ifFound(call, options, get, _ -> reading.answer(call, options, get, LIST));
-  }
-
-  private void explain(ApiCall call) {
-    ReadOptions options = reading.options(call);
-    ifFound(
-        call,
-        options,
-        new QueryOperations.Explain(name(call, EXPLAIN)),
-        query ->
-            call.json(
-                head(call, options),
-                json -> EXPLANATION.write(json, new Explanation(query, options))));
-  }
-
-  /// A missing query has a response without the headers of a read, and at once.
-  private void ifFound(
-      ApiCall call,
-      ReadOptions options,
-      QueryOperations.QueryList read,
-      Consumer<PreparedQuery> then) {
     call.api().routing().require(call);
     reading.afterBarrier(
         call,
         options,
         () ->
-            call.api().operations().read(call.caller(), read).value().stream()
-                .findFirst()
-                .ifPresentOrElse(then, () -> plain(call, 404, NOT_FOUND)));
+            ifFound(
+                call,
+                call.api().operations().read(call.caller(), get).value(),
+                _ -> reading.answer(call, options, get, LIST)));
+  }
+
+  private void explain(ApiCall call) {
+    ReadOptions options = reading.options(call);
+    var explain = new QueryOperations.Explain(name(call, EXPLAIN));
+    Consumer<PreparedQuery> answer =
+        query ->
+            call.json(
+                head(call, options),
+                json -> EXPLANATION.write(json, new Explanation(query, options)));
+    call.api().routing().require(call);
+    reading.afterBarrier(
+        call, options, () -> call.run(explain, found -> ifFound(call, found, answer)));
+  }
+
+  /// A missing query has a response without the headers of a read, and at once.
+  private void ifFound(ApiCall call, List<PreparedQuery> found, Consumer<PreparedQuery> then) {
+    found.stream().findFirst().ifPresentOrElse(then, () -> plain(call, 404, NOT_FOUND));
   }
 
   private void update(ApiCall call) {

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.consulkv.base.time.Durations;
 import org.consulkv.gossip.coordinate.Coordinate;
@@ -30,6 +31,7 @@ import org.consulkv.gossip.wire.StreamMessage.State;
 import org.consulkv.gossip.wire.StreamMessage.UserMessage;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.Clock;
+import org.consulkv.ports.WorkerThreads;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,6 +43,7 @@ import org.slf4j.LoggerFactory;
 /// may be read by any thread.
 @SuppressWarnings("FutureReturnValueIgnored") // Failures of state exchanges are handled there.
 final class GossipLoop {
+  private static final Executor MATCHER = WorkerThreads.of("gossip-filters", 1);
   private static final Logger LOG = LoggerFactory.getLogger(GossipLoop.class);
 
   /// The minimum time between two errors in the log about conflicts.
@@ -208,6 +211,7 @@ final class GossipLoop {
           query(handle).ifPresent(q -> q.answered(from, payload));
       case SerfEffect.QueryEnded(var handle) ->
           Optional.ofNullable(queries.remove(handle)).ifPresent(QueryListener::ended);
+      case SerfEffect.MatchFilters filters -> match(filters);
       case SerfEffect.KeysChanged(var keyring) -> {
         codec.setKeyring(keyring);
         recentAnswer.clear();
@@ -370,5 +374,16 @@ final class GossipLoop {
     long handle = ++lastHandle;
     queries.put(handle, listener);
     step(new SerfInput.StartQuery(handle, query, payload, options));
+  }
+
+  private void match(SerfEffect.MatchFilters filters) {
+    // If the loop has stopped meanwhile, it refuses the result.
+    var _ =
+        CompletableFuture.supplyAsync(filters::evaluate, MATCHER)
+            .exceptionally(failure -> {
+              LOG.atError().setCause(failure).log("failed to evaluate the filters of a query");
+              return new SerfInput.FiltersMatched(filters.handle(), false);
+            })
+            .thenAcceptAsync(this::step, loop);
   }
 }

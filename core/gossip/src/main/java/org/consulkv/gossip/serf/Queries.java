@@ -27,6 +27,9 @@ final class Queries {
   /// Limits the queries that wait for this member's answer.
   private static final int MAX_QUERIES = 1024;
 
+  /// Limits the queries that wait for their regular expressions, and the filters of each.
+  private static final int MAX_MATCHING = 16;
+
   /// Limits the ids that are remembered for each time.
   private static final int MAX_PER_TIME = 64;
 
@@ -45,6 +48,7 @@ final class Queries {
   private Map<String, String> tags = Map.of();
   private long minTime;
   private long lastHandle;
+  private final Map<Long, Runnable> matching = new HashMap<>();
 
   /// @param randomOthers returns up to the given number of members, through which answers are
   ///   relayed
@@ -89,10 +93,26 @@ final class Queries {
     if (!clock.witness(query.time()) || !isNew(query)) {
       return false;
     }
-    boolean broadcast = !query.has(Query.NO_BROADCAST);
-    if (!query.filters().stream().allMatch(f -> f.admits(context.self, tags))) {
-      return broadcast;
+    var filters = new SerfEffect.MatchFilters(++lastHandle, query.filters(), context.self, tags);
+    if (query.filters().stream().noneMatch(QueryFilter.Tagged.class::isInstance)) {
+      if (filters.evaluate().admitted()) {
+        accept(query, internal);
+      }
+    } else if (matching.size() < MAX_MATCHING && query.filters().size() <= MAX_MATCHING) {
+      matching.put(filters.handle(), () -> accept(query, internal));
+      context.emit(filters);
     }
+    return !query.has(Query.NO_BROADCAST);
+  }
+
+  void matched(SerfInput.FiltersMatched result) {
+    Runnable accept = matching.remove(result.handle());
+    if (accept != null && result.admitted()) {
+      accept.run();
+    }
+  }
+
+  private void accept(Query query, Function<Query, InternalQueries.Result> internal) {
     if (query.has(Query.ACK)) {
       send(query, new QueryResponse(query.time(), query.id(), context.self, true, Bytes.EMPTY));
     }
@@ -101,7 +121,6 @@ final class Queries {
       case InternalQueries.NoAnswer() -> {}
       case InternalQueries.NotInternal() -> report(query);
     }
-    return broadcast;
   }
 
   private boolean isNew(Query query) {

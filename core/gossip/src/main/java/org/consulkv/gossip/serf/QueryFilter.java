@@ -1,15 +1,13 @@
 package org.consulkv.gossip.serf;
 
-import com.google.re2j.Pattern;
-import com.google.re2j.PatternSyntaxException;
 import java.util.List;
 import java.util.Map;
 import org.consulkv.ports.Bytes;
-import org.consulkv.ports.RegexLimits;
 import org.consulkv.ports.msgpack.MalformedException;
 import org.consulkv.ports.msgpack.MsgMap;
 import org.consulkv.ports.msgpack.MsgReader;
 import org.consulkv.ports.msgpack.MsgWriter;
+import org.consulkv.ports.regex.Regex;
 import org.jspecify.annotations.Nullable;
 
 /// Restricts a query to some members. A member handles the query if all filters admit it.
@@ -28,14 +26,14 @@ public sealed interface QueryFilter {
     }
   }
 
-  /// Members with a value of the tag in which the regular expression matches somewhere.
+  /// Members with a value of the tag in which the regular expression matches somewhere. It must not
+  /// be evaluated on the gossip loop.
   record Tagged(String tag, String expression) implements QueryFilter {
     @Override
     public boolean admits(String name, Map<String, String> tags) {
       try {
-        RegexLimits.check(expression);
-        return Pattern.compile(expression).matcher(tags.getOrDefault(tag, "")).find();
-      } catch (PatternSyntaxException | RegexLimits.Exceeded _) {
+        return Regex.parse(expression).find(tags.getOrDefault(tag, ""));
+      } catch (Regex.Invalid _) {
         return false;
       }
     }

@@ -112,6 +112,7 @@ public final class Serf {
       case StartQuery(var handle, var name, var payload, var options) ->
           startQuery(name, payload, options, new Queries.ReportingListener(context, handle));
       case Answer(var query, var payload) -> queries.answer(query, payload);
+      case SerfInput.FiltersMatched result -> queries.matched(result);
       case Leave _ -> gracefulLeave.start();
       case ForceLeave(var name, var prune) ->
           dispatcher.originate(new LeaveIntent(clock.time(), name, prune));

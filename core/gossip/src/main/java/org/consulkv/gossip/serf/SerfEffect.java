@@ -2,6 +2,7 @@ package org.consulkv.gossip.serf;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.consulkv.gossip.swim.Address;
 import org.consulkv.gossip.swim.Node;
 import org.consulkv.gossip.swim.SwimMessage;
@@ -35,6 +36,15 @@ public sealed interface SerfEffect {
 
   /// The query with this handle timed out; no more answers follow.
   record QueryEnded(long handle) implements SerfEffect {}
+
+  /// Evaluate the filters of a query on another thread, and pass the result in.
+  record MatchFilters(long handle, List<QueryFilter> filters, String name, Map<String, String> tags)
+      implements SerfEffect {
+    public SerfInput.FiltersMatched evaluate() {
+      return new SerfInput.FiltersMatched(
+          handle, filters.stream().allMatch(filter -> filter.admits(name, tags)));
+    }
+  }
 
   /// The keyring changed.
   record KeysChanged(Keyring keyring) implements SerfEffect {}

@@ -51,6 +51,9 @@ public sealed interface SerfInput {
   /// Answer a query of another member.
   record Answer(IncomingQuery query, Bytes payload) implements SerfInput {}
 
+  /// The result of [SerfEffect.MatchFilters].
+  record FiltersMatched(long handle, boolean admitted) implements SerfInput {}
+
   /// Leave the pool; [SerfEffect.LeftPool] follows when that was broadcast.
   record Leave() implements SerfInput {}
 

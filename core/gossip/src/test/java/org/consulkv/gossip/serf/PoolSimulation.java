@@ -205,6 +205,7 @@ final class PoolSimulation {
       case SerfEffect.Answered(_, var who, var payload) ->
           from.answers.add(who + "=" + payload.toUtf8());
       case SerfEffect.QueryEnded _ -> from.answers.add("end");
+      case SerfEffect.MatchFilters filters -> from.step(filters.evaluate());
       case SerfEffect.LeftPool _ -> from.left = true;
       case SerfEffect.AppendToSnapshot(var line) -> from.snapshot.add(line);
       default -> {}

@@ -1,16 +1,16 @@
 package org.consulkv.server.filter;
 
-import com.google.re2j.Pattern;
-import com.google.re2j.PatternSyntaxException;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
+import java.util.regex.Pattern;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.base.text.TextSearch;
-import org.consulkv.ports.RegexLimits;
+import org.consulkv.ports.regex.Regex;
+import org.consulkv.server.blocking.QueryEvaluator;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.filter.Expression.Match;
 import org.consulkv.server.text.GoNumberParser;
@@ -60,9 +60,6 @@ interface Field<T> {
 
   /// A string.
   record TextField<T>(Function<T, String> text) implements Field<T> {
-    /// Limits the work of one match, which cannot be interrupted.
-    private static final long MAX_MATCH_STEPS = 20_000_000;
-
     @Override
     public Predicate<T> matching(Match match, int depth) {
       Field.requireEnd(match, depth);
@@ -83,34 +80,26 @@ interface Field<T> {
       return owner -> search.indexIn(text.apply(owner)) >= 0;
     }
 
-    /// @param regex a regular expression whose [#cost] was checked
-    private Predicate<T> matches(String regex) {
-      long cost = cost(regex);
-      Pattern pattern;
-      try {
-        pattern = Pattern.compile(regex);
-      } catch (PatternSyntaxException e) {
-        throw malformed(regex, e);
-      }
+    private Predicate<T> matches(String expression) {
+      Regex regex = regex(expression);
       return owner -> {
+        QueryEvaluator.reportSlow();
         String subject = text.apply(owner);
-        if (cost * subject.length() > MAX_MATCH_STEPS) {
+        if (!regex.isAffordableFor(subject)) {
           throw Filter.tooLarge(
               "a regular expression is too large for a value of "
                   + subject.length()
                   + " characters");
         }
-        return pattern.matcher(subject).find();
+        return regex.find(subject);
       };
     }
 
-    /// The cost of a regular expression, in units of [RegexLimits].
-    ///
-    /// @throws FilterException if it exceeds a limit
-    static int cost(String regex) {
+    /// @throws FilterException if it is malformed or exceeds a limit
+    static Regex regex(String regex) {
       try {
-        return RegexLimits.check(regex);
-      } catch (RegexLimits.Exceeded e) {
+        return Regex.parse(regex);
+      } catch (Regex.Invalid e) {
         throw malformed(regex, e);
       }
     }
@@ -136,7 +125,7 @@ interface Field<T> {
     }
 
     private Predicate<T> equalTo(Match match) {
-      if (!WHOLE.matches(match.value())) {
+      if (!WHOLE.matcher(match.value()).matches()) {
         throw Field.wrongType(match, "a whole number");
       }
       long value;

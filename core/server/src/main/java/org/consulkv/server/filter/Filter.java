@@ -7,8 +7,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.consulkv.ports.Clock;
-import org.consulkv.ports.RegexLimits;
 import org.consulkv.ports.SystemClock;
+import org.consulkv.ports.regex.Regex;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
 import org.consulkv.server.filter.Expression.And;
@@ -51,12 +51,14 @@ public final class Filter<T> implements Predicate<T> {
     }
     try {
       Expression expression = FilterParser.parse(text, selectors.hasOrder());
-      requireAffordable(regexCost(expression));
+      requireAffordable(expression);
       return new Filter<>(
           text,
           selectors,
           compile(expression, selectors),
-          fields(expression).collect(Collectors.toSet()));
+          matches(expression)
+              .flatMap(match -> match.selector().stream().limit(1))
+              .collect(Collectors.toSet()));
     } catch (FilterException e) {
       throw new ApiException(ErrorKind.REFUSED, errorPrefix + e.getMessage(), e);
     }
@@ -93,28 +95,22 @@ public final class Filter<T> implements Predicate<T> {
     return operands.stream().map(operand -> compile(operand, selectors)).toList();
   }
 
-  private static Stream<String> fields(Expression expression) {
+  private static Stream<Match> matches(Expression expression) {
     return switch (expression) {
-      case And(var operands) -> operands.stream().flatMap(Filter::fields);
-      case Or(var operands) -> operands.stream().flatMap(Filter::fields);
-      case Not(var negated) -> fields(negated);
-      case Match match -> match.selector().stream().limit(1);
+      case And(var operands) -> operands.stream().flatMap(Filter::matches);
+      case Or(var operands) -> operands.stream().flatMap(Filter::matches);
+      case Not(var negated) -> matches(negated);
+      case Match match -> Stream.of(match);
     };
   }
 
-  /// The total cost of the regular expressions.
-  private static long regexCost(Expression expression) {
-    return switch (expression) {
-      case And(var operands) -> operands.stream().mapToLong(Filter::regexCost).sum();
-      case Or(var operands) -> operands.stream().mapToLong(Filter::regexCost).sum();
-      case Not(var negated) -> regexCost(negated);
-      case Match match -> match.operator().takesRegex() ? Field.TextField.cost(match.value()) : 0;
-    };
-  }
-
-  private static void requireAffordable(long regexCost) {
-    if (regexCost > RegexLimits.MAX_COST) {
-      throw tooLarge("its regular expressions are too large together");
+  private static void requireAffordable(Expression expression) {
+    long cost = 0;
+    for (Match match : matches(expression).filter(it -> it.operator().takesRegex()).toList()) {
+      cost += Field.TextField.regex(match.value()).cost();
+      if (cost > Regex.MAX_COST) {
+        throw tooLarge("its regular expressions are too large together");
+      }
     }
   }
 

@@ -1,12 +1,12 @@
 package org.consulkv.server.filter;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.google.re2j.Pattern;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import org.consulkv.base.text.TextSearch;
 import org.consulkv.server.filter.Expression.Match;
 
@@ -23,7 +23,7 @@ record JsonField<T>(Function<T, JsonNode> document) implements Field<T> {
       JsonNode node = document.apply(owner);
       for (String part : path) {
         node =
-            node.isArray() && POSITION.matches(part)
+            node.isArray() && POSITION.matcher(part).matches()
                 ? node.path(Integer.parseInt(part))
                 : node.path(part);
       }
@@ -50,7 +50,7 @@ record JsonField<T>(Function<T, JsonNode> document) implements Field<T> {
   }
 
   private static Predicate<JsonNode> equalTo(String value) {
-    BigDecimal number = NUMBER.matches(value) ? new BigDecimal(value) : null;
+    BigDecimal number = NUMBER.matcher(value).matches() ? new BigDecimal(value) : null;
     return node ->
         node.isNumber()
             ? number != null && node.decimalValue().compareTo(number) == 0
@@ -79,7 +79,7 @@ record JsonField<T>(Function<T, JsonNode> document) implements Field<T> {
   }
 
   private static Predicate<JsonNode> ordered(Match match) {
-    if (!NUMBER.matches(match.value())) {
+    if (!NUMBER.matcher(match.value()).matches()) {
       throw Field.wrongType(match, "a number");
     }
     var number = new BigDecimal(match.value());

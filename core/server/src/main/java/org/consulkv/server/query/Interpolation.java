@@ -1,10 +1,8 @@
 package org.consulkv.server.query;
 
-import com.google.re2j.Matcher;
-import com.google.re2j.Pattern;
+import java.util.List;
 import java.util.function.UnaryOperator;
 import org.consulkv.state.query.PreparedQuery;
-import org.jspecify.annotations.Nullable;
 
 /// Replaces `${name.full}`, `${name.prefix}`, `${name.suffix}`, `${match(N)}` and
 /// `${agent.segment}` in a template's fields; `$${` stands for `${`.
@@ -23,16 +21,15 @@ final class Interpolation implements UnaryOperator<String> {
 
   private final String prefix;
   private final String full;
-  private final @Nullable Matcher match;
+  private final List<String> groups;
   private int insertedChars;
 
   /// @param name the name by which the query is executed
-  /// @param regexp null if the template has none
-  Interpolation(PreparedQuery query, String name, @Nullable Pattern regexp) {
+  /// @param groups those of the template's regular expression in the name
+  Interpolation(PreparedQuery query, String name, List<String> groups) {
     prefix = query.name();
     full = name;
-    Matcher matcher = regexp == null ? null : regexp.matcher(name);
-    match = matcher != null && matcher.find() ? matcher : null;
+    this.groups = groups;
   }
 
   @Override
@@ -80,10 +77,6 @@ final class Interpolation implements UnaryOperator<String> {
       throw new Malformed("match takes the number of a group, not " + number);
     }
     int group = Integer.parseInt(number);
-    if (match == null || group > match.groupCount()) {
-      return "";
-    }
-    String found = match.group(group);
-    return found == null ? "" : found;
+    return group < groups.size() ? groups.get(group) : "";
   }
 }

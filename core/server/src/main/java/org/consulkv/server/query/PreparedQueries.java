@@ -68,10 +68,30 @@ public final class PreparedQueries {
   ///
   /// @throws ApiException if the id is that of a template, which can only be executed by name
   static Optional<PreparedQuery> resolve(Snapshot snapshot, String nameOrId) {
+    return find(snapshot, nameOrId).map(query -> QueryTemplates.render(query, nameOrId));
+  }
+
+  /// Whether [#resolve] must not run on an event loop.
+  static boolean needsRegex(Snapshot snapshot, String nameOrId) {
+    return find(snapshot, nameOrId).filter(QueryTemplates::hasRegex).isPresent();
+  }
+
+  /// As [#resolve], for any thread.
+  CompletableFuture<Optional<PreparedQuery>> resolveAsync(Snapshot snapshot, String nameOrId) {
+    return needsRegex(snapshot, nameOrId)
+        ? onWorker(nameOrId, () -> resolve(snapshots.get(), nameOrId))
+        : CompletableFuture.completedFuture(resolve(snapshot, nameOrId));
+  }
+
+  private <T> CompletableFuture<T> onWorker(String nameOrId, Supplier<T> work) {
+    return CompletableFuture.supplyAsync(
+        work, evaluation -> evaluator.execute(2L * nameOrId.length(), evaluation));
+  }
+
+  private static Optional<PreparedQuery> find(Snapshot snapshot, String nameOrId) {
     Optional<QueryId> id = QueryId.parse(nameOrId);
     if (id.isEmpty()) {
-      return QueryQueries.named(snapshot, nameOrId)
-          .map(query -> QueryTemplates.render(query, nameOrId));
+      return QueryQueries.named(snapshot, nameOrId);
     }
     Optional<PreparedQuery> query = QueryQueries.get(snapshot, WatchSet.NONE, id.get()).value();
     if (query.isPresent() && query.get().isTemplate()) {
@@ -94,7 +114,7 @@ public final class PreparedQueries {
       Snapshot snapshot, String nameOrId, ExecuteOptions options) {
     if (acl.usesPrimary(snapshot)) {
       String token =
-          resolve(snapshot, nameOrId).map(query -> token(query, options)).orElse(options.token());
+          find(snapshot, nameOrId).map(query -> token(query, options)).orElse(options.token());
       return acl.load(snapshot, token)
           .thenCompose(_ -> executeWithFailover(snapshot, nameOrId, options));
     }
@@ -109,13 +129,18 @@ public final class PreparedQueries {
   private CompletableFuture<Optional<QueryResult>> executeWithFailover(
       Snapshot snapshot, String nameOrId, ExecuteOptions options) {
     try {
-      return withFailover(execute(snapshot, nameOrId, options, Place.EVENT_LOOP), options);
+      return needsRegex(snapshot, nameOrId)
+          ? executeOnWorker(nameOrId, options)
+          : withFailover(execute(snapshot, nameOrId, options, Place.EVENT_LOOP), options);
     } catch (RowMeter.Exceeded isLong) {
-      return CompletableFuture.supplyAsync(
-              () -> execute(snapshots.get(), nameOrId, options),
-              evaluation -> evaluator.execute(2L * nameOrId.length(), evaluation))
-          .thenCompose(here -> withFailover(here, options));
+      return executeOnWorker(nameOrId, options);
     }
+  }
+
+  private CompletableFuture<Optional<QueryResult>> executeOnWorker(
+      String nameOrId, ExecuteOptions options) {
+    return onWorker(nameOrId, () -> execute(snapshots.get(), nameOrId, options))
+        .thenCompose(here -> withFailover(here, options));
   }
 
   private CompletableFuture<Optional<QueryResult>> withFailover(

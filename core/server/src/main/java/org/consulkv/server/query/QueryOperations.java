@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.consulkv.server.access.Access;
+import org.consulkv.server.access.Authorizer;
 import org.consulkv.server.access.Permission;
 import org.consulkv.server.access.Resource;
 import org.consulkv.server.access.ResultFilter;
@@ -159,7 +160,8 @@ public final class QueryOperations {
     }
   }
 
-  /// As [Execute], in this datacenter only. Cannot block.
+  /// As [Execute], in this datacenter only. Cannot block, and so finds no template with a regular
+  /// expression.
   public record ExecuteLocally(String nameOrId, ExecuteOptions options)
       implements Read<Optional<QueryResult>> {
     @Override
@@ -177,7 +179,9 @@ public final class QueryOperations {
       Snapshot state = context.snapshot();
       return new Indexed<>(
           state.index(),
-          context.component(PreparedQueries.class).execute(state, nameOrId, options));
+          PreparedQueries.needsRegex(state, nameOrId)
+              ? Optional.empty()
+              : context.component(PreparedQueries.class).execute(state, nameOrId, options));
     }
   }
 
@@ -238,13 +242,22 @@ public final class QueryOperations {
     }
   }
 
-  /// The query that a name or id resolves to, or none. Cannot block.
-  public record Explain(String nameOrId) implements QueryList {
+  /// The query that a name or id resolves to, or none.
+  public record Explain(String nameOrId) implements Action<List<PreparedQuery>> {
     @Override
-    public Indexed<List<PreparedQuery>> evaluate(ReadContext context) {
-      Snapshot state = context.snapshot();
-      return new Indexed<>(
-          state.index(), PreparedQueries.resolve(state, nameOrId).stream().toList());
+    public Permission permission(Context context) {
+      return Permission.NONE;
+    }
+
+    @Override
+    public CompletableFuture<List<PreparedQuery>> run(Context context) {
+      Authorizer caller = context.caller().authorizer();
+      return context
+          .component(PreparedQueries.class)
+          .resolveAsync(context.snapshot(), nameOrId)
+          .thenApply(found -> found.stream().toList())
+          .thenApply(found ->
+              SINGLE.passesAll().test(caller) ? found : SINGLE.keep().apply(caller, found));
     }
   }
 

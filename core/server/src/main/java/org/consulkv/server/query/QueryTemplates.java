@@ -2,13 +2,11 @@ package org.consulkv.server.query;
 
 import static org.consulkv.server.error.ApiException.refused;
 
-import com.google.re2j.Pattern;
-import com.google.re2j.PatternSyntaxException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
-import org.consulkv.ports.RegexLimits;
+import org.consulkv.ports.regex.Regex;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.state.query.PreparedQuery;
 import org.consulkv.state.query.PreparedQuery.Failover;
@@ -34,8 +32,9 @@ final class QueryTemplates {
       throw refused(INVALID_TEMPLATE + "Bad Template.Type '" + template.type() + "'");
     }
     try {
-      var _ = fill(query, query.name());
-    } catch (PatternSyntaxException | RegexLimits.Exceeded e) {
+      var _ = Regex.parse(template.regexp());
+      var _ = fill(query, query.name(), List.of());
+    } catch (Regex.Invalid e) {
       throw refused(INVALID_TEMPLATE + "Bad Regexp: " + e.getMessage());
     } catch (Interpolation.Malformed e) {
       throw refused(INVALID_TEMPLATE + "Bad format in Service: " + e.getMessage());
@@ -45,18 +44,31 @@ final class QueryTemplates {
   /// Returns the query for a name: a template with its placeholders replaced, or the query itself.
   static PreparedQuery render(PreparedQuery query, String name) {
     try {
-      return query.isTemplate() ? fill(query, name) : query;
-    } catch (PatternSyntaxException | RegexLimits.Exceeded | Interpolation.Malformed e) {
+      return query.isTemplate() ? fill(query, name, groups(query, name)) : query;
+    } catch (Regex.Invalid | Interpolation.Malformed e) {
       // The name is too long for it, or it was stored by a release with other limits.
       throw refused("the template of query " + query.id() + " is invalid: " + e.getMessage());
     }
   }
 
-  private static PreparedQuery fill(PreparedQuery query, String name) {
-    String expression = query.template().regexp();
-    RegexLimits.check(expression);
-    Pattern regexp = expression.isEmpty() ? null : Pattern.compile(expression);
-    UnaryOperator<String> text = new Interpolation(query, name, regexp);
+  /// Whether [#render] runs a regular expression, which it must not do on an event loop.
+  static boolean hasRegex(PreparedQuery query) {
+    return query.isTemplate() && !query.template().regexp().isEmpty();
+  }
+
+  private static List<String> groups(PreparedQuery query, String name) {
+    if (!hasRegex(query)) {
+      return List.of();
+    }
+    Regex regex = Regex.parse(query.template().regexp());
+    if (!regex.isAffordableFor(name)) {
+      throw refused("the name is too long for the Regexp of its template");
+    }
+    return regex.groups(name);
+  }
+
+  private static PreparedQuery fill(PreparedQuery query, String name, List<String> groups) {
+    UnaryOperator<String> text = new Interpolation(query, name, groups);
     ServiceQuery target = query.service();
     return query.with(
         new ServiceQuery(

@@ -9,7 +9,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
-import org.consulkv.ports.RegexLimits;
+import org.consulkv.ports.regex.Regex;
 import org.consulkv.server.blocking.BlockingQuery;
 import org.consulkv.server.blocking.QueryEvaluator;
 import org.consulkv.server.blocking.QueryEvaluator.Place;
@@ -64,7 +64,7 @@ class FilterLimitsTest {
   @ValueSource(
       strings = {"(.?)", "(a*)", "a?", "()", "(a|)", "^", "\\b", "\\A", "((a?))", "(?:a?)", "(?:)"})
   void matchesTheLongestAcceptedExpressionWithoutOverflowingTheStack(String part) {
-    int count = RegexLimits.MAX_COST / RegexLimits.check(part) - 1;
+    int count = Regex.MAX_COST / Regex.parse(part).cost() - 1;
     assertThat(parse("Node matches `" + part.repeat(count) + "x`").of(List.of("web"))).isEmpty();
   }
 

@@ -1,12 +1,16 @@
-package org.consulkv.ports;
+package org.consulkv.ports.regex;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class RegexLimitsTest {
+class RegexTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -29,7 +33,7 @@ class RegexLimitsTest {
         "\\Qa{1001}\\E",
       })
   void acceptsWhatGoAccepts(String regex) {
-    assertThat(RegexLimits.check(regex)).isBetween(0, RegexLimits.MAX_COST);
+    assertThat(Regex.parse(regex).cost()).isBetween(0, Regex.MAX_COST);
   }
 
   @ParameterizedTest
@@ -47,14 +51,14 @@ class RegexLimitsTest {
         "(b(a{2})?){501}",
       })
   void refusesMoreThanAThousandRepetitions(String regex) {
-    assertThatThrownBy(() -> RegexLimits.check(regex))
+    assertThatThrownBy(() -> Regex.parse(regex))
         .hasMessageStartingWith("error parsing regexp: invalid repeat count: `{");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"(", "(?:", "(a|", "((a)*"})
   void refusesDeepNesting(String open) {
-    assertThatThrownBy(() -> RegexLimits.check(open.repeat(600)))
+    assertThatThrownBy(() -> Regex.parse(open.repeat(600)))
         .hasMessage("error parsing regexp: expression nests too deeply");
   }
 
@@ -68,7 +72,7 @@ class RegexLimitsTest {
         "(abcdefghijklmnopqrstuvwxyz0123456789){1000}"
       })
   void refusesAnExpressionThatCompilesToALargeProgram(String regex) {
-    assertThatThrownBy(() -> RegexLimits.check(regex.repeat(600)))
+    assertThatThrownBy(() -> Regex.parse(regex.repeat(600)))
         .hasMessage("error parsing regexp: expression too large");
   }
 
@@ -76,9 +80,36 @@ class RegexLimitsTest {
   @ValueSource(strings = {"{", "{1", "{1,", "[", "\\", "(?", "(?i", "\\x{", "a{99", "[a-", "\\Q{"})
   void takesLinearTimeForAnythingUnfinished(String part) {
     try {
-      assertThat(RegexLimits.check(part.repeat(300_000))).isPositive();
-    } catch (RegexLimits.Exceeded refused) {
+      assertThat(Regex.parse(part.repeat(300_000)).cost()).isPositive();
+    } catch (Regex.Invalid refused) {
       assertThat(refused).hasMessageStartingWith("error parsing regexp: ");
     }
+  }
+
+  /// Each hides its cost from a guard that reads it differently from the library.
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "[[:alpha:][]((a{1000}){1000}){1000}",
+        "(?i)[\\x42-\\x{10ffff}]",
+        "(?i)[\\102-\\x{10ffff}]",
+        "(?i)[\\t-\\x{ffff}]",
+        "a{1000}(?i){1000}(?i){1000}",
+        "(a{1000})(?s){1000}",
+        "(a{1000})\\Q\\E{1000}",
+        "(?i:(?-i)a)(?i)b|\\x{1C80}",
+      })
+  void refusesDisguisedCosts(String regex) {
+    assertThatThrownBy(() -> Regex.parse(regex)).isInstanceOf(Regex.Invalid.class);
+  }
+
+  @Test
+  @Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void foldsEveryCharacterThatItAccepts() {
+    IntStream.rangeClosed(0, Character.MAX_CODE_POINT)
+        .filter(c -> Character.toUpperCase(c) != c || Character.toLowerCase(c) != c)
+        .filter(c -> c < 0x1C80 || c > 0x1C88)
+        .mapToObj(Character::toString)
+        .forEach(c -> assertThat(Regex.parse("(?i)" + c).find("-\u1C80" + c)).as(c).isTrue());
   }
 }
