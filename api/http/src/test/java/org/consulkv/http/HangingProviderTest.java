@@ -69,7 +69,7 @@ class HangingProviderTest {
     }
     provider.resume();
     Await.until(() -> attack.stream().allMatch(CompletableFuture::isCompletedExceptionally));
-    assertThat(provider.requests).hasSize(1);
+    assertThat(provider.requests).as("the first fetch, and one for the unknown key").hasSize(2);
   }
 
   @Test

@@ -34,7 +34,7 @@ final class IdentityProvider implements AutoCloseable {
   final List<String> requests = new CopyOnWriteArrayList<>();
   final String url;
   private volatile CompletableFuture<Void> responding = CompletableFuture.completedFuture(null);
-  private final KeyPair keys;
+  private KeyPair keys;
   private final String algorithm;
 
   /// @param algorithm of signatures, as in JWTs
@@ -102,6 +102,14 @@ final class IdentityProvider implements AutoCloseable {
 
   void on(String path, String answer) {
     answers.put(path, answer);
+  }
+
+  /// Signs with another RSA key from now on.
+  void rotateKeys() throws GeneralSecurityException {
+    KeyPair old = keys;
+    while (keys.getPublic().equals(old.getPublic())) {
+      keys = nextRsaKeys();
+    }
   }
 
   /// Serves the RSA key as a provider does.

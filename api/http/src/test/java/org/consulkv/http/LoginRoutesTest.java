@@ -147,6 +147,22 @@ class LoginRoutesTest {
   }
 
   @Test
+  void acceptsANewKeyAtOnce() throws IOException, GeneralSecurityException {
+    try (IdentityProvider provider = new IdentityProvider("RS256")) {
+      provider.publishKeys();
+      String method = jwtMethod("\"JWKSURL\":\"" + provider.url + "/keys\"");
+      String withOldKey = provider.sign(CLAIMS);
+      token(login(method, withOldKey));
+
+      provider.rotateKeys();
+      provider.publishKeys();
+      token(login(method, provider.sign(CLAIMS)));
+
+      assertThat(login(method, withOldKey).status()).isEqualTo(403);
+    }
+  }
+
+  @Test
   void fetchesKeysOnceForManyLogins() throws IOException, GeneralSecurityException {
     try (IdentityProvider provider = new IdentityProvider("RS256")) {
       provider.publishKeys();

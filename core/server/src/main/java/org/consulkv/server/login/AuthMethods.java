@@ -120,7 +120,7 @@ public final class AuthMethods {
       JwtConfig config = JwtConfig.of(method.config());
       Jwt jwt = Jwt.parse(credentials);
       jwt.requireValid(config, clock.now());
-      jwt.requireSignature(config, keys.keys(config));
+      keys.requireSignature(config, jwt);
       return bind(rules, jwt.identity(config), Identity.Claims.SELECTORS);
     } catch (LoginException e) {
       throw denied(e);

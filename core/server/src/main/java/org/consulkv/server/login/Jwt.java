@@ -49,8 +49,10 @@ record Jwt(JsonNode header, JsonNode claims, Bytes signed, Bytes signature) {
     }
   }
 
-  /// Checks the signature. Keys and URLs in the header are ignored.
-  void requireSignature(JwtConfig config, List<JwtKey> keys) throws LoginException {
+  /// Whether one of the keys has signed it. Keys and URLs in the header are ignored.
+  ///
+  /// @throws LoginException if the auth method does not support the kind of signature
+  boolean isSignedBy(JwtConfig config, List<JwtKey> keys) throws LoginException {
     String algorithm = header.path("alg").asText("");
     if (!config.algorithms().contains(algorithm) || header.has("crit")) {
       throw new LoginException("the JWT is signed in a way that the auth method does not support");
@@ -59,10 +61,10 @@ record Jwt(JsonNode header, JsonNode claims, Bytes signed, Bytes signature) {
     for (JwtKey key : keys) {
       if ((id.isEmpty() || key.id().isEmpty() || key.id().equals(id))
           && key.verifies(algorithm, signed.toArray(), signature.toArray())) {
-        return;
+        return true;
       }
     }
-    throw new LoginException("no known key signed the JWT");
+    return false;
   }
 
   /// Checks issuer, audience and times.

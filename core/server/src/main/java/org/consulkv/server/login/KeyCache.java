@@ -27,6 +27,9 @@ final class KeyCache {
   /// The age at which keys are fetched again.
   private static final Duration REFRESH_AGE = Duration.ofMinutes(1);
 
+  /// The least time between two early fetches, which any caller can cause.
+  private static final Duration EARLY_FETCH_INTERVAL = Duration.ofSeconds(2);
+
   /// Bounds the time for which a revoked key is accepted while its provider is unreachable.
   private static final Duration MAX_AGE = Duration.ofHours(1);
 
@@ -58,24 +61,34 @@ final class KeyCache {
   /// @param metadata the discovery document; missing for a plain key set
   private record Fetched(List<JwtKey> keys, JsonNode metadata, long nanos) {}
 
+  /// Checks the signature of a JWT. If no cached key has signed it, the provider may have a new
+  /// one, so the keys are fetched early.
+  ///
   /// @throws IOException if the keys cannot be fetched
-  List<JwtKey> keys(JwtConfig config) throws IOException {
-    return config.keys().isEmpty() ? cached(config).keys() : config.keys();
+  void requireSignature(JwtConfig config, Jwt jwt) throws IOException, LoginException {
+    boolean signed =
+        config.keys().isEmpty()
+            ? jwt.isSignedBy(config, keySet(config).get().keys())
+                || jwt.isSignedBy(config, keySet(config).getLatest().keys())
+            : jwt.isSignedBy(config, config.keys());
+    if (!signed) {
+      throw new LoginException("no known key signed the JWT");
+    }
   }
 
   /// The discovery document of the OpenID provider.
   ///
   /// @throws IOException if it cannot be fetched
   JsonNode metadata(JwtConfig config) throws IOException {
-    return cached(config).metadata();
+    return keySet(config).get().metadata();
   }
 
-  private Fetched cached(JwtConfig config) throws IOException {
+  private KeySet keySet(JwtConfig config) {
     boolean discovers = !config.discoveryUrl().isEmpty();
     Source source =
         new Source(
             discovers ? config.discoveryUrl() : config.jwksUrl(), discovers, config.certificates());
-    return sets.computeIfAbsent(source, KeySet::new).get();
+    return sets.computeIfAbsent(source, KeySet::new);
   }
 
   /// The keys of one source.
@@ -87,6 +100,7 @@ final class KeyCache {
     private @Nullable Fetched last;
     private @Nullable IOException failure;
     private long endedNanos;
+    private long nextEarlyFetchNanos = clock.nanos();
     private CompletableFuture<Void> fetching = CompletableFuture.completedFuture(null);
 
     /// Completes with `fetching`, or when that has become slow.
@@ -97,7 +111,14 @@ final class KeyCache {
     }
 
     Fetched get() throws IOException {
-      CompletableFuture<Void> awaited = refreshIfDue();
+      return after(refreshIfDue());
+    }
+
+    Fetched getLatest() throws IOException {
+      return after(refreshEarly());
+    }
+
+    private Fetched after(CompletableFuture<Void> awaited) throws IOException {
       if (!awaited.isDone() && waiting.tryAcquire()) {
         try {
           awaited.join();
@@ -110,9 +131,18 @@ final class KeyCache {
 
     /// Returns what the caller should wait for.
     private synchronized CompletableFuture<Void> refreshIfDue() {
-      if (isYoungerThan(REFRESH_AGE)) {
-        return CompletableFuture.completedFuture(null);
+      return isYoungerThan(REFRESH_AGE) ? CompletableFuture.completedFuture(null) : startFetch();
+    }
+
+    private synchronized CompletableFuture<Void> refreshEarly() {
+      if (clock.nanos() - nextEarlyFetchNanos < 0) {
+        return fetchingBriefly;
       }
+      nextEarlyFetchNanos = clock.nanos() + EARLY_FETCH_INTERVAL.toNanos();
+      return startFetch();
+    }
+
+    private synchronized CompletableFuture<Void> startFetch() {
       boolean pausing = failure != null && clock.nanos() - endedNanos < RETRY_PAUSE.toNanos();
       if (fetching.isDone() && !pausing) {
         fetching = CompletableFuture.runAsync(this::refresh, Thread::startVirtualThread);

@@ -150,7 +150,7 @@ final class OidcFlow {
   private void verify(OidcConfig config, Login login, Jwt idToken)
       throws IOException, LoginException {
     var _ = endpoint(config, "jwks_uri"); // keys that came without TLS could be forged
-    idToken.requireSignature(config.idTokens(), providers.keys(config.idTokens()));
+    providers.requireSignature(config.idTokens(), idToken);
     idToken.requireValid(config.idTokens(), clock.now());
     JsonNode claims = idToken.claims();
     if (!claims.hasNonNull("exp") || claims.path("sub").asText("").isEmpty()) {

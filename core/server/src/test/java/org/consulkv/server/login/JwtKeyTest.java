@@ -184,8 +184,7 @@ class JwtKeyTest {
 
   private static boolean accepts(String token, List<JwtKey> keys) {
     try {
-      Jwt.parse(token).requireSignature(config(ALGORITHMS), keys);
-      return true;
+      return Jwt.parse(token).isSignedBy(config(ALGORITHMS), keys);
     } catch (LoginException _) {
       return false;
     }
