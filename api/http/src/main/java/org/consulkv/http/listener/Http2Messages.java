@@ -70,6 +70,8 @@ final class Http2Messages {
     CharSequence authority = block.authority();
     if (authority != null && !headers.contains(HttpHeaderNames.HOST, authority, true)) {
       add(headers, HttpHeaderNames.HOST, authority); // two different hosts are refused later
+    } else if (!headers.contains(HttpHeaderNames.HOST)) {
+      add(headers, HttpHeaderNames.HOST, ""); // the health checks of HAProxy name no host
     }
     if (hasBody && !HttpUtil.isContentLengthSet(request)) {
       HttpUtil.setTransferEncodingChunked(request, true);

@@ -213,6 +213,10 @@ public final class HttpListener implements AutoCloseable {
           new HttpDecoderConfig()
               .setMaxInitialLineLength(config.maxHeaderBytes())
               .setMaxHeaderSize(config.maxHeaderBytes())
+              // Lines of the head may end with LF alone (RFC 9112, section 2.2); those of chunks
+              // not.
+              .setStrictLineParsing(false)
+              .setAllowDuplicateContentLengths(true) // only equal ones
               .setMaxChunkSize(64 * 1024);
       if (secure) {
         SslContext context = tls;

@@ -7,9 +7,11 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;
 
-/// Error responses to requests that no handler sees. The connection, or the stream of HTTP/2, is
-/// closed after each.
+/// Responses to requests that no handler sees. The connection, or the stream of HTTP/2, is closed
+/// after each.
 enum ProtocolError implements RequestHandler {
+  /// `OPTIONS *` names no resource, and serves as a ping (RFC 9110, section 9.3.7).
+  NO_RESOURCE(200, ""),
   BAD_REQUEST(400, "400 Bad Request"),
   MISSING_HOST(400, "400 Bad Request: missing required Host header"),
   MALFORMED_HOST(400, "400 Bad Request: malformed Host header"),
@@ -47,8 +49,8 @@ enum ProtocolError implements RequestHandler {
   }
 
   static boolean versionKnown(HttpRequest request) {
-    return request.protocolVersion().equals(HttpVersion.HTTP_1_1)
-        || request.protocolVersion().equals(HttpVersion.HTTP_1_0);
+    HttpVersion version = request.protocolVersion();
+    return version.protocolName().equals("HTTP") && version.majorVersion() == 1;
   }
 
   @Override

@@ -2,6 +2,7 @@ package org.consulkv.http.listener;
 
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
+import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpUtil;
 import java.util.Iterator;
@@ -54,6 +55,9 @@ final class RequestDispatcher {
     if (hasUnknownExpectation(request)) {
       return ProtocolError.EXPECTATION_FAILED;
     }
+    if (request.method().equals(HttpMethod.OPTIONS) && request.uri().equals("*")) {
+      return ProtocolError.NO_RESOURCE;
+    }
     ProtocolError refusal = refusalOfHost(request);
     return refusal != null ? refusal : application.openOn(connection.socket(), request);
   }
@@ -87,7 +91,8 @@ final class RequestDispatcher {
   }
 
   private static boolean hasUnknownExpectation(HttpRequest request) {
-    String expectation = request.headers().get(HttpHeaderNames.EXPECT);
-    return expectation != null && !HttpHeaderValues.CONTINUE.contentEqualsIgnoreCase(expectation);
+    String expectation = request.headers().get(HttpHeaderNames.EXPECT, "");
+    return !expectation.isEmpty()
+        && !HttpHeaderValues.CONTINUE.contentEqualsIgnoreCase(expectation);
   }
 }

@@ -83,6 +83,9 @@ class StrictRequestDecoder extends HttpRequestDecoder {
       if (first != '\r' && first != '\n') {
         betweenRequests = false;
         beginsWithControl = isControl(first) || first == ' ';
+        if (beginsWithControl) {
+          in.setByte(i, '?'); // Netty would skip a line that has only such characters
+        }
         return;
       }
     }

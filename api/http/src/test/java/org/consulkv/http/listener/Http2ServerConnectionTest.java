@@ -456,7 +456,6 @@ class Http2ServerConnectionTest {
         ":scheme|http|:authority|a|:path|/a",
         ":method|GET|:authority|a|:path|/a",
         ":method|CONNECT|:authority|a",
-        ":method|GET|:scheme|http|:path|/a",
         ":method|G T|:scheme|http|:authority|a|:path|/a",
         ":method| GET|:scheme|http|:authority|a|:path|/a",
         ":method|GET|:scheme|http|:authority|a|:path|/a b",

@@ -145,4 +145,38 @@ class StrictRequestDecoderTest {
     }
     assertThat(handled.get()).as("handled requests").isEqualTo(before + 2 * heads.size());
   }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "GET /a HTTP/1.0\n\n",
+        "GET /a HTTP/1.1\nHost: x\n\n",
+        "GET /a HTTP/1.2\r\nHost: x\r\n\r\n",
+        "GET /a HTTP/1.1\r\nHost: x\r\nExpect:\r\n\r\n",
+        "GET /a HTTP/1.1\r\nHost: x\r\nContent-Length: 0\r\nContent-Length: 0\r\n\r\n",
+      })
+  void acceptsWhatTheServerOfGoAccepts(String head) throws IOException {
+    try (RawClient client = RawClient.to(listener.addresses().getFirst())) {
+      assertThat(client.send(head).answer().status()).isEqualTo(200);
+    }
+  }
+
+  @Test
+  void answersOptionsForTheWholeServerItself() throws IOException {
+    int before = handled.get();
+    try (RawClient client = RawClient.to(listener.addresses().getFirst())) {
+      assertThat(client.send("OPTIONS * HTTP/1.0\r\n\r\n").answer().status()).isEqualTo(200);
+    }
+    assertThat(handled).hasValue(before);
+  }
+
+  /// Proxies disagree on where such a chunk ends.
+  @ParameterizedTest
+  @ValueSource(strings = {"1\na\r\n", "1;x\na\r\n", "1\r\na\n", "1\r\nabc\r\n"})
+  void refusesChunksWhoseLinesDoNotEndProperly(String chunk) throws IOException {
+    try (RawClient client = RawClient.to(listener.addresses().getFirst())) {
+      String request = "PUT /a HTTP/1.1\r\nTransfer-Encoding: chunked" + HOST + chunk + "0\r\n\r\n";
+      assertThat(client.send(request).answer().status()).isEqualTo(400);
+    }
+  }
 }
