@@ -1,5 +1,6 @@
 package org.consulkv.app;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -80,6 +81,29 @@ class ClientAgentWithoutServerTest {
       assertThat(client.dns("n1.node.consul", "A")).containsExactly("10.0.0.1");
       server.stop();
       assertThat(ports(client)).containsExactly("2");
+    }
+  }
+
+  @Test
+  void cachedDnsAnswersDoNotDependOnCookiesSubnetsFlagsOrCase() throws Exception {
+    try (TestAgent server = new TestAgent("");
+        TestAgent client = clientOf(server, "dns_config { use_cache = true }")) {
+      register(server, 1);
+      Await.until(() -> dig(client, "web.service.consul").contains("10.0.0.1"));
+      server.stop();
+
+      assertThat(dig(client, "web.service.consul")).contains("10.0.0.1");
+      assertThat(dig(client, "wEb.Service.consul +norecurse +dnssec +subnet=10.1.0.0/16"))
+          .contains("10.0.0.1", ";wEb.Service.consul.", "10.1.0.0/16/0", "flags: qr aa;");
+    }
+  }
+
+  private static String dig(TestAgent agent, String arguments) {
+    String command = "dig @127.0.0.1 -p " + agent.dnsPort + " " + arguments;
+    try (var output = new ProcessBuilder(command.split(" ", -1)).start().inputReader(UTF_8)) {
+      return output.readAllAsString();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 

@@ -1,6 +1,7 @@
 package org.consulkv.dns.forward;
 
 import org.consulkv.config.DnsConfig;
+import org.consulkv.dns.message.DnsQuery;
 import org.consulkv.ports.Bytes;
 
 /// A question that one agent forwards to another, with the settings that determine the answer.
@@ -28,11 +29,10 @@ record ForwardedQuestion(
     }
   }
 
-  /// The question without the client's id and address, so that all agents can share the answer.
+  /// The question without the client's id, cookie and address, so that all agents can share the
+  /// answer.
   ForwardedQuestion anonymous() {
-    byte[] bytes = message.toArray();
-    bytes[0] = 0; // The id.
-    bytes[1] = 0;
+    byte[] bytes = DnsQuery.read(message.shared(), tcp).orElseThrow().canonical();
     return new ForwardedQuestion(
         Bytes.owning(bytes), tcp, LOOPBACK, "", token, false, domain, config);
   }

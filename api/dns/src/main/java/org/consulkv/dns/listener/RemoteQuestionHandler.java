@@ -112,7 +112,7 @@ final class RemoteQuestionHandler implements QuestionHandler {
 
   private void answerFromCache(PendingQuestion asked) {
     CompletableFuture<CachedResponse<Bytes>> cached =
-        source.servers().cached(asked.message(), asked.query().tcp());
+        source.servers().cached(asked.query().general().canonical(), asked.query().tcp());
     if (cached.isDone()) {
       receiveCached(cached, asked);
     } else if (!waiting.await(
@@ -129,7 +129,8 @@ final class RemoteQuestionHandler implements QuestionHandler {
       if (!maxAge.isZero() && found.age().compareTo(maxAge) > 0) {
         askServers(asked);
       } else {
-        answerCached(DnsResponse.decode(found.answer()), asked);
+        DnsResponse general = DnsResponse.decode(found.answer());
+        answerCached(ResponseBuilder.addressed(general, asked.query(), asked.record()), asked);
       }
     } catch (IOException | RuntimeException _) {
       fail(asked);

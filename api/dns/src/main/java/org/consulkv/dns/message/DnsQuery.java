@@ -2,6 +2,8 @@ package org.consulkv.dns.message;
 
 import java.io.IOException;
 import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Optional;
 import org.consulkv.dns.limit.DnsLimits;
 import org.jspecify.annotations.Nullable;
@@ -13,6 +15,7 @@ import org.xbill.DNS.OPTRecord;
 import org.xbill.DNS.Opcode;
 import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Record;
+import org.xbill.DNS.Section;
 
 /// A DNS query.
 ///
@@ -79,6 +82,26 @@ public record DnsQuery(
   /// The address of the client: from the subnet option, else the sender.
   public InetAddress asker(InetAddress sender) {
     return subnet.map(ClientSubnetOption::getAddress).orElse(sender);
+  }
+
+  /// Encodes only what the response depends on, as a key for caches: no id, cookie or padding.
+  public byte[] canonical() {
+    var message = new Message(0);
+    if (question != null) {
+      message.addRecord(question, Section.QUESTION);
+    }
+    if (hasEdns()) {
+      List<EDNSOption> options = List.copyOf(subnet.stream().toList());
+      message.addRecord(new OPTRecord(ednsBytes, 0, 0, 0, options), Section.ADDITIONAL);
+    }
+    return ByteBuffer.wrap(message.toWire()).putShort(2, (short) repeatedFlags()).array();
+  }
+
+  /// Removes what a response about a service only repeats: flags, the subnet and the case of the
+  /// name. [ResponseBuilder#addressed] puts them back.
+  public DnsQuery general() {
+    Record lower = question == null ? null : question.withName(question.getName().canonicalize());
+    return new DnsQuery(0, lower, rcode, ednsBytes, Optional.empty(), tcp);
   }
 
   /// Whether the client supports EDNS.

@@ -71,6 +71,21 @@ public final class DnsResponse {
     bytes = all;
   }
 
+  /// @param sameQuestion may differ only in case, because records point into it
+  DnsResponse with(int addedFlags, byte[] sameQuestion, byte[] otherOpt) {
+    return new DnsResponse(
+        new Content(
+            flags | addedFlags,
+            sameQuestion,
+            otherOpt,
+            choices,
+            shuffled,
+            limits,
+            authority,
+            extras,
+            restricted));
+  }
+
   /// Encodes the response for another agent, which then writes it for its clients.
   public Bytes encoded() {
     return ResponsePartsCodec.RESPONSE_PARTS.toBytes(

@@ -59,6 +59,11 @@ public record ResponseBuilder(DnsConfig config, boolean recursion) {
             answer.restricted()));
   }
 
+  /// Turns the response to the [general][DnsQuery#general] form of a query into that to the query.
+  public static DnsResponse addressed(DnsResponse general, DnsQuery query, Record question) {
+    return general.with(query.repeatedFlags(), bytes(question), opt(query, false, NOTHING));
+  }
+
   /// A response that has only an error code.
   public DnsResponse refusal(DnsQuery query, int rcode) {
     return refusal(query, rcode, NOTHING);
