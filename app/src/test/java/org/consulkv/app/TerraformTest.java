@@ -100,6 +100,7 @@ class TerraformTest {
       }
       data "consul_acl_token_secret_id" "web" { accessor_id = consul_acl_token.web.id }
       data "consul_service_health" "db" { name = consul_service.db.name }
+      data "consul_acl_policy" "reader" { name = "builtin/global-read-only" }
       data "consul_datacenters" "all" {}
       output "found" {
         value = "${data.consul_service_health.db.results[0].node[0].address} in ${data.consul_datacenters.all.datacenters[0]}"

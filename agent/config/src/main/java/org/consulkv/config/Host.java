@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threading: thread-safe; its own lock guards the list.
 final class Host {
+  static final String MACHINE_NAME = hostname();
+
   private final String name;
   private final boolean starting;
   private final NetworkInterfaces interfaces;
@@ -30,12 +32,12 @@ final class Host {
   }
 
   static Host thisMachine() {
-    return new Host(hostname(), true, NetworkInterfaces.ofThisMachine());
+    return new Host(MACHINE_NAME, true, NetworkInterfaces.ofThisMachine());
   }
 
   /// Has no interfaces, because `consul validate` must not depend on the machine that it runs on.
   static Host forValidation() {
-    return new Host(hostname(), false, List::of);
+    return new Host(MACHINE_NAME, false, List::of);
   }
 
   String name() {

@@ -36,9 +36,15 @@ public record TelemetryConfig(
         CertificateTelemetryConfig.of(values));
   }
 
-  /// Whether the names of gauges contain the node's name. As in Consul, they do so only if metrics
-  /// are exported.
+  /// Whether the names of gauges contain the node's name. As in Consul 1.10, they do so only if
+  /// metrics are exported.
   public boolean namesNode() {
     return !disableHostname && (prometheusRetention.isPositive() || collectors.isEnabled());
+  }
+
+  /// The host name under which the JSON repeats the gauges `runtime.*`; empty for none. Consul 1.18
+  /// and later put it into their names even if metrics are not exported.
+  public String runtimeAlias() {
+    return disableHostname || namesNode() ? "" : Host.MACHINE_NAME;
   }
 }

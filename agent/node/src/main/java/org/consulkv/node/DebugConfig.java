@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.consulkv.base.text.AddressFormat;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.config.AddressConfig;
 import org.consulkv.config.AgentConfig;
@@ -59,8 +60,14 @@ final class DebugConfig {
     map.put("GRPCTLSPort", -1);
     map.put("HTTPAddrs", listeners(addresses.http()));
     map.put("HTTPSAddrs", listeners(addresses.https()));
+    map.put("SerfAdvertiseAddrLAN", tcp(addresses.advertise(), config.ports().serfLan()));
+    map.put("SerfAdvertiseAddrWAN", tcp(addresses.advertiseWan(), config.ports().serfWan()));
     map.put("SerfBindAddrLAN", "tcp://" + addresses.serfLan() + ":" + config.ports().serfLan());
     map.put("SerfBindAddrWAN", "tcp://" + addresses.serfWan() + ":" + config.ports().serfWan());
+  }
+
+  private static String tcp(String host, int port) {
+    return "tcp://" + AddressFormat.hostPort(host, port);
   }
 
   private static List<String> listeners(List<ListenAddress> addresses) {

@@ -271,4 +271,13 @@ class RunningAgentTest {
     return ConfigLoader.load(
         new ConfigInput(true, List.of(), Optional.empty(), List.of(text), List.of()));
   }
+
+  @Test
+  void reportsTheAddressThatOtherAgentsJoin() {
+    try (RunningAgent agent = start()) {
+      assertThat(agent.self().debugConfig())
+          .containsEntry(
+              "SerfAdvertiseAddrLAN", "tcp://127.0.0.1:" + agent.config().ports().serfLan());
+    }
+  }
 }

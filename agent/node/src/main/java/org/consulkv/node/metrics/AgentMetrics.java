@@ -205,8 +205,14 @@ public final class AgentMetrics implements Metrics, AutoCloseable {
 
   private MetricsDump present(boolean reset) {
     List<Gauge> allGauges = new ArrayList<>();
+    String alias = config.runtimeAlias();
     readGauges()
-        .forEach((name, value) -> allGauges.add(new Gauge(gaugeName(name), value, name.labels())));
+        .forEach((name, value) -> {
+          allGauges.add(new Gauge(gaugeName(name), value, name.labels()));
+          if (!alias.isEmpty() && name.name().startsWith("runtime.")) {
+            allGauges.add(new Gauge(prefixed(alias + "." + name.name()), value, name.labels()));
+          }
+        });
     return new MetricsDump(
         TIMESTAMP.format(started.atZone(ZoneOffset.UTC)),
         allGauges,

@@ -92,7 +92,7 @@ class AgentMetricsTest {
   }
 
   @Test
-  void omitsTheHostNameUnlessMetricsAreExported() {
+  void listsRuntimeGaugesWithAndWithoutTheHostNameUnlessMetricsAreExported() {
     AgentMetrics meters = meters(TelemetryConfig.DEFAULT);
     ProcessGauges.register(meters);
     System.gc();
@@ -103,6 +103,7 @@ class AgentMetricsTest {
         .extracting(MetricsDump.Gauge::name)
         .contains(
             "consul.runtime.alloc_bytes",
+            "consul." + TelemetryConfig.DEFAULT.runtimeAlias() + ".runtime.alloc_bytes",
             "consul.runtime.heap_objects",
             "consul.runtime.malloc_count",
             "consul.runtime.free_count");

@@ -101,6 +101,7 @@ class MetricsReferenceTest {
       Counters and samples appear once they have a value. If the Prometheus format or a
       [collector](../guides/monitoring.md#statsd-and-datadog) is configured, the name of a gauge has the node name after the
       prefix, as in `consul.web1.state.nodes`, unless you set `telemetry.disable_hostname`.
+      Without either, and without that setting, the JSON repeats the gauges `runtime.*` with the machine's host name.
 
       On Linux, the format of Prometheus also has its usual metrics of a process, without prefix or filter:
       `process_cpu_seconds_total`, `process_resident_memory_bytes`, `process_virtual_memory_bytes`, `process_open_fds`,

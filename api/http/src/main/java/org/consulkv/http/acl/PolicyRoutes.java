@@ -96,7 +96,9 @@ record PolicyRoutes(ReadHandler reading, RequestRouting routing) {
   }
 
   private void policyByName(ApiCall call) {
-    reading.answer(call, new PolicyOperations.Named(required(call, "policy Name")), POLICY);
+    // Consul's client for Go escapes a slash twice. No name contains a percent sign.
+    String name = required(call, "policy Name").replace("%2F", "/");
+    reading.answer(call, new PolicyOperations.Named(name), POLICY);
   }
 
   private void policies(ApiCall call) {

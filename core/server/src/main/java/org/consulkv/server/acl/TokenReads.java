@@ -12,6 +12,7 @@ import org.consulkv.base.text.FoldedName;
 import org.consulkv.ports.Clock;
 import org.consulkv.server.access.Permission;
 import org.consulkv.server.access.ResultFilter;
+import org.consulkv.server.error.ApiException;
 import org.consulkv.server.operation.Action;
 import org.consulkv.server.operation.Context;
 import org.consulkv.server.operation.ReadContext;
@@ -115,6 +116,14 @@ public final class TokenReads {
   /// @param service only tokens with an identity or a templated policy for this service; empty for
   ///   all
   public record All(TokenFilter links, String service) implements AclRead<List<TokenView>> {
+    @Override
+    public void validate() {
+      if (!service.isEmpty() && !links.equals(TokenFilter.ALL)) {
+        throw ApiException.refused(
+            "can only filter by one of servicename and the other parameters at a time");
+      }
+    }
+
     @Override
     public Indexed<List<TokenView>> evaluate(ReadContext context) {
       return AclQueries.tokens(context.snapshot(), context.watches(), links)

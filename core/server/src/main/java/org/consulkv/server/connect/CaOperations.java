@@ -97,7 +97,11 @@ public final class CaOperations {
       return existing(context.snapshot(), context.watches())
           .map(ca ->
               new CaConfiguration(
-                  CaSettings.PROVIDER, ca.config(), false, ca.createIndex(), ca.modifyIndex()));
+                  CaSettings.PROVIDER,
+                  new CaSettings(ca.config()).shown(),
+                  false,
+                  ca.createIndex(),
+                  ca.modifyIndex()));
     }
   }
 

@@ -272,6 +272,13 @@ public record CaSettings(Fields fields) {
         : new CaSettings(fields.with(KEY_TYPE, new Text(type)).with(KEY_BITS, new Numeric(bits)));
   }
 
+  /// Returns the stored fields with the default life of a root, which clients expect.
+  Fields shown() {
+    return fields.has(ROOT_TTL)
+        ? fields
+        : fields.with(ROOT_TTL, new Text(rootTtl().toHours() + "h"));
+  }
+
   /// The fields without the private key, which is stored only once, and encrypted.
   Fields stored() {
     return without(List.of(PRIVATE_KEY));

@@ -8,6 +8,8 @@ import org.consulkv.server.access.Access;
 import org.consulkv.server.access.Permission;
 import org.consulkv.server.access.Resource;
 import org.consulkv.server.access.ResultFilter;
+import org.consulkv.server.error.ApiException;
+import org.consulkv.server.error.ErrorKind;
 import org.consulkv.server.filter.Filter;
 import org.consulkv.server.operation.Context;
 import org.consulkv.server.operation.Read;
@@ -71,6 +73,17 @@ public final class IntentionReads {
 
   /// The intention with an id.
   public record ById(String id) implements Single {
+    private static final int UUID_CHARS = 36;
+
+    @Override
+    public void validate() {
+      if (id.length() != UUID_CHARS) {
+        throw new ApiException(
+            ErrorKind.BAD_REQUEST,
+            "failed intention lookup: index error: UUID must be 36 characters");
+      }
+    }
+
     @Override
     public Optional<Intention> find(Snapshot state, WatchSet watches) {
       return IntentionQueries.byId(state, watches, id);

@@ -6,6 +6,7 @@ import org.consulkv.base.text.FoldedName;
 import org.consulkv.server.access.Permission;
 import org.consulkv.server.access.ResultFilter;
 import org.consulkv.server.json.JsonMapping;
+import org.consulkv.server.json.JsonTypes;
 import org.consulkv.server.operation.Context;
 import org.consulkv.server.operation.Read;
 import org.consulkv.server.operation.ReadContext;
@@ -31,6 +32,7 @@ public record Usage(
   public record Kinds(int natives, int proxies, int ingress, int mesh, int terminating) {
     static final JsonMapping<Kinds> JSON =
         JsonMapping.of(Kinds.class)
+            .computed("api-gateway", JsonTypes.INT32, _ -> 0) // excluded, but clients expect it
             .field(NATIVE, "natives")
             .field(Service.PROXY, "proxies")
             .field(Service.INGRESS_GATEWAY, "ingress")
