@@ -14,6 +14,7 @@ import org.consulkv.consulrpc.wire.JsonBody;
 import org.consulkv.consulrpc.wire.Shape;
 import org.consulkv.consulrpc.wire.Shapes;
 import org.consulkv.consulrpc.wire.WireDecoder;
+import org.consulkv.consulrpc.wire.WireEncoder;
 import org.consulkv.ports.Bytes;
 import org.consulkv.server.operation.OperationExecutor;
 import org.consulkv.testkit.machine.Await;
@@ -272,8 +273,46 @@ class ConsulMethodsTest {
     Object reply =
         caller.call(
             method,
-            ConsulCaller.encode(
-                method, "{'Token':'" + secret + "','Name':'own'," + upstreams + "}"));
+            WireEncoder.encode(
+                Shape.Scalar.ANY,
+                json("{'Token':'" + secret + "','Name':'own'," + upstreams + "}")));
     return WireDecoder.decode(Shape.Scalar.ANY, (Bytes) Objects.requireNonNull(reply));
+  }
+
+  @Test
+  void omitsInstancesWithACriticalCheckIfTheAgentAsksForThat() {
+    for (String status : List.of("passing", "warning", "critical")) {
+      asRoot(
+          "Catalog.Register",
+          """
+          'Node':'%1$s','Address':'10.0.0.1','Service':{'Service':'mixed'},'Checks':[
+          {'CheckID':'a','Name':'a','Status':'passing'},{'CheckID':'b','Name':'b','Status':'%1$s'}]
+          """
+              .formatted(status));
+    }
+    asRoot("Catalog.Register", "'Node':'none','Address':'10.0.0.1','Service':{'Service':'mixed'}");
+    String request =
+        "'ServiceName':'mixed','HealthFilterType':1,'Filter':'Node.Node == critical or Node.Node !="
+            + " passing'";
+
+    assertThat(asRoot("Health.ServiceNodes", request).path("Nodes"))
+        .extracting(instance -> instance.at("/Node/Node").asText())
+        .containsExactly("none", "warning");
+  }
+
+  @Test
+  void refusesToConfigureAProxyWithoutItsExtensionsOrItsChangesOfHeaders() {
+    for (String entry :
+        List.of(
+            "'Kind':'service-defaults','Protocol':'http','EnvoyExtensions':[{'Name':'builtin/lua'}]",
+            "'Kind':'service-splitter','Splits':[{'Weight':100,'RequestHeaders':{'Remove':['x']}}]")) {
+      server.put("/v1/config", ("{'Name':'guarded'," + entry + "}").replace('\'', '"'));
+    }
+    String request = "{'Token':'root','Name':'guarded'}";
+
+    assertThat(caller.call("DiscoveryChain.Get", request).path("Error").asText())
+        .contains("ChangesHeaders");
+    assertThat(caller.call("ConfigEntry.ResolveServiceConfig", request).path("Error").asText())
+        .contains("EnvoyExtensions");
   }
 }

@@ -65,11 +65,11 @@ class NewerConfigEntriesTest {
           proxy-defaults | global | 'MutualTLSMode':'strict','AccessLogs':{'Enabled':true}
           service-router | h | 'Routes':[{'Destination':{'IdleTimeout':'5s','RetryOn':['reset']}}]
           service-splitter | h | 'Splits':[{'Weight':100,'RequestHeaders':{'Set':{'a':'b'}}}]
-          ingress-gateway | i | 'TLS':{'Enabled':true,'TLSMinVersion':'TLSv1_3'},'Defaults':{'MaxConnections':9}
+          ingress-gateway | i | 'TLS':{'Enabled':true,'TLSMinVersion':'TLSv1_3'},'Defaults':{'MaxConnections':9,'MaxPendingRequests':0,'MaxConcurrentRequests':0}
           terminating-gateway | t | 'Services':[{'Name':'x','DisableAutoHostRewrite':true}]
           mesh | mesh | 'TLS':{'Incoming':{'TLSMinVersion':'TLSv1_2'}},'HTTP':{'SanitizeXForwardedClientCert':true}
           mesh | mesh | 'TLS':{'Outgoing':{'ECDHCurves':['X25519']}}
-          ingress-gateway | u | 'Defaults':{'PassiveHealthCheck':{'Consecutive5xx':3,'ConsecutiveGatewayFailure':2}}
+          ingress-gateway | u | 'Defaults':{'PassiveHealthCheck':{'Consecutive5xx':3,'ConsecutiveGatewayFailure':2},'MaxConnections':0,'MaxPendingRequests':0,'MaxConcurrentRequests':0}
           service-resolver | n | 'RequestTimeout':'-1s'
           """)
   void storesNewerFields(String kind, String name, String fields) {

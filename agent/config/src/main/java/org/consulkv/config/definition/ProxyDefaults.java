@@ -10,6 +10,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.hcl.JsonSyntaxParser;
@@ -122,6 +123,12 @@ public record ProxyDefaults(Fields global, Map<String, Fields> services) {
     resolved.put(
         "Expose", ConfigTree.plain((expose(own).isEmpty() ? global : own).object("Expose")));
     resolved.put("UpstreamConfigs", byUpstream);
+    resolved.put(
+        "EnvoyExtensions",
+        Stream.of(global, own)
+            .flatMap(entry -> entry.objects("EnvoyExtensions").stream())
+            .map(extension -> ConfigTree.plain(extension))
+            .toList());
     return resolved;
   }
 

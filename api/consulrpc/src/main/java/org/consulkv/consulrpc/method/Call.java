@@ -99,16 +99,25 @@ final class Call {
 
   /// Sends a read with the options of the request. Status 404 with an index is no failure.
   CompletableFuture<Answer> read(ApiRequest read) {
-    return send(withOptions(read), head -> head.status() == 404 && head.index() != 0);
+    return read(read, text("Filter"));
+  }
+
+  /// Sends a read with another filter than that of the request.
+  CompletableFuture<Answer> read(ApiRequest read, String filter) {
+    return send(withOptions(read, filter), head -> head.status() == 404 && head.index() != 0);
   }
 
   /// Adds the options of a read: consistency, blocking and the filter.
   ApiRequest withOptions(ApiRequest read) {
+    return withOptions(read, text("Filter"));
+  }
+
+  private ApiRequest withOptions(ApiRequest read, String filter) {
     return read.with("index", text("MinQueryIndex"))
         .with("wait", field("MaxQueryTime").isMissingNode() ? "" : text("MaxQueryTime") + "ns")
         .with("stale", flag("AllowStale") && !flag("RequireConsistent"))
         .with("consistent", flag("RequireConsistent"))
-        .with("filter", text("Filter"));
+        .with("filter", filter);
   }
 
   CompletableFuture<Answer> send(ApiRequest sent, JsonNode body) {

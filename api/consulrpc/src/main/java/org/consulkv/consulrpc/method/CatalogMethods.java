@@ -23,6 +23,9 @@ import org.consulkv.state.catalog.Proxy;
 final class CatalogMethods {
   private static final String QUERY = "/v1/query/";
 
+  /// A filter, because a leader of release 1.0 would ignore a new parameter.
+  private static final String NOT_CRITICAL = "not Checks.Status == critical";
+
   private CatalogMethods() {}
 
   static void addTo(Methods methods, RegisteredProxies proxies) {
@@ -125,15 +128,7 @@ final class CatalogMethods {
   }
 
   private static void addHealth(Methods methods) {
-    methods.read(
-        "Health.ServiceNodes",
-        "Nodes",
-        call ->
-            instances(
-                call,
-                call.flag("Connect")
-                    ? "/v1/health/connect/"
-                    : call.flag("Ingress") ? "/v1/health/ingress/" : "/v1/health/service/"));
+    methods.on("Health.ServiceNodes", call -> health(call).thenApply(answer -> answer.as("Nodes")));
     methods.read(
         "Health.ServiceChecks",
         "HealthChecks",
@@ -142,6 +137,21 @@ final class CatalogMethods {
         "Health.ChecksInState",
         "HealthChecks",
         call -> list(call, get("/v1/health/state/").named(call.text("State"))));
+  }
+
+  /// Filters by health for agents of Consul 1.19 and later, which do not do that themselves.
+  private static CompletableFuture<Answer> health(Call call) {
+    String target =
+        call.flag("Connect") ? "connect/" : call.flag("Ingress") ? "ingress/" : "service/";
+    ApiRequest request = instances(call, "/v1/health/" + target);
+    String filter = call.text("Filter");
+    return switch (call.text("HealthFilterType")) {
+      case "" -> call.read(request);
+      case "1" ->
+          call.read(request, NOT_CRITICAL + (filter.isEmpty() ? "" : " and (" + filter + ")"));
+      case "2" -> call.read(request.with("passing", true));
+      default -> throw call.unknown("HealthFilterType");
+    };
   }
 
   private static void addCoordinates(Methods methods) {

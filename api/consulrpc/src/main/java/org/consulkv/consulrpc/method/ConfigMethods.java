@@ -49,7 +49,7 @@ final class ConfigMethods {
             call.send(
                     delete(CONFIG)
                         .named(kind(call) + "/" + name(call))
-                        .with("cas", call.text("Op").equals("delete-cas") ? index(call) : ""))
+                        .with("cas", indexToDelete(call)))
                 .thenApply(answer -> deleted(call, answer)));
     methods.on(
         "ConfigEntry.Get",
@@ -112,6 +112,14 @@ final class ConfigMethods {
 
   private static String index(Call call) {
     return Call.number(call.field("Entry").path("ModifyIndex"));
+  }
+
+  private static String indexToDelete(Call call) {
+    return switch (call.text("Op")) {
+      case "", "delete" -> "";
+      case "delete-cas" -> index(call);
+      default -> throw call.unknown("Op");
+    };
   }
 
   private static CompletableFuture<Answer> apply(Call call) {

@@ -124,6 +124,7 @@ final class Methods {
       return;
     }
     Shape reply = Shapes.of(name + ".reply");
+    var unknown = new UnknownFields(name, Shapes.of(name + ".request"));
     methods.on(
         name,
         encoded -> {
@@ -136,7 +137,7 @@ final class Methods {
                       allowed ->
                           ScopedValue.where(CallAllowance.CURRENT, allowed)
                               .call(() -> {
-                                JsonNode request = local(decoder.apply(encoded));
+                                JsonNode request = unknown.check(decoder.apply(encoded));
                                 return translation
                                     .answer(new Call(this, encoded, request, peer, running))
                                     .thenApply(json -> WireEncoder.encode(reply, json));
@@ -156,14 +157,6 @@ final class Methods {
   /// Adds a method that only fails.
   void refuse(String name, String text) {
     methods.on(name, _ -> CompletableFuture.failedFuture(Call.refused(text)));
-  }
-
-  /// Ignoring the peer would answer for the local service of that name.
-  private static JsonNode local(JsonNode request) {
-    if (request.has("PeerName")) {
-      throw Call.refused("PeerName: consul-kv excludes cluster peering");
-    }
-    return request;
   }
 
   private static Executor executorFor(int bytes) {

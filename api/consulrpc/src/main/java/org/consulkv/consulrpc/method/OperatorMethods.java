@@ -29,7 +29,9 @@ final class OperatorMethods {
     methods.on("Status.Ping", _ -> CompletableFuture.completedFuture(Call.object()));
     methods.plain("Status.Leader", call -> call.send(get("/v1/status/leader")));
     methods.plain("Status.Peers", call -> call.send(get("/v1/status/peers")));
-    methods.on("Internal.EventFire", call -> call.send(event(call)).thenApply(Answer::meta));
+    var unknown = new UnknownFields("Internal.EventFire", Shapes.of("Event"));
+    methods.on(
+        "Internal.EventFire", call -> call.send(event(call, unknown)).thenApply(Answer::meta));
     methods.on("Internal.KeyringOperation", OperatorMethods::keyring);
 
     methods.plain(
@@ -66,8 +68,9 @@ final class OperatorMethods {
   /// The agent has given the event its id, and has returned it to its client. Only the name of the
   /// call counts, which is the one that is authorized. The event has a new id in another
   /// datacenter.
-  private static ApiRequest event(Call call) {
-    JsonNode event = WireDecoder.decode(Shapes.of("Event"), Call.bytes(call.field("Payload")));
+  private static ApiRequest event(Call call, UnknownFields unknown) {
+    JsonNode event =
+        unknown.check(WireDecoder.decode(Shapes.of("Event"), Call.bytes(call.field("Payload"))));
     return (call.isRemote() ? put("/v1/event/fire/") : put(InternalRoutes.EVENT))
         .named(call.text("Name"))
         .with("id", event.path("ID").asText())

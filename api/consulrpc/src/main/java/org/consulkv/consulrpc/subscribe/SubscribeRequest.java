@@ -67,7 +67,7 @@ record SubscribeRequest(Query query, boolean resumes, String unsupported) {
         case PEER -> subject.refuse("peers", !in.text().isEmpty());
         case WILDCARD -> subject.refuse("wildcards", in.number() != 0);
         case SUBJECT -> subject.read(new MessageReader(in.bytes().shared()));
-        default -> in.skip(tag);
+        default -> subject.unknown(in, tag);
       }
     }
     subject.refuse("topic " + topic, topic != SERVICE_HEALTH && topic != CONNECT_HEALTH);
@@ -93,9 +93,20 @@ record SubscribeRequest(Query query, boolean resumes, String unsupported) {
           case SUBJECT_NAMESPACE -> refuse("namespaces", !isDefault(in.text()));
           case SUBJECT_PARTITION -> refuse("partitions", !isDefault(in.text()));
           case SUBJECT_PEER -> refuse("peers", !in.text().isEmpty());
-          default -> in.skip(tag);
+          default -> unknown(in, tag);
         }
       }
+    }
+
+    /// Refuses a field unless it is empty, because it could restrict the instances.
+    void unknown(MessageReader in, int tag) throws IOException {
+      boolean isUsed = true;
+      switch (tag & 7) {
+        case 0 -> isUsed = in.number() != 0;
+        case 2 -> isUsed = !in.bytes().isEmpty();
+        default -> in.skip(tag);
+      }
+      refuse("field " + (tag >>> 3), isUsed);
     }
 
     void refuse(String feature, boolean isUsed) {

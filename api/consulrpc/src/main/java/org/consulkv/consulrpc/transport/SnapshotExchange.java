@@ -9,10 +9,13 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.time.Duration;
+import java.util.List;
+import java.util.Set;
 import org.consulkv.consulrpc.api.ApiRequest;
 import org.consulkv.consulrpc.api.ApiResponse;
 import org.consulkv.consulrpc.api.ApiStreams;
 import org.consulkv.consulrpc.api.ErrorTexts;
+import org.consulkv.consulrpc.wire.WireDecoder;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.msgpack.MalformedException;
 import org.consulkv.ports.msgpack.MsgMap;
@@ -36,12 +39,15 @@ final class SnapshotExchange extends PrefaceDecoder {
   private static final int MAX_REQUEST_BYTES = 4 << 10;
   private static final long SAVE = 0;
   private static final long RESTORE = 1;
+  private static final Set<String> FIELDS = Set.of("Op", "Datacenter", "Token", "AllowStale");
 
   private final ForeignConnection connection;
   private final ApiStreams api;
   private final MsgScanner scanner = new MsgScanner();
 
-  private record Request(long operation, String datacenter, String token, boolean stale) {}
+  /// @param unknown the names of other fields that have a value
+  private record Request(
+      long operation, String datacenter, String token, boolean stale, List<String> unknown) {}
 
   SnapshotExchange(ForeignConnection connection, ApiStreams api) {
     super(connection.limits().handshakeTimeout());
@@ -70,7 +76,11 @@ final class SnapshotExchange extends PrefaceDecoder {
             fields.integer("Op"),
             fields.text("Datacenter"),
             fields.text("Token"),
-            fields.bool("AllowStale"));
+            fields.bool("AllowStale"),
+            fields.names().stream()
+                .filter(name -> !FIELDS.contains(name))
+                .filter(name -> !WireDecoder.isEmpty(fields.entries().get(name)))
+                .toList());
     connection.serveStream(
         (archive, out) -> answer(request, archive, out),
         (_, out) -> fail(out, new RpcException(Reason.REFUSED, "too many streams are open")));
@@ -91,6 +101,9 @@ final class SnapshotExchange extends PrefaceDecoder {
   }
 
   private static ApiRequest translate(Request request) {
+    if (!request.unknown().isEmpty()) {
+      throw new RpcException(Reason.REFUSED, "unknown field " + request.unknown().getFirst());
+    }
     if (request.operation() != SAVE && request.operation() != RESTORE) {
       throw new RpcException(Reason.REFUSED, "unknown snapshot operation " + request.operation());
     }

@@ -137,7 +137,8 @@ public final class WireDecoder {
     };
   }
 
-  private static boolean isEmpty(@Nullable Object value) {
+  /// Whether a value of [MsgReader] is the zero value of its type.
+  public static boolean isEmpty(@Nullable Object value) {
     return switch (value) {
       case Bytes bytes -> bytes.isEmpty();
       case Boolean flag -> !flag;

@@ -29,7 +29,7 @@ import org.consulkv.ports.rpc.RpcException.Reason;
 
 /// Converts JSON to the MessagePack of a reply, without building a tree of it. A reply has exactly
 /// the fields of its shape: those that the JSON lacks get their zero values. A `null` stays nil,
-/// and an empty list stays empty.
+/// and an empty list stays empty. [ReplyLosses] decides about the fields that the shape lacks.
 ///
 /// A tree may contain [JsonBody] objects, which stand for their content. The fields of one with the
 /// name [#INLINE] belong to the enclosing object. A [Bytes] in a tree is MessagePack already.
@@ -105,6 +105,12 @@ public final class WireEncoder {
     } else {
       switch (shape) {
         case Shape.Nilable(Shape inner) -> value(inner, json);
+        case Shape.Struct struct when struct.equals(ReplyLosses.PERMISSION) -> {
+          try (JsonParser safe = ReplyLosses.permission(json).traverse()) {
+            JsonToken _ = safe.nextToken();
+            struct(struct, safe);
+          }
+        }
         case Shape.Struct struct -> struct(struct, json);
         case Shape.MapOf(Shape element) -> map(element, json);
         case Shape.ListOf(Shape element) -> list(element, json);
@@ -141,6 +147,8 @@ public final class WireEncoder {
       } else if (shape != null && written.add(name)) {
         out.text(name);
         value(shape, json);
+      } else if (shape == null) {
+        ReplyLosses.drop(name, json);
       } else {
         json.skipChildren();
       }

@@ -196,4 +196,16 @@ class ConsulProtocolTest {
     socket.getOutputStream().write(all.shared());
     return socket;
   }
+
+  @Test
+  void refusesARestoreWithAnUnknownField() throws IOException {
+    Bytes request = new MsgWriter().map(2).text("Op").integer(1).text("Dry").bool(true).toBytes();
+    try (RpcServer server = start(Optional.empty(), NO_API);
+        var socket = send(server, 5, request.toArray())) {
+      socket.shutdownOutput();
+
+      assertThat(new String(socket.getInputStream().readAllBytes(), UTF_8))
+          .contains("unknown field Dry");
+    }
+  }
 }

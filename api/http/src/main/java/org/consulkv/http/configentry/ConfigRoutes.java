@@ -10,6 +10,7 @@ import org.consulkv.http.read.NotFoundFormat;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
 import org.consulkv.http.read.ResponseFormat;
+import org.consulkv.server.configentry.ConfigAnswers;
 import org.consulkv.server.configentry.ConfigEntries;
 import org.consulkv.server.configentry.ConfigOperations;
 import org.consulkv.server.configentry.ConfigSelectors;
@@ -24,7 +25,8 @@ import org.consulkv.state.configentry.ConfigValue.Fields;
 
 /// `/v1/config`.
 public final class ConfigRoutes {
-  private static final ResponseFormat.JsonWriter<ConfigEntry> ENTRY = ConfigJson::entry;
+  private static final ResponseFormat.JsonWriter<ConfigEntry> ENTRY =
+      (json, entry) -> ConfigJson.entry(json, ConfigAnswers.of(entry));
   private static final ResponseFormat<List<ConfigEntry>> LIST = ResponseFormat.list(ENTRY);
 
   private final ReadHandler reading;

@@ -25,8 +25,8 @@ import org.consulkv.state.configentry.ConfigValue.Numeric;
 import org.consulkv.state.configentry.ConfigValue.Text;
 import org.jspecify.annotations.Nullable;
 
-/// Brings an entry into the form in which it is stored and returned: names as documented, scalars
-/// in the field's type, zero values left out unless readers always see the field.
+/// Brings an entry into the form in which it is stored: names as documented, scalars in the field's
+/// type, zero values left out unless readers always see the field.
 ///
 /// Names are compared without case and underscores. Scalars of another type are converted, as
 /// Consul does (`"Port": "80"`). All problems of an entry are reported together.
@@ -96,8 +96,9 @@ final class ConfigEntryNormalizer {
           value == null || value instanceof Absent
               ? null
               : convert(field.type(), value, path + field.name());
-      if (converted == null || isZero(field.type(), converted)) {
-        converted = field.always() ? zero(field.type()) : null;
+      if (converted == null
+          || (field.zero() != FieldType.Zero.KEPT && isZero(field.type(), converted))) {
+        converted = field.isAlwaysStored() ? zero(field.type()) : null;
       }
       if (converted != null) {
         result.put(field.name(), converted);
@@ -217,7 +218,7 @@ final class ConfigEntryNormalizer {
                 new Flag(false);
             default -> mismatch(path, "true or false", value);
           };
-      case DURATION -> duration(value, path);
+      case DURATION, NANOS -> duration(value, path);
       case OPAQUE -> {
         if (!(value instanceof Fields)) {
           yield mismatch(path, "an object", value);
@@ -298,7 +299,7 @@ final class ConfigEntryNormalizer {
   private static boolean isZero(FieldType type, ConfigValue value) {
     return switch (value) {
       case Absent _ -> true;
-      case Text text -> text.text().isEmpty() || (type == Scalar.DURATION && isNone(text.text()));
+      case Text text -> text.text().isEmpty() || isNoDuration(type, text.text());
       case Numeric number -> number.number() == 0;
       case Flag flag -> !flag.flag();
       case Items list -> list.items().isEmpty();
@@ -306,13 +307,13 @@ final class ConfigEntryNormalizer {
     };
   }
 
-  private static boolean isNone(String duration) {
-    return duration.equals("0s");
+  private static boolean isNoDuration(FieldType type, String text) {
+    return (type == Scalar.DURATION || type == Scalar.NANOS) && text.equals("0s");
   }
 
   private ConfigValue zero(FieldType type) {
     return switch (type) {
-      case Scalar.TEXT, Scalar.WORD, Scalar.DURATION -> new Text("");
+      case Scalar.TEXT, Scalar.WORD, Scalar.DURATION, Scalar.NANOS -> new Text("");
       case Scalar.INTEGER, Scalar.DECIMAL -> new Numeric(0);
       case Scalar.FLAG -> new Flag(false);
       case Scalar.OPAQUE -> new Absent();

@@ -1,12 +1,13 @@
 package org.consulkv.server.configentry;
 
 import static org.consulkv.server.configentry.FieldType.Field.always;
-import static org.consulkv.server.configentry.FieldType.Field.later;
 import static org.consulkv.server.configentry.FieldType.Field.optional;
+import static org.consulkv.server.configentry.FieldType.Field.since;
 import static org.consulkv.server.configentry.FieldType.Scalar.DECIMAL;
 import static org.consulkv.server.configentry.FieldType.Scalar.DURATION;
 import static org.consulkv.server.configentry.FieldType.Scalar.FLAG;
 import static org.consulkv.server.configentry.FieldType.Scalar.INTEGER;
+import static org.consulkv.server.configentry.FieldType.Scalar.NANOS;
 import static org.consulkv.server.configentry.FieldType.Scalar.OPAQUE;
 import static org.consulkv.server.configentry.FieldType.Scalar.TEXT;
 import static org.consulkv.server.configentry.FieldType.Scalar.WORD;
@@ -20,6 +21,7 @@ import java.util.Set;
 import org.consulkv.server.configentry.FieldType.ListOf;
 import org.consulkv.server.configentry.FieldType.MapOf;
 import org.consulkv.server.configentry.FieldType.Struct;
+import org.consulkv.server.configentry.FieldType.Zero;
 import org.consulkv.state.configentry.ConfigEntry;
 
 /// The kinds of configuration entries and their fields, as Consul's documentation lists them. A new
@@ -61,7 +63,7 @@ final class ConfigKinds {
                   always("MaxPendingRequests", INTEGER),
                   always("MaxConcurrentRequests", INTEGER))),
           optional("PassiveHealthCheck", ProxyFields.PASSIVE_HEALTH_CHECK),
-          later("BalanceOutboundConnections", TEXT),
+          since(14, "BalanceOutboundConnections", TEXT),
           always("MeshGateway", MESH_GATEWAY));
 
   private static final Struct SERVICE_DEFAULTS =
@@ -69,37 +71,38 @@ final class ConfigKinds {
           always("Kind", TEXT),
           always("Name", TEXT),
           always("Protocol", WORD),
-          optional("Mode", TEXT),
-          always("TransparentProxy", TRANSPARENT_PROXY),
+          since(10, "Mode", TEXT),
+          since(10, "TransparentProxy", TRANSPARENT_PROXY).with(Zero.ALWAYS),
           always("MeshGateway", MESH_GATEWAY),
           always("Expose", EXPOSE),
           optional("ExternalSNI", TEXT),
-          later("MutualTLSMode", TEXT),
-          later("Destination", struct(optional("Addresses", TEXTS), optional("Port", INTEGER))),
-          later("MaxInboundConnections", INTEGER),
-          later("MaxRequestHeadersKB", INTEGER),
-          later("LocalConnectTimeoutMs", INTEGER),
-          later("LocalRequestTimeoutMs", INTEGER),
-          later("BalanceInboundConnections", TEXT),
-          later("EnvoyExtensions", new ListOf(ProxyFields.EXTENSION)),
-          optional(
+          since(16, "MutualTLSMode", TEXT),
+          since(13, "Destination", struct(optional("Addresses", TEXTS), optional("Port", INTEGER))),
+          since(13, "MaxInboundConnections", INTEGER),
+          since(22, "MaxRequestHeadersKB", INTEGER),
+          since(14, "LocalConnectTimeoutMs", INTEGER),
+          since(14, "LocalRequestTimeoutMs", INTEGER),
+          since(14, "BalanceInboundConnections", TEXT),
+          since(15, "EnvoyExtensions", new ListOf(ProxyFields.EXTENSION)),
+          since(
+              10,
               "UpstreamConfig",
               struct(optional("Overrides", new ListOf(UPSTREAM)), optional("Defaults", UPSTREAM))),
-          optional("Meta", META));
+          since(9, "Meta", META));
 
   private static final Struct PROXY_DEFAULTS =
       struct(
           always("Kind", TEXT),
           always("Name", TEXT),
           optional("Config", OPAQUE),
-          later("MutualTLSMode", TEXT),
-          later("AccessLogs", ProxyFields.ACCESS_LOGS),
-          later("EnvoyExtensions", new ListOf(ProxyFields.EXTENSION)),
-          optional("Mode", TEXT),
-          always("TransparentProxy", TRANSPARENT_PROXY),
+          since(16, "MutualTLSMode", TEXT),
+          since(15, "AccessLogs", ProxyFields.ACCESS_LOGS),
+          since(15, "EnvoyExtensions", new ListOf(ProxyFields.EXTENSION)),
+          since(10, "Mode", TEXT),
+          since(10, "TransparentProxy", TRANSPARENT_PROXY).with(Zero.ALWAYS),
           always("MeshGateway", MESH_GATEWAY),
           always("Expose", EXPOSE),
-          optional("Meta", META));
+          since(9, "Meta", META));
 
   private static final ListOf HEADERS =
       new ListOf(
@@ -125,7 +128,7 @@ final class ConfigKinds {
           optional("PathExact", TEXT),
           optional("PathPrefix", TEXT),
           optional("PathRegex", TEXT),
-          later("CaseInsensitive", FLAG),
+          since(18, "CaseInsensitive", FLAG),
           optional("Header", HEADERS),
           optional("QueryParam", QUERY_PARAMETERS),
           optional("Methods", TEXTS));
@@ -138,10 +141,10 @@ final class ConfigKinds {
           optional("RequestTimeout", DURATION),
           optional("NumRetries", INTEGER),
           optional("RetryOnConnectFailure", FLAG),
-          later("IdleTimeout", DURATION),
-          later("RetryOn", TEXTS),
-          later("RequestHeaders", ProxyFields.HEADER_CHANGES),
-          later("ResponseHeaders", ProxyFields.HEADER_CHANGES),
+          since(15, "IdleTimeout", DURATION),
+          since(14, "RetryOn", TEXTS),
+          since(11, "RequestHeaders", ProxyFields.HEADER_CHANGES),
+          since(11, "ResponseHeaders", ProxyFields.HEADER_CHANGES),
           optional("RetryOnStatusCodes", new ListOf(INTEGER)));
 
   private static final Struct SERVICE_ROUTER =
@@ -154,7 +157,7 @@ final class ConfigKinds {
                   struct(
                       optional("Match", struct(optional("HTTP", ROUTE_MATCH))),
                       optional("Destination", ROUTE_DESTINATION)))),
-          optional("Meta", META));
+          since(9, "Meta", META));
 
   private static final Struct SERVICE_SPLITTER =
       struct(
@@ -165,13 +168,13 @@ final class ConfigKinds {
               new ListOf(
                   struct(
                       always("Weight", DECIMAL),
-                      later("RequestHeaders", ProxyFields.HEADER_CHANGES),
-                      later("ResponseHeaders", ProxyFields.HEADER_CHANGES),
+                      since(11, "RequestHeaders", ProxyFields.HEADER_CHANGES),
+                      since(11, "ResponseHeaders", ProxyFields.HEADER_CHANGES),
                       optional("Service", TEXT),
                       optional("ServiceSubset", TEXT)))),
-          optional("Meta", META));
+          since(9, "Meta", META));
 
-  private static final Struct LOAD_BALANCER =
+  static final Struct LOAD_BALANCER =
       struct(
           optional("Policy", TEXT),
           optional(
@@ -188,7 +191,7 @@ final class ConfigKinds {
                           "CookieConfig",
                           struct(
                               optional("Session", FLAG),
-                              optional("TTL", DURATION),
+                              optional("TTL", NANOS),
                               optional("Path", TEXT))),
                       optional("SourceIP", FLAG),
                       optional("Terminal", FLAG)))));
@@ -213,24 +216,24 @@ final class ConfigKinds {
                       optional("Service", TEXT),
                       optional("ServiceSubset", TEXT),
                       optional("Datacenters", TEXTS),
-                      later("Targets", new ListOf(REFERENCE))))),
+                      since(14, "Targets", new ListOf(REFERENCE))))),
           optional("ConnectTimeout", DURATION),
-          later("RequestTimeout", DURATION),
-          optional("LoadBalancer", LOAD_BALANCER),
-          optional("Meta", META));
+          since(16, "RequestTimeout", DURATION),
+          since(9, "LoadBalancer", LOAD_BALANCER),
+          since(9, "Meta", META));
 
   private static final Struct INGRESS =
       struct(
           always("Kind", TEXT),
           always("Name", TEXT),
           always("TLS", ProxyFields.GATEWAY_TLS),
-          later("Defaults", ProxyFields.LIMITS),
+          since(14, "Defaults", ProxyFields.LIMITS),
           always(
               "Listeners",
               new ListOf(
                   struct(
                       always("Port", INTEGER),
-                      later("TLS", ProxyFields.GATEWAY_TLS),
+                      since(12, "TLS", ProxyFields.GATEWAY_TLS),
                       always("Protocol", WORD),
                       always(
                           "Services",
@@ -238,15 +241,15 @@ final class ConfigKinds {
                               struct(
                                   always("Name", TEXT),
                                   always("Hosts", TEXTS),
-                                  later("TLS", struct(optional("SDS", ProxyFields.SDS))),
-                                  later("RequestHeaders", ProxyFields.HEADER_CHANGES),
-                                  later("ResponseHeaders", ProxyFields.HEADER_CHANGES),
-                                  later("MaxConnections", INTEGER),
-                                  later("MaxPendingRequests", INTEGER),
-                                  later("MaxConcurrentRequests", INTEGER),
-                                  later("PassiveHealthCheck", ProxyFields.PASSIVE_HEALTH_CHECK),
-                                  optional("Meta", META))))))),
-          optional("Meta", META));
+                                  since(12, "TLS", struct(optional("SDS", ProxyFields.SDS))),
+                                  since(11, "RequestHeaders", ProxyFields.HEADER_CHANGES),
+                                  since(11, "ResponseHeaders", ProxyFields.HEADER_CHANGES),
+                                  since(14, "MaxConnections", INTEGER),
+                                  since(14, "MaxPendingRequests", INTEGER),
+                                  since(14, "MaxConcurrentRequests", INTEGER),
+                                  since(15, "PassiveHealthCheck", ProxyFields.PASSIVE_HEALTH_CHECK),
+                                  since(9, "Meta", META))))))),
+          since(9, "Meta", META));
 
   private static final Struct TERMINATING =
       struct(
@@ -261,22 +264,23 @@ final class ConfigKinds {
                       optional("CertFile", TEXT),
                       optional("KeyFile", TEXT),
                       optional("SNI", TEXT),
-                      later("DisableAutoHostRewrite", FLAG)))),
-          optional("Meta", META));
+                      since(19, "DisableAutoHostRewrite", FLAG)))),
+          since(9, "Meta", META));
 
   private static final Struct MESH_FIELDS =
       struct(
           always("Kind", TEXT),
           always("TransparentProxy", struct(always("MeshDestinationsOnly", FLAG))),
-          later("AllowEnablingPermissiveMutualTLS", FLAG),
-          later("ValidateClusters", FLAG),
-          later(
+          since(16, "AllowEnablingPermissiveMutualTLS", FLAG),
+          since(20, "ValidateClusters", FLAG),
+          since(
+              12,
               "TLS",
               struct(
                   optional("Incoming", ProxyFields.TLS_VERSIONS),
                   optional("Outgoing", ProxyFields.TLS_VERSIONS))),
-          later("HTTP", ProxyFields.MESH_HTTP),
-          optional("Meta", META));
+          since(13, "HTTP", ProxyFields.MESH_HTTP),
+          since(9, "Meta", META));
 
   private static final ListOf PERMISSION_HEADERS =
       new ListOf(
@@ -288,8 +292,8 @@ final class ConfigKinds {
               optional("Suffix", TEXT),
               optional("Regex", TEXT),
               optional("Invert", FLAG),
-              later("Contains", TEXT),
-              later("IgnoreCase", FLAG)));
+              since(21, "Contains", TEXT),
+              since(21, "IgnoreCase", FLAG)));
 
   private static final Struct PERMISSION_MATCH =
       struct(
@@ -316,7 +320,7 @@ final class ConfigKinds {
                       always("Precedence", INTEGER),
                       always("Type", TEXT),
                       optional("Description", TEXT)))),
-          optional("Meta", META));
+          since(9, "Meta", META));
 
   private static final Map<String, Struct> KINDS =
       Map.of(

@@ -94,7 +94,9 @@ public final class ConfigStructs {
       }
       // For Consul, 0 in the limits of an upstream is a limit. Here it stands for "not set".
       boolean unset =
-          field.always() && field.type() == Scalar.INTEGER && given.number(field.name()) == 0;
+          field.isAlwaysStored()
+              && field.type() == Scalar.INTEGER
+              && given.number(field.name()) == 0;
       fields.put(field.name(), unset ? null : convert(field.type(), given.get(field.name())));
     }
     return fields;
@@ -106,7 +108,7 @@ public final class ConfigStructs {
       case Scalar.FLAG -> value == null ? new Flag(false) : value;
       case Scalar.DECIMAL, Scalar.OPAQUE -> value;
       case Scalar.INTEGER -> value instanceof Numeric(double number) ? (long) number : 0L;
-      case Scalar.DURATION ->
+      case Scalar.DURATION, Scalar.NANOS ->
           value instanceof Text(String text) ? GoDuration.parse(text) : Duration.ZERO;
       case Struct struct -> value instanceof Fields fields ? struct(struct, fields) : null;
       case ListOf list -> {

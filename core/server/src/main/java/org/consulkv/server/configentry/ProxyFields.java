@@ -1,11 +1,12 @@
 package org.consulkv.server.configentry;
 
+import static org.consulkv.server.configentry.FieldType.Field.AFTER_1_X;
 import static org.consulkv.server.configentry.FieldType.Field.always;
-import static org.consulkv.server.configentry.FieldType.Field.later;
 import static org.consulkv.server.configentry.FieldType.Field.optional;
-import static org.consulkv.server.configentry.FieldType.Scalar.DURATION;
+import static org.consulkv.server.configentry.FieldType.Field.since;
 import static org.consulkv.server.configentry.FieldType.Scalar.FLAG;
 import static org.consulkv.server.configentry.FieldType.Scalar.INTEGER;
+import static org.consulkv.server.configentry.FieldType.Scalar.NANOS;
 import static org.consulkv.server.configentry.FieldType.Scalar.OPAQUE;
 import static org.consulkv.server.configentry.FieldType.Scalar.TEXT;
 import static org.consulkv.server.configentry.FieldType.struct;
@@ -13,6 +14,7 @@ import static org.consulkv.server.configentry.FieldType.struct;
 import org.consulkv.server.configentry.FieldType.ListOf;
 import org.consulkv.server.configentry.FieldType.MapOf;
 import org.consulkv.server.configentry.FieldType.Struct;
+import org.consulkv.server.configentry.FieldType.Zero;
 
 /// Parts of [ConfigKinds] that only proxies interpret. Servers store and return them.
 final class ProxyFields {
@@ -26,20 +28,20 @@ final class ProxyFields {
 
   static final Struct PASSIVE_HEALTH_CHECK =
       struct(
-          optional("Interval", DURATION),
+          optional("Interval", NANOS),
           optional("MaxFailures", INTEGER),
-          later("Consecutive5xx", INTEGER),
-          later("ConsecutiveGatewayFailure", INTEGER),
-          later("EnforcingConsecutive5xx", INTEGER),
-          later("EnforcingConsecutiveGatewayFailure", INTEGER),
-          later("MaxEjectionPercent", INTEGER),
-          later("BaseEjectionTime", DURATION));
+          since(AFTER_1_X, "Consecutive5xx", INTEGER),
+          since(AFTER_1_X, "ConsecutiveGatewayFailure", INTEGER),
+          since(14, "EnforcingConsecutive5xx", INTEGER).with(Zero.KEPT),
+          since(AFTER_1_X, "EnforcingConsecutiveGatewayFailure", INTEGER).with(Zero.KEPT),
+          since(16, "MaxEjectionPercent", INTEGER).with(Zero.KEPT),
+          since(16, "BaseEjectionTime", NANOS).with(Zero.KEPT));
 
   static final Struct LIMITS =
       struct(
-          optional("MaxConnections", INTEGER),
-          optional("MaxPendingRequests", INTEGER),
-          optional("MaxConcurrentRequests", INTEGER),
+          optional("MaxConnections", INTEGER).with(Zero.ANSWERED),
+          optional("MaxPendingRequests", INTEGER).with(Zero.ANSWERED),
+          optional("MaxConcurrentRequests", INTEGER).with(Zero.ANSWERED),
           optional("PassiveHealthCheck", PASSIVE_HEALTH_CHECK));
 
   static final Struct EXTENSION =
@@ -64,22 +66,23 @@ final class ProxyFields {
   static final Struct GATEWAY_TLS =
       struct(
           always("Enabled", FLAG),
-          later("SDS", SDS),
-          later("TLSMinVersion", TEXT),
-          later("TLSMaxVersion", TEXT),
-          later("CipherSuites", TEXTS));
+          since(11, "SDS", SDS),
+          since(12, "TLSMinVersion", TEXT),
+          since(12, "TLSMaxVersion", TEXT),
+          since(12, "CipherSuites", TEXTS));
 
   static final Struct TLS_VERSIONS =
       struct(
           optional("TLSMinVersion", TEXT),
           optional("TLSMaxVersion", TEXT),
           optional("CipherSuites", TEXTS),
-          optional("ECDHCurves", TEXTS));
+          since(AFTER_1_X, "ECDHCurves", TEXTS));
 
   static final Struct MESH_HTTP =
       struct(
           optional("SanitizeXForwardedClientCert", FLAG),
-          optional(
+          since(
+              21,
               "Incoming",
               struct(
                   optional(

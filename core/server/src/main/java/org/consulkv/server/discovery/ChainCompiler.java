@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.base.text.Quoting;
+import org.consulkv.server.configentry.ConfigAnswers;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
 import org.consulkv.state.StateView;
@@ -54,6 +55,10 @@ public final class ChainCompiler {
   private final Map<String, Fields> nodes = new TreeMap<>();
   private final Map<String, ConfigValue> targets = new TreeMap<>();
   private final Set<String> configuredServices = new LinkedHashSet<>();
+
+  /// By the name of the resolver, so that its nodes share one copy.
+  private final Map<String, Fields> balancers = new TreeMap<>();
+
   private int steps;
 
   // The overrides that have changed something.
@@ -86,7 +91,8 @@ public final class ChainCompiler {
   }
 
   /// @param splitsAgain whether the splitter of the target's service applies
-  private record Share(Target target, double weight, boolean splitsAgain) {}
+  /// @param changesHeaders whether a split on the way does; a chain lacks the changes themselves
+  private record Share(Target target, double weight, boolean splitsAgain, boolean changesHeaders) {}
 
   private ChainCompiler(StateView view, WatchSet watches, Request request, String trustDomain) {
     this.view = view;
@@ -166,10 +172,11 @@ public final class ChainCompiler {
     List<ConfigValue> splits = new ArrayList<>();
     for (Share share : flatten(target)) {
       String next = resolver(share.target());
-      splits.add(
+      Fields split =
           Fields.NONE
               .with("Weight", new Numeric(Math.round(share.weight() * 100) / 100.0))
-              .with("NextNode", new Text(next)));
+              .with("NextNode", new Text(next));
+      splits.add(share.changesHeaders() ? split.with("ChangesHeaders", new Flag(true)) : split);
       Fields balancer = nodes.getOrDefault(next, Fields.NONE).object("LoadBalancer");
       if (!node.has("LoadBalancer") && HASHING.contains(balancer.text("Policy"))) {
         node = node.with("LoadBalancer", balancer);
@@ -181,7 +188,7 @@ public final class ChainCompiler {
   /// Replaces nested splitters by their splits, in order.
   private List<Share> flatten(Target start) {
     List<Share> flat = new ArrayList<>();
-    Deque<Share> open = new ArrayDeque<>(List.of(new Share(start, 100, true)));
+    Deque<Share> open = new ArrayDeque<>(List.of(new Share(start, 100, true, false)));
     while (!open.isEmpty()) {
       Share share = open.removeFirst();
       List<Fields> splits = share.splitsAgain() ? splitsOf(share.target()) : List.of();
@@ -195,10 +202,16 @@ public final class ChainCompiler {
             new Share(
                 next,
                 share.weight() * split.number("Weight") / 100,
-                !FoldedName.same(next.service(), share.target().service())));
+                !FoldedName.same(next.service(), share.target().service()),
+                share.changesHeaders() || changesHeaders(split)));
       }
     }
     return flat;
+  }
+
+  private static boolean changesHeaders(Fields split) {
+    return !split.object("RequestHeaders").equals(Fields.NONE)
+        || !split.object("ResponseHeaders").equals(Fields.NONE);
   }
 
   private List<Fields> splitsOf(Target target) {
@@ -227,8 +240,13 @@ public final class ChainCompiler {
       resolver = resolver.with("Failover", Fields.NONE.with("Targets", new Items(failover)));
     }
     node = node.with("Resolver", resolver);
-    return add(
-        entry.has("LoadBalancer") ? node.with("LoadBalancer", entry.object("LoadBalancer")) : node);
+    if (entry.has("LoadBalancer")) {
+      Fields balancer =
+          balancers.computeIfAbsent(
+              entry.text("Name"), _ -> ConfigAnswers.loadBalancer(entry.object("LoadBalancer")));
+      node = node.with("LoadBalancer", balancer);
+    }
+    return add(node);
   }
 
   /// Follows redirects and applies the default subset.

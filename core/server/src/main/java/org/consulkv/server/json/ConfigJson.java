@@ -19,8 +19,8 @@ import org.consulkv.state.configentry.ConfigValue.Text;
 
 /// Reads and writes configuration entries and other structured data as JSON.
 public final class ConfigJson {
-  /// Larger whole numbers are not exact as `double`.
-  private static final double MAX_EXACT_WHOLE = 1L << 53;
+  /// Whole numbers up to this are written without an exponent, which Go refuses for an integer.
+  private static final double MAX_WHOLE = 0x1p63;
 
   /// An object with any content, whose fields keep their order when it is written.
   public static final JsonType<Fields> TREE =
@@ -91,7 +91,7 @@ public final class ConfigJson {
       case Flag flag -> json.writeBoolean(flag.flag());
       case Numeric number -> {
         double exact = number.number();
-        if (exact == Math.rint(exact) && Math.abs(exact) <= MAX_EXACT_WHOLE) {
+        if (exact == Math.rint(exact) && Math.abs(exact) <= MAX_WHOLE) {
           json.writeNumber((long) exact);
         } else {
           json.writeNumber(exact);

@@ -57,7 +57,6 @@ import org.consulkv.state.store.Tables;
 /// Threading: confined to one thread.
 public final class ConsulExport {
   private static final String UNSUPPORTED = "Consul 1.10 does not support them";
-  private static final Set<String> BIND_TYPES = Set.of("service", "node", "role");
 
   /// Tables beside [IndexNames#TABLES] that are written, or that hold no data of users.
   private static final Set<Table<?>> OTHER_TABLES =
@@ -105,7 +104,8 @@ public final class ConsulExport {
       return minor >= KIND_SINCE.getOrDefault(kind, OLDEST);
     }
 
-    /// @throws ApiException if these servers cannot hold the configuration entries
+    /// @throws ApiException if these servers cannot hold the configuration entries, or would lose a
+    ///   setting that may restrict access
     public void requireSupport(Snapshot state) {
       if (minor < OLDEST) {
         throw new ApiException(ErrorKind.CONFLICT, "releases of Consul before 1.7 are unsupported");
@@ -123,6 +123,22 @@ public final class ConsulExport {
                   + "; delete it first");
         }
       }
+      var report = new ConversionReport();
+      new ExportLosses(state, minor, report).addAll();
+      if (!report.lostProtections().isEmpty()) {
+        throw new ApiException(
+            ErrorKind.CONFLICT,
+            "the snapshot could widen access; remove these settings, or save for a later release,"
+                + " as with the format consul-1.21: "
+                + String.join("; ", report.lostProtections()));
+      }
+    }
+
+    /// Reports what the file omits, and what these servers ignore in it.
+    public ConversionReport omissions(Snapshot state, KeyEncryption encryption) {
+      ConversionReport report = ConsulExport.omissions(state, encryption);
+      new ExportLosses(state, minor, report).addAll();
+      return report;
     }
   }
 
@@ -198,7 +214,7 @@ public final class ConsulExport {
         report,
         "binding rules for policies",
         state.rows(AclTables.BINDING_RULES),
-        rule -> !BIND_TYPES.contains(rule.bindType()));
+        rule -> !ExportLosses.BIND_TYPES.contains(rule.bindType()));
     count(
         report,
         "logins with auth methods of type oidc",
@@ -314,7 +330,7 @@ public final class ConsulExport {
     each(RecordType.POLICY, state.rows(AclTables.POLICIES), AclRecords::write);
     each(RecordType.ROLE, state.rows(AclTables.ROLES), role -> AclRecords.write(role, state));
     for (BindingRule rule : state.rows(AclTables.BINDING_RULES).toList()) {
-      if (BIND_TYPES.contains(rule.bindType())) {
+      if (ExportLosses.BIND_TYPES.contains(rule.bindType())) {
         record(RecordType.BINDING_RULE, AclRecords.write(rule));
       }
     }

@@ -170,7 +170,7 @@ public final class SnapshotOperations {
           snapshots.archive(
               state.index(),
               out -> ConsulExport.write(state, snapshots.encryption, consul.get(), out)),
-          ConsulExport.omissions(state, snapshots.encryption).omitted());
+          consul.get().omissions(state, snapshots.encryption).omitted());
     }
   }
 

@@ -1,0 +1,89 @@
+package org.consulkv.consulrpc.method;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.consulkv.base.text.Excerpts;
+import org.consulkv.consulrpc.wire.Shape;
+import org.consulkv.server.translation.DroppedFields;
+import org.consulkv.server.translation.DroppedFields.Verdict;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Applies [DroppedFields] to the fields that a request has and its method does not. A field that
+/// the table lacks too is logged once.
+///
+/// Threading: thread-safe; its own lock guards the logged names.
+final class UnknownFields {
+  private static final Logger LOG = LoggerFactory.getLogger("agent.server.rpc");
+
+  /// Callers choose the names, so further ones are refused instead of remembered.
+  private static final int MAX_LOGGED = 32;
+
+  private static final int MAX_NAME_CHARS = 64;
+
+  private final String method;
+  private final Shape request;
+  private final Set<String> logged = new HashSet<>();
+
+  UnknownFields(String method, Shape request) {
+    this.method = method;
+    this.request = request;
+  }
+
+  /// Returns its argument.
+  ///
+  /// @param decoded has no unknown fields that are empty
+  /// @throws RpcException if a field must not be ignored
+  JsonNode check(JsonNode decoded) {
+    visit(request, decoded, "");
+    return decoded;
+  }
+
+  private void visit(Shape shape, JsonNode value, String path) {
+    switch (shape) {
+      case Shape.Scalar _ -> {}
+      case Shape.Nilable(Shape inner) -> visit(inner, value, path);
+      case Shape.ListOf(Shape element) -> value.forEach(each -> visit(element, each, path));
+      case Shape.MapOf(Shape element) -> value.forEach(each -> visit(element, each, path));
+      case Shape.Struct struct -> {
+        for (Map.Entry<String, JsonNode> field : value.properties()) {
+          Shape known = struct.fields().get(field.getKey());
+          if (known == null) {
+            decide(path, field.getKey(), field.getValue());
+          } else if (field.getValue().isContainerNode()) {
+            visit(known, field.getValue(), path + field.getKey() + ".");
+          }
+        }
+      }
+    }
+  }
+
+  private void decide(String path, String name, JsonNode value) {
+    Optional<Verdict> verdict = DroppedFields.fromConsul(name);
+    if (verdict.isEmpty()) {
+      reportOnce(path + Excerpts.ends(name, MAX_NAME_CHARS));
+    } else if (verdict.get() != Verdict.HARMLESS
+        && !(verdict.get() == Verdict.ONLY_DEFAULT && value.asText().equals("default"))) {
+      throw Call.refused(path + name + ": consul-kv excludes this feature");
+    }
+  }
+
+  private void reportOnce(String field) {
+    if (remember(field)) {
+      LOG.atWarn()
+          .addKeyValue("method", method)
+          .addKeyValue("field", field)
+          .log("call of a Consul agent has an unknown field, which may have no effect");
+    }
+  }
+
+  private synchronized boolean remember(String field) {
+    if (logged.size() >= MAX_LOGGED && !logged.contains(field)) {
+      throw Call.refused("unknown field " + field);
+    }
+    return logged.add(field);
+  }
+}

@@ -1,0 +1,74 @@
+package org.consulkv.consulrpc.wire;
+
+import static java.util.Map.entry;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.consulkv.server.acl.AclJson;
+import org.consulkv.server.autopilot.AutopilotJson;
+import org.consulkv.server.catalog.CatalogJson;
+import org.consulkv.server.catalog.InstanceJson;
+import org.consulkv.server.connect.CaJson;
+import org.consulkv.server.intention.IntentionJson;
+import org.consulkv.server.json.FieldOption;
+import org.consulkv.server.json.JsonMapping;
+import org.consulkv.server.json.JsonType;
+import org.consulkv.server.query.QueryJson;
+import org.consulkv.server.session.SessionJson;
+import org.consulkv.server.translation.DroppedFields;
+import org.junit.jupiter.api.Test;
+
+class ShapesTest {
+  private static final Map<String, JsonType<?>> ANSWERS =
+      Map.ofEntries(
+          entry("Node", CatalogJson.NODE),
+          entry("Service", CatalogJson.SERVICE),
+          entry("Check", CatalogJson.CHECK),
+          entry("CatalogRow", InstanceJson.FLAT),
+          entry("Session", SessionJson.SESSION),
+          entry("Query", QueryJson.QUERY),
+          entry("Token", AclJson.TOKEN),
+          entry("Policy", AclJson.POLICY),
+          entry("Role", AclJson.ROLE),
+          entry("AuthMethod", AclJson.AUTH_METHOD),
+          entry("BindingRule", AclJson.BINDING_RULE),
+          entry("Intention", IntentionJson.INTENTION),
+          entry("Roots", CaJson.ROOTS),
+          entry("CaConfig", CaJson.CONFIGURATION),
+          entry("Autopilot", AutopilotJson.CONFIG));
+
+  private final Set<String> dropped = new TreeSet<>();
+
+  @Test
+  void everyFieldOfTheApiHasAShapeOrAVerdict() {
+    ANSWERS.forEach((name, type) -> compare(type, Shapes.of(name)));
+
+    assertThat(dropped)
+        .contains("UDP", "Targets")
+        .allMatch(name -> DroppedFields.toConsul(name).isPresent());
+  }
+
+  private void compare(JsonType<?> type, Shape shape) {
+    if (shape instanceof Shape.Nilable(Shape inner)) {
+      compare(type, inner);
+    } else if (type instanceof JsonType.Converted<?, ?> converted) {
+      compare(converted.base(), shape);
+    } else if (type instanceof JsonType.ListOf<?> list
+        && shape instanceof Shape.ListOf(Shape each)) {
+      compare(list.element(), each);
+    } else if (type instanceof JsonType.MapOf<?> map && shape instanceof Shape.MapOf(Shape each)) {
+      compare(map.element(), each);
+    } else if (type instanceof JsonMapping<?> mapping && shape instanceof Shape.Struct struct) {
+      for (var field : mapping.fields()) {
+        Shape known = struct.fields().get(field.name());
+        if (known != null) {
+          compare(field.type(), known);
+        } else if (!field.has(FieldOption.FILTER_ONLY)) {
+          dropped.add(field.name());
+        }
+      }
+    }
+  }
+}
