@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.StringJoiner;
 import java.util.stream.Stream;
 import org.consulkv.cli.command.CommandError;
 
@@ -48,7 +49,7 @@ public final class DirectoryReader {
     this.expand = expand;
   }
 
-  /// Reads a directory that is copied to keys. Follows links to its own files.
+  /// Reads a directory that is copied to keys. Follows links to its own, not excluded files.
   ///
   /// @param expand whether JSON, YAML and properties files become one value per scalar
   /// @throws CommandError if a file is malformed or cannot be a key
@@ -108,15 +109,32 @@ public final class DirectoryReader {
       if (!target.startsWith(realRoot)) {
         throw refused(file, "the link leads outside the directory");
       }
-      for (Path part : realRoot.relativize(target)) {
-        if (Exclusions.isReserved(part.toString())) {
-          throw refused(file, "the link leads into " + part);
-        }
+      String name = ownName(realRoot, target);
+      if (exclusions.contains(name)) {
+        throw refused(file, "the link leads to " + printable(name) + ", which is excluded");
       }
     }
     if (!Files.isRegularFile(file)) {
       throw refused(file, "is neither a regular file nor a link to one");
     }
+  }
+
+  /// The relative name of a file, without the hidden folders that hold the volumes of Kubernetes.
+  private static String ownName(Path realRoot, Path realFile) throws IOException {
+    var name = new StringJoiner("/");
+    Path path = realRoot;
+    for (Path part : realRoot.relativize(realFile)) {
+      Path data = path.resolve("..data");
+      path = path.resolve(part);
+      boolean holdsVolume =
+          part.toString().startsWith("..")
+              && Files.isDirectory(data)
+              && Files.isSameFile(data, path);
+      if (!holdsVolume) {
+        name.add(part.toString());
+      }
+    }
+    return name.toString();
   }
 
   private static CommandError refused(Path file, String reason) {

@@ -5,10 +5,11 @@ import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static org.consulkv.base.text.Quoting.printable;
 
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -26,6 +27,9 @@ import org.consulkv.cli.command.CommandError;
 /// Threading: confined to one thread.
 public final class DirectoryUpdate {
   private static final int MAX_PART_BYTES = 255;
+  private static final int SETGID = 1 << 10;
+  private static final String OWNER = "unix:uid";
+  private static final String GROUP = "unix:gid";
 
   private final Path root;
   private final Map<String, byte[]> writes;
@@ -84,16 +88,16 @@ public final class DirectoryUpdate {
   }
 
   /// Prepares all files before it replaces the first, so that a full disk changes nothing. Each
-  /// file is replaced atomically and keeps its permissions.
+  /// file is replaced atomically and keeps its owner, group and permissions.
   public void apply() throws IOException {
     DurableFiles.createDirectories(root);
     Path staging = Files.createTempDirectory(root, Exclusions.STAGING);
     try {
       for (Map.Entry<String, byte[]> write : writes.entrySet()) {
-        prepare(staging.resolve(write.getKey()), write.getValue(), root.resolve(write.getKey()));
+        prepare(staging.resolve(write.getKey()), write.getKey(), write.getValue());
       }
       for (String name : deletions) {
-        delete(name);
+        delete(name, staging);
       }
       for (String name : writes.keySet()) {
         if (Files.isDirectory(root.resolve(name), NOFOLLOW_LINKS)) {
@@ -106,24 +110,74 @@ public final class DirectoryUpdate {
     }
   }
 
-  private static void prepare(Path staged, byte[] value, Path replaced) throws IOException {
+  private void prepare(Path staged, String name, byte[] value) throws IOException {
+    Path file = root.resolve(name);
     Files.createDirectories(Objects.requireNonNull(staged.getParent()));
-    Files.write(staged, value, StandardOpenOption.CREATE_NEW);
-    var attributes = Files.getFileAttributeView(staged, PosixFileAttributeView.class);
-    if (attributes != null && Files.isRegularFile(replaced, NOFOLLOW_LINKS)) {
-      // Syncing a file needs the permission to write it.
-      var permissions = new HashSet<>(Files.getPosixFilePermissions(replaced));
-      permissions.add(PosixFilePermission.OWNER_WRITE);
-      attributes.setPermissions(permissions);
+    if (!root.getFileSystem().supportedFileAttributeViews().contains("unix")) {
+      Files.createFile(staged);
+    } else if (Files.isRegularFile(file, NOFOLLOW_LINKS)) {
+      copyAccess(name, staged);
+    } else {
+      inheritGroup(file, Files.createFile(staged));
+    }
+    Files.write(staged, value);
+  }
+
+  /// Creates a file that the same users can read as the one that it replaces. Only a copy gets the
+  /// access control list and the security label too.
+  private void copyAccess(String name, Path staged) throws IOException {
+    Path file = root.resolve(name);
+    var old = Files.readAttributes(file, PosixFileAttributes.class, NOFOLLOW_LINKS);
+    Files.copy(file, staged, StandardCopyOption.COPY_ATTRIBUTES, NOFOLLOW_LINKS);
+    if (!Files.isRegularFile(staged, NOFOLLOW_LINKS)) {
+      throw refused(name, "another program has replaced it");
+    }
+    var permissions = new HashSet<>(old.permissions());
+    boolean keepsGroup = copyId(file, staged, GROUP);
+    boolean keepsOwner = copyId(file, staged, OWNER);
+    // A file that its group may write belongs to whichever member wrote it last.
+    boolean keepsReaders =
+        (keepsGroup || !permissions.contains(PosixFilePermission.GROUP_READ))
+            && (keepsOwner || permissions.contains(PosixFilePermission.GROUP_WRITE));
+    if (!keepsReaders && !permissions.contains(PosixFilePermission.OTHERS_READ)) {
+      String owner = old.owner().getName() + ":" + old.group().getName();
+      throw refused(name, "this user cannot keep its owner and group " + owner);
+    }
+    permissions.add(PosixFilePermission.OWNER_WRITE); // needed to write and sync it
+    Files.setPosixFilePermissions(staged, permissions);
+  }
+
+  /// Gives a staged file the group that it would get if it were created in its place.
+  private static void inheritGroup(Path file, Path staged) throws IOException {
+    Path folder = file.toAbsolutePath();
+    do {
+      folder = Objects.requireNonNull(folder.getParent());
+    } while (!Files.isDirectory(folder));
+    if (((int) Files.getAttribute(folder, "unix:mode") & SETGID) != 0) {
+      boolean _ = copyId(folder, staged, GROUP); // only members of the group and root can
     }
   }
 
-  /// Also deletes the folders that become empty.
-  private void delete(String name) throws IOException {
+  /// Returns false if this user or the file system cannot set the id.
+  private static boolean copyId(Path from, Path to, String attribute) throws IOException {
+    Object id = Files.getAttribute(from, attribute);
+    try {
+      if (!id.equals(Files.getAttribute(to, attribute))) {
+        Files.setAttribute(to, attribute, id);
+      }
+      return true;
+    } catch (FileSystemException _) {
+      return false;
+    }
+  }
+
+  /// Also deletes the folders that become empty, unless they get staged files: created again, they
+  /// would have another owner and mode.
+  private void delete(String name, Path staging) throws IOException {
     DurableFiles.delete(root.resolve(name));
-    int slash = name.lastIndexOf('/');
-    if (slash > 0 && isEmpty(root.resolve(name.substring(0, slash)))) {
-      delete(name.substring(0, slash));
+    String folder = name.substring(0, Math.max(0, name.lastIndexOf('/')));
+    if (!Files.isDirectory(staging.resolve(folder)) && isEmpty(root.resolve(folder))) {
+      delete(folder, staging);
     }
   }
 

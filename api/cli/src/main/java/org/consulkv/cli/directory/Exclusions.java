@@ -50,7 +50,7 @@ public final class Exclusions {
   }
 
   /// The directory of Git contains credentials, and programs that Git runs.
-  static boolean isReserved(String part) {
+  private static boolean isReserved(String part) {
     return part.equalsIgnoreCase(".git") || part.startsWith(STAGING);
   }
 

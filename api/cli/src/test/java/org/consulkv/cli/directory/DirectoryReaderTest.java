@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class DirectoryReaderTest {
   private final Path root;
@@ -183,6 +184,33 @@ class DirectoryReaderTest {
       Files.createSymbolicLink(link, Path.of(target));
       assertRefused(link + ": ");
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {".env", ".ssh/id", "d/.env", "..env", "..old/a", "..1/a", "a.key", "d/local/a"})
+  void followsNoLinkToAFileThatItWouldLeaveOut(String target) throws IOException {
+    write(target, "secret");
+    Files.createSymbolicLink(root.resolve("link"), Path.of(target));
+    var exclusions = new Exclusions(false, List.of("*.key", "d/local"));
+    assertThatThrownBy(() -> DirectoryReader.source(root, exclusions, false))
+        .hasMessageContaining("link: the link leads to " + target + ", which is excluded");
+    assertThat(DirectoryReader.source(root, new Exclusions(true, List.of()), false).values())
+        .containsKey("link");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "volume/"})
+  void readsAVolumeOfKubernetesWithoutItsHiddenFiles(String volume) throws IOException {
+    String version = "..2026_01_01_00_00_00.123";
+    write(volume + version + "/a", "1");
+    write(volume + version + "/.env", "secret");
+    Files.createSymbolicLink(root.resolve(volume + "..data"), Path.of(version));
+    Files.createSymbolicLink(root.resolve(volume + "a"), Path.of("..data/a"));
+    Files.createSymbolicLink(root.resolve(volume + ".env"), Path.of("..data/.env"));
+    assertThat(read()).containsExactly(volume + "a=1");
+    Files.createSymbolicLink(root.resolve(volume + "b"), Path.of("..data/.env"));
+    assertRefused("which is excluded");
   }
 
   private void assertRefused(String error) {
