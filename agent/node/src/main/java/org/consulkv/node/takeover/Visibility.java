@@ -15,7 +15,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.consulkv.base.file.DurableFiles;
 import org.consulkv.node.cluster.ClusterMembership;
 import org.consulkv.node.cluster.MemberTags;
@@ -24,6 +26,7 @@ import org.consulkv.node.lifecycle.AgentException;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.Timers.Scheduled;
 import org.consulkv.rpc.RpcTls;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,11 +37,20 @@ import org.slf4j.LoggerFactory;
 /// latest [Decision] in its data directory and announces it in a tag. It adopts later ones from the
 /// descriptions that other servers give of themselves, which gossip cannot forge.
 ///
+/// Until the first decision, a server that is configured to serve settles on one mode and stores
+/// it: `serving` when an agent of Consul calls it, or `standby` if it finds a server of Consul
+/// first. From then on, gossip can only raise the alarm.
+///
 /// Threading: its own lock orders the changes, and is held while the file is written. Readers take
 /// no lock. Updates run on virtual threads, one at a time.
 public final class Visibility implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("agent.server");
   private static final String FILE = "consul-clients-mode";
+
+  /// A file of its own, because release 1.0.0 accepts only an operator's decision in the other.
+  private static final String SETTLED_FILE = "consul-clients-settled";
+
+  private static final Decision CONFIGURED_TO_SERVE = new Decision(0, Mode.SERVING);
   private static final Duration INTERVAL = Duration.ofSeconds(1);
 
   /// Anybody who can gossip can claim to be a server.
@@ -53,12 +65,14 @@ public final class Visibility implements AutoCloseable {
   private final List<Runnable> onHidden = new CopyOnWriteArrayList<>();
   private final AtomicBoolean updateIsDue = new AtomicBoolean();
   private final AtomicBoolean probing = new AtomicBoolean();
+  private final AtomicReference<@Nullable Mode> settled = new AtomicReference<>();
   private volatile Callers callers = new Callers();
   private volatile Decision decision;
   private volatile boolean visible;
   private volatile List<String> conflicts = List.of();
   private Consumer<Boolean> onHandover = _ -> {};
   private String announced = "";
+  private boolean settledIsStored;
   private boolean opened;
   private boolean closed;
   private Scheduled next = () -> {};
@@ -76,15 +90,24 @@ public final class Visibility implements AutoCloseable {
     this.servers = servers;
     this.timers = timers;
     file = dataDirectory.map(directory -> directory.resolve(FILE));
+    Optional<Mode> former = file.flatMap(it -> read(it.resolveSibling(SETTLED_FILE), Mode::parse));
+    former.ifPresent(settled::set);
+    settledIsStored = former.isPresent();
     decision =
-        file.flatMap(Visibility::read)
-            .orElse(new Decision(0, standby ? Mode.STANDBY : Mode.SERVING));
+        file.flatMap(it -> read(it, Decision::parse))
+            .orElse(new Decision(0, standby ? Mode.STANDBY : former.orElse(Mode.SERVING)));
+    if (!standby && decision.equals(new Decision(0, Mode.STANDBY))) {
+      LOG.warn(
+          "this server stays in standby, because it has found a server of HashiCorp Consul"
+              + " before; run \"consul migrate switch\", or set the mode serving");
+    }
   }
 
-  private static Optional<Decision> read(Path file) {
+  private static <T> Optional<T> read(Path file, Function<String, Optional<T>> parser) {
     try {
       return Optional.of(
-          Decision.parse(Files.readString(file))
+          parser
+              .apply(Files.readString(file).strip())
               .orElseThrow(() -> new IOException("malformed content")));
     } catch (NoSuchFileException _) {
       return Optional.empty();
@@ -130,11 +153,19 @@ public final class Visibility implements AutoCloseable {
     return conflicts;
   }
 
-  /// Records a call in Consul's protocol.
+  /// Records a call of a client agent in Consul's protocol. Does not block.
   ///
   /// @param address the caller's `host:port`
   public void called(String address) {
     callers.add(address.substring(0, Math.max(0, address.lastIndexOf(':'))));
+    // Beside a server of Consul, an agent may call in the moment before this one hides.
+    if (settled.get() == null
+        && visible
+        && decision.equals(CONFIGURED_TO_SERVE)
+        && cluster.consulServers().isEmpty()
+        && settled.compareAndSet(null, Mode.SERVING)) {
+      updateSoon();
+    }
   }
 
   List<String> callers() {
@@ -180,6 +211,7 @@ public final class Visibility implements AutoCloseable {
     boolean stored = true;
     try {
       adoptLatest();
+      storeSettled();
     } catch (IOException e) {
       stored = false;
       LOG.atError()
@@ -190,8 +222,8 @@ public final class Visibility implements AutoCloseable {
     boolean serving = decision.mode() == Mode.SERVING;
     boolean contested = serving && besideConsul;
     onHandover.accept(decision.mode() == Mode.PAUSED || (besideConsul && !serving));
-    // After a switch these servers have the current data. Without one, Consul's have it.
-    show(serving && !(contested && decision.number() == 0));
+    boolean hasCurrentData = decision.number() > 0 || settled.get() == Mode.SERVING;
+    show(serving && (hasCurrentData || !besideConsul));
     next.cancel();
     if (contested || !stored) {
       // A server that restarts before gossip has noticed its stop causes no event.
@@ -201,6 +233,14 @@ public final class Visibility implements AutoCloseable {
       conflicts = List.of();
     } else if (!probing.getAndSet(true)) {
       var _ = probe(Optional.empty()).thenAccept(this::probed);
+    }
+  }
+
+  private void storeSettled() throws IOException {
+    Mode mode = settled.get();
+    if (mode != null && !settledIsStored && file.isPresent()) {
+      DurableFiles.write(file.get().resolveSibling(SETTLED_FILE), mode.text() + "\n");
+      settledIsStored = true;
     }
   }
 
@@ -240,14 +280,15 @@ public final class Visibility implements AutoCloseable {
 
   private synchronized void probed(List<ConsulServer> found) {
     probing.set(false);
-    if (decision.equals(new Decision(0, Mode.SERVING))
-        && found.stream().anyMatch(ConsulServer::reachable)) {
+    if (decision.equals(CONFIGURED_TO_SERVE)
+        && found.stream().anyMatch(ConsulServer::reachable)
+        && settled.compareAndSet(null, Mode.STANDBY)) {
       // An outage of Consul's servers must not show these, which lack the data.
       decision = new Decision(0, Mode.STANDBY);
       LOG.error(
           "a server of HashiCorp Consul runs in the pool, so this server changes to standby; run"
               + " \"consul migrate switch\", or stop that server and set the mode serving");
-      updateSoon();
+      update();
     }
     List<ConsulServer> running =
         found.stream().filter(server -> server.running() && visible).toList();

@@ -13,6 +13,9 @@ import org.consulkv.ports.Bytes;
 
 /// The methods that sign certificates for Consul's agents and their services.
 final class CertificateMethods {
+  /// The method that needs no certificate.
+  static final String ENROLL = "AutoEncrypt.Sign";
+
   private CertificateMethods() {}
 
   /// Also makes the server accept the certificates of such agents.
@@ -21,7 +24,7 @@ final class CertificateMethods {
     methods.plain("ConnectCA.Sign", call -> sign(call, false));
     methods
         .openToAnonymous(2L * SigningRequest.MAX_CHARACTERS)
-        .on("AutoEncrypt.Sign", call -> enroll(call, agent));
+        .on(ENROLL, call -> enroll(call, agent));
   }
 
   private static CompletableFuture<Answer> sign(Call call, boolean onlyAgents) {

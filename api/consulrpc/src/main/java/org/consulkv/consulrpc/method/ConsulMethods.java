@@ -39,11 +39,13 @@ public final class ConsulMethods {
     http.serveToAgents(reading -> InternalRoutes.of(reading, agent, proxies));
     Optional<Visibility> visibility = agent.takeover().map(Takeover::visibility);
     RpcMethods.Decorator arrivals =
-        (_, handler) ->
-            request -> {
-              visibility.ifPresent(it -> it.called(RpcPeer.current().address()));
-              return handler.answer(request);
-            };
+        (name, handler) ->
+            name.equals(CertificateMethods.ENROLL) || OF_SERVERS.contains(name)
+                ? handler
+                : request -> {
+                  visibility.ifPresent(it -> it.called(RpcPeer.current().address()));
+                  return handler.answer(request);
+                };
     RpcMethods methods =
         new RpcMethods(arrivals).behind(agent.rpc().gate()).openTo(CallerRole.AGENT);
     AgentConfig config = agent.config();
