@@ -19,6 +19,7 @@ import org.consulkv.node.metrics.Metrics;
 import org.consulkv.node.router.Router;
 import org.consulkv.node.takeover.Takeover;
 import org.consulkv.node.tls.AgentTls;
+import org.consulkv.node.tls.NodeClaims;
 import org.consulkv.node.vitals.Vitals;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.server.Server;
@@ -42,6 +43,11 @@ public interface Agent extends AutoCloseable {
 
   /// The methods that this agent offers to other agents.
   RpcMethods rpc();
+
+  /// Verifies the node names that callers of [#rpc] claim; empty for a client agent.
+  default Optional<NodeClaims> claims() {
+    return Optional.empty();
+  }
 
   /// The tokens that this agent uses for its own calls.
   AgentTokens tokens();

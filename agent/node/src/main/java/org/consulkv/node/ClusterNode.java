@@ -43,6 +43,7 @@ import org.consulkv.node.takeover.Visibility;
 import org.consulkv.node.tls.AgentTls;
 import org.consulkv.node.tls.AutoEncryptClient;
 import org.consulkv.node.tls.AutoEncryptHandler;
+import org.consulkv.node.tls.NodeClaims;
 import org.consulkv.node.vitals.CertificateProbe;
 import org.consulkv.node.vitals.ServerLinks;
 import org.consulkv.node.vitals.TokenProbe;
@@ -63,6 +64,7 @@ import org.jspecify.annotations.Nullable;
 /// Threading: started and closed by the thread that runs the agent.
 ///
 /// @param serverNode null for a client agent
+/// @param claims empty for a client agent
 /// @param rpcMethods the methods for calls from other agents, which only call servers
 /// @param catalog accesses the catalog, locally or through a server
 /// @param aliases watches the checks of other nodes
@@ -70,6 +72,7 @@ import org.jspecify.annotations.Nullable;
 /// @param tokens the tokens that this agent uses for its own calls
 record ClusterNode(
     @Nullable ServerNode serverNode,
+    Optional<NodeClaims> claims,
     RpcClient rpc,
     VerifiedServers servers,
     RpcMethods rpcMethods,
@@ -129,9 +132,11 @@ record ClusterNode(
         new RequestLimiter(() -> reloadable.limits().requests(), dependencies.clock(), metrics);
     var catalog = new ServerCatalogClient(server, router, node.rpcMethods().audit());
     new CatalogRpcHandler(server, catalog, limiter).addTo(node.rpcMethods());
-    var keyChecks = new ServerKeyCheckClient(server, router);
+    var claims = new NodeClaims(server, node.servers(), cluster);
+    var keyChecks = new ServerKeyCheckClient(server, router, claims);
     keyChecks.addTo(node.rpcMethods(), limiter);
-    new AutoEncryptHandler(server, reloadable.agentTls(), config.node(), dependencies.clock())
+    new AutoEncryptHandler(
+            server, claims, reloadable.agentTls(), config.node(), dependencies.clock())
         .addTo(node.rpcMethods());
     new RemoteQueryHandler(server.calls()).addTo(node.rpcMethods());
     ForceLeave.addMethod(node.rpcMethods(), server);
@@ -141,6 +146,7 @@ record ClusterNode(
         new RemoteQueryClient(router, cluster::datacenters, config.node().datacenter()));
     return new ClusterNode(
         node,
+        Optional.of(claims),
         node.rpc(),
         node.servers(),
         node.rpcMethods(),
@@ -164,8 +170,7 @@ record ClusterNode(
     RpcClient rpc = network.client(reloadable::tls);
     if (config.rpcTls().autoEncrypt().tls()) {
       rpc =
-          new AutoEncryptClient(
-                  config, dependencies, reloadable.agentTls(), cluster.servers(), tokens)
+          new AutoEncryptClient(config, dependencies, reloadable.agentTls(), cluster, tokens)
               .start(rpc);
     }
     VerifiedServers servers = VerifiedServers.start(cluster, dependencies, rpc);
@@ -175,6 +180,7 @@ record ClusterNode(
         router(config, dependencies, cluster, servers, rpc, Leadership.NONE, rateLimiter, metrics);
     return new ClusterNode(
         null,
+        Optional.empty(),
         rpc,
         servers,
         new RpcMethods(),

@@ -37,6 +37,7 @@ import org.consulkv.node.metrics.ProcessGauges;
 import org.consulkv.node.router.Router;
 import org.consulkv.node.takeover.Takeover;
 import org.consulkv.node.tls.AgentTls;
+import org.consulkv.node.tls.NodeClaims;
 import org.consulkv.node.vitals.Vitals;
 import org.consulkv.ports.WorkerThreads;
 import org.consulkv.ports.rpc.RpcMethods;
@@ -112,7 +113,7 @@ public final class RunningAgent implements Agent {
             node.tokens()::agent,
             dependencies.timers(),
             dependencies.randomSource());
-    maintenance.start(cluster, node.rpcMethods());
+    maintenance.start(cluster, node.rpcMethods(), node.claims());
     leaveSequence = new LeaveSequence(node, cluster, dependencies.timers());
     keyrings = new DatacenterKeyrings(cluster, node.router(), config.node().datacenter());
     node.server().ifPresent(server -> keyrings.addTo(node.rpcMethods(), server));
@@ -337,6 +338,11 @@ public final class RunningAgent implements Agent {
   @Override
   public Optional<Takeover> takeover() {
     return takeover;
+  }
+
+  @Override
+  public Optional<NodeClaims> claims() {
+    return node.claims();
   }
 
   @Override

@@ -26,6 +26,7 @@ import org.consulkv.http.request.RequestPath;
 import org.consulkv.http.ui.UiFiles;
 import org.consulkv.node.acl.Authenticator;
 import org.consulkv.node.limit.RequestLimiter;
+import org.consulkv.ports.rpc.RpcPeer;
 
 /// Finds the handler of a request: a route of the API, the web interface, or a redirect.
 ///
@@ -119,13 +120,23 @@ public final class ApiDispatcher implements RequestHandlers {
     try {
       RequestPath path = RequestPath.of(target);
       return Optional.ofNullable(routes.find(path.text()))
-          .or(() -> Optional.ofNullable(forAgents.find(path.text())))
+          .or(() ->
+              Optional.ofNullable(forAgents.find(path.text())).filter(_ -> hasKnownAddress(origin)))
           .filter(route -> route.method(method) != null && !route.concernsOneAgent())
           .map(route -> new ApiCall(api, route, method, path, target, headers, origin))
           .map(call -> new RequestPipeline(call, true, audit, limiter));
     } catch (RequestPath.Malformed e) {
       return Optional.empty();
     }
+  }
+
+  /// The routes for Consul's agents recognize an agent of this datacenter by its address, so only a
+  /// server may state another one than its own.
+  private boolean hasKnownAddress(RequestOrigin origin) {
+    RpcPeer peer = RpcPeer.current();
+    return peer.server()
+        || peer.ip().equals(origin.client())
+        || !origin.datacenter().equals(config.datacenter());
   }
 
   private RequestHandler outside(String method, String path, HttpHeaders headers) {

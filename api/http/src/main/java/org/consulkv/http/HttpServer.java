@@ -31,6 +31,7 @@ import org.consulkv.http.audit.AuditLog;
 import org.consulkv.http.audit.AuditedCalls;
 import org.consulkv.http.call.Api;
 import org.consulkv.http.call.ApiConfig;
+import org.consulkv.http.call.RequestOrigin;
 import org.consulkv.http.call.RequestRouting;
 import org.consulkv.http.call.Routes;
 import org.consulkv.http.catalog.CatalogRoutes;
@@ -79,6 +80,7 @@ import org.consulkv.node.metrics.SampleMetric;
 import org.consulkv.ports.MemoryBudget;
 import org.consulkv.ports.SystemClock;
 import org.consulkv.ports.SystemRandomSource;
+import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.server.Server;
 import org.consulkv.server.access.TokenSource;
 import org.consulkv.server.acl.TokenReads.AgentPolicy;
@@ -151,7 +153,8 @@ public final class HttpServer implements AutoCloseable {
       throw e;
     }
     new ForwardedRequestHandler(
-            api::openForwarded,
+            (method, target, headers, origin) ->
+                api.openForwarded(method, target, headers, verified(origin, agent)),
             config.http().maxHeaderBytes(),
             listener::loop,
             new ReadYourWrites(agent.server()))
@@ -243,6 +246,15 @@ public final class HttpServer implements AutoCloseable {
         routes(agent, config, reading, routing, mayBlock),
         audit,
         agent.requestLimiter());
+  }
+
+  /// Only servers have a port for calls, so other agents have nothing to verify.
+  private static RequestOrigin verified(RequestOrigin claimed, Agent agent) {
+    String datacenter = agent.config().node().datacenter();
+    return agent
+        .claims()
+        .map(claims -> claimed.verified(RpcPeer.current(), claims, datacenter))
+        .orElse(claimed);
   }
 
   private static LazyRoutes routes(

@@ -19,6 +19,7 @@ import java.util.Date;
 import java.util.List;
 import javax.security.auth.x500.X500Principal;
 import org.bouncycastle.asn1.ASN1ObjectIdentifier;
+import org.bouncycastle.asn1.ASN1String;
 import org.bouncycastle.asn1.DERIA5String;
 import org.bouncycastle.asn1.DERNull;
 import org.bouncycastle.asn1.DEROctetString;
@@ -85,6 +86,13 @@ final class CertificateEncoder {
     } catch (IOException e) {
       throw new CertificateException("cannot encode the name " + commonName, e);
     }
+  }
+
+  static String commonName(X500Principal name) {
+    var names = X500Name.getInstance(name.getEncoded()).getRDNs(BCStyle.CN);
+    return names.length == 1 && names[0].getFirst().getValue() instanceof ASN1String text
+        ? text.getString()
+        : "";
   }
 
   private static X500Name x500Name(String commonName) {

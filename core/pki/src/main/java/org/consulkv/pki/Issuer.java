@@ -101,6 +101,11 @@ public final class Issuer {
     }
   }
 
+  /// The common name of a certificate's subject; empty unless it has exactly one.
+  public static String commonName(X509Certificate certificate) {
+    return CertificateEncoder.commonName(certificate.getSubjectX500Principal());
+  }
+
   /// Parses the first certificate of a text in PEM.
   public static X509Certificate parse(String pem) throws CertificateException {
     return (X509Certificate)

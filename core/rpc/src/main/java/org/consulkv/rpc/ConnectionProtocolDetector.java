@@ -185,15 +185,21 @@ final class ConnectionProtocolDetector extends ByteToMessageDecoder {
             ? AddressFormat.hostPort(AddressFormat.ip(remote.getAddress()), remote.getPort())
             : "";
     SslHandler encryption = pipeline.get(SslHandler.class);
+    boolean server = caller == CallerRole.SERVER;
     if (encryption == null
         || caller == CallerRole.ANONYMOUS
         || !tls.orElseThrow().verifyIncoming()) {
-      return new RpcPeer(address, "", "");
+      return new RpcPeer(address, "", "", server, "");
     }
     try {
-      var leaf = (X509Certificate) encryption.engine().getSession().getPeerCertificates()[0];
+      List<X509Certificate> chain = RpcTls.chainOf(encryption.engine().getSession());
+      X509Certificate leaf = chain.getFirst();
       return new RpcPeer(
-          address, leaf.getSubjectX500Principal().getName(), leaf.getSerialNumber().toString(16));
+          address,
+          leaf.getSubjectX500Principal().getName(),
+          leaf.getSerialNumber().toString(16),
+          server,
+          server ? "" : tls.orElseThrow().callers().nodeOf(chain));
     } catch (SSLPeerUnverifiedException e) {
       throw new IllegalStateException("a caller with a role has no certificate", e);
     }

@@ -41,6 +41,11 @@ public record RpcTls(
     /// @param chain as the caller presented it; not empty
     CallerRole roleOf(List<X509Certificate> chain);
 
+    /// The node that a chain with the role [CallerRole#AGENT] names; empty if it names none.
+    default String nodeOf(List<X509Certificate> chain) {
+      return "";
+    }
+
     /// Whether a handshake without a certificate succeeds.
     default boolean admitsAnonymous() {
       return false;
@@ -114,11 +119,14 @@ public record RpcTls(
   /// The role of the caller after a handshake.
   CallerRole roleOf(SSLSession session) {
     try {
-      return callers.roleOf(
-          Stream.of(session.getPeerCertificates()).map(X509Certificate.class::cast).toList());
+      return callers.roleOf(chainOf(session));
     } catch (SSLPeerUnverifiedException _) {
       return CallerRole.ANONYMOUS;
     }
+  }
+
+  static List<X509Certificate> chainOf(SSLSession session) throws SSLPeerUnverifiedException {
+    return Stream.of(session.getPeerCertificates()).map(X509Certificate.class::cast).toList();
   }
 
   SSLEngine outgoing() {

@@ -42,6 +42,7 @@ import org.consulkv.server.log.Timeline;
 import org.consulkv.server.log.Timelines;
 import org.consulkv.server.login.AuthMethods;
 import org.consulkv.server.membership.AbsentMembers;
+import org.consulkv.server.membership.MemberRegistration;
 import org.consulkv.server.membership.Reconciler;
 import org.consulkv.server.memory.MemoryGuard;
 import org.consulkv.server.memory.PinnedRows;
@@ -396,6 +397,11 @@ public final class Server implements AutoCloseable {
 
   public LogStatus status() {
     return log.status();
+  }
+
+  /// The id of the node with this name, if the catalog lists it as a server.
+  public Optional<String> registeredServerId(String node) {
+    return MemberRegistration.serverId(store.snapshot(), node);
   }
 
   /// The id of the leader that this server knows. Cheap enough to call for every request.

@@ -276,6 +276,16 @@ public final class ClusterMembership implements AutoCloseable {
     events.onQuery(query, listener);
   }
 
+  /// Pings the members of the LAN pool with this node name, and returns those that run.
+  public CompletableFuture<List<RunningMember>> findRunning(String node) {
+    return lan.findRunning(node);
+  }
+
+  /// Confirms to servers that ping this agent that it requests a certificate for this key. Blocks.
+  public void confirmKey(Bytes publicKey) {
+    lan.await().setAckPayload(RunningMember.statementOf(publicKey)).join();
+  }
+
   /// This agent's network coordinate in the LAN pool.
   public Coordinate coordinate() {
     return lan.running().map(pool -> toCoordinate(pool.coordinate())).orElse(Coordinate.ORIGIN);

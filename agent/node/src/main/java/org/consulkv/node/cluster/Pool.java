@@ -1,8 +1,10 @@
 package org.consulkv.node.cluster;
 
 import java.io.IOException;
+import java.net.ConnectException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -14,7 +16,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
+import org.consulkv.base.text.AddressFormat;
 import org.consulkv.base.text.Ascii;
+import org.consulkv.base.text.FoldedName;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.gossip.net.GossipPool;
 import org.consulkv.gossip.net.PoolConfig;
@@ -34,15 +38,20 @@ import org.consulkv.node.lifecycle.DataDirectory;
 import org.consulkv.node.lifecycle.ServerPort;
 import org.consulkv.node.metrics.GaugeMetric;
 import org.consulkv.node.metrics.Metrics;
+import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.SystemClock;
+import org.jspecify.annotations.Nullable;
 
 /// One of this agent's gossip pools, which starts in the background.
 ///
 /// Threading: thread-safe.
 final class Pool implements AutoCloseable {
+  /// Limits the pings for one node. A further spelling counts as a member that does not answer.
+  private static final int MAX_SPELLINGS = 4;
+
   private final String label;
   private final PoolConfig config;
   private final Member self;
@@ -137,7 +146,9 @@ final class Pool implements AutoCloseable {
     CompletableFuture<GossipPool> started = new CompletableFuture<>();
     Thread.startVirtualThread(() -> {
       try {
-        started.complete(sockets.pool(config, keyring, clock, randomSource, listener));
+        GossipPool pool = sockets.pool(config, keyring, clock, randomSource, listener);
+        var _ = pool.setAckPayload(RunningMember.NO_KEY);
+        started.complete(pool);
       } catch (IOException | RuntimeException e) {
         started.completeExceptionally(e);
       }
@@ -256,6 +267,37 @@ final class Pool implements AutoCloseable {
               public void ended() {}
             });
     return true;
+  }
+
+  /// As [ClusterMembership#findRunning]. It also pings members that have failed or left, because
+  /// gossip about that may be forged.
+  CompletableFuture<List<RunningMember>> findRunning(String node) {
+    List<CompletableFuture<Optional<RunningMember>>> pings = new ArrayList<>();
+    for (var member : unconverted()) {
+      if (FoldedName.same(member.name(), node)) {
+        if (pings.size() == MAX_SPELLINGS) {
+          return CompletableFuture.completedFuture(List.of(new RunningMember("", false, null)));
+        }
+        pings.add(
+            await()
+                .ping(member)
+                .handle((ack, failure) -> {
+                  boolean runs =
+                      failure == null
+                          || (member.status() == MemberStatus.ALIVE
+                              && !(AsyncErrors.cause(failure) instanceof ConnectException));
+                  return runs ? Optional.of(toRunning(member, ack)) : Optional.empty();
+                }));
+      }
+    }
+    return CompletableFuture.allOf(pings.toArray(CompletableFuture[]::new))
+        .thenApply(_ -> pings.stream().flatMap(ping -> ping.join().stream()).toList());
+  }
+
+  private static RunningMember toRunning(
+      org.consulkv.gossip.serf.Member member, @Nullable Bytes ack) {
+    String ip = AddressFormat.ip(member.address().toSocketAddress().getAddress());
+    return new RunningMember(ip, MemberTags.isForeign(member.tags()), ack);
   }
 
   /// Whether another member is alive.

@@ -338,6 +338,11 @@ public final class VerifiedServers implements ServerDirectory, AddressBook, Auto
         .toList();
   }
 
+  /// Whether one of the [#servers()] matches. Cheap enough to call for every request.
+  public boolean anyMatch(Predicate<ServerInfo> condition) {
+    return verified.values().stream().anyMatch(condition);
+  }
+
   /// Servers of other datacenters are verified in each call (ADR 0166).
   @Override
   public List<ServerInfo> servers(String datacenter) {

@@ -11,6 +11,7 @@ import org.consulkv.node.limit.RequestLimiter;
 import org.consulkv.node.router.CallWorkers;
 import org.consulkv.node.router.Router;
 import org.consulkv.node.router.RpcErrors;
+import org.consulkv.node.tls.NodeClaims;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.rpc.CallAudit;
@@ -39,11 +40,13 @@ public final class ServerKeyCheckClient implements KeyCheckClient {
 
   private final Server server;
   private final Router router;
+  private final NodeClaims claims;
   private final String node;
 
-  public ServerKeyCheckClient(Server server, Router router) {
+  public ServerKeyCheckClient(Server server, Router router, NodeClaims claims) {
     this.server = server;
     this.router = router;
+    this.claims = claims;
     node = server.config().nodeName();
   }
 
@@ -94,8 +97,17 @@ public final class ServerKeyCheckClient implements KeyCheckClient {
   @SuppressWarnings("FutureReturnValueIgnored") // The inner future is awaited.
   private CompletableFuture<Bytes> assigned(AssignmentQuery query) {
     var read = new KeyCheckOperations.Assigned(query.node(), query.digest(), query.from());
+    RpcPeer peer = RpcPeer.current();
     return RpcErrors.translateWhenStarted(
-        server.calls().asCaller(query.token(), AuditTrail.NONE, caller -> start(caller, read)),
+        server
+            .calls()
+            .asCaller(
+                query.token(),
+                AuditTrail.NONE,
+                caller -> {
+                  claims.requireClientAgent(peer, query.node(), caller.audit());
+                  return start(caller, read);
+                }),
         page -> KeyCheckCalls.ASSIGNED.encodeResponse(page.value()));
   }
 
@@ -116,18 +128,15 @@ public final class ServerKeyCheckClient implements KeyCheckClient {
 
   private CompletableFuture<Void> agentReport(CallAudit audit, ResultBatch batch) {
     var report = new KeyCheckOperations.Report(batch.node(), batch.results());
+    RpcPeer peer = RpcPeer.current();
     return audit.run(
         new CallAudit.Call(
-            KeyCheckCalls.REPORT.name(),
-            "report",
-            RpcPeer.current(),
-            batch.token(),
-            report::resources),
-        trail ->
-            onLeader(
-                KeyCheckCalls.REPORT,
-                batch,
-                () -> server.calls().run(batch.token(), trail, report)));
+            KeyCheckCalls.REPORT.name(), "report", peer, batch.token(), report::resources),
+        trail -> {
+          claims.requireClientAgent(peer, batch.node(), trail);
+          return onLeader(
+              KeyCheckCalls.REPORT, batch, () -> server.calls().run(batch.token(), trail, report));
+        });
   }
 
   private CompletableFuture<Void> serverReport(ResultBatch batch) {

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.consulkv.node.cluster.ClusterMembership;
 import org.consulkv.node.local.Registrations;
@@ -14,13 +15,16 @@ import org.consulkv.node.maintenance.MaintenanceCalls.TicketContent;
 import org.consulkv.node.router.RoutedCall;
 import org.consulkv.node.router.Router;
 import org.consulkv.node.router.RpcErrors;
+import org.consulkv.node.tls.NodeClaims;
 import org.consulkv.ports.AsyncErrors;
+import org.consulkv.ports.AuditTrail;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.rpc.CallerRole;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcMethods;
+import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.server.Server;
 import org.consulkv.server.catalog.Maintenance;
 import org.consulkv.server.catalog.Maintenance.Change;
@@ -70,11 +74,14 @@ public final class MaintenanceRelay implements Maintenance.Agents {
   }
 
   /// Starts to accept tickets and, on a server, the calls that redeem them.
-  public void start(ClusterMembership cluster, RpcMethods methods) {
+  public void start(ClusterMembership cluster, RpcMethods methods, Optional<NodeClaims> claims) {
     cluster.onQuery(QUERY, this::received);
-    if (server.isPresent()) {
-      serve(methods, MaintenanceCalls.REDEEM);
-      serve(methods.openTo(CallerRole.SERVER), MaintenanceCalls.SERVER_REDEEM);
+    if (claims.isPresent()) {
+      serve(
+          methods,
+          MaintenanceCalls.REDEEM,
+          claimed -> claims.get().requireClientAgent(RpcPeer.current(), claimed, AuditTrail.NONE));
+      serve(methods.openTo(CallerRole.SERVER), MaintenanceCalls.SERVER_REDEEM, _ -> {});
     }
   }
 
@@ -128,12 +135,18 @@ public final class MaintenanceRelay implements Maintenance.Agents {
     return MaintenanceCalls.REDEEM.decodeResponse(answer).changes();
   }
 
-  private void serve(RpcMethods methods, CallMethod<Redemption, TicketContent> method) {
+  private void serve(
+      RpcMethods methods,
+      CallMethod<Redemption, TicketContent> method,
+      Consumer<String> requireNode) {
     methods.on(
         method.name(),
         request ->
-            RpcErrors.translate(() ->
-                onLeader(method, method.decodeRequest(request)).thenApply(method::encodeResponse)));
+            RpcErrors.translate(() -> {
+              Redemption call = method.decodeRequest(request);
+              requireNode.accept(call.node());
+              return onLeader(method, call).thenApply(method::encodeResponse);
+            }));
   }
 
   private CompletableFuture<TicketContent> onLeader(

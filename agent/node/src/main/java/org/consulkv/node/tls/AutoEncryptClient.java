@@ -21,7 +21,7 @@ import org.consulkv.base.file.FileErrors;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.config.AutoEncryptConfig;
 import org.consulkv.node.acl.AgentTokens;
-import org.consulkv.node.cluster.ServerDirectory;
+import org.consulkv.node.cluster.ClusterMembership;
 import org.consulkv.node.cluster.ServerInfo;
 import org.consulkv.node.lifecycle.AgentDependencies;
 import org.consulkv.node.lifecycle.AgentException;
@@ -52,7 +52,7 @@ public final class AutoEncryptClient {
 
   private final AgentConfig config;
   private final AgentTls tls;
-  private final ServerDirectory servers;
+  private final ClusterMembership cluster;
   private final AgentTokens tokens;
   private final RandomSource randomSource;
   private final CertificateRenewal renewal;
@@ -61,11 +61,11 @@ public final class AutoEncryptClient {
       AgentConfig config,
       AgentDependencies dependencies,
       AgentTls tls,
-      ServerDirectory servers,
+      ClusterMembership cluster,
       AgentTokens tokens) {
     this.config = config;
     this.tls = tls;
-    this.servers = servers;
+    this.cluster = cluster;
     this.tokens = tokens;
     randomSource = dependencies.randomSource();
     renewal =
@@ -82,7 +82,7 @@ public final class AutoEncryptClient {
   /// @return makes calls with `rpc`, and renews the certificate when a server refuses it, for
   ///   example after a snapshot with another authority was restored; closing it stops all renewals
   public RpcClient start(RpcClient rpc) {
-    servers.onChange(renewal::retryNow);
+    cluster.servers().onChange(renewal::retryNow);
     tokens.onChange(renewal::retryNow);
     renewal.renew();
     return new RenewingClient(rpc, renewal);
@@ -99,6 +99,7 @@ public final class AutoEncryptClient {
               Bytes.owning(keys.getPublic().getEncoded()),
               names.dnsNames(),
               names.addresses());
+      cluster.confirmKey(request.publicKey());
       SignResponse response =
           SIGN.response().decode(askAnyServer(SIGN.encodeRequest(request)).shared());
       X509Certificate certificate = Issuer.parse(response.certificate());
@@ -126,7 +127,7 @@ public final class AutoEncryptClient {
 
   /// Uses separate connections, because servers accept only one call on an anonymous connection.
   private Bytes askAnyServer(Bytes request) {
-    List<ServerInfo> known = new ArrayList<>(servers.servers());
+    List<ServerInfo> known = new ArrayList<>(cluster.servers().servers());
     if (known.isEmpty()) {
       throw new AgentException("No known Consul servers");
     }

@@ -38,12 +38,15 @@ public final class AutoEncryptHandler {
   private static final int MAX_NODE_NAME = 255;
 
   private final Server server;
+  private final NodeClaims claims;
   private final AgentTls tls;
   private final RpcTls.ServerName serverName;
 
   /// Makes the server accept the certificates that it signs.
-  public AutoEncryptHandler(Server server, AgentTls tls, NodeConfig node, Clock clock) {
+  public AutoEncryptHandler(
+      Server server, NodeClaims claims, AgentTls tls, NodeConfig node, Clock clock) {
     this.server = server;
+    this.claims = claims;
     this.tls = tls;
     serverName = ServerNames.of(node);
     tls.trust(server.startAutoEncrypt(clock, () -> tls.autoEncrypt().caGeneration()));
@@ -82,9 +85,10 @@ public final class AutoEncryptHandler {
     }
     var sign =
         new CertificateAuthority.Sign(request.node(), contents(request), request.publicKey());
-    return server
-        .operations()
-        .run(caller, sign)
+    return claims
+        .requireCertifiable(
+            caller, request.node(), member -> member.mayHaveRequested(request.publicKey()))
+        .thenCompose(_ -> server.operations().run(caller, sign))
         .thenApply(signed -> {
           LOG.atInfo().addKeyValue("node", request.node()).log("issued a certificate");
           boolean verifyHostname = tls.calls().map(RpcTls::serverName).isPresent();

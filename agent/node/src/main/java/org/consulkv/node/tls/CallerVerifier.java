@@ -16,6 +16,7 @@ import org.consulkv.base.tls.HostNames;
 import org.consulkv.pki.Issuer;
 import org.consulkv.ports.rpc.CallerRole;
 import org.consulkv.rpc.RpcTls;
+import org.consulkv.server.connect.SpiffeIds;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -66,9 +67,8 @@ final class CallerVerifier extends X509ExtendedTrustManager implements RpcTls.Ca
       return CallerRole.AGENT;
     }
     try {
-      Optional<String> pem = autoEncrypt ? builtInRoot.get() : Optional.empty();
-      X509Certificate root = pem.isPresent() ? Issuer.parse(pem.get()) : null;
-      if (root != null && root.getSubjectX500Principal().equals(leaf.getIssuerX500Principal())) {
+      X509Certificate root = builtInIssuerOf(leaf);
+      if (root != null) {
         var builtIn = (X509TrustManager) PemStores.trust(List.of(root)).getTrustManagers()[0];
         builtIn.checkClientTrusted(presented, algorithm);
         return CallerRole.AGENT;
@@ -80,6 +80,40 @@ final class CallerVerifier extends X509ExtendedTrustManager implements RpcTls.Ca
     } catch (GeneralSecurityException e) {
       LOG.atDebug().addKeyValue("error", e.getMessage()).log("untrusted client certificate");
       return CallerRole.ANONYMOUS;
+    }
+  }
+
+  /// Only the built-in authorities certify the name of a node. Operators often give all client
+  /// agents one certificate, so the names in those of the configured authorities mean nothing.
+  @Override
+  public String nodeOf(List<X509Certificate> chain) {
+    X509Certificate leaf = chain.getFirst();
+    try {
+      // The built-in root may have been replaced since the caller got its role.
+      return autoEncrypt && (builtInIssuerOf(leaf) != null || !isOfConfiguredAuthority(chain))
+          ? SpiffeIds.agentNode(leaf).orElseGet(() -> Issuer.commonName(leaf))
+          : "";
+    } catch (CertificateException e) {
+      throw new IllegalStateException("a verified certificate cannot be read", e);
+    }
+  }
+
+  private @Nullable X509Certificate builtInIssuerOf(X509Certificate leaf)
+      throws CertificateException {
+    Optional<String> pem = autoEncrypt ? builtInRoot.get() : Optional.empty();
+    X509Certificate root = pem.isPresent() ? Issuer.parse(pem.get()) : null;
+    return root != null && root.getSubjectX500Principal().equals(leaf.getIssuerX500Principal())
+        ? root
+        : null;
+  }
+
+  private boolean isOfConfiguredAuthority(List<X509Certificate> chain) {
+    try {
+      configured.checkClientTrusted(
+          chain.toArray(X509Certificate[]::new), chain.getFirst().getPublicKey().getAlgorithm());
+      return true;
+    } catch (CertificateException _) {
+      return false;
     }
   }
 

@@ -85,12 +85,8 @@ public final class ApiClient {
         request.headers(),
         request.body(),
         request.body().length(),
-        new RequestOrigin(request.node(), ip(peer), PLAIN, false, 1, datacenter),
+        new RequestOrigin(request.node(), peer.ip(), PLAIN, false, 1, datacenter),
         false);
-  }
-
-  private static String ip(RpcPeer peer) {
-    return peer.host().replaceAll("[\\[\\]]", "");
   }
 
   private static ApiResponse response(Bytes encoded) {

@@ -9,7 +9,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.consulkv.base.text.FoldedName;
 import org.consulkv.http.call.ApiCall;
 import org.consulkv.http.call.Guard;
 import org.consulkv.http.call.Route;
@@ -160,7 +162,22 @@ public final class InternalRoutes {
       throw ApiCall.badRequest("auto_encrypt certifies only agents");
     }
     String domain = ServerNames.of(agent.config().node()).domain();
-    call.respond(new CaOperations.SignRequest(request, domain), IssuedLeaf.JSON);
+    call.follow(
+        request.forAgent()
+            ? requireCertifiable(call, request.name())
+            : CompletableFuture.<Void>completedFuture(null),
+        _ -> call.respond(new CaOperations.SignRequest(request, domain), IssuedLeaf.JSON));
+  }
+
+  private CompletableFuture<Void> requireCertifiable(ApiCall call, String node) {
+    boolean local = call.agentDatacenter().equals(agent.config().node().datacenter());
+    boolean renewal = FoldedName.same(call.nodeName(), node);
+    String ip = call.clientIp();
+    return agent
+        .claims()
+        .orElseThrow()
+        .requireCertifiable(
+            call.caller(), node, member -> local && member.mayHaveCalledFrom(ip, renewal));
   }
 
   private <T> void read(

@@ -1,8 +1,11 @@
 package org.consulkv.http.call;
 
+import org.consulkv.node.tls.NodeClaims;
+import org.consulkv.ports.rpc.RpcPeer;
+
 /// The agent and client that a forwarded request came from.
 ///
-/// @param node the agent that the client is connected to
+/// @param node the agent that the client is connected to; empty if it is unknown
 /// @param client the client's IP address; empty if it is connected over a Unix socket
 /// @param settings response settings of that agent
 /// @param onlyLeader whether only the leader may answer; other servers reject the request
@@ -43,6 +46,21 @@ public record RequestOrigin(
                 onlyLeader,
                 1,
                 call.agentDatacenter()));
+  }
+
+  /// Replaces the node and datacenter that a caller claims by those that it may act for. Every
+  /// server does so before it uses or forwards an origin, so that of another server is trusted.
+  ///
+  /// A server's name is removed and not refused: a server's request comes back through another
+  /// datacenter if it changes data of the primary one.
+  ///
+  /// @param local the datacenter of this server
+  public RequestOrigin verified(RpcPeer peer, NodeClaims claims, String local) {
+    boolean remote = peer.node().isEmpty() && !datacenter.equals(local);
+    return peer.server() || remote
+        ? this
+        : new RequestOrigin(
+            claims.clientAgent(peer, node), client, settings, onlyLeader, hops, local);
   }
 
   /// The same without the client, for a response that several clients share.

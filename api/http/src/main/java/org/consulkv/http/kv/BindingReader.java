@@ -15,6 +15,9 @@ import org.consulkv.config.definition.CheckJson;
 import org.consulkv.config.definition.OwnChecks;
 import org.consulkv.http.call.ApiCall;
 import org.consulkv.http.request.QueryString;
+import org.consulkv.server.access.Denial;
+import org.consulkv.server.error.ApiException;
+import org.consulkv.server.error.ErrorKind;
 import org.consulkv.server.json.JsonDecodeException;
 import org.consulkv.server.json.JsonMapping;
 import org.consulkv.server.json.JsonObject;
@@ -153,6 +156,10 @@ public final class BindingReader {
     if (!call.agentDatacenter().equals(call.api().config().datacenter())) {
       throw ApiCall.badRequest(
           "Invalid check: a key of another datacenter can only name checks with their node");
+    }
+    if (call.nodeName().isEmpty()) {
+      throw new ApiException(
+          ErrorKind.FORBIDDEN, Denial.PHRASE + ": the forwarding agent may not act for its node");
     }
     return call.nodeName();
   }

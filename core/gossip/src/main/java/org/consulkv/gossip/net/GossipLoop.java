@@ -2,10 +2,12 @@ package org.consulkv.gossip.net;
 
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.ScheduledFuture;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -67,6 +69,7 @@ final class GossipLoop {
   private @Nullable StreamExchanges exchanges;
   private @Nullable ScheduledFuture<?> wake;
   private long wakeAtNanos = Long.MAX_VALUE;
+  private Bytes ackPayload = Bytes.EMPTY;
   private long lastHandle;
   private boolean loggedConflict;
   private boolean loggedFull;
@@ -248,12 +251,21 @@ final class GossipLoop {
     if (exchanges == null || node.name().equals(name)) {
       return CompletableFuture.completedFuture(true);
     }
-    return exchanges
-        .exchange(
-            node.address(),
-            new Probe(new SwimMessage.Ping(0, node.name(), null, name)),
-            pingTimeout)
-        .handle((answer, _) -> answer instanceof ProbeAnswer);
+    return ping(node.name(), node.address()).handle((_, failure) -> failure == null);
+  }
+
+  /// As [GossipPool#ping].
+  CompletableFuture<Bytes> ping(String member, Address address) {
+    return Objects.requireNonNull(exchanges)
+        .exchange(address, new Probe(new SwimMessage.Ping(0, member, null, name)), pingTimeout)
+        .thenCompose(answer ->
+            answer instanceof ProbeAnswer(var ack)
+                ? CompletableFuture.completedFuture(ack.payload())
+                : CompletableFuture.failedFuture(new IOException("the answer is no ack")));
+  }
+
+  void setAckPayload(Bytes payload) {
+    ackPayload = payload;
   }
 
   private Optional<QueryListener> query(long handle) {
@@ -360,7 +372,7 @@ final class GossipLoop {
           ping.node().isEmpty() || ping.node().equals(name)
               ? Optional.of(
                   codec.encodeStream(
-                      new ProbeAnswer(new SwimMessage.Ack(ping.sequence(), Bytes.EMPTY))))
+                      new ProbeAnswer(new SwimMessage.Ack(ping.sequence(), ackPayload))))
               : Optional.empty();
       case UserMessage(var payload) -> {
         step(new SerfInput.StreamReceived(from, payload));

@@ -259,6 +259,17 @@ public final class GossipPool implements AutoCloseable {
     eventLoop.execute(() -> loop.step(new SerfInput.TagsChanged(copy)));
   }
 
+  /// Pings a member over TCP, and returns the payload of its ack, which other members cannot forge.
+  /// Fails with a [java.net.ConnectException] if nothing accepts connections at its address.
+  public CompletableFuture<Bytes> ping(Member member) {
+    return onLoop(() -> loop.ping(member.name(), member.address())).thenCompose(ack -> ack);
+  }
+
+  /// Sets the payload of this member's acks over TCP. Completes when it is in effect.
+  public CompletableFuture<Void> setAckPayload(Bytes payload) {
+    return CompletableFuture.runAsync(() -> loop.setAckPayload(payload), eventLoop);
+  }
+
   /// Lists or changes the keyrings of all members.
   ///
   /// @param relays how many other members also relay each answer; 0 to 5

@@ -22,6 +22,7 @@ import io.netty.handler.timeout.ReadTimeoutHandler;
 import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.Future;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Optional;
@@ -110,7 +111,7 @@ final class StreamExchanges {
   }
 
   /// Sends a message and returns the answer. The future fails with an [IOException] that has the
-  /// reason.
+  /// reason; that is a [ConnectException] if there was no connection.
   CompletableFuture<StreamMessage> exchange(Address with, StreamMessage message, Duration limit) {
     CompletableFuture<StreamMessage> answer = new CompletableFuture<>();
     long limitMillis = Math.max(1, limit.toMillis());
@@ -139,7 +140,7 @@ final class StreamExchanges {
                 done.channel().writeAndFlush(buffer(codec.encodeStream(message)));
               } else {
                 answer.completeExceptionally(
-                    new IOException("dial tcp " + with + ": " + done.cause().getMessage()));
+                    new ConnectException("dial tcp " + with + ": " + done.cause().getMessage()));
               }
             });
     return answer;

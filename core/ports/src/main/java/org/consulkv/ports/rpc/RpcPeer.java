@@ -5,10 +5,18 @@ package org.consulkv.ports.rpc;
 /// @param address `host:port`; empty for this agent itself
 /// @param certificate the subject of its trusted certificate; empty if none was verified
 /// @param serial the serial number of that certificate, in hexadecimal
-public record RpcPeer(String address, String certificate, String serial) {
-  public static final RpcPeer SELF = new RpcPeer("", "", "");
+/// @param server whether it has the role [CallerRole#SERVER]
+/// @param node the node that its certificate names; empty if it names none
+public record RpcPeer(
+    String address, String certificate, String serial, boolean server, String node) {
+  public static final RpcPeer SELF = new RpcPeer("", "", "", true, "");
 
   private static final ScopedValue<RpcPeer> CURRENT = ScopedValue.newInstance();
+
+  /// A caller that is no server, and has proven no node.
+  public RpcPeer(String address, String certificate, String serial) {
+    this(address, certificate, serial, false, "");
+  }
 
   /// The caller, on the thread that a handler is called on and until it returns; otherwise [#SELF].
   public static RpcPeer current() {
@@ -18,6 +26,11 @@ public record RpcPeer(String address, String certificate, String serial) {
   /// The address without the port; one of IPv6 is in brackets.
   public String host() {
     return address.substring(0, Math.max(0, address.lastIndexOf(':')));
+  }
+
+  /// The address without the port and without brackets.
+  public String ip() {
+    return host().replace("[", "").replace("]", "");
   }
 
   /// Runs a handler for this caller.

@@ -3,6 +3,8 @@ package org.consulkv.server.access;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import org.consulkv.base.text.FoldedName;
 import org.consulkv.ports.Bytes;
 import org.consulkv.server.access.Denial.Scope;
 import org.consulkv.server.error.ErrorKind;
@@ -73,6 +75,21 @@ public final class Permission {
         (resource.isNamed() ? rules.allowsAny(resource, access) : rules.allows(resource, access))
             ? null
             : new Denial(resource, access, Scope.UNSPECIFIED, ""));
+  }
+
+  /// Write access to this node and to no other, as the token of a single agent has.
+  public static Permission onlyNode(String name) {
+    Predicate<Rule> writesOthers =
+        rule ->
+            rule.resource() == Resource.NODE
+                && rule.access() == Access.WRITE
+                && (rule.prefix() || !FoldedName.same(rule.name(), name));
+    var exclusive =
+        new Permission(rules ->
+            rules.allowsByDefault() || rules.rules().stream().anyMatch(writesOthers)
+                ? new Denial(Resource.NODE, Access.WRITE, Scope.NAME, name)
+                : null);
+    return of(Resource.NODE, Access.WRITE, name).and(exclusive);
   }
 
   /// All of these permissions. A denial names the first that is missing.

@@ -1,6 +1,5 @@
 package org.consulkv.server.connect;
 
-import java.net.URI;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,7 +53,7 @@ public record LeafRequest(
               + " namespace");
     }
     try {
-      String name = URI.create("/" + id.group("name")).getPath().substring(1);
+      String name = SpiffeIds.name(id);
       return new LeafRequest(request, forAgent, id.group("host"), id.group("dc"), name);
     } catch (IllegalArgumentException _) {
       throw invalid("its URI is malformed");

@@ -2,12 +2,14 @@ package org.consulkv.server.connect;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.net.URI;
 import java.net.URLEncoder;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.consulkv.base.text.Ascii;
@@ -61,6 +63,24 @@ public final class SpiffeIds {
   /// Whether the only URI of a certificate names a client agent of a datacenter.
   static boolean namesAgent(X509Certificate certificate, String datacenter)
       throws CertificateParsingException {
+    return agentId(certificate).filter(id -> Ascii.same(id.group("dc"), datacenter)).isPresent();
+  }
+
+  /// The node of the client agent that the only URI of a certificate names.
+  public static Optional<String> agentNode(X509Certificate certificate)
+      throws CertificateParsingException {
+    return agentId(certificate).map(SpiffeIds::name);
+  }
+
+  /// Decodes the name in an id that has matched [#AGENT] or [#SERVICE].
+  ///
+  /// @throws IllegalArgumentException if it is malformed
+  static String name(Matcher id) {
+    return URI.create("/" + id.group("name")).getPath().substring(1);
+  }
+
+  private static Optional<Matcher> agentId(X509Certificate certificate)
+      throws CertificateParsingException {
     Collection<List<?>> names = certificate.getSubjectAlternativeNames();
     List<Matcher> uris =
         Objects.requireNonNullElse(names, List.<List<?>>of()).stream()
@@ -68,8 +88,8 @@ public final class SpiffeIds {
             .map(name -> AGENT.matcher(String.valueOf(name.get(1))))
             .toList();
     return uris.size() == 1
-        && uris.getFirst().matches()
-        && Ascii.same(uris.getFirst().group("dc"), datacenter);
+        ? Optional.of(uris.getFirst()).filter(Matcher::matches)
+        : Optional.empty();
   }
 
   /// @throws ApiException if a peer could mistake the name for that of another service

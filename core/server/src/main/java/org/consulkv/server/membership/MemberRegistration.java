@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// `consul`. Other services and checks are registered by the node's agent.
 ///
 /// Threading: stateless.
-final class MemberRegistration {
+public final class MemberRegistration {
   private static final String SERVICE = "consul";
   private static final String ALIVE = "Agent alive and reachable";
   private static final String GONE = "Agent not live or unreachable";
@@ -72,6 +72,11 @@ final class MemberRegistration {
   private static @Nullable Service serverEntry(StateView view, String node) {
     return view.first(CatalogTables.SERVICE_ID, new NodeScopedId(node, SERVICE), WatchSet.NONE)
         .orElse(null);
+  }
+
+  /// The id of the node with this name, if it is registered as a server.
+  public static Optional<String> serverId(StateView view, String name) {
+    return serverEntry(view, name) == null ? Optional.empty() : row(view, name).map(Node::id);
   }
 
   static Optional<Node> row(StateView view, String name) {
