@@ -1,6 +1,10 @@
 package org.consulkv.ports;
 
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 
 /// Errors of futures.
 public final class AsyncErrors {
@@ -12,5 +16,55 @@ public final class AsyncErrors {
     return failure instanceof CompletionException && failure.getCause() != null
         ? failure.getCause()
         : failure;
+  }
+
+  /// Returns the future of a call, or a failed one if the call throws.
+  public static <T> CompletableFuture<T> attempt(Supplier<? extends CompletableFuture<T>> call) {
+    try {
+      return call.get();
+    } catch (RuntimeException | Error e) {
+      return CompletableFuture.failedFuture(e);
+    }
+  }
+
+  /// Like [CompletableFuture#whenComplete], but reports an exception of the callback.
+  public static <T> void whenDone(CompletableFuture<T> future, BiConsumer<T, Throwable> callback) {
+    var _ =
+        future.whenComplete(
+            (value, failure) -> reporting(() -> callback.accept(value, failure)).run());
+  }
+
+  /// Wraps a task so that its exception is reported. A scheduled executor would only store it.
+  public static Runnable reporting(Runnable task) {
+    return () -> {
+      try {
+        task.run();
+      } catch (RuntimeException | Error e) {
+        report(e);
+      }
+    };
+  }
+
+  /// Reports the failure of a future that has no other consumer.
+  public static void report(CompletableFuture<?> future) {
+    var _ =
+        future.whenComplete((_, failure) -> {
+          if (failure != null) {
+            report(cause(failure));
+          }
+        });
+  }
+
+  /// Passes a failure to the handler of uncaught exceptions, which logs it. That handler stops the
+  /// agent after an [Error], so all but a broken invariant are wrapped. A rejection by an executor
+  /// is not reported: that is how loops end during a shutdown.
+  public static void report(Throwable cause) {
+    if (!(cause instanceof RejectedExecutionException)) {
+      boolean wrap = cause instanceof Error && !(cause instanceof Invariant.Broken);
+      Thread thread = Thread.currentThread();
+      thread
+          .getUncaughtExceptionHandler()
+          .uncaughtException(thread, wrap ? new CompletionException(cause) : cause);
+    }
   }
 }

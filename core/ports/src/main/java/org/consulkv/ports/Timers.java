@@ -14,4 +14,9 @@ public interface Timers {
 
   /// Runs the task once after the delay. A negative delay counts as zero.
   Scheduled after(Duration delay, Runnable task);
+
+  /// Reports a failure of a background task that continues. An agent's timers log and count it.
+  default void taskFailed(String name, Throwable cause) {
+    AsyncErrors.report(cause);
+  }
 }

@@ -2,10 +2,13 @@ package org.consulkv.testkit.time;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 import org.consulkv.ports.Clock;
+import org.consulkv.ports.Invariant;
 import org.consulkv.ports.Timers;
 
 /// A clock that only tests advance, with timers that run on the test's thread in the order of their
@@ -18,6 +21,7 @@ public final class VirtualTime implements Clock, Timers {
 
   private final TreeSet<Task> tasks =
       new TreeSet<>(Comparator.comparingLong(Task::atNanos).thenComparingLong(Task::sequence));
+  private final List<String> failedTasks = new ArrayList<>();
   private long nowNanos;
   private long sequence;
   private Duration wallClockOffset = Duration.ZERO;
@@ -66,6 +70,24 @@ public final class VirtualTime implements Clock, Timers {
     Optional<Task> due = take(Long.MAX_VALUE);
     due.ifPresent(task -> task.action().run());
     return due.isPresent();
+  }
+
+  /// Records the failure. A failed assertion or invariant is thrown when the time advances.
+  @Override
+  public synchronized void taskFailed(String name, Throwable cause) {
+    failedTasks.add(name);
+    if (cause instanceof AssertionError || cause instanceof Invariant.Broken) {
+      after(
+          Duration.ZERO,
+          () -> {
+            throw new AssertionError("task " + name + " failed", cause);
+          });
+    }
+  }
+
+  /// The names of the background tasks that failed, once for each failure.
+  public synchronized List<String> failedTasks() {
+    return List.copyOf(failedTasks);
   }
 
   /// Number of scheduled tasks.

@@ -1,0 +1,5 @@
+/// Background loops that survive failures.
+@NullMarked
+package org.consulkv.ports.loop;
+
+import org.jspecify.annotations.NullMarked;
