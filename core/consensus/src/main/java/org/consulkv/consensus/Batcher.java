@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.LogException;
 import org.consulkv.ports.LogException.Reason;
@@ -162,8 +163,19 @@ final class Batcher<R> {
   private void appendReadyBatches() {
     Batch<R> next = startAppending();
     while (next != null) {
-      appender.accept(next);
+      append(next);
       next = continueAppending();
+    }
+  }
+
+  /// The outcome is unknown after an exception, because the entry may have reached the log.
+  private void append(Batch<R> batch) {
+    try {
+      appender.accept(batch);
+    } catch (RuntimeException | Error e) {
+      batch.fail(
+          new LogException(Reason.UNKNOWN, "appending failed; the command may be applied", e));
+      AsyncErrors.report(e);
     }
   }
 

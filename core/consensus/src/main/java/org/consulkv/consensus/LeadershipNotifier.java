@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.ReplicatedLog.LeadershipListener;
 
 /// Notifies listeners of changes of leadership, in order and one at a time.
@@ -23,7 +24,7 @@ final class LeadershipNotifier {
     run(() -> {
       listeners.add(listener);
       if (leads) {
-        listener.leads(true);
+        AsyncErrors.reporting(() -> listener.leads(true)).run();
       }
     });
   }
@@ -32,7 +33,7 @@ final class LeadershipNotifier {
     run(() -> {
       if (leads != now) {
         leads = now;
-        listeners.forEach(listener -> listener.leads(now));
+        listeners.forEach(listener -> AsyncErrors.reporting(() -> listener.leads(now)).run());
       }
     });
   }

@@ -8,6 +8,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.LogException;
 import org.consulkv.ports.LogException.Reason;
 import org.consulkv.ports.LogStatus;
@@ -218,7 +219,8 @@ final class RatisSupervisor<R> {
       outage = outage(last, refusal);
       node = null;
       retired = last;
-      var _ = thread.schedule(() -> replace(last), seconds, TimeUnit.SECONDS);
+      var _ =
+          thread.schedule(AsyncErrors.reporting(() -> replace(last)), seconds, TimeUnit.SECONDS);
       return true;
     } catch (RejectedExecutionException closing) {
       return false;
@@ -232,7 +234,9 @@ final class RatisSupervisor<R> {
     boolean alone = outage != null && outage.soleVoter();
     launcher.close(failed);
     if (!failed.isClosed()) { // Ratis is still closing it
-      var _ = thread.schedule(() -> replace(failed), RETRY_SECONDS, TimeUnit.SECONDS);
+      var _ =
+          thread.schedule(
+              AsyncErrors.reporting(() -> replace(failed)), RETRY_SECONDS, TimeUnit.SECONDS);
       return;
     }
     retired = null;
@@ -279,7 +283,9 @@ final class RatisSupervisor<R> {
           .addKeyValue("directory", config.directory())
           .setCause(notYet)
           .log("still cannot write the log");
-      var _ = thread.schedule(() -> restart(keep), RETRY_SECONDS, TimeUnit.SECONDS);
+      var _ =
+          thread.schedule(
+              AsyncErrors.reporting(() -> restart(keep)), RETRY_SECONDS, TimeUnit.SECONDS);
     }
   }
 

@@ -5,6 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
+import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Timers;
 import org.jspecify.annotations.Nullable;
 
@@ -71,8 +72,9 @@ final class RequestCoalescer<T> {
     // Set by the first of two threads, this one and the one that completes the response; the second
     // one continues with the next request.
     var continued = new AtomicBoolean();
-    var _ =
-        response.whenComplete((value, failure) -> {
+    AsyncErrors.whenDone(
+        response,
+        (value, failure) -> {
           if (continued.getAndSet(true)) {
             run(takeNext()); // first, so that the next request is on its way while callers continue
           }

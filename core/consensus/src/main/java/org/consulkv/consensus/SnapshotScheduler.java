@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.LaterVersionException;
 import org.consulkv.ports.LogException;
 import org.consulkv.ports.LogException.Reason;
@@ -151,7 +152,10 @@ final class SnapshotScheduler<R> {
     }
     long step = Math.min(left, CHECK_INTERVAL_SECONDS);
     var _ =
-        thread.schedule(() -> scheduleCheck(thread, waitedSeconds + step), step, TimeUnit.SECONDS);
+        thread.schedule(
+            AsyncErrors.reporting(() -> scheduleCheck(thread, waitedSeconds + step)),
+            step,
+            TimeUnit.SECONDS);
   }
 
   /// Takes a snapshot if enough was applied since the last one.

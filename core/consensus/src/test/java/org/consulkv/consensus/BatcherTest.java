@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import org.consulkv.ports.Bytes;
+import org.consulkv.ports.LogException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -50,6 +51,24 @@ class BatcherTest {
   void aFullEntryDoesNotWait() {
     propose(1, LogLimits.DEFAULT.entryBytes());
     assertThat(entries).map(Batch::size).containsExactly(1, 1, 5, 1);
+  }
+
+  @Test
+  void anExceptionOfTheAppenderFailsItsBatchAndNoOther() {
+    var failing =
+        new Batcher<String>(
+            LogLimits.DEFAULT,
+            batch -> {
+              if (batch.bytes() == 1) {
+                throw new IllegalStateException("a bug");
+              }
+              batch.complete(List.of("done"));
+            });
+
+    assertThat(failing.propose(Bytes.utf8("a")).exceptionNow())
+        .isInstanceOfSatisfying(
+            LogException.class, e -> assertThat(e.reason()).isEqualTo(LogException.Reason.UNKNOWN));
+    assertThat(failing.propose(Bytes.utf8("bb"))).isCompletedWithValue("done");
   }
 
   private void propose(int commands, int bytes) {
