@@ -1,82 +1,64 @@
 package org.consulkv.server;
 
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.ReplicatedLog.LeadershipListener;
-import org.consulkv.server.acl.AclMaintenance;
-import org.consulkv.server.acl.AclReplicator;
-import org.consulkv.server.autopilot.Autopilot;
-import org.consulkv.server.autopilot.AutopilotConfigStore;
-import org.consulkv.server.keycheck.KeyCheckMaintenance;
-import org.consulkv.server.kv.KvMaintenance;
-import org.consulkv.server.log.StateUpgrade;
-import org.consulkv.server.membership.Reconciler;
-import org.consulkv.server.session.Sessions;
+import org.consulkv.ports.Timers;
+import org.consulkv.ports.loop.Backoff;
+import org.consulkv.ports.loop.PeriodicTask;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Starts and stops the tasks that only the leader performs.
+/// Starts and stops the tasks that only the leader performs. A duty that throws does not affect the
+/// others, and its start is retried.
 ///
-/// Threading: called on the log's thread, one call at a time; does not block.
+/// Threading: guarded by its own lock; called on the log's thread and by timers; does not block.
 final class LeaderDuties implements LeadershipListener {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderDuties.class);
 
-  private final StateUpgrade upgrade;
-  private final AclMaintenance acl;
-  private final AclReplicator replicator;
-  private final Sessions sessions;
-  private final KvMaintenance kv;
-  private final KeyCheckMaintenance keyChecks;
-  private final Reconciler reconciler;
-  private final AutopilotConfigStore autopilotConfig;
-  private final Autopilot autopilot;
+  private final Timers timers;
+  private final List<Duty> duties = new ArrayList<>();
 
-  LeaderDuties(
-      StateUpgrade upgrade,
-      AclMaintenance acl,
-      AclReplicator replicator,
-      Sessions sessions,
-      KvMaintenance kv,
-      KeyCheckMaintenance keyChecks,
-      Reconciler reconciler,
-      AutopilotConfigStore autopilotConfig,
-      Autopilot autopilot) {
-    this.upgrade = upgrade;
-    this.acl = acl;
-    this.replicator = replicator;
-    this.sessions = sessions;
-    this.kv = kv;
-    this.keyChecks = keyChecks;
-    this.reconciler = reconciler;
-    this.autopilotConfig = autopilotConfig;
-    this.autopilot = autopilot;
+  private record Duty(PeriodicTask starter, Runnable stop) {}
+
+  LeaderDuties(Timers timers) {
+    this.timers = timers;
+  }
+
+  /// Adds a duty that starts after the earlier ones, and stops before them.
+  synchronized LeaderDuties add(String name, Runnable start, Runnable stop) {
+    duties.add(
+        new Duty(
+            new PeriodicTask(name, timers, Backoff.EVERY_SECOND, round -> start(round, start)),
+            stop));
+    return this;
   }
 
   @Override
-  public void leads(boolean leader) {
+  public synchronized void leads(boolean leader) {
     if (leader) {
       LOG.info("cluster leadership acquired");
-      upgrade.start();
-      acl.start();
-      replicator.start();
-      sessions.start();
-      kv.start();
-      keyChecks.start();
-      reconciler.start();
-      autopilotConfig.start();
-      autopilot.start();
+      duties.forEach(duty -> duty.starter().start());
     } else {
       LOG.info("cluster leadership lost");
       stop();
     }
   }
 
-  void stop() {
-    autopilot.stop();
-    autopilotConfig.stop();
-    reconciler.stop();
-    keyChecks.stop();
-    kv.stop();
-    sessions.stop();
-    replicator.stop();
-    acl.stop();
+  private synchronized CompletableFuture<Duration> start(PeriodicTask.Round round, Runnable start) {
+    if (round.isCurrent()) {
+      start.run();
+    }
+    return CompletableFuture.completedFuture(PeriodicTask.UNTIL_WOKEN);
+  }
+
+  synchronized void stop() {
+    for (Duty duty : duties.reversed()) {
+      duty.starter().stop();
+      AsyncErrors.reporting(duty.stop()).run();
+    }
   }
 }

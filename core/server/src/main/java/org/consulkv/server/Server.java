@@ -5,6 +5,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.Heap;
 import org.consulkv.ports.LogStatus;
@@ -219,18 +220,19 @@ public final class Server implements AutoCloseable {
     var syncs = new SyncProposer(randomSource);
     var keyChecks =
         new KeyCheckMaintenance(writes, store::snapshot, clock, timers, context.observer());
+    var kv =
+        new KvMaintenance(writes, store::snapshot, clock, timers, syncs, config.limits().history());
     duties =
-        new LeaderDuties(
-            upgrade,
-            aclMaintenance,
-            aclReplicator,
-            sessions,
-            new KvMaintenance(
-                writes, store::snapshot, clock, timers, syncs, config.limits().history()),
-            keyChecks,
-            reconciler,
-            autopilotConfig,
-            autopilot);
+        new LeaderDuties(timers)
+            .add("state_upgrade", upgrade::start, () -> {})
+            .add("acl_maintenance", aclMaintenance::start, aclMaintenance::stop)
+            .add("acl_replication", aclReplicator::start, aclReplicator::stop)
+            .add("session_sweep", sessions::start, sessions::stop)
+            .add("kv_maintenance", kv::start, kv::stop)
+            .add("key_check_maintenance", keyChecks::start, keyChecks::stop)
+            .add("reconciler", reconciler::start, reconciler::stop)
+            .add("autopilot_config", autopilotConfig::start, autopilotConfig::stop)
+            .add("autopilot", autopilot::start, autopilot::stop);
 
     components.install(CommandProposer.class, writes);
     components.install(Store.class, store);
@@ -457,19 +459,17 @@ public final class Server implements AutoCloseable {
     if (!leads() || oldest.isEmpty() || oldest.getAsLong() > upToIndex) {
       return;
     }
-    var _ =
-        writes
-            .automatic()
-            .propose(new KvCommand.ReapTombstones(upToIndex))
-            .whenComplete((_, failure) -> {
-              if (failure != null) {
-                LOG.atWarn()
-                    .addKeyValue("error", LogErrors.translate(failure).getMessage())
-                    .log("failed to reap tombstones, will retry");
-              } else {
-                reap(upToIndex); // a command removes a limited number
-              }
-            });
+    AsyncErrors.whenDone(
+        writes.automatic().propose(new KvCommand.ReapTombstones(upToIndex)),
+        (_, failure) -> {
+          if (failure != null) {
+            LOG.atWarn()
+                .addKeyValue("error", LogErrors.translate(failure).getMessage())
+                .log("failed to reap tombstones, will retry");
+          } else {
+            reap(upToIndex); // a command removes a limited number
+          }
+        });
   }
 
   public Clock clock() {

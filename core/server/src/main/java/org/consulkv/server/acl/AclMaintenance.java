@@ -10,7 +10,8 @@ import java.util.function.Supplier;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
-import org.consulkv.ports.Timers.Scheduled;
+import org.consulkv.ports.loop.Backoff;
+import org.consulkv.ports.loop.PeriodicTask;
 import org.consulkv.server.error.LogErrors;
 import org.consulkv.server.log.CommandProposer;
 import org.consulkv.server.settings.AclSettings;
@@ -23,7 +24,6 @@ import org.consulkv.state.acl.Grants;
 import org.consulkv.state.acl.Policy;
 import org.consulkv.state.acl.Token;
 import org.consulkv.state.radix.WatchSet;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,23 +32,19 @@ import org.slf4j.LoggerFactory;
 /// restored, and deletes tokens when they expire. Every server refuses an expired token by its own
 /// clock at once; deleting it ends the requests that wait with it.
 ///
-/// Threading: guarded by its own lock.
+/// Threading: thread-safe.
 public final class AclMaintenance {
   private static final Logger LOG = LoggerFactory.getLogger(AclMaintenance.class);
 
   /// Shorter than any token lives, so that each is seen before it expires.
   private static final Duration LONGEST_PAUSE = Duration.ofSeconds(30);
 
-  private static final Duration RETRY = Duration.ofSeconds(1);
-
   private final CommandProposer writes;
   private final Supplier<Snapshot> snapshots;
   private final Clock clock;
-  private final Timers timers;
+  private final PeriodicTask task;
   private final RandomSource randomSource;
   private final AclSettings settings;
-  private boolean leads;
-  private @Nullable Scheduled next;
 
   public AclMaintenance(
       CommandProposer writes,
@@ -60,46 +56,36 @@ public final class AclMaintenance {
     this.writes = writes;
     this.snapshots = snapshots;
     this.clock = clock;
-    this.timers = timers;
+
     this.randomSource = randomSource;
     this.settings = settings;
+    task =
+        new PeriodicTask("acl_maintenance", timers, Backoff.EVERY_SECOND, _ -> run())
+            .onFailure((cause, _) ->
+                LOG.atWarn()
+                    .addKeyValue("error", LogErrors.translate(cause).getMessage())
+                    .log("failed to write built-in tokens and policies, will retry"));
   }
 
   /// Starts when this server becomes the leader. Does nothing if access control is disabled.
   public void start() {
-    if (!settings.enabled()) {
-      return;
+    if (settings.enabled()) {
+      task.start();
     }
-    synchronized (this) {
-      leads = true;
-    }
-    run();
   }
 
   /// Stops when another server leads.
-  public synchronized void stop() {
-    leads = false;
-    if (next != null) {
-      next.cancel();
-      next = null;
-    }
+  public void stop() {
+    task.stop();
   }
 
-  private void run() {
+  private CompletableFuture<Duration> run() {
     CompletableFuture<?> done = CompletableFuture.completedFuture(null);
     for (AclCommand command : due(snapshots.get())) {
       done =
           done.thenCompose(_ -> writes.proposeAsLeader(command)).thenAccept(AclMaintenance::report);
     }
-    var _ =
-        done.whenComplete((_, failure) -> {
-          if (failure != null) {
-            LOG.atWarn()
-                .addKeyValue("error", LogErrors.translate(failure).getMessage())
-                .log("failed to write built-in tokens and policies, will retry");
-          }
-          schedule(failure == null ? untilNextExpiration() : RETRY);
-        });
+    return done.thenApply(_ -> untilNextExpiration());
   }
 
   private static void report(Outcome outcome) {
@@ -108,13 +94,6 @@ public final class AclMaintenance {
           .addKeyValue("error", failed.message())
           .log("failed to write a built-in token or policy");
     }
-  }
-
-  private synchronized void schedule(Duration pause) {
-    if (next != null) {
-      next.cancel();
-    }
-    next = leads ? timers.after(pause, this::run) : null;
   }
 
   private Duration untilNextExpiration() {

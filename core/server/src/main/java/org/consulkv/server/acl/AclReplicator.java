@@ -2,14 +2,15 @@ package org.consulkv.server.acl;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
-import org.consulkv.base.time.Durations;
-import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.Timers;
-import org.consulkv.ports.Timers.Scheduled;
+import org.consulkv.ports.loop.Backoff;
+import org.consulkv.ports.loop.PeriodicTask;
+import org.consulkv.ports.loop.PeriodicTask.Round;
 import org.consulkv.server.acl.PrimaryDatacenter.Changes;
 import org.consulkv.server.acl.PrimaryDatacenter.ChangesRequest;
 import org.consulkv.server.acl.PrimaryDatacenter.Indexes;
@@ -36,23 +37,16 @@ public final class AclReplicator {
   /// Entries with fields of a later release differ in every round.
   private static final Duration PAUSE_WITHOUT_PROGRESS = Duration.ofSeconds(5);
 
-  private static final Duration FIRST_RETRY = Duration.ofSeconds(1);
-  private static final int MAX_DOUBLINGS = 4;
-
   private final CommandProposer writes;
   private final Supplier<Snapshot> snapshots;
   private final Clock clock;
-  private final Timers timers;
+  private final PeriodicTask task;
   private final boolean withTokens;
 
-  private @Nullable Source source;
+  private volatile @Nullable Source source;
   private boolean leads;
 
-  /// Incremented by each start and stop; the answers of earlier generations are discarded.
-  private long generation;
-
-  private @Nullable Scheduled next;
-  private int failures;
+  private volatile boolean upToDate;
   private AclCommand.@Nullable Replicate lastCommand;
   private Indexes indexes = new Indexes(0, 0, 0);
   private @Nullable Instant lastSuccess;
@@ -80,8 +74,11 @@ public final class AclReplicator {
     this.writes = writes;
     this.snapshots = snapshots;
     this.clock = clock;
-    this.timers = timers;
+
     withTokens = settings.storesTokens();
+    task =
+        new PeriodicTask("acl_replication", timers, Backoff.DEFAULT, this::replicate)
+            .onFailure((cause, _) -> failed(cause));
   }
 
   /// Enables the replication. Only servers of secondary datacenters call this.
@@ -107,36 +104,23 @@ public final class AclReplicator {
 
   /// Abandons the current round and, on the leader, starts another one, such as for a new token.
   public synchronized void restart() {
-    generation++;
-    failures = 0;
-    schedule(Duration.ZERO, false);
+    task.stop();
+    if (leads && source != null) {
+      task.startAfter(Duration.ZERO);
+    }
   }
 
   public synchronized Status status() {
     return new Status(leads && source != null, indexes, lastSuccess, lastError, lastErrorMessage);
   }
 
-  private void schedule(Duration delay, boolean blocks) {
-    if (next != null) {
-      next.cancel();
-    }
-    Source from = source;
-    long current = generation;
-    next = leads && from != null ? timers.after(delay, () -> round(from, current, blocks)) : null;
-  }
-
-  private void round(Source from, long started, boolean blocks) {
-    var _ =
-        CompletableFuture.supplyAsync(() -> request(from.token().get(), blocks), from.worker())
-            .thenCompose(from.primary()::changes)
-            .thenCompose(changes -> apply(started, changes))
-            .whenComplete((changes, failure) -> {
-              if (failure == null) {
-                succeeded(started, changes);
-              } else {
-                failed(started, failure);
-              }
-            });
+  private CompletableFuture<Duration> replicate(Round round) {
+    Source from = Objects.requireNonNull(source);
+    boolean blocks = round.followsSuccess() && upToDate;
+    return CompletableFuture.supplyAsync(() -> request(from.token().get(), blocks), from.worker())
+        .thenCompose(from.primary()::changes)
+        .thenCompose(changes -> apply(round, changes))
+        .thenApply(changes -> succeeded(round, changes));
   }
 
   private ChangesRequest request(String secret, boolean blocks) {
@@ -146,46 +130,37 @@ public final class AclReplicator {
     return new ChangesRequest(secret, withTokens, blocks, ReplicaDigest.of(snapshots.get()));
   }
 
-  private CompletableFuture<Changes> apply(long started, Changes changes) {
+  private CompletableFuture<Changes> apply(Round round, Changes changes) {
     CompletableFuture<?> renamed = CompletableFuture.completedFuture(null);
     for (AclCommand.Replicate rename : ReusedNames.renames(snapshots.get(), changes.command())) {
-      renamed = renamed.thenCompose(_ -> propose(started, rename));
+      renamed = renamed.thenCompose(_ -> propose(round, rename));
     }
-    return renamed.thenCompose(_ -> propose(started, changes.command())).thenApply(_ -> changes);
+    return renamed.thenCompose(_ -> propose(round, changes.command())).thenApply(_ -> changes);
   }
 
-  private CompletableFuture<Void> propose(long started, AclCommand.Replicate command) {
-    return command.isEmpty() || !isCurrent(started)
+  private CompletableFuture<Void> propose(Round round, AclCommand.Replicate command) {
+    return command.isEmpty() || !round.isCurrent()
         ? CompletableFuture.completedFuture(null)
         : writes.proposeAsLeader(command).thenAccept(_ -> {});
   }
 
-  private synchronized boolean isCurrent(long started) {
-    return started == generation;
-  }
-
-  private synchronized void succeeded(long started, Changes changes) {
-    if (!isCurrent(started)) {
-      return;
+  private synchronized Duration succeeded(Round round, Changes changes) {
+    if (!round.isCurrent()) {
+      return PAUSE;
     }
-    failures = 0;
     if (changes.complete()) {
       indexes = changes.indexes();
       lastSuccess = clock.now();
     }
     boolean repeated = !changes.command().isEmpty() && changes.command().equals(lastCommand);
     lastCommand = changes.command();
-    schedule(repeated ? PAUSE_WITHOUT_PROGRESS : PAUSE, changes.complete());
+    upToDate = changes.complete();
+    return repeated ? PAUSE_WITHOUT_PROGRESS : PAUSE;
   }
 
-  private synchronized void failed(long started, Throwable failure) {
-    if (!isCurrent(started)) {
-      return;
-    }
+  private synchronized void failed(Throwable cause) {
     lastError = clock.now();
-    lastErrorMessage = String.valueOf(AsyncErrors.cause(failure).getMessage());
+    lastErrorMessage = String.valueOf(cause.getMessage());
     LOG.atWarn().addKeyValue("error", lastErrorMessage).log("ACL replication failed, will retry");
-    schedule(Durations.multiply(FIRST_RETRY, 1L << failures), false);
-    failures = Math.min(failures + 1, MAX_DOUBLINGS);
   }
 }

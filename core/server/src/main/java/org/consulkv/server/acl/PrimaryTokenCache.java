@@ -156,16 +156,17 @@ public final class PrimaryTokenCache implements AutoCloseable {
         entry.timer.cancel();
       }
     }
-    var _ =
-        primary
-            .resolve(new TokenRequest(secret, settings.datacenter(), settings.allowByDefault()))
-            .whenComplete((found, failure) -> {
-              Optional<ChangeSignal> change =
-                  failure == null ? answered(secret, entry, found) : failed(secret, entry, failure);
-              change.ifPresent(ChangeSignal::signal);
-              done.complete(null);
-              evict().forEach(ChangeSignal::signal);
-            });
+    AsyncErrors.whenDone(
+        AsyncErrors.attempt(() ->
+            primary.resolve(
+                new TokenRequest(secret, settings.datacenter(), settings.allowByDefault()))),
+        (found, failure) -> {
+          Optional<ChangeSignal> change =
+              failure == null ? answered(secret, entry, found) : failed(secret, entry, failure);
+          change.ifPresent(ChangeSignal::signal);
+          done.complete(null);
+          evict().forEach(ChangeSignal::signal);
+        });
     return done;
   }
 

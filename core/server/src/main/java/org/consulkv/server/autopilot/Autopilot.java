@@ -12,12 +12,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.LogMembership;
 import org.consulkv.ports.LogStatus;
 import org.consulkv.ports.LogStatus.Peer;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.Timers.Scheduled;
+import org.consulkv.ports.loop.Backoff;
+import org.consulkv.ports.loop.PeriodicTask;
 import org.consulkv.server.autopilot.ClusterHealth.ServerHealth;
 import org.consulkv.server.error.LogErrors;
 import org.consulkv.server.peer.ClusterMember;
@@ -57,12 +60,10 @@ public final class Autopilot {
   private final Consumer<Map<String, Long>> storeCapacities;
   private final Clock clock;
   private final Timers timers;
+  private final PeriodicTask task;
   private final Map<String, ObservedServer> observed = new TreeMap<>();
-  private boolean leads;
   private long term;
-  private boolean collecting;
   private boolean changing;
-  private @Nullable Scheduled next;
 
   /// Identifies this server and its cluster.
   ///
@@ -96,32 +97,29 @@ public final class Autopilot {
     this.storeCapacities = storeCapacities;
     this.clock = clock;
     this.timers = timers;
-    pool.onServerChange(this::collectReports);
+
+    task = new PeriodicTask("autopilot", timers, Backoff.fixed(PERIOD), _ -> collectReports());
+    pool.onServerChange(task::wake);
   }
 
   /// Starts when this server becomes the leader.
   public void start() {
+    task.stop();
     synchronized (this) {
-      leads = true;
       term++;
-      collecting = false;
       changing = false;
       observed.clear();
     }
     replicas.start();
-    collectReports();
+    task.start();
   }
 
   /// Stops when another server leads.
   public synchronized void stop() {
     replicas.stop();
     storeCapacities.accept(Map.of()); // the voters may have changed when this server leads again
-    leads = false;
+    task.stop();
     term++;
-    if (next != null) {
-      next.cancel();
-      next = null;
-    }
   }
 
   /// The health of all servers. Only the leader knows it.
@@ -152,15 +150,14 @@ public final class Autopilot {
     }
   }
 
-  private void collectReports() {
+  private CompletableFuture<Duration> collectReports() {
     List<ClusterMember> servers;
     ObservedServer.HealthLimits limits;
     long startedIn;
     synchronized (this) {
-      if (!leads || collecting) {
-        return;
+      if (!task.isStarted()) {
+        return CompletableFuture.completedFuture(PERIOD);
       }
-      collecting = true;
       startedIn = term;
       servers = servers();
       LogStatus now = log.get();
@@ -179,7 +176,7 @@ public final class Autopilot {
         servers.stream()
             .map(server -> requestReport(server, startedIn))
             .toArray(CompletableFuture[]::new);
-    var _ = CompletableFuture.allOf(all).whenComplete((_, _) -> evaluateReports(limits, startedIn));
+    return CompletableFuture.allOf(all).thenApply(_ -> evaluateReports(limits, startedIn));
   }
 
   /// Updates `observed`, and returns the servers in the pool. If a server was renamed, it is in the
@@ -249,13 +246,13 @@ public final class Autopilot {
     return !own.isEmpty() && !report.cluster().isEmpty() && !report.cluster().equals(own);
   }
 
-  private void evaluateReports(ObservedServer.HealthLimits limits, long startedIn) {
+  private Duration evaluateReports(ObservedServer.HealthLimits limits, long startedIn) {
     Optional<VoterPlan.Step> step = Optional.empty();
+    boolean alone;
     synchronized (this) {
       if (startedIn != term) {
-        return;
+        return PERIOD;
       }
-      collecting = false;
       Instant now = clock.now();
       for (ObservedServer server : observed.values()) {
         // The leader cannot be behind itself.
@@ -268,14 +265,11 @@ public final class Autopilot {
         step = plan();
         changing = step.isPresent();
       }
-      if (next != null) {
-        next.cancel();
-      }
-      boolean alone = observed.size() < 2 && log.get().peers().size() < 2;
-      // A server without others waits for a change of the pool.
-      next = alone ? null : timers.after(PERIOD, this::collectReports);
+      alone = observed.size() < 2 && log.get().peers().size() < 2;
     }
     step.ifPresent(change -> perform(change, startedIn));
+    // A server without others waits for a change of the pool.
+    return alone ? PeriodicTask.UNTIL_WOKEN : PERIOD;
   }
 
   private Map<String, Long> storeCapacitiesOfVoters() {
@@ -304,14 +298,16 @@ public final class Autopilot {
   private void perform(VoterPlan.Step step, long startedIn) {
     LOG.atInfo().addKeyValue("id", step.id()).log(step.description());
     CompletableFuture<Void> done =
-        switch (step) {
-          case VoterPlan.Step.Put put -> addPeer(put.peer());
-          case VoterPlan.Step.Remove remove -> membership.remove(remove.id());
-          case VoterPlan.Step.TransferLeadership to -> membership.transferLeadership(to.id());
-        };
+        AsyncErrors.attempt(() ->
+            switch (step) {
+              case VoterPlan.Step.Put put -> addPeer(put.peer());
+              case VoterPlan.Step.Remove remove -> membership.remove(remove.id());
+              case VoterPlan.Step.TransferLeadership to -> membership.transferLeadership(to.id());
+            });
     Scheduled late = timers.after(TIMEOUT, () -> performed(step, null, startedIn));
-    var _ =
-        done.whenComplete((_, failure) -> {
+    AsyncErrors.whenDone(
+        done,
+        (_, failure) -> {
           late.cancel();
           performed(step, failure, startedIn);
         });
@@ -338,7 +334,7 @@ public final class Autopilot {
       changing = false;
     }
     if (failure == null) {
-      collectReports(); // there may be another step
+      task.wake(); // there may be another step
     } else {
       LOG.atWarn()
           .addKeyValue("id", step.id())

@@ -5,7 +5,8 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.consulkv.ports.Timers;
-import org.consulkv.ports.Timers.Scheduled;
+import org.consulkv.ports.loop.Backoff;
+import org.consulkv.ports.loop.PeriodicTask;
 import org.consulkv.server.error.LogErrors;
 import org.consulkv.server.log.CommandProposer;
 import org.consulkv.state.Snapshot;
@@ -13,32 +14,34 @@ import org.consulkv.state.autopilot.AutopilotCommand;
 import org.consulkv.state.autopilot.AutopilotConfig;
 import org.consulkv.state.autopilot.AutopilotOutcome;
 import org.consulkv.state.autopilot.AutopilotTable;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Reads and writes autopilot's configuration. The first leader of a cluster writes the one from
 /// its own configuration; after that, operators change it through the API.
 ///
-/// Threading: guarded by its own lock.
+/// Threading: thread-safe.
 public final class AutopilotConfigStore {
   private static final Logger LOG = LoggerFactory.getLogger(AutopilotConfigStore.class);
-  private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
   private final CommandProposer writes;
   private final Supplier<Snapshot> snapshots;
-  private final Timers timers;
+  private final PeriodicTask task;
   private final AutopilotConfig first;
-  private boolean leads;
-  private @Nullable Scheduled retry;
 
   /// @param first the configuration for a cluster that has none yet
   public AutopilotConfigStore(
       CommandProposer writes, Supplier<Snapshot> snapshots, Timers timers, AutopilotConfig first) {
     this.writes = writes;
     this.snapshots = snapshots;
-    this.timers = timers;
+
     this.first = first;
+    task =
+        new PeriodicTask("autopilot_config", timers, Backoff.EVERY_SECOND, _ -> writeFirst())
+            .onFailure((cause, _) ->
+                LOG.atWarn()
+                    .addKeyValue("error", LogErrors.translate(cause).getMessage())
+                    .log("failed to write autopilot's configuration, will retry"));
   }
 
   public AutopilotConfig current() {
@@ -57,40 +60,17 @@ public final class AutopilotConfigStore {
 
   /// Starts when this server becomes the leader.
   public void start() {
-    synchronized (this) {
-      leads = true;
-    }
-    writeFirst();
+    task.start();
   }
 
   /// Stops when another server leads.
-  public synchronized void stop() {
-    leads = false;
-    if (retry != null) {
-      retry.cancel();
-      retry = null;
-    }
+  public void stop() {
+    task.stop();
   }
 
-  private void writeFirst() {
-    if (AutopilotTable.config(snapshots.get()).isPresent()) {
-      return;
-    }
-    var _ =
-        set(first, OptionalLong.of(0))
-            .whenComplete((_, failure) -> {
-              if (failure != null) {
-                LOG.atWarn()
-                    .addKeyValue("error", LogErrors.translate(failure).getMessage())
-                    .log("failed to write autopilot's configuration, will retry");
-                scheduleRetry();
-              }
-            });
-  }
-
-  private synchronized void scheduleRetry() {
-    if (leads) {
-      retry = timers.after(RETRY_DELAY, this::writeFirst);
-    }
+  private CompletableFuture<Duration> writeFirst() {
+    return AutopilotTable.config(snapshots.get()).isPresent()
+        ? CompletableFuture.completedFuture(PeriodicTask.UNTIL_WOKEN)
+        : set(first, OptionalLong.of(0)).thenApply(_ -> PeriodicTask.UNTIL_WOKEN);
   }
 }

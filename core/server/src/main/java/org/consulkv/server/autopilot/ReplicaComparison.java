@@ -12,13 +12,13 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.consulkv.ports.LogStatus.Peer;
 import org.consulkv.ports.Timers;
-import org.consulkv.ports.Timers.Scheduled;
+import org.consulkv.ports.loop.Backoff;
+import org.consulkv.ports.loop.PeriodicTask;
 import org.consulkv.server.peer.ClusterMember;
 import org.consulkv.server.peer.ClusterMembers;
 import org.consulkv.server.peer.ServerClient;
 import org.consulkv.state.Checksum;
 import org.consulkv.state.ChecksumHistory;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,13 +40,10 @@ public final class ReplicaComparison {
   private final ServerClient calls;
   private final Supplier<List<Peer>> peers;
   private final ChecksumHistory own;
-  private final Timers timers;
+  private final PeriodicTask task;
 
   /// Ids of the servers whose data differed in the last comparison.
   private final Set<String> different = new TreeSet<>();
-
-  private boolean leads;
-  private @Nullable Scheduled next;
 
   /// @param self this server's node id
   /// @param peers returns the members of the Raft group
@@ -63,21 +60,19 @@ public final class ReplicaComparison {
     this.calls = calls;
     this.peers = peers;
     this.own = own;
-    this.timers = timers;
+
+    task = new PeriodicTask("replica_comparison", timers, Backoff.fixed(PERIOD), _ -> compareAll());
   }
 
   /// Starts when this server becomes the leader.
   public synchronized void start() {
-    leads = true;
-    different.clear();
-    schedule();
+    task.startAfter(PERIOD);
   }
 
   /// Stops when another server leads.
   public synchronized void stop() {
-    leads = false;
+    task.stop();
     different.clear();
-    cancel();
   }
 
   /// Whether the server's data differed in the last comparison.
@@ -90,19 +85,7 @@ public final class ReplicaComparison {
     return different.size();
   }
 
-  private void schedule() {
-    cancel();
-    next = timers.after(PERIOD, this::compare);
-  }
-
-  private void cancel() {
-    if (next != null) {
-      next.cancel();
-      next = null;
-    }
-  }
-
-  private void compare() {
+  private CompletableFuture<Duration> compareAll() {
     Set<String> replicas =
         peers.get().stream()
             .map(Peer::id)
@@ -120,13 +103,7 @@ public final class ReplicaComparison {
             .map(server -> calls.checksums(server).thenAccept(theirs -> compare(server, theirs)))
             .map(answer -> answer.exceptionally(_ -> null)) // skipped until the next comparison
             .toArray(CompletableFuture[]::new);
-    var _ = CompletableFuture.allOf(answers).thenRun(this::compared);
-  }
-
-  private synchronized void compared() {
-    if (leads) {
-      schedule();
-    }
+    return CompletableFuture.allOf(answers).thenApply(_ -> PERIOD);
   }
 
   /// Compares at the latest index that both servers know. There is none if the other server is far
@@ -144,7 +121,7 @@ public final class ReplicaComparison {
   private void record(ClusterMember server, Checksum their, long here) {
     boolean equal = their.value() == here;
     synchronized (this) {
-      if (!leads) {
+      if (!task.isStarted()) {
         return;
       }
       if (equal) {

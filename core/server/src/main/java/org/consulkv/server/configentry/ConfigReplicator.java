@@ -4,22 +4,21 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
-import org.consulkv.base.time.Durations;
-import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Timers;
+import org.consulkv.ports.loop.Backoff;
+import org.consulkv.ports.loop.PeriodicTask;
 import org.consulkv.server.log.LocalReplica;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.configentry.ConfigCommand.Replicate;
 import org.consulkv.state.configentry.ConfigQueries;
 import org.consulkv.state.radix.WatchSet;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Copies configuration entries, and thus intentions, from the primary datacenter while this server
 /// leads a secondary one. Each round sends the digest of the replica and applies the difference.
 ///
-/// Threading: one round at a time; guarded by its own lock, which is not held during calls.
+/// Threading: one round at a time; the results are volatile.
 public final class ConfigReplicator implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ConfigReplicator.class);
 
@@ -27,17 +26,15 @@ public final class ConfigReplicator implements AutoCloseable {
   private static final Duration PAUSE = Duration.ofMillis(100);
 
   private static final Duration LEADER_POLL = Duration.ofSeconds(1);
-  private static final Duration FIRST_RETRY = Duration.ofSeconds(1);
-  private static final int MAX_DOUBLINGS = 3;
+  private static final Backoff BACKOFF =
+      Backoff.doubling(Duration.ofSeconds(1), Duration.ofSeconds(8));
 
   private final LocalReplica local;
   private final Primary primary;
   private final Supplier<String> token;
-  private final Timers timers;
+  private final PeriodicTask task;
   private final Executor worker;
-  private Timers.@Nullable Scheduled next;
-  private int failures;
-  private volatile boolean closed;
+  private volatile boolean upToDate;
   private volatile boolean healthy;
   private volatile long index;
 
@@ -58,12 +55,15 @@ public final class ConfigReplicator implements AutoCloseable {
     this.local = local;
     this.primary = primary;
     this.token = token;
-    this.timers = timers;
+
     this.worker = worker;
+    task =
+        new PeriodicTask("config_replication", timers, BACKOFF, this::replicate)
+            .onFailure((cause, _) -> failed(cause));
   }
 
   public void start() {
-    schedule(PAUSE, false);
+    task.startAfter(PAUSE);
   }
 
   /// Whether this server leads and its last round succeeded.
@@ -76,33 +76,20 @@ public final class ConfigReplicator implements AutoCloseable {
     return index;
   }
 
-  private synchronized void schedule(Duration delay, boolean blocks) {
-    if (!closed) {
-      next = timers.after(delay, () -> round(blocks));
-    }
-  }
-
-  private void round(boolean blocks) {
+  private CompletableFuture<Duration> replicate(PeriodicTask.Round round) {
     if (!local.leads()) {
       healthy = false;
-      schedule(LEADER_POLL, false);
-      return;
+      return CompletableFuture.completedFuture(LEADER_POLL);
     }
-    var _ =
-        CompletableFuture.supplyAsync(() -> ConfigDigest.of(local.reads().snapshot()), worker)
-            .thenCompose(digest -> primary.changes(token.get(), () -> digest, blocks))
-            .thenComposeAsync(this::apply, worker)
-            .whenComplete((changes, failure) -> {
-              if (failure == null) {
-                succeeded(changes);
-              } else {
-                failed(failure);
-              }
-            });
+    boolean blocks = round.followsSuccess() && healthy && upToDate;
+    return CompletableFuture.supplyAsync(() -> ConfigDigest.of(local.reads().snapshot()), worker)
+        .thenCompose(digest -> primary.changes(token.get(), () -> digest, blocks))
+        .thenComposeAsync(this::apply, worker)
+        .thenApply(this::succeeded);
   }
 
   private CompletableFuture<Indexed<Replicate>> apply(Indexed<Replicate> changes) {
-    if (changes.value().isEmpty() || closed) {
+    if (changes.value().isEmpty() || !task.isStarted()) {
       return CompletableFuture.completedFuture(changes);
     }
     if (index == 0) {
@@ -128,32 +115,26 @@ public final class ConfigReplicator implements AutoCloseable {
     }
   }
 
-  private synchronized void succeeded(Indexed<Replicate> changes) {
+  private Duration succeeded(Indexed<Replicate> changes) {
     healthy = true;
-    failures = 0;
-    boolean upToDate = changes.value().isEmpty();
+    upToDate = changes.value().isEmpty();
     if (upToDate) {
       index = changes.index();
     }
-    schedule(PAUSE, upToDate);
+    return PAUSE;
   }
 
-  private synchronized void failed(Throwable failure) {
+  private void failed(Throwable cause) {
     healthy = false;
-    if (!closed && local.leads()) {
+    if (local.leads()) {
       LOG.atWarn()
-          .addKeyValue("error", AsyncErrors.cause(failure).getMessage())
+          .addKeyValue("error", cause.getMessage())
           .log("replication of configuration entries and intentions failed, will retry");
     }
-    schedule(Durations.multiply(FIRST_RETRY, 1L << failures), false);
-    failures = Math.min(failures + 1, MAX_DOUBLINGS);
   }
 
   @Override
-  public synchronized void close() {
-    closed = true;
-    if (next != null) {
-      next.cancel();
-    }
+  public void close() {
+    task.close();
   }
 }

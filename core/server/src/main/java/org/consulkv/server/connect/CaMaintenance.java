@@ -2,31 +2,30 @@ package org.consulkv.server.connect;
 
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Timers;
+import org.consulkv.ports.loop.Backoff;
+import org.consulkv.ports.loop.PeriodicTask;
 import org.consulkv.state.connect.ServiceCa;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Creates the authority and keeps it up to date while this server leads. In a secondary
 /// datacenter, it watches the roots of the primary one.
 ///
-/// Threading: one round at a time; the timer is guarded by its own lock.
+/// Threading: one round at a time, on the executor.
 public final class CaMaintenance implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("agent.server.connect");
   private static final Duration INTERVAL = Duration.ofMinutes(1);
   private static final Duration WATCH_PAUSE = Duration.ofSeconds(1);
-  private static final Duration RETRY_PAUSE = Duration.ofSeconds(10);
+  private static final Backoff BACKOFF = Backoff.fixed(Duration.ofSeconds(10));
 
   private final ServiceAuthority authority;
   private final Optional<CaClient> primary;
   private final Creation creation;
-  private final Timers timers;
-  private final Executor mayBlock;
-  private Timers.@Nullable Scheduled next;
-  private volatile boolean closed;
+  private final PeriodicTask task;
+  private long primaryIndex;
 
   /// When the leader creates the authority, unless a request needs it earlier (ADR 0291).
   public enum Creation {
@@ -45,56 +44,51 @@ public final class CaMaintenance implements AutoCloseable {
     this.authority = authority;
     this.primary = primary;
     this.creation = creation;
-    this.timers = timers;
-    this.mayBlock = mayBlock;
+
+    task =
+        new PeriodicTask(
+                "ca_maintenance",
+                timers,
+                BACKOFF,
+                round -> CompletableFuture.completedFuture(maintain(round)))
+            .on(mayBlock)
+            .onFailure((cause, _) -> failed(cause));
   }
 
   public void start() {
+    task.startAfter(idlePause());
+  }
+
+  private Duration idlePause() {
     boolean awaitsElection = creation == Creation.AFTER_ELECTION && authority.stored().isEmpty();
-    schedule(awaitsElection || primary.isPresent() ? WATCH_PAUSE : INTERVAL, 0);
+    return awaitsElection || primary.isPresent() ? WATCH_PAUSE : INTERVAL;
   }
 
-  private synchronized void schedule(Duration delay, long primaryIndex) {
-    if (!closed) {
-      next =
-          timers.after(
-              delay,
-              () -> {
-                if (authority.leads()
-                    && (authority.stored().isPresent() || creation != Creation.ON_DEMAND)) {
-                  mayBlock.execute(() -> round(primaryIndex));
-                } else {
-                  start();
-                }
-              });
+  private Duration maintain(PeriodicTask.Round round) {
+    if (!authority.leads() || (authority.stored().isEmpty() && creation == Creation.ON_DEMAND)) {
+      primaryIndex = 0;
+      return idlePause();
     }
+    if (primary.isEmpty()) {
+      authority.maintain();
+      return INTERVAL;
+    }
+    ServiceCa remote = primary.get().roots(round.followsSuccess() ? primaryIndex : 0).join();
+    authority.follow(remote);
+    primaryIndex = remote.modifyIndex();
+    return WATCH_PAUSE;
   }
 
-  private void round(long primaryIndex) {
-    try {
-      if (primary.isEmpty()) {
-        authority.maintain();
-        schedule(INTERVAL, 0);
-      } else {
-        ServiceCa remote = primary.get().roots(primaryIndex).join();
-        authority.follow(remote);
-        schedule(WATCH_PAUSE, remote.modifyIndex());
-      }
-    } catch (RuntimeException e) {
-      if (!closed && authority.leads()) {
-        LOG.atWarn()
-            .addKeyValue("error", AsyncErrors.cause(e).getMessage())
-            .log("failed to update the certificate authority for services, will retry");
-      }
-      schedule(RETRY_PAUSE, 0);
+  private void failed(Throwable cause) {
+    if (authority.leads()) {
+      LOG.atWarn()
+          .addKeyValue("error", cause.getMessage())
+          .log("failed to update the certificate authority for services, will retry");
     }
   }
 
   @Override
-  public synchronized void close() {
-    closed = true;
-    if (next != null) {
-      next.cancel();
-    }
+  public void close() {
+    task.close();
   }
 }

@@ -15,8 +15,11 @@ import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Gatherers;
 import org.consulkv.base.time.Durations;
+import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.Timers;
+import org.consulkv.ports.loop.Backoff;
+import org.consulkv.ports.loop.PeriodicTask;
 import org.consulkv.server.error.LogErrors;
 import org.consulkv.server.log.CommandProposer;
 import org.consulkv.server.settings.ServerObserver;
@@ -31,7 +34,6 @@ import org.consulkv.state.kv.Binding.OwnCheck;
 import org.consulkv.state.kv.BindingTables;
 import org.consulkv.state.kv.BindingTables.BoundKey;
 import org.consulkv.state.radix.TreeScan;
-import org.consulkv.state.radix.Watch;
 import org.consulkv.state.radix.WatchSet;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -47,6 +49,8 @@ import org.slf4j.LoggerFactory;
 /// Threading: [#start] and [#stop] are called one at a time; [#heartbeat] by any thread.
 public final class KeyCheckMaintenance {
   private static final Logger LOG = LoggerFactory.getLogger(KeyCheckMaintenance.class);
+
+  private static final String TASK = "key_check_maintenance";
 
   /// The keys of one step of a round. It bounds the time of a task, and the size of its commands.
   private static final int STEP_KEYS = 200;
@@ -86,15 +90,14 @@ public final class KeyCheckMaintenance {
     stop();
     Term started = new Term();
     term = started;
-    new Round(started).step();
+    started.task.start();
   }
 
   public void stop() {
     Term ended = term;
     term = null;
     if (ended != null) {
-      ended.stopped = true;
-      ended.cancelWait.run();
+      ended.task.close();
     }
   }
 
@@ -131,35 +134,16 @@ public final class KeyCheckMaintenance {
     private volatile Map<KeyFailure, Long> firstSeenNanos = Map.of();
 
     private volatile boolean failing;
-    private volatile boolean stopped;
-    private volatile Runnable cancelWait = () -> {};
+    private final PeriodicTask task =
+        new PeriodicTask(TASK, timers, Backoff.EVERY_SECOND, this::step);
 
-    void after(Duration delay, Runnable task) {
-      if (!stopped) {
-        timers.after(delay, task);
-      }
-    }
+    /// Continues the round. A step that does not set it, or throws, is followed by a new round.
+    private volatile PeriodicTask.@Nullable Work next;
 
-    /// Starts the next round after a change or at the deadline, whichever is first.
-    void await(WatchSet watches, OptionalLong dueNanos) {
-      if (stopped) {
-        return;
-      }
-      var woken = new CompletableFuture<Void>();
-      cancelWait = () -> woken.complete(null);
-      Watch watch = watches.onChange(cancelWait);
-      Timers.Scheduled timer =
-          dueNanos.isPresent()
-              ? timers.after(
-                  Duration.ofNanos(dueNanos.getAsLong() - clock.nanos()),
-                  () -> woken.complete(null))
-              : () -> {};
-      var _ =
-          woken.thenRun(() -> {
-            watch.cancel();
-            timer.cancel();
-            after(Duration.ZERO, () -> new Round(this).step());
-          });
+    private CompletableFuture<Duration> step(PeriodicTask.Round turn) {
+      PeriodicTask.Work step = next;
+      next = null;
+      return step == null ? new Round(this).step(turn) : step.run(turn);
     }
   }
 
@@ -182,25 +166,22 @@ public final class KeyCheckMaintenance {
       this.term = term;
     }
 
-    void step() {
-      if (term.stopped) {
-        return;
-      }
+    CompletableFuture<Duration> step(PeriodicTask.Round turn) {
       List<BoundKey> batch = nextKeys();
       if (batch.isEmpty()) {
-        end();
-        return;
+        return end(turn);
       }
       keys += batch.size();
       List<BoundKey> withTtl = batch.stream().filter(BoundKey::hasTtlCheck).toList();
-      var _ =
-          CompletableFuture.allOf(term.heartbeats.expire(withTtl, this::dueAt), deleteFailed(batch))
-              .whenComplete((_, failure) -> {
-                if (failure != null) {
-                  failed(failure);
-                }
-                term.after(Duration.ZERO, this::step);
-              });
+      return CompletableFuture.allOf(
+              term.heartbeats.expire(withTtl, this::dueAt), deleteFailed(batch))
+          .handle((_, failure) -> {
+            if (failure != null && turn.isCurrent()) {
+              failed(failure);
+            }
+            term.next = this::step;
+            return Duration.ZERO;
+          });
     }
 
     private List<BoundKey> nextKeys() {
@@ -271,7 +252,8 @@ public final class KeyCheckMaintenance {
     }
 
     private void failed(Throwable failure) {
-      if (!failed && !term.failing && !term.stopped) {
+      timers.taskFailed(TASK, AsyncErrors.cause(failure));
+      if (!failed && !term.failing) {
         LOG.atWarn()
             .addKeyValue("error", LogErrors.translate(failure).getMessage())
             .log("failed to expire checks of keys or to delete critical keys, will retry");
@@ -280,13 +262,12 @@ public final class KeyCheckMaintenance {
       dueAt(clock.nanos());
     }
 
-    private void end() {
+    private CompletableFuture<Duration> end(PeriodicTask.Round turn) {
       term.firstSeenNanos = firstSeenNanos;
       term.failing = failed;
       term.heartbeats.removeUnused();
       if (keys == 0) {
-        term.await(watches, dueNanos);
-        return;
+        return await(turn);
       }
       var _ = snapshot.everything(BindingTables.STATUS_ID, watches);
       if (deletes) {
@@ -295,7 +276,17 @@ public final class KeyCheckMaintenance {
         var _ = snapshot.everything(CatalogTables.NODE_NAME, watches);
       }
       Duration pause = Collections.max(List.of(MIN_PAUSE, Durations.multiply(PAUSE_PER_KEY, keys)));
-      term.after(pause, () -> term.await(watches, dueNanos));
+      term.next = this::await;
+      return CompletableFuture.completedFuture(pause);
+    }
+
+    /// Starts the next round after a change or at the deadline, whichever is first.
+    private CompletableFuture<Duration> await(PeriodicTask.Round turn) {
+      turn.onEnd(watches.onChange(turn::endPause)::cancel);
+      return CompletableFuture.completedFuture(
+          dueNanos.isPresent()
+              ? Duration.ofNanos(dueNanos.getAsLong() - clock.nanos())
+              : PeriodicTask.UNTIL_WOKEN);
     }
   }
 }

@@ -8,6 +8,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.Timers;
+import org.consulkv.ports.loop.Backoff;
+import org.consulkv.ports.loop.PeriodicTask;
 import org.consulkv.server.error.LogErrors;
 import org.consulkv.server.log.CommandProposer;
 import org.consulkv.state.Outcome;
@@ -21,7 +23,6 @@ import org.consulkv.state.kv.KvQueries;
 import org.consulkv.state.kv.SyncCommand;
 import org.consulkv.state.kv.SyncTable;
 import org.consulkv.state.radix.WatchSet;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,7 +30,7 @@ import org.slf4j.LoggerFactory;
 /// settings of the history, drops old changes, and removes the parts of an abandoned sync. One
 /// timer serves all keys, and none runs while there are no expiring keys, history or staged parts.
 ///
-/// Threading: [#start] and [#stop] are guarded by this object's lock.
+/// Threading: thread-safe; one round runs at a time, on any thread.
 public final class KvMaintenance {
   private static final Logger LOG = LoggerFactory.getLogger(KvMaintenance.class);
 
@@ -46,10 +47,9 @@ public final class KvMaintenance {
   private final Supplier<Snapshot> state;
   private final Clock clock;
   private final RetentionClock retentionClock;
-  private final Timers timers;
+  private final PeriodicTask task;
   private final SyncProposer syncs;
   private final Optional<HistoryRetention> configured;
-  private @Nullable Term term;
 
   /// @param configured empty to keep the stored settings of the history
   public KvMaintenance(
@@ -63,23 +63,21 @@ public final class KvMaintenance {
     this.state = state;
     this.clock = clock;
     retentionClock = new RetentionClock(clock);
-    this.timers = timers;
+
     this.syncs = syncs;
     this.configured = configured;
+    task =
+        new PeriodicTask("kv_maintenance", timers, Backoff.fixed(INTERVAL), this::run)
+            .onFailure(KvMaintenance::failed);
   }
 
   /// Starts when this server becomes the leader.
-  public synchronized void start() {
-    stop();
-    term = new Term();
-    term.run();
+  public void start() {
+    task.start();
   }
 
-  public synchronized void stop() {
-    if (term != null) {
-      term.stop();
-      term = null;
-    }
+  public void stop() {
+    task.stop();
   }
 
   private Optional<HistoryCommand> historyCommand(Snapshot snapshot) {
@@ -97,75 +95,46 @@ public final class KvMaintenance {
         : Optional.empty();
   }
 
-  /// The work during one leadership.
-  ///
-  /// Threading: one round runs at a time, on any thread.
-  private final class Term {
-    private volatile boolean stopped;
-    private volatile boolean failing;
-    private volatile Runnable cancelWait = () -> {};
-
-    void stop() {
-      stopped = true;
-      cancelWait.run();
+  private CompletableFuture<Duration> run(PeriodicTask.Round round) {
+    Snapshot snapshot = state.get();
+    var watches = new WatchSet();
+    List<CompletableFuture<Outcome>> proposed = new ArrayList<>();
+    if (KvQueries.nextExpiry(snapshot, watches).isPresent()) {
+      proposed.add(writes.proposeAsLeader(new ExtendedKvCommand.Expire(BATCH)));
     }
-
-    void run() {
-      if (stopped) {
-        return;
-      }
-      Snapshot snapshot = state.get();
-      var watches = new WatchSet();
-      List<CompletableFuture<Outcome>> proposed = new ArrayList<>();
-      if (KvQueries.nextExpiry(snapshot, watches).isPresent()) {
-        proposed.add(writes.proposeAsLeader(new ExtendedKvCommand.Expire(BATCH)));
-      }
-      Optional<HistoryCommand> history = historyCommand(snapshot);
-      history.ifPresent(command -> proposed.add(writes.proposeAsLeader(command)));
-      Optional<Long> staged = SyncTable.upload(snapshot, watches);
-      if (staged.isPresent() && !syncs.isRunning(staged.get())) {
-        proposed.add(writes.proposeAsLeader(new SyncCommand.Discard(staged.get())));
-      }
-      if (proposed.isEmpty()
-          && staged.isEmpty()
-          && HistoryQueries.status(snapshot, watches).isEmpty()) {
-        cancelWait = watches.onChange(() -> runAfter(Duration.ZERO))::cancel;
-        return;
-      }
-      var _ =
-          CompletableFuture.allOf(proposed.toArray(CompletableFuture[]::new))
-              .whenComplete((_, failure) -> {
-                report(failure);
-                runAfter(failure == null ? pause(history) : INTERVAL);
-              });
+    Optional<HistoryCommand> history = historyCommand(snapshot);
+    history.ifPresent(command -> proposed.add(writes.proposeAsLeader(command)));
+    Optional<Long> staged = SyncTable.upload(snapshot, watches);
+    if (staged.isPresent() && !syncs.isRunning(staged.get())) {
+      proposed.add(writes.proposeAsLeader(new SyncCommand.Discard(staged.get())));
     }
-
-    private void report(@Nullable Throwable failure) {
-      if (failure != null && !failing && !stopped) {
-        LOG.atWarn()
-            .addKeyValue("error", LogErrors.translate(failure).getMessage())
-            .log("failed to expire keys or to update their history, will retry");
-      }
-      failing = failure != null;
+    if (proposed.isEmpty()
+        && staged.isEmpty()
+        && HistoryQueries.status(snapshot, watches).isEmpty()) {
+      round.onEnd(watches.onChange(round::endPause)::cancel);
+      return CompletableFuture.completedFuture(PeriodicTask.UNTIL_WOKEN);
     }
+    return CompletableFuture.allOf(proposed.toArray(CompletableFuture[]::new))
+        .thenApply(_ -> pause(history));
+  }
 
-    /// The time until the next round; zero if the last one left work undone.
-    private Duration pause(Optional<HistoryCommand> last) {
-      Snapshot snapshot = state.get();
-      Duration next = KvQueries.nextExpiry(snapshot, WatchSet.NONE).orElse(INTERVAL);
-      boolean pruning =
-          last.orElse(null) instanceof HistoryCommand.Prune prune
-              && HistoryQueries.reachesBackTo(snapshot, prune.upToMillis());
-      return next.isZero() || pruning
-          ? Duration.ZERO
-          : Duration.ofNanos(
-              Math.clamp(next.toNanos(), MIN_INTERVAL.toNanos(), INTERVAL.toNanos()));
+  private static void failed(Throwable cause, int failures) {
+    if (failures == 1) {
+      LOG.atWarn()
+          .addKeyValue("error", LogErrors.translate(cause).getMessage())
+          .log("failed to expire keys or to update their history, will retry");
     }
+  }
 
-    private void runAfter(Duration delay) {
-      if (!stopped) {
-        cancelWait = timers.after(delay, this::run)::cancel;
-      }
-    }
+  /// The time until the next round; zero if the last one left work undone.
+  private Duration pause(Optional<HistoryCommand> last) {
+    Snapshot snapshot = state.get();
+    Duration next = KvQueries.nextExpiry(snapshot, WatchSet.NONE).orElse(INTERVAL);
+    boolean pruning =
+        last.orElse(null) instanceof HistoryCommand.Prune prune
+            && HistoryQueries.reachesBackTo(snapshot, prune.upToMillis());
+    return next.isZero() || pruning
+        ? Duration.ZERO
+        : Duration.ofNanos(Math.clamp(next.toNanos(), MIN_INTERVAL.toNanos(), INTERVAL.toNanos()));
   }
 }

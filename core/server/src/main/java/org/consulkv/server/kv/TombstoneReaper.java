@@ -7,8 +7,7 @@ import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.Timers;
-import org.consulkv.ports.Timers.Scheduled;
-import org.jspecify.annotations.Nullable;
+import org.consulkv.ports.loop.PeriodicTask;
 
 /// Decides when tombstones are removed. A tombstone keeps the index of a prefix from decreasing
 /// after keys were deleted; it is needed as long as a client may still wait with the old index.
@@ -21,13 +20,12 @@ import org.jspecify.annotations.Nullable;
 /// Threading: guarded by its own lock.
 public final class TombstoneReaper {
   private final Clock clock;
-  private final Timers timers;
+  private final PeriodicTask task;
   private final Duration ttl;
   private final Duration step;
   private final LongSupplier index;
   private final LongConsumer reap;
   private final Deque<Mark> marks = new ArrayDeque<>();
-  private @Nullable Scheduled next;
 
   private record Mark(long index, long atNanos) {}
 
@@ -43,33 +41,31 @@ public final class TombstoneReaper {
       LongSupplier index,
       LongConsumer reap) {
     this.clock = clock;
-    this.timers = timers;
+
     this.ttl = ttl;
     this.step = step;
     this.index = index;
     this.reap = reap;
+    task = PeriodicTask.every("tombstone_reaper", timers, step, this::tick);
   }
 
   /// Starts without records, on leaders and followers.
   public synchronized void start() {
     stop();
     mark();
-    next = timers.after(step, this::tick);
+    task.startAfter(step);
   }
 
   /// Stops when the server stops.
   public synchronized void stop() {
     marks.clear();
-    if (next != null) {
-      next.cancel();
-      next = null;
-    }
+    task.stop();
   }
 
   private void tick() {
     long due = -1;
     synchronized (this) {
-      if (next == null) {
+      if (!task.isStarted()) {
         return;
       }
       long nowNanos = clock.nanos();
@@ -80,7 +76,6 @@ public final class TombstoneReaper {
         oldest = marks.peekFirst();
       }
       mark();
-      next = timers.after(step, this::tick);
     }
     if (due >= 0) {
       reap.accept(due);

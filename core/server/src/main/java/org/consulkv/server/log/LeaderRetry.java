@@ -72,8 +72,9 @@ public final class LeaderRetry {
       CompletableFuture<T> result,
       long sinceNanos,
       boolean admitted) {
-    var _ =
-        attempted.whenComplete((value, failure) -> {
+    AsyncErrors.whenDone(
+        attempted,
+        (value, failure) -> {
           if (failure == null) {
             release(admitted);
             result.complete(value);

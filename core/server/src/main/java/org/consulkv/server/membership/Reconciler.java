@@ -5,11 +5,14 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import java.util.stream.Gatherers;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.base.time.Durations;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.Timers;
-import org.consulkv.ports.Timers.Scheduled;
+import org.consulkv.ports.loop.Backoff;
+import org.consulkv.ports.loop.PeriodicTask;
+import org.consulkv.ports.loop.PeriodicTask.Round;
 import org.consulkv.server.error.LogErrors;
 import org.consulkv.server.log.CommandProposer;
 import org.consulkv.server.peer.ClusterMember;
@@ -21,7 +24,6 @@ import org.consulkv.state.Snapshot;
 import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.Check;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,7 +43,9 @@ public final class Reconciler {
   /// cause one round.
   private static final Duration SETTLING = Duration.ofMillis(500);
 
-  private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+  /// Interval between rounds while the policy waits for a member.
+  private static final Duration WAITING_PERIOD = Duration.ofSeconds(1);
+
   private static final int BATCH = 64;
 
   /// For each full batch of members: about twenty times as long as it takes to compare them.
@@ -53,15 +57,9 @@ public final class Reconciler {
   private final Supplier<Snapshot> snapshots;
   private final Clock clock;
   private final Timers timers;
+  private final PeriodicTask task;
   private final MembershipPolicy policy;
   private final AtomicBoolean roundIsDue = new AtomicBoolean();
-  private volatile boolean leads;
-  private boolean running;
-  private boolean again;
-  private long term;
-  private Duration pause = Duration.ZERO;
-  private Runnable roundEnded = () -> {};
-  private @Nullable Scheduled next;
 
   /// @param self name of this server's node
   public Reconciler(
@@ -80,39 +78,33 @@ public final class Reconciler {
     this.clock = clock;
     this.timers = timers;
     policy = new MembershipPolicy(self, datacenter);
-    pool.onChange(this::round);
+
+    task = new PeriodicTask("reconciler", timers, Backoff.EVERY_SECOND, this::reconcile);
+    pool.onChange(task::wake);
   }
 
   /// Starts when this server becomes the leader.
   public void start() {
     synchronized (this) {
-      leads = true;
-      running = false;
-      term++;
       policy.forget();
     }
-    round();
+    task.start();
   }
 
   /// Stops when another server leads.
-  public synchronized void stop() {
-    leads = false;
-    term++;
-    if (next != null) {
-      next.cancel();
-      next = null;
-    }
+  public void stop() {
+    task.stop();
   }
 
   /// Called for each change of the state, on the apply thread. Agents register themselves, and
   /// other clients can change their entries.
   public void changed(Change change) {
-    if (leads && isOfMember(change) && !roundIsDue.getAndSet(true)) {
+    if (isOfMember(change) && task.isStarted() && !roundIsDue.getAndSet(true)) {
       timers.after(
           SETTLING,
           () -> {
             roundIsDue.set(false);
-            round();
+            task.wake();
           });
     }
   }
@@ -125,41 +117,49 @@ public final class Reconciler {
     return row instanceof Check check && FoldedName.same(check.id(), Check.SERF_HEALTH);
   }
 
-  private void round() {
+  private CompletableFuture<Duration> reconcile(Round round) {
+    Runnable ended = observer.started(Operation.RECONCILE);
     List<CatalogCommand> changes;
-    long startedIn;
+    Duration rest;
+    Duration period;
     synchronized (this) {
-      if (!leads) {
-        return;
-      }
-      if (running) {
-        again = true;
-        return;
-      }
-      running = true;
-      again = false;
-      startedIn = term;
-      roundEnded = observer.started(Operation.RECONCILE);
       pool.update();
       List<ClusterMember> members = pool.members();
-      pause = Durations.multiply(PAUSE_PER_BATCH, members.size() / BATCH);
+      rest = Durations.multiply(PAUSE_PER_BATCH, members.size() / BATCH);
       changes = policy.changes(snapshots.get(), members, clock.nanos());
+      period = policy.isWaiting() ? WAITING_PERIOD : PERIOD;
     }
-    write(changes, 0, false, startedIn);
+    CompletableFuture<?> done = CompletableFuture.completedFuture(null);
+    for (List<CatalogCommand> batch :
+        changes.stream().gather(Gatherers.windowFixed(BATCH)).toList()) {
+      done = thenAlways(done, () -> write(round.isCurrent() ? batch : List.of()));
+    }
+    // The rest belongs to the round, so that a change of the pool cannot shorten it.
+    return thenAlways(done.whenComplete((_, _) -> ended.run()), () -> after(rest))
+        .thenApply(_ -> period);
   }
 
-  private void write(List<CatalogCommand> changes, int from, boolean failedBefore, long startedIn) {
-    int to = Math.min(from + BATCH, changes.size());
-    if (from == to || isOver(startedIn)) {
-      ended(failedBefore, startedIn);
-      return;
+  /// Continues also after a failure, and fails if either step does.
+  private static CompletableFuture<?> thenAlways(
+      CompletableFuture<?> first, Supplier<CompletableFuture<?>> second) {
+    return first
+        .handle((_, _) -> true)
+        .thenCompose(_ -> CompletableFuture.allOf(first, second.get()));
+  }
+
+  private CompletableFuture<?> after(Duration delay) {
+    var over = new CompletableFuture<Void>();
+    if (delay.isPositive()) {
+      timers.after(delay, () -> over.complete(null));
+    } else {
+      over.complete(null);
     }
-    CompletableFuture<?>[] batch =
-        changes.subList(from, to).stream().map(this::propose).toArray(CompletableFuture[]::new);
-    var _ =
-        CompletableFuture.allOf(batch)
-            .whenComplete(
-                (_, failure) -> write(changes, to, failedBefore || failure != null, startedIn));
+    return over;
+  }
+
+  private CompletableFuture<?> write(List<CatalogCommand> batch) {
+    return CompletableFuture.allOf(
+        batch.stream().map(this::propose).toArray(CompletableFuture[]::new));
   }
 
   private CompletableFuture<Outcome> propose(CatalogCommand change) {
@@ -205,41 +205,5 @@ public final class Reconciler {
       case CatalogCommand.Register register -> "register " + register.node().name();
       case CatalogCommand.Deregister removed -> "deregister " + removed.node();
     };
-  }
-
-  /// Whether this server has lost leadership since the round was started.
-  private synchronized boolean isOver(long startedIn) {
-    return startedIn != term;
-  }
-
-  private void ended(boolean failed, long startedIn) {
-    synchronized (this) {
-      if (startedIn != term) {
-        return;
-      }
-      roundEnded.run();
-      if (pause.isPositive()) {
-        timers.after(pause, () -> pauseEnded(failed, startedIn));
-        return;
-      }
-    }
-    pauseEnded(failed, startedIn);
-  }
-
-  private void pauseEnded(boolean failed, long startedIn) {
-    synchronized (this) {
-      if (startedIn != term) {
-        return;
-      }
-      running = false;
-      if (!again) {
-        if (next != null) {
-          next.cancel();
-        }
-        next = timers.after(failed || policy.isWaiting() ? RETRY_DELAY : PERIOD, this::round);
-        return;
-      }
-    }
-    round();
   }
 }

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 import org.consulkv.ports.Heap;
 import org.consulkv.ports.Timers;
+import org.consulkv.ports.loop.PeriodicTask;
 
 /// Keeps the resident memory of an agent in proportion to its live data. The serial collector lets
 /// the old generation grow to the maximum of the heap before it collects it (ADR 0074). Concurrent
@@ -24,19 +25,18 @@ public final class HeapTrimmer {
 
   private final Heap heap;
   private final LongSupplier rowBytes;
-  private final Timers timers;
 
-  private HeapTrimmer(Heap heap, LongSupplier rowBytes, Timers timers) {
+  private HeapTrimmer(Heap heap, LongSupplier rowBytes) {
     this.heap = heap;
     this.rowBytes = rowBytes;
-    this.timers = timers;
   }
 
   /// Checks the heap periodically, as long as the timers run.
   ///
   /// @param rowBytes returns the size of the replicated state; 0 on a client agent
   public static void start(Heap heap, LongSupplier rowBytes, Timers timers) {
-    timers.after(INTERVAL, new HeapTrimmer(heap, rowBytes, timers)::check);
+    PeriodicTask.every("heap_trimmer", timers, INTERVAL, new HeapTrimmer(heap, rowBytes)::check)
+        .startAfter(INTERVAL);
   }
 
   private void check() {
@@ -47,6 +47,5 @@ public final class HeapTrimmer {
         heap.collect();
       }
     }
-    timers.after(INTERVAL, this::check);
   }
 }

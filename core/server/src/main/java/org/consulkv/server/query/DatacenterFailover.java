@@ -7,6 +7,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import org.consulkv.ports.AsyncErrors;
 import org.consulkv.state.query.PreparedQuery;
 import org.consulkv.state.query.PreparedQuery.Failover;
 import org.consulkv.state.query.PreparedQuery.FailoverTarget;
@@ -93,20 +94,19 @@ final class DatacenterFailover {
       return;
     }
     tried++;
-    var _ =
-        others
-            .execute(datacenter, query, options)
-            .whenComplete((found, failure) -> {
-              if (failure == null) {
-                best = new QueryResult(query, found, datacenter, tried);
-              } else {
-                LOG.atWarn()
-                    .addKeyValue("datacenter", datacenter)
-                    .addKeyValue("error", failure.getMessage())
-                    .log("failed to execute prepared query in remote datacenter");
-                best = new QueryResult(query, best.nodes(), best.datacenter(), tried);
-              }
-              next();
-            });
+    AsyncErrors.whenDone(
+        AsyncErrors.attempt(() -> others.execute(datacenter, query, options)),
+        (found, failure) -> {
+          if (failure == null) {
+            best = new QueryResult(query, found, datacenter, tried);
+          } else {
+            LOG.atWarn()
+                .addKeyValue("datacenter", datacenter)
+                .addKeyValue("error", failure.getMessage())
+                .log("failed to execute prepared query in remote datacenter");
+            best = new QueryResult(query, best.nodes(), best.datacenter(), tried);
+          }
+          next();
+        });
   }
 }

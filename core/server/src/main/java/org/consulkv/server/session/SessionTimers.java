@@ -6,8 +6,10 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.consulkv.base.time.Durations;
+import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.Timers.Scheduled;
+import org.consulkv.ports.loop.Backoff;
 import org.consulkv.server.error.LogErrors;
 import org.consulkv.state.session.SessionId;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +27,8 @@ final class SessionTimers {
   private static final Logger LOG = LoggerFactory.getLogger(SessionTimers.class);
   private static final int TTL_MULTIPLIER = 2;
   private static final int ATTEMPTS = 6;
-  private static final Duration FIRST_RETRY_DELAY = Duration.ofSeconds(10);
+  private static final Backoff BACKOFF =
+      Backoff.doubling(Duration.ofSeconds(10), Duration.ofMinutes(3));
 
   private final Timers timers;
   private final Function<SessionId, CompletableFuture<?>> destroy;
@@ -109,16 +112,15 @@ final class SessionTimers {
   }
 
   private void tryToDestroy(Deadline deadline, int attempt) {
-    var _ =
-        destroy
-            .apply(deadline.id)
-            .whenComplete((_, failure) -> {
-              if (failure == null) {
-                ended(deadline);
-              } else {
-                failed(deadline, attempt, failure);
-              }
-            });
+    AsyncErrors.whenDone(
+        AsyncErrors.attempt(() -> destroy.apply(deadline.id)),
+        (_, failure) -> {
+          if (failure == null) {
+            ended(deadline);
+          } else {
+            failed(deadline, attempt, failure);
+          }
+        });
   }
 
   private synchronized void ended(Deadline deadline) {
@@ -136,7 +138,7 @@ final class SessionTimers {
           .log("failed to destroy expired session, will retry");
       deadline.scheduled =
           timers.after(
-              Durations.multiply(FIRST_RETRY_DELAY, 1L << (attempt - 1)),
+              BACKOFF.pause(attempt),
               () -> {
                 if (isCurrent(deadline)) {
                   tryToDestroy(deadline, attempt + 1);

@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
-import org.consulkv.ports.Timers.Scheduled;
+import org.consulkv.ports.loop.PeriodicTask;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
 import org.consulkv.server.log.CommandProposer;
@@ -21,7 +21,6 @@ import org.consulkv.state.session.SessionCommand;
 import org.consulkv.state.session.SessionId;
 import org.consulkv.state.session.SessionOutcome;
 import org.consulkv.state.session.SessionQueries;
-import org.jspecify.annotations.Nullable;
 
 /// Creates, renews and destroys sessions. Ids are random and expiry depends on the leader's clock,
 /// so both are decided here and not when a command is applied.
@@ -37,14 +36,12 @@ public final class Sessions {
   private final RandomSource randomSource;
   private final Duration minTtl;
   private final SessionTimers timers;
-  private final Timers clockTimers;
+  private final PeriodicTask sweep;
   private boolean leads;
   private boolean suspended;
 
   /// Whether timers run: this server leads, and they are not suspended.
   private volatile boolean timing;
-
-  private @Nullable Scheduled sweep;
 
   public Sessions(
       CommandProposer writes,
@@ -58,7 +55,7 @@ public final class Sessions {
     this.snapshots = snapshots;
     this.randomSource = randomSource;
     this.minTtl = minTtl;
-    this.clockTimers = timers;
+    sweep = PeriodicTask.every("session_sweep", timers, SWEEP_INTERVAL, this::sweep);
     this.timers = new SessionTimers(timers, this::expire);
   }
 
@@ -128,14 +125,11 @@ public final class Sessions {
   private void resetTimers() {
     timing = false;
     timers.stopAll();
-    if (sweep != null) {
-      sweep.cancel();
-      sweep = null;
-    }
+    sweep.stop();
     timing = leads && !suspended;
     if (timing) {
       all().forEach(this::restart);
-      scheduleSweep();
+      sweep.startAfter(SWEEP_INTERVAL);
     }
   }
 
@@ -151,18 +145,6 @@ public final class Sessions {
         restart(session);
       }
     }
-    synchronized (this) {
-      if (timing) {
-        scheduleSweep();
-      }
-    }
-  }
-
-  private void scheduleSweep() {
-    if (sweep != null) {
-      sweep.cancel();
-    }
-    sweep = clockTimers.after(SWEEP_INTERVAL, this::sweep);
   }
 
   private List<Session> all() {

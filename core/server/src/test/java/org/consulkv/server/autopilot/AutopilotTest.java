@@ -32,6 +32,7 @@ class AutopilotTest {
   @Test
   void addsTheExpectedServersAtOnce() {
     lead(3, "a", "b", "c");
+    time.advance(Duration.ZERO);
     assertThat(servers.changes).containsExactly("+b", "+c");
     assertThat(servers.adopted).containsExactly("b", "c");
   }
