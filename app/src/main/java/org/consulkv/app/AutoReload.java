@@ -64,8 +64,8 @@ final class AutoReload implements AutoCloseable {
       return;
     }
     Map<String, String> previous = seen;
-    seen = versions(config.get());
     try {
+      seen = versions(config.get());
       if (seen.equals(previous) && !seen.equals(applied)) {
         applied = seen;
         LOG.info("reloading the configuration because a file has changed");

@@ -1,6 +1,7 @@
 package org.consulkv.node;
 
 import java.time.Duration;
+import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.Timers.Scheduled;
 import org.consulkv.ports.rpc.RequestGate;
@@ -62,16 +63,14 @@ final class CatchUpGate {
 
   /// One attempt takes up to `rpc_hold_timeout` while there is no leader.
   private void awaitBarrier(int retries) {
-    var _ =
-        server
-            .operations()
-            .barrier(Consistency.DEFAULT)
-            .whenComplete((_, failure) -> {
-              if (failure == null || retries == 0) {
-                open();
-              } else {
-                Scheduled _ = timers.after(RETRY_PAUSE, () -> awaitBarrier(retries - 1));
-              }
-            });
+    AsyncErrors.whenDone(
+        AsyncErrors.attempt(() -> server.operations().barrier(Consistency.DEFAULT)),
+        (_, failure) -> {
+          if (failure == null || retries == 0) {
+            open();
+          } else {
+            Scheduled _ = timers.after(RETRY_PAUSE, () -> awaitBarrier(retries - 1));
+          }
+        });
   }
 }

@@ -22,6 +22,7 @@ import org.consulkv.node.keycheck.KeyCheckClient;
 import org.consulkv.node.keycheck.RemoteKeyCheckClient;
 import org.consulkv.node.keycheck.ServerKeyCheckClient;
 import org.consulkv.node.lifecycle.AgentDependencies;
+import org.consulkv.node.lifecycle.StartRollback;
 import org.consulkv.node.limit.RequestLimiter;
 import org.consulkv.node.local.CatalogCheckSource;
 import org.consulkv.node.metrics.CounterMetric;
@@ -93,19 +94,24 @@ record ClusterNode(
       AgentNetwork network,
       Metrics metrics,
       ClusterMembership cluster,
-      Consumer<? super Throwable> fatal) {
+      Consumer<? super Throwable> fatal,
+      StartRollback rollback) {
     ReloadableConfig reloadable = new ReloadableConfig(config);
     AgentTokens tokens = AgentTokens.of(config);
-    return config.role().server()
-        ? server(
-            config,
-            dependencies,
-            metrics,
-            cluster,
-            ServerNode.start(config, reloadable, dependencies, metrics, cluster, fatal),
-            reloadable,
-            tokens)
-        : client(config, dependencies, network, metrics, cluster, reloadable, tokens);
+    ClusterNode node =
+        config.role().server()
+            ? server(
+                config,
+                dependencies,
+                metrics,
+                cluster,
+                ServerNode.start(
+                    config, reloadable, dependencies, metrics, cluster, fatal, rollback),
+                reloadable,
+                tokens)
+            : client(config, dependencies, network, metrics, cluster, reloadable, tokens, rollback);
+    rollback.add(node.router::close);
+    return node;
   }
 
   private static ClusterNode server(
@@ -166,14 +172,18 @@ record ClusterNode(
       Metrics metrics,
       ClusterMembership cluster,
       ReloadableConfig reloadable,
-      AgentTokens tokens) {
+      AgentTokens tokens,
+      StartRollback rollback) {
     RpcClient rpc = network.client(reloadable::tls);
+    rollback.add(rpc::close);
     if (config.rpcTls().autoEncrypt().tls()) {
       rpc =
           new AutoEncryptClient(config, dependencies, reloadable.agentTls(), cluster, tokens)
               .start(rpc);
+      rollback.add(rpc::close);
     }
     VerifiedServers servers = VerifiedServers.start(cluster, dependencies, rpc);
+    rollback.add(servers::close);
     RpcRateLimiter rateLimiter =
         RpcRateLimiter.of(reloadable::limits, dependencies.clock(), metrics);
     Router router =

@@ -5,7 +5,7 @@ import org.consulkv.node.metrics.Metrics;
 import org.consulkv.node.metrics.Metrics.Sample;
 import org.consulkv.node.metrics.SampleMetric;
 import org.consulkv.ports.Timers;
-import org.consulkv.ports.Timers.Scheduled;
+import org.consulkv.ports.loop.PeriodicTask;
 import org.consulkv.server.Server;
 import org.consulkv.server.autopilot.Autopilot;
 import org.consulkv.server.autopilot.ClusterHealth.ServerHealth;
@@ -13,19 +13,18 @@ import org.consulkv.server.autopilot.ClusterHealth.ServerHealth;
 /// Measures how long ago the followers heard from the leader, whenever the leader checks their
 /// health. Consul's name for it is `raft.leader.lastContact`.
 ///
-/// Threading: guarded by its own lock.
+/// Threading: thread-safe.
 final class LeaderContactMetrics implements AutoCloseable {
   private final Server server;
   private final Sample lastContact;
-  private final Timers timers;
-  private boolean closed;
-  private Scheduled next;
+  private final PeriodicTask task;
 
   private LeaderContactMetrics(Server server, Sample lastContact, Timers timers) {
     this.server = server;
     this.lastContact = lastContact;
-    this.timers = timers;
-    next = timers.after(Autopilot.PERIOD, this::measure);
+
+    task = PeriodicTask.every("leader_contact_metrics", timers, Autopilot.PERIOD, this::measure);
+    task.startAfter(Autopilot.PERIOD);
   }
 
   static LeaderContactMetrics start(Server server, Metrics metrics, Timers timers) {
@@ -42,16 +41,10 @@ final class LeaderContactMetrics implements AutoCloseable {
         }
       }
     }
-    synchronized (this) {
-      if (!closed) {
-        next = timers.after(Autopilot.PERIOD, this::measure);
-      }
-    }
   }
 
   @Override
-  public synchronized void close() {
-    closed = true;
-    next.cancel();
+  public void close() {
+    task.close();
   }
 }

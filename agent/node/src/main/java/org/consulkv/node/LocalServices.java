@@ -14,6 +14,7 @@ import org.consulkv.node.keycheck.KeyCheckRunner;
 import org.consulkv.node.lifecycle.AgentDependencies;
 import org.consulkv.node.lifecycle.AgentException;
 import org.consulkv.node.lifecycle.DataDirectory;
+import org.consulkv.node.lifecycle.StartRollback;
 import org.consulkv.node.local.CriticalServiceReaper;
 import org.consulkv.node.local.DeferredOutputs;
 import org.consulkv.node.local.LocalAliasSource;
@@ -73,7 +74,8 @@ final class LocalServices implements AutoCloseable {
       AgentDependencies dependencies,
       Metrics metrics,
       ClusterMembership cluster,
-      ClusterNode node) {
+      ClusterNode node,
+      StartRollback rollback) {
     Executor virtual = Thread::startVirtualThread;
     DeferredOutputs deferrals =
         new DeferredOutputs(
@@ -100,6 +102,7 @@ final class LocalServices implements AutoCloseable {
                 listener,
                 node.tls()::checks);
     CheckRunners runners = newRunners.apply(state);
+    rollback.add(runners::close);
     Registrations registrations =
         new Registrations(
             state,
@@ -112,7 +115,6 @@ final class LocalServices implements AutoCloseable {
     try {
       registrations.restore(config.definitions(), dependencies.clock());
     } catch (ApiException e) {
-      runners.close();
       throw new AgentException(String.valueOf(e.getMessage()), e);
     }
     AntiEntropy antiEntropy =
@@ -124,6 +126,7 @@ final class LocalServices implements AutoCloseable {
             afterTokensExist(dependencies, virtual),
             cluster::size,
             SyncIntervals.DEFAULT);
+    rollback.add(antiEntropy::close);
     cluster.onServer(antiEntropy::serverDiscovered);
     node.tokens().onChange(antiEntropy::syncAll);
     node.tls().onFirstCertificate(antiEntropy::syncAll);
@@ -144,6 +147,7 @@ final class LocalServices implements AutoCloseable {
             Runtime.getRuntime().maxMemory() / 8,
             dependencies.timers(),
             dependencies.randomSource());
+    rollback.add(keyChecks::close);
     afterTokensExist(dependencies, virtual).execute(keyChecks::start);
     metrics.gauge(GaugeMetric.KV_CHECKS_RUNNING, keyChecks::size);
     return new LocalServices(

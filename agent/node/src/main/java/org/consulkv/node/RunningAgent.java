@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import javax.net.ssl.KeyManager;
 import org.consulkv.config.AgentConfig;
@@ -20,6 +21,7 @@ import org.consulkv.node.keyring.DatacenterKeyrings;
 import org.consulkv.node.lifecycle.AgentDependencies;
 import org.consulkv.node.lifecycle.AgentException;
 import org.consulkv.node.lifecycle.FileDescriptorLimit;
+import org.consulkv.node.lifecycle.StartRollback;
 import org.consulkv.node.lifecycle.Version;
 import org.consulkv.node.limit.RequestLimiter;
 import org.consulkv.node.local.LocalService;
@@ -148,23 +150,39 @@ public final class RunningAgent implements Agent {
 
   private static RunningAgent assemble(
       LoadedConfig loaded,
-      AgentDependencies dependencies,
+      AgentDependencies given,
       AgentNetwork network,
       CompletableFuture<Integer> ended) {
     AgentConfig config = loaded.config();
     FileDescriptorLimit.requireEnoughFor(config.limits().httpMaxConnsPerClient());
     AgentMetrics metrics =
-        new AgentMetrics(
-            config.telemetry(), config.node().name(), dependencies.clock(), dependencies.timers());
-    ClusterMembership cluster = startCluster(config, dependencies, network, metrics);
-    cluster.joinConfigured(config, dependencies.timers(), () -> ended.complete(1));
-    ClusterNode node = startNode(config, dependencies, network, metrics, cluster, ended);
-    LocalServices local = startLocal(config, dependencies, metrics, cluster, node);
-    RunningAgent agent =
-        new RunningAgent(loaded, dependencies, metrics, cluster, node, local, ended);
-    agent.registerGauges();
-    var _ = cluster.nameLost().thenRun(agent::nameLost);
-    return agent;
+        new AgentMetrics(config.telemetry(), config.node().name(), given.clock(), given.timers());
+    AgentDependencies dependencies =
+        given.withTimers(new InstrumentedTimers(given.timers(), given.clock(), metrics));
+    try (var rollback = new StartRollback()) {
+      rollback.add(metrics::close);
+      ClusterMembership cluster = ClusterMembership.start(config, dependencies, network, metrics);
+      rollback.add(() -> SERVER_LOG.info("shutting down server"));
+      rollback.add(cluster::close);
+      cluster.joinConfigured(config, dependencies.timers(), () -> ended.complete(1));
+      Consumer<Throwable> fatal =
+          failure -> {
+            serverFailed(failure);
+            ended.complete(1);
+          };
+      ClusterNode node =
+          ClusterNode.start(config, dependencies, network, metrics, cluster, fatal, rollback);
+      cluster.await();
+      LocalServices local =
+          LocalServices.start(config, dependencies, metrics, cluster, node, rollback);
+      rollback.add(local::close);
+      var agent = new RunningAgent(loaded, dependencies, metrics, cluster, node, local, ended);
+      rollback.add(agent.identities::close);
+      agent.registerGauges();
+      var _ = cluster.nameLost().thenRun(agent::nameLost);
+      rollback.commit();
+      return agent;
+    }
   }
 
   /// A server that is in contact with its cluster keeps running: the other member took its name
@@ -180,48 +198,6 @@ public final class RunningAgent implements Agent {
     }
   }
 
-  private static ClusterMembership startCluster(
-      AgentConfig config,
-      AgentDependencies dependencies,
-      AgentNetwork network,
-      AgentMetrics metrics) {
-    try {
-      return ClusterMembership.start(config, dependencies, network, metrics);
-    } catch (AgentException e) {
-      metrics.close();
-      throw e;
-    }
-  }
-
-  private static ClusterNode startNode(
-      AgentConfig config,
-      AgentDependencies dependencies,
-      AgentNetwork network,
-      AgentMetrics metrics,
-      ClusterMembership cluster,
-      CompletableFuture<Integer> ended) {
-    try {
-      ClusterNode node =
-          ClusterNode.start(
-              config,
-              dependencies,
-              network,
-              metrics,
-              cluster,
-              failure -> {
-                serverFailed(failure);
-                ended.complete(1);
-              });
-      awaitPools(cluster, node);
-      return node;
-    } catch (AgentException e) {
-      cluster.close();
-      metrics.close();
-      SERVER_LOG.info("shutting down server");
-      throw e;
-    }
-  }
-
   private static void serverFailed(Throwable failure) {
     if (failure instanceof AgentException expected) {
       LOG.atError()
@@ -229,31 +205,6 @@ public final class RunningAgent implements Agent {
           .log("the server cannot continue and the agent stops");
     } else {
       LOG.error("the server has failed and the agent must stop", failure);
-    }
-  }
-
-  private static void awaitPools(ClusterMembership cluster, ClusterNode node) {
-    try {
-      cluster.await();
-    } catch (AgentException e) {
-      node.close();
-      throw e;
-    }
-  }
-
-  private static LocalServices startLocal(
-      AgentConfig config,
-      AgentDependencies dependencies,
-      AgentMetrics metrics,
-      ClusterMembership cluster,
-      ClusterNode node) {
-    try {
-      return LocalServices.start(config, dependencies, metrics, cluster, node);
-    } catch (AgentException e) {
-      metrics.close();
-      cluster.close();
-      node.close();
-      throw e;
     }
   }
 

@@ -23,6 +23,7 @@ import org.consulkv.node.lifecycle.DataDirectory;
 import org.consulkv.node.lifecycle.LostStateCheck;
 import org.consulkv.node.lifecycle.ServerMetadataFile;
 import org.consulkv.node.lifecycle.ServerPort;
+import org.consulkv.node.lifecycle.StartRollback;
 import org.consulkv.node.metrics.CounterMetric;
 import org.consulkv.node.metrics.GaugeMetric;
 import org.consulkv.node.metrics.Metrics;
@@ -115,7 +116,8 @@ final class ServerNode implements AutoCloseable {
       AgentDependencies dependencies,
       Metrics metrics,
       ClusterMembership cluster,
-      Consumer<? super Throwable> fatal) {
+      Consumer<? super Throwable> fatal,
+      StartRollback rollback) {
     String bind = config.addresses().bind();
     int number = config.ports().server();
     dependencies
@@ -136,7 +138,9 @@ final class ServerNode implements AutoCloseable {
     RpcClient rpc =
         RpcConnections.start(
             "rpc-client", reloadable::tls, RpcLimits.DEFAULT, dependencies.reachable());
+    rollback.add(rpc::close);
     VerifiedServers servers = VerifiedServers.start(cluster, dependencies, rpc, rpcMethods);
+    rollback.add(servers::close);
     Optional<Visibility> visibility =
         config.consulClients().enabled()
             ? Optional.of(
@@ -149,6 +153,9 @@ final class ServerNode implements AutoCloseable {
             : Optional.empty();
     BootstrapVote vote = new BootstrapVote(dependencies.clock());
     RpcServer port = config.role().dev() ? listen(config, reloadable, rpcMethods) : null;
+    if (port != null) {
+      rollback.add(port::close);
+    }
     var instrumentedStore = new InstrumentedStateMachine<>(store, metrics);
     ServerLog log =
         ServerLog.open(
@@ -161,10 +168,12 @@ final class ServerNode implements AutoCloseable {
             rpcMethods,
             rpc,
             meters);
+    rollback.add(log::close);
     ClusterRpc clusterRpc = new ClusterRpc(rpc, servers, log.file());
     LanMembers pool =
         new LanMembers(cluster, servers, config, reloadable::nodeMeta, dependencies.timers());
     Server server = server(config, dependencies, metrics, pool, store, log, clusterRpc);
+    rollback.add(server::close);
     visibility.ifPresent(it -> {
       server.writes().pauseWhile(() -> it.mode() == Mode.PAUSED);
       it.onHandover(server.sessions()::suspendExpiry);
@@ -211,25 +220,31 @@ final class ServerNode implements AutoCloseable {
             });
     RequestGate gate = new RequestGate("this server has not caught up with its cluster yet");
     CatchUpGate.start(server, gate, dependencies.timers());
-    return new ServerNode(
-        rpcMethods.behind(gate).openTo(CallerRole.AGENT),
-        rpc,
-        servers,
-        port,
-        log,
-        server,
-        clusterRpc,
-        bootstrap,
-        snapshots(config, dependencies, metrics, server),
-        dependencies
-            .identity()
-            .directory()
-            .map(data ->
-                ServerMetadataFile.start(
-                    data, dependencies.clock(), dependencies.timers(), Thread::startVirtualThread)),
-        LeaderContactMetrics.start(server, metrics, dependencies.timers()),
-        new GracefulShutdown(server, gate, dependencies.timers()),
-        visibility);
+    var node =
+        new ServerNode(
+            rpcMethods.behind(gate).openTo(CallerRole.AGENT),
+            rpc,
+            servers,
+            port,
+            log,
+            server,
+            clusterRpc,
+            bootstrap,
+            snapshots(config, dependencies, metrics, server),
+            dependencies
+                .identity()
+                .directory()
+                .map(data ->
+                    ServerMetadataFile.start(
+                        data,
+                        dependencies.clock(),
+                        dependencies.timers(),
+                        Thread::startVirtualThread)),
+            LeaderContactMetrics.start(server, metrics, dependencies.timers()),
+            new GracefulShutdown(server, gate, dependencies.timers()),
+            visibility);
+    rollback.add(node::stopTasks);
+    return node;
   }
 
   private static void createBootstrapEntries(AgentConfig config, Server server) {
@@ -413,13 +428,17 @@ final class ServerNode implements AutoCloseable {
         .thenCompose(_ -> new RaftPeerRemoval(server, clusterRpc, servers, timers).leave());
   }
 
-  @Override
-  public void close() {
+  private void stopTasks() {
     visibility.ifPresent(Visibility::close);
     leaderContact.close();
     metadata.ifPresent(ServerMetadataFile::close);
     snapshots.ifPresent(ScheduledSnapshots::close);
     bootstrap.ifPresent(ClusterBootstrap::close);
+  }
+
+  @Override
+  public void close() {
+    stopTasks();
     servers.close();
     rpc.close();
     server.close();

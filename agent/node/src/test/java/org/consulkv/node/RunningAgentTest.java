@@ -26,10 +26,13 @@ import org.consulkv.node.lifecycle.AgentIdentity;
 import org.consulkv.node.lifecycle.Version;
 import org.consulkv.node.log.AgentLog;
 import org.consulkv.node.metrics.MetricsDump;
+import org.consulkv.node.metrics.ProcessGauges;
+import org.consulkv.node.router.Router;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.SystemClock;
 import org.consulkv.ports.SystemRandomSource;
 import org.consulkv.ports.SystemTimers;
+import org.consulkv.ports.Timers;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.catalog.CatalogQueries;
 import org.consulkv.state.kv.Key;
@@ -43,6 +46,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 @ProcessTier
@@ -208,6 +213,34 @@ class RunningAgentTest {
       assertThat(agent.ended().get(10, TimeUnit.SECONDS)).isZero();
       assertThat(left).isDone();
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      classes = {CatchUpGate.class, Router.class, LocalServices.class, ProcessGauges.class})
+  void aStartThatFailsInAnyComponentReleasesItsPorts(Class<?> component) {
+    Timers failing =
+        (delay, task) -> {
+          if (StackWalker.getInstance()
+              .walk(
+                  frames -> frames.anyMatch(it -> it.getClassName().equals(component.getName())))) {
+            throw new IllegalStateException("a bug");
+          }
+          return timers.after(delay, task);
+        };
+    var random = new SystemRandomSource();
+    var dependencies =
+        new AgentDependencies(
+            AgentIdentity.acquire(config(), random),
+            log,
+            this::load,
+            new SystemClock(),
+            failing,
+            random);
+
+    assertThatThrownBy(() -> RunningAgent.startEmbedded(load(), dependencies)).hasMessage("a bug");
+
+    start().close();
   }
 
   @Test

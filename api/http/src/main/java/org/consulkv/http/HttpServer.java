@@ -74,6 +74,7 @@ import org.consulkv.node.Agent;
 import org.consulkv.node.acl.Authenticator;
 import org.consulkv.node.acl.RemoteTokens;
 import org.consulkv.node.acl.TokenRpcHandler;
+import org.consulkv.node.lifecycle.StartRollback;
 import org.consulkv.node.metrics.CounterMetric;
 import org.consulkv.node.metrics.GaugeMetric;
 import org.consulkv.node.metrics.SampleMetric;
@@ -143,15 +144,21 @@ public final class HttpServer implements AutoCloseable {
             MemoryBudget.INPUT,
             StreamBudget.PROCESS);
     SslContext tls = secure.isEmpty() ? null : Certificates.of(config, agent.autoCertificate());
-    AuditLog audit = AuditLog.open(config.audit(), agent.metrics(), new SystemClock());
-    ApiDispatcher api = api(agent, audit);
-    HttpListener listener;
-    try {
-      listener = HttpListener.start(listening, api, tls);
-    } catch (IOException e) {
-      audit.close();
-      throw e;
+    try (var rollback = new StartRollback()) {
+      AuditLog audit = AuditLog.open(config.audit(), agent.metrics(), new SystemClock());
+      rollback.add(audit::close);
+      ApiDispatcher api = api(agent, audit);
+      HttpListener listener = HttpListener.start(listening, api, tls);
+      rollback.add(listener::close);
+      serveCalls(agent, api, listener, audit);
+      rollback.commit();
+      return new HttpServer(listener, api, audit, agent.autoCertificate());
     }
+  }
+
+  private static void serveCalls(
+      Agent agent, ApiDispatcher api, HttpListener listener, AuditLog audit) {
+    AgentConfig config = agent.config();
     new ForwardedRequestHandler(
             (method, target, headers, origin) ->
                 api.openForwarded(method, target, headers, verified(origin, agent)),
@@ -170,7 +177,6 @@ public final class HttpServer implements AutoCloseable {
     LOG.atDebug()
         .addKeyValue("methods", agent.rpc().names())
         .log("serving the calls of other agents");
-    return new HttpServer(listener, api, audit, agent.autoCertificate());
   }
 
   /// Reads the certificates of HTTPS again.

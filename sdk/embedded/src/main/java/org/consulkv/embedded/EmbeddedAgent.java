@@ -84,7 +84,7 @@ public final class EmbeddedAgent implements AutoCloseable {
       stopActions.push(http::close);
       agent.onReload(http::prepare);
       stopActions.push(DnsServer.start(agent, clock, random)::close);
-    } catch (IOException | RuntimeException | LinkageError e) {
+    } catch (IOException | RuntimeException | Error e) {
       close();
       throw e;
     }
@@ -249,7 +249,7 @@ public final class EmbeddedAgent implements AutoCloseable {
           started.awaitReady();
         }
         return started;
-      } catch (RuntimeException e) {
+      } catch (RuntimeException | Error e) {
         started.close();
         throw e;
       }

@@ -78,7 +78,7 @@ public final class EmbeddedCluster implements AutoCloseable {
       cluster.servers.forEach(EmbeddedAgent::awaitReady);
       cluster.checkpoint();
       return cluster;
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | Error e) {
       cluster.close();
       throw e;
     }

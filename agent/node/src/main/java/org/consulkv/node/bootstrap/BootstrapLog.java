@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.consensus.RatisLog;
+import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.LogException;
 import org.consulkv.ports.LogException.Reason;
@@ -41,7 +42,7 @@ public final class BootstrapLog<R> implements ReplicatedLog<R> {
   private synchronized void leadershipChanged(boolean now) {
     leads = now;
     if (serves) {
-      listeners.forEach(listener -> listener.leads(now));
+      listeners.forEach(listener -> AsyncErrors.reporting(() -> listener.leads(now)).run());
     }
   }
 
@@ -56,7 +57,7 @@ public final class BootstrapLog<R> implements ReplicatedLog<R> {
     if (!serves) {
       serves = true;
       if (leads) {
-        listeners.forEach(listener -> listener.leads(true));
+        listeners.forEach(listener -> AsyncErrors.reporting(() -> listener.leads(true)).run());
       }
     }
   }
@@ -133,7 +134,7 @@ public final class BootstrapLog<R> implements ReplicatedLog<R> {
   public synchronized void onLeadership(LeadershipListener listener) {
     listeners.add(listener);
     if (serves && leads) {
-      listener.leads(true);
+      AsyncErrors.reporting(() -> listener.leads(true)).run();
     }
   }
 

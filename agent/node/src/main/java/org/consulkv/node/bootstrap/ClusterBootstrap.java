@@ -132,16 +132,14 @@ public final class ClusterBootstrap implements AutoCloseable {
   }
 
   private void runRound() {
-    var _ =
-        CompletableFuture.completedFuture(null)
-            .thenCompose(_ -> nextStep()) // its exceptions count as failures of the round
-            .whenComplete((_, failure) -> {
-              if (failure != null) {
-                logProgress(
-                    "failed to bootstrap the cluster, will retry", "error", reason(failure));
-              }
-              scheduleNext();
-            });
+    AsyncErrors.whenDone(
+        AsyncErrors.attempt(this::nextStep),
+        (_, failure) -> {
+          if (failure != null) {
+            logProgress("failed to bootstrap the cluster, will retry", "error", reason(failure));
+          }
+          scheduleNext();
+        });
   }
 
   private CompletableFuture<Void> nextStep() {

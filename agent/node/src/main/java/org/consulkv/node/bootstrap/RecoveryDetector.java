@@ -109,10 +109,8 @@ public final class RecoveryDetector implements RaftPeerFilter, AutoCloseable {
       comparing = true;
       cancelNext();
     }
-    var _ =
-        CompletableFuture.completedFuture(own)
-            .thenCompose(this::compareAll)
-            .whenComplete((_, failure) -> compared(failure));
+    AsyncErrors.whenDone(
+        AsyncErrors.attempt(() -> compareAll(own)), (_, failure) -> compared(failure));
   }
 
   private CompletableFuture<Void> compareAll(ClusterIdentity own) {

@@ -4,15 +4,16 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import org.consulkv.base.time.Durations;
 import org.consulkv.node.cache.CacheEntry.DeferredActions;
 import org.consulkv.node.cache.CacheEntry.Waiter;
 import org.consulkv.node.cache.CachedResponse.Freshness;
 import org.consulkv.node.cache.Fetcher.FetchResult;
+import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
+import org.consulkv.ports.loop.Backoff;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
 
@@ -27,9 +28,6 @@ import org.consulkv.server.error.ErrorKind;
 public final class AgentCache<A> implements AutoCloseable {
   /// Minimum time between two fetches if the second one returned nothing new without waiting.
   private static final Duration MIN_IDLE_INTERVAL = Duration.ofSeconds(1);
-
-  private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
-  private static final int DOUBLINGS = 4;
 
   private final CacheLimits limits;
   private final CacheCounters counters;
@@ -197,24 +195,23 @@ public final class AgentCache<A> implements AutoCloseable {
         request.cancel(false);
       }
     }
-    var _ =
-        request
-            .thenApply(reader)
-            .whenComplete((fetchResult, failure) -> {
-              DeferredActions deferred = new DeferredActions();
-              synchronized (this) {
-                entry.fetching = false;
-                entry.open = null;
-                if (!entry.closed && failure == null) {
-                  counters.fetched().add(1);
-                  fetched(entry, fetchResult, sinceNanos, deferred);
-                } else if (!entry.closed) {
-                  counters.failed().add(1);
-                  failed(entry, failure, deferred);
-                }
-              }
-              deferred.run();
-            });
+    AsyncErrors.whenDone(
+        request.thenApply(reader),
+        (fetchResult, failure) -> {
+          DeferredActions deferred = new DeferredActions();
+          synchronized (this) {
+            entry.fetching = false;
+            entry.open = null;
+            if (!entry.closed && failure == null) {
+              counters.fetched().add(1);
+              fetched(entry, fetchResult, sinceNanos, deferred);
+            } else if (!entry.closed) {
+              counters.failed().add(1);
+              failed(entry, failure, deferred);
+            }
+          }
+          deferred.run();
+        });
   }
 
   private void fetched(
@@ -258,8 +255,7 @@ public final class AgentCache<A> implements AutoCloseable {
   }
 
   private Duration pause(int failures) {
-    return randomSource.around(
-        Durations.multiply(FIRST_PAUSE, 1L << Math.min(failures, DOUBLINGS)));
+    return Backoff.DEFAULT.jittered(randomSource).pause(failures + 1);
   }
 
   /// Removes answers that have not been read for a long time.

@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 import org.consulkv.base.text.AddressFormat;
 import org.consulkv.node.lifecycle.AgentDependencies;
 import org.consulkv.ports.AddressBook;
+import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
@@ -207,9 +208,9 @@ public final class VerifiedServers implements ServerDirectory, AddressBook, Auto
       untrustedCalls += mayBeForged(known) ? 1 : 0;
       entry.checking = true;
     }
-    var _ =
+    AsyncErrors.report(
         firstAnswer(entry.id, addresses(known, claims))
-            .thenAccept(answer -> checked(entry, known, claims, answer));
+            .thenAccept(answer -> checked(entry, known, claims, answer)));
   }
 
   private static boolean isConfirmed(@Nullable ServerInfo known, List<ServerInfo> claims) {

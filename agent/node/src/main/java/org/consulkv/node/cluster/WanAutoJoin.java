@@ -3,6 +3,7 @@ package org.consulkv.node.cluster;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -11,14 +12,14 @@ import org.consulkv.gossip.swim.Address;
 import org.consulkv.node.lifecycle.AgentException;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
-import org.consulkv.ports.Timers.Scheduled;
+import org.consulkv.ports.loop.PeriodicTask;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Joins the servers of the LAN pool to the WAN pool, so that an operator has to join only one of
 /// them. It runs when servers join, and once a minute.
 ///
-/// Threading: guarded by its own lock; attempts run on the executor, one at a time.
+/// Threading: thread-safe; attempts run on the executor, one at a time.
 final class WanAutoJoin implements AutoCloseable {
   static final Duration PERIOD = Duration.ofSeconds(60);
 
@@ -27,13 +28,8 @@ final class WanAutoJoin implements AutoCloseable {
   private final Supplier<List<ServerInfo>> servers;
   private final Supplier<Set<String>> inWan;
   private final Consumer<Address> join;
-  private final Timers timers;
+  private final PeriodicTask task;
   private final RandomSource randomSource;
-  private final Executor blockingExecutor;
-  private Scheduled next;
-  private boolean running;
-  private boolean runAgain;
-  private boolean closed;
 
   /// @param servers of the LAN pool
   /// @param inWan the names of the WAN pool's members that are alive
@@ -48,52 +44,36 @@ final class WanAutoJoin implements AutoCloseable {
     this.servers = servers;
     this.inWan = inWan;
     this.join = join;
-    this.timers = timers;
+
     this.randomSource = randomSource;
-    this.blockingExecutor = blockingExecutor;
-    next = timers.after(pause(), this::runPeriodically);
+
+    task =
+        new PeriodicTask(
+            "wan_auto_join",
+            timers,
+            _ -> pause(),
+            _ ->
+                CompletableFuture.runAsync(this::joinAll, blockingExecutor)
+                    .thenApply(_ -> pause()));
+    task.startAfter(pause());
   }
 
   private Duration pause() {
     return PERIOD.plusNanos(randomSource.below(PERIOD.toNanos() / 16));
   }
 
-  private void runPeriodically() {
-    synchronized (this) {
-      if (closed) {
-        return;
-      }
-      next = timers.after(pause(), this::runPeriodically);
-    }
-    joinMissing();
-  }
-
   /// Joins missing servers in the background.
   void joinMissing() {
-    synchronized (this) {
-      if (closed || running) {
-        runAgain = running;
-        return;
-      }
-      running = true;
-    }
-    blockingExecutor.execute(this::joinAll);
+    task.wake();
   }
 
   private void joinAll() {
-    boolean more;
-    do {
-      Set<String> members = inWan.get();
-      servers.get().stream()
-          .filter(server -> server.alive() && wanPort(server) > 0)
-          .filter(server -> !members.contains(server.name() + "." + server.datacenter()))
-          .forEach(this::joinServer);
-      synchronized (this) {
-        more = runAgain && !closed;
-        runAgain = false;
-        running = more;
-      }
-    } while (more);
+
+    Set<String> members = inWan.get();
+    servers.get().stream()
+        .filter(server -> server.alive() && wanPort(server) > 0)
+        .filter(server -> !members.contains(server.name() + "." + server.datacenter()))
+        .forEach(this::joinServer);
   }
 
   private void joinServer(ServerInfo server) {
@@ -118,8 +98,7 @@ final class WanAutoJoin implements AutoCloseable {
   }
 
   @Override
-  public synchronized void close() {
-    closed = true;
-    next.cancel();
+  public void close() {
+    task.close();
   }
 }

@@ -26,6 +26,9 @@ import org.consulkv.ports.Bytes;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
+import org.consulkv.ports.loop.Backoff;
+import org.consulkv.ports.loop.PeriodicTask;
+import org.consulkv.ports.loop.WatchLoop;
 import org.consulkv.server.connect.CaClient;
 import org.consulkv.server.connect.CaSettings;
 import org.consulkv.server.connect.PublicCertificate;
@@ -55,14 +58,15 @@ public final class LeafCache implements AutoCloseable {
   private static final double RENEWAL_SHARE_OF_LIMIT = 0.5;
   private static final Duration MAX_RENEWAL_PAUSE = Duration.ofSeconds(1);
   private static final Duration ROTATION_DELAY = Duration.ofSeconds(1);
-  private static final Duration FIRST_BACKOFF = Duration.ofMillis(50);
-  private static final int MAX_DOUBLINGS = 7;
+  private static final Backoff RATE_LIMITED =
+      Backoff.doubling(Duration.ofMillis(50), Duration.ofMillis(6400));
   private static final Duration RETRY_PAUSE = Duration.ofSeconds(10);
   private static final Duration WATCH_PAUSE = Duration.ofMillis(100);
 
   private final CaClient ca;
   private final Clock clock;
   private final Timers timers;
+  private final PeriodicTask rootWatch;
   private final RandomSource random;
   private final Executor worker;
   private final Consumer<CounterMetric> count;
@@ -80,7 +84,6 @@ public final class LeafCache implements AutoCloseable {
   private @Nullable Entry renewing;
   private boolean pausing;
   private int running;
-  private boolean watching;
   private boolean rotating;
   private boolean closed;
   private String signerId = "";
@@ -121,6 +124,15 @@ public final class LeafCache implements AutoCloseable {
     this.worker = worker;
     this.count = count;
     this.maxEntries = maxEntries;
+    rootWatch =
+        WatchLoop.of(
+                "root_watch",
+                timers,
+                Backoff.fixed(RETRY_PAUSE).jittered(random),
+                ca::roots,
+                this::rootsReceived)
+            .on(worker)
+            .onFailure((cause, _) -> rootsFailed(cause));
   }
 
   /// The cached certificate, unless it has expired.
@@ -204,20 +216,17 @@ public final class LeafCache implements AutoCloseable {
   }
 
   private void send(Entry entry, Bytes publicKey, String privateKey, int attempt) {
-    var _ =
+    AsyncErrors.whenDone(
         CompletableFuture.completedFuture(entry.key)
             .thenCompose(key -> ca.signLeaf(key.token(), key.service(), publicKey))
-            .thenAcceptAsync(signed -> received(entry, signed, privateKey), worker)
-            .whenComplete((_, failure) -> {
-              if (failure != null
-                  && !backOff(
-                      entry,
-                      failure,
-                      attempt,
-                      () -> send(entry, publicKey, privateKey, attempt + 1))) {
-                failed(entry, AsyncErrors.cause(failure));
-              }
-            });
+            .thenAcceptAsync(signed -> received(entry, signed, privateKey), worker),
+        (_, failure) -> {
+          if (failure != null
+              && !backOff(
+                  entry, failure, attempt, () -> send(entry, publicKey, privateKey, attempt + 1))) {
+            failed(entry, AsyncErrors.cause(failure));
+          }
+        });
   }
 
   /// @return whether the failure was a rate limit, and the retry is scheduled
@@ -227,8 +236,7 @@ public final class LeafCache implements AutoCloseable {
       return false;
     }
     countIfRenewal(entry, CounterMetric.LEAF_RENEWAL_RATE_LIMITED);
-    timers.after(
-        jitter(Durations.multiply(FIRST_BACKOFF, 1L << Math.min(attempt, MAX_DOUBLINGS))), retry);
+    timers.after(RATE_LIMITED.jittered(random).pause(attempt + 1), retry);
     return true;
   }
 
@@ -250,12 +258,9 @@ public final class LeafCache implements AutoCloseable {
       Leaf leaf = new Leaf(signed, privateKey, index);
       entry.leaf = leaf;
       boolean rotatedMeanwhile = signed.caIndex() < caIndex && !signed.signerId().equals(signerId);
-      renewAfter(entry, rotatedMeanwhile ? jitter(ROTATION_DELAY) : renewalDelay(leaf));
+      renewAfter(entry, rotatedMeanwhile ? random.around(ROTATION_DELAY) : renewalDelay(leaf));
       List.copyOf(entry.waiters).forEach(waiter -> waiter.result().complete(leaf));
-      if (!watching) {
-        watching = true;
-        timers.after(Duration.ZERO, () -> watchRoots(0));
-      }
+      rootWatch.startAfter(Duration.ZERO);
     }
     finish(entry);
   }
@@ -282,7 +287,7 @@ public final class LeafCache implements AutoCloseable {
       if (valid(entry).isEmpty() || is(failure, ErrorKind.FORBIDDEN)) {
         fail(entry, failure);
       } else {
-        renewAfter(entry, jitter(RETRY_PAUSE));
+        renewAfter(entry, random.around(RETRY_PAUSE));
       }
     }
     finish(entry);
@@ -342,15 +347,7 @@ public final class LeafCache implements AutoCloseable {
     }
   }
 
-  private void watchRoots(long index) {
-    var _ =
-        CompletableFuture.completedFuture(index)
-            .thenCompose(ca::roots)
-            .thenAcceptAsync(this::rootsReceived, worker)
-            .whenComplete((_, failure) -> watchAgain(failure));
-  }
-
-  private synchronized void rootsReceived(ServiceCa current) {
+  private synchronized WatchLoop.Next rootsReceived(ServiceCa current) {
     signerId = PublicCertificate.of(current.signer().certificate()).id();
     caIndex = current.modifyIndex();
     double perSecond =
@@ -358,7 +355,11 @@ public final class LeafCache implements AutoCloseable {
     renewalPause =
         Duration.ofNanos(
             perSecond == 0 ? 0 : Math.min(MAX_RENEWAL_PAUSE.toNanos(), (long) (1e9 / perSecond)));
-    timers.after(jitter(ROTATION_DELAY), this::renewRotated);
+    timers.after(random.around(ROTATION_DELAY), this::renewRotated);
+    if (entries.isEmpty()) {
+      rootWatch.stop();
+    }
+    return new WatchLoop.Next(caIndex, WATCH_PAUSE);
   }
 
   /// Renews the certificates of former signers. The oldest come first, because they expire first.
@@ -392,23 +393,14 @@ public final class LeafCache implements AutoCloseable {
     }
   }
 
-  private synchronized void watchAgain(@Nullable Throwable failure) {
+  private synchronized void rootsFailed(Throwable cause) {
     if (entries.isEmpty()) {
-      watching = false;
-    } else if (failure == null) {
-      long index = caIndex;
-      timers.after(WATCH_PAUSE, () -> watchRoots(index));
+      rootWatch.stop();
     } else {
       LOG.atWarn()
-          .addKeyValue("error", AsyncErrors.cause(failure).getMessage())
+          .addKeyValue("error", cause.getMessage())
           .log("failed to watch the root certificates, will retry");
-      timers.after(jitter(RETRY_PAUSE), () -> watchRoots(0));
     }
-  }
-
-  /// 50 to 150 % of the duration.
-  private Duration jitter(Duration mean) {
-    return Durations.divide(mean, 2).plusNanos(random.below(mean.toNanos()));
   }
 
   private void fail(Entry entry, Throwable failure) {
@@ -440,6 +432,7 @@ public final class LeafCache implements AutoCloseable {
   @Override
   public synchronized void close() {
     closed = true;
+    rootWatch.close();
     ApiException stopping = stopping();
     List.copyOf(entries.values()).forEach(entry -> fail(entry, stopping));
   }

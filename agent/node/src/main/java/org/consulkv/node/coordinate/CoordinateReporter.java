@@ -1,16 +1,17 @@
 package org.consulkv.node.coordinate;
 
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.IntSupplier;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
-import org.consulkv.ports.Timers.Scheduled;
+import org.consulkv.ports.loop.PeriodicTask;
 
 /// Sends this node's network coordinate to the servers periodically: after [#PERIOD] plus a random
 /// part of up to the same length, and less often in large clusters, so that all nodes together send
 /// [#PER_SECOND] per second.
 ///
-/// Threading: guarded by its own lock.
+/// Threading: thread-safe.
 public final class CoordinateReporter implements AutoCloseable {
   /// The minimum time between two updates.
   public static final Duration PERIOD = Duration.ofSeconds(15);
@@ -18,31 +19,28 @@ public final class CoordinateReporter implements AutoCloseable {
   /// How many coordinates all nodes together send per second.
   public static final int PER_SECOND = 64;
 
-  private final Timers timers;
+  private final PeriodicTask task;
   private final RandomSource randomSource;
   private final IntSupplier nodes;
-  private final Runnable send;
-  private Scheduled next;
-  private boolean closed;
 
   /// @param nodes the number of nodes in the cluster
   /// @param send sends the coordinate
   public CoordinateReporter(
       Timers timers, RandomSource randomSource, IntSupplier nodes, Runnable send) {
-    this.timers = timers;
+
     this.randomSource = randomSource;
     this.nodes = nodes;
-    this.send = send;
-    next = timers.after(pause(), this::sendAndReschedule);
-  }
 
-  private void sendAndReschedule() {
-    send.run();
-    synchronized (this) {
-      if (!closed) {
-        next = timers.after(pause(), this::sendAndReschedule);
-      }
-    }
+    task =
+        new PeriodicTask(
+            "coordinate_report",
+            timers,
+            _ -> pause(),
+            _ -> {
+              send.run();
+              return CompletableFuture.completedFuture(pause());
+            });
+    task.startAfter(pause());
   }
 
   private Duration pause() {
@@ -52,8 +50,7 @@ public final class CoordinateReporter implements AutoCloseable {
   }
 
   @Override
-  public synchronized void close() {
-    closed = true;
-    next.cancel();
+  public void close() {
+    task.close();
   }
 }

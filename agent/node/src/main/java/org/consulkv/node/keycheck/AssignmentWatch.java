@@ -1,47 +1,43 @@
 package org.consulkv.node.keycheck;
 
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.time.Durations;
-import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
-import org.consulkv.ports.Timers.Scheduled;
+import org.consulkv.ports.loop.Backoff;
+import org.consulkv.ports.loop.PeriodicTask;
+import org.consulkv.ports.loop.WatchLoop;
 import org.consulkv.server.keycheck.Assignment;
 import org.consulkv.server.keycheck.AssignmentPage;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Follows the checks that this agent has to run, with one blocking call. While it fails, the agent
 /// continues with the checks that it has.
 ///
-/// Threading: guarded by its own lock, which is not held during calls of the client.
+/// Threading: one query at a time. Its lock ensures that the listener is not called after a close.
 final class AssignmentWatch implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger("agent");
 
   /// Follows a change, for each of its pages. It combines the changes that follow.
   private static final Duration PAUSE = Duration.ofMillis(200);
 
-  /// The pause after a failure doubles up to the maximum.
-  private static final Duration MAX_RETRY_PAUSE = Duration.ofSeconds(10);
+  private static final Backoff BACKOFF = Backoff.doubling(PAUSE, Duration.ofSeconds(10));
 
   /// A digest that is answered at once.
   private static final long UNKNOWN = -1;
 
   private final KeyCheckClient client;
-  private final Timers timers;
-  private final RandomSource randomSource;
+  private final PeriodicTask task;
   private final Listener listener;
 
   private long digest;
   private long restoreIndex = 1;
-  private Duration retryPause = PAUSE;
-  private boolean closed;
-  private @Nullable Scheduled timer;
-  private @Nullable CompletableFuture<?> pending;
+  private Position position = Position.START;
+
+  /// @param sum the digest of the pages so far
+  private record Position(String from, long sum, int pages) {
+    static final Position START = new Position("", 0, 0);
+  }
 
   /// Receives all checks after each change, page by page, so that they need not fit into memory.
   interface Listener {
@@ -58,97 +54,51 @@ final class AssignmentWatch implements AutoCloseable {
   AssignmentWatch(
       KeyCheckClient client, Timers timers, RandomSource randomSource, Listener listener) {
     this.client = client;
-    this.timers = timers;
-    this.randomSource = randomSource;
+
     this.listener = listener;
+    // No warning after a failure: anti-entropy already logs one when no server can be reached.
+    task =
+        WatchLoop.of(
+            "key_check_watch", timers, BACKOFF.jittered(randomSource), this::query, this::received);
   }
 
-  synchronized void start() {
-    if (!closed) {
-      queryAfter(Duration.ZERO);
+  void start() {
+    task.startAfter(Duration.ZERO);
+  }
+
+  /// @param pages the number of pages that were received of the current list
+  private CompletableFuture<AssignmentPage> query(long pages) {
+    if (pages == 0) {
+      position = Position.START;
     }
+    return client.awaitAssigned(digest, position.from());
   }
 
-  private void queryAfter(Duration pause) {
-    timer = timers.after(pause, () -> query("", 0, 1));
-  }
-
-  /// @param sum the digest of the pages before this one
-  private void query(String from, long sum, int pages) {
-    CompletableFuture<AssignmentPage> answer = client.awaitAssigned(digest(), from);
-    if (!track(answer)) {
-      answer.cancel(false);
-      return;
+  /// The digest is that of what was received, so a change between two pages ends the next wait.
+  private synchronized WatchLoop.Next received(AssignmentPage page) {
+    if (!task.isStarted()) {
+      return new WatchLoop.Next(0, PAUSE);
     }
-    var _ =
-        answer.whenComplete((page, failure) -> {
-          if (failure != null) {
-            failed(failure);
-            return;
-          }
-          long total = sum + page.checks().stream().mapToLong(Assignment::digest).sum();
-          if (received(page, total, pages)) {
-            query(page.next(), total, pages + 1);
-          }
-        });
-  }
-
-  private synchronized long digest() {
-    return digest;
-  }
-
-  private synchronized boolean track(CompletableFuture<?> answer) {
-    pending = answer;
-    return !closed;
-  }
-
-  /// Returns whether to ask for the next page. The digest is that of what was received, so a change
-  /// between two pages ends the next wait.
-  private synchronized boolean received(AssignmentPage page, long sum, int pages) {
-    if (closed) {
-      return false;
-    }
+    long sum = position.sum() + page.checks().stream().mapToLong(Assignment::digest).sum();
+    int pages = position.pages() + 1;
     if (page.restoreIndex() != restoreIndex) {
-      restoreIndex = page.restoreIndex();
       listener.restored();
+      restoreIndex = page.restoreIndex();
     }
     if (page.changed()) {
       digest = UNKNOWN;
       listener.page(page.checks(), pages == 1);
       if (!page.next().isEmpty()) {
-        return true;
+        position = new Position(page.next(), sum, pages);
+        return new WatchLoop.Next(pages, Duration.ZERO);
       }
       digest = listener.complete() ? UNKNOWN : sum;
     }
-    retryPause = PAUSE;
-    queryAfter(Durations.multiply(PAUSE, pages));
-    return false;
-  }
-
-  /// Anti-entropy fails for the same reasons, and warns of them.
-  private synchronized void failed(Throwable failure) {
-    if (closed) {
-      return;
-    }
-    LOG.atDebug()
-        .addKeyValue("error", AsyncErrors.cause(failure).getMessage())
-        .log("failed to get the checks of keys, will retry");
-    queryAfter(randomSource.around(retryPause));
-    retryPause = Collections.min(List.of(Durations.multiply(retryPause, 2), MAX_RETRY_PAUSE));
+    return new WatchLoop.Next(0, Durations.multiply(PAUSE, pages));
   }
 
   @Override
-  public void close() {
-    CompletableFuture<?> open;
-    synchronized (this) {
-      closed = true;
-      open = pending;
-      if (timer != null) {
-        timer.cancel();
-      }
-    }
-    if (open != null) {
-      open.cancel(false);
-    }
+  public synchronized void close() {
+    task.close();
   }
 }

@@ -116,7 +116,8 @@ final class ResultQueue implements AutoCloseable {
   private void send() {
     List<CheckResult> batch = takeBatch();
     if (!batch.isEmpty()) {
-      var _ = client.report(batch).whenComplete((_, failure) -> sent(batch, failure));
+      AsyncErrors.whenDone(
+          AsyncErrors.attempt(() -> client.report(batch)), (_, failure) -> sent(batch, failure));
     }
   }
 

@@ -43,4 +43,9 @@ public record AgentDependencies(
         _ -> true,
         CompletableFuture.completedStage(null));
   }
+
+  public AgentDependencies withTimers(Timers other) {
+    return new AgentDependencies(
+        identity, log, reloaded, clock, other, randomSource, reachable, tokensCreated);
+  }
 }

@@ -9,48 +9,27 @@ import java.util.function.Function;
 import java.util.function.LongFunction;
 import org.consulkv.checks.AliasSource;
 import org.consulkv.checks.AliasSource.Aliased;
-import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
+import org.consulkv.ports.loop.Backoff;
+import org.consulkv.ports.loop.PeriodicTask;
+import org.consulkv.ports.loop.WatchLoop;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.server.access.PermissionDeniedException;
 import org.consulkv.state.Indexed;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Watches the checks of another node in the catalog with repeated blocking queries.
 ///
-/// Threading: answers arrive one at a time; the query in progress is guarded by its own lock.
-public final class CatalogAliasWatch<T> implements AliasSource.AliasWatch {
+/// Threading: answers arrive one at a time, on virtual threads unless the first is immediate.
+public final class CatalogAliasWatch {
   private static final Logger LOG = LoggerFactory.getLogger("agent");
 
   /// The mean pause after a failed query, and after one that the token did not permit.
   static final Duration RETRY_PAUSE = Duration.ofSeconds(5);
 
-  private final LongFunction<CompletableFuture<T>> query;
-  private final Function<T, Indexed<Optional<List<Aliased>>>> decode;
-  private final String node;
-  private final Timers timers;
-  private final RandomSource randomSource;
-  private final Consumer<Optional<List<Aliased>>> changed;
-  private @Nullable CompletableFuture<T> pending;
-  private boolean closed;
-
-  private CatalogAliasWatch(
-      LongFunction<CompletableFuture<T>> query,
-      Function<T, Indexed<Optional<List<Aliased>>>> decode,
-      String node,
-      Timers timers,
-      RandomSource randomSource,
-      Consumer<Optional<List<Aliased>>> changed) {
-    this.query = query;
-    this.decode = decode;
-    this.node = node;
-    this.timers = timers;
-    this.randomSource = randomSource;
-    this.changed = changed;
-  }
+  private CatalogAliasWatch() {}
 
   /// @param query starts a blocking query after an index; cancelling its future ends it
   public static <T> AliasSource.AliasWatch start(
@@ -60,65 +39,33 @@ public final class CatalogAliasWatch<T> implements AliasSource.AliasWatch {
       Timers timers,
       RandomSource randomSource,
       Consumer<Optional<List<Aliased>>> changed) {
-    var watch = new CatalogAliasWatch<>(query, decode, node, timers, randomSource, changed);
-    watch.query(0);
-    return watch;
-  }
-
-  private void query(long index) {
-    CompletableFuture<T> answer;
-    synchronized (this) {
-      if (closed) {
-        return;
-      }
-      answer = query.apply(index);
-      pending = answer;
-    }
-    if (answer.isDone()) {
-      received(answer);
-    } else {
-      var _ = answer.whenCompleteAsync((_, _) -> received(answer), Thread::startVirtualThread);
-    }
-  }
-
-  private void received(CompletableFuture<T> answer) {
-    synchronized (this) {
-      if (closed) {
-        return;
-      }
-    }
-    Indexed<Optional<List<Aliased>>> found;
-    try {
-      found = decode.apply(answer.join());
-    } catch (RuntimeException e) {
-      failed(AsyncErrors.cause(e));
-      return;
-    }
-    changed.accept(found.value());
-    var _ = Thread.startVirtualThread(() -> query(found.index()));
+    PeriodicTask task =
+        WatchLoop.of(
+            "alias_watch",
+            timers,
+            Backoff.fixed(RETRY_PAUSE).jittered(randomSource),
+            query,
+            answer -> {
+              Indexed<Optional<List<Aliased>>> found = decode.apply(answer);
+              changed.accept(found.value());
+              return new WatchLoop.Next(found.index(), Duration.ZERO);
+            });
+    task.on(Thread::startVirtualThread)
+        .onFailure((cause, _) -> {
+          warn(node, cause);
+          changed.accept(Optional.empty());
+        })
+        .start();
+    return task::close;
   }
 
   /// Only the check reports a denial, and servers that cannot be reached.
-  private void failed(Throwable cause) {
+  private static void warn(String node, Throwable cause) {
     if (!(cause instanceof RpcException) && !PermissionDeniedException.isDenial(cause)) {
       LOG.atWarn()
           .addKeyValue("node", node)
           .addKeyValue("error", cause.getMessage())
           .log("failed to read the checks of an alias check's target, will retry");
-    }
-    changed.accept(Optional.empty());
-    timers.after(randomSource.around(RETRY_PAUSE), () -> Thread.startVirtualThread(() -> query(0)));
-  }
-
-  @Override
-  public void close() {
-    CompletableFuture<T> open;
-    synchronized (this) {
-      closed = true;
-      open = pending;
-    }
-    if (open != null) {
-      open.cancel(false);
     }
   }
 }

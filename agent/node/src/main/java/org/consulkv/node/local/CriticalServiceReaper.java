@@ -4,46 +4,38 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import org.consulkv.ports.Timers;
-import org.consulkv.ports.Timers.Scheduled;
-import org.jspecify.annotations.Nullable;
+import org.consulkv.ports.loop.PeriodicTask;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Deregisters services with a check that has been critical for longer than its
 /// `deregister_critical_service_after`. It looks for them every 30 seconds.
 ///
-/// Threading: guarded by its own lock; services are deregistered on the executor.
+/// Threading: thread-safe; services are deregistered on the executor.
 public final class CriticalServiceReaper implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("agent");
   private static final Duration PERIOD = Duration.ofSeconds(30);
 
   private final LocalState state;
   private final Registrations registrations;
-  private final Timers timers;
-  private final Executor blockingExecutor;
-  private @Nullable Scheduled next;
-  private boolean closed;
+  private final PeriodicTask task;
 
   private CriticalServiceReaper(
       LocalState state, Registrations registrations, Timers timers, Executor blockingExecutor) {
     this.state = state;
     this.registrations = registrations;
-    this.timers = timers;
-    this.blockingExecutor = blockingExecutor;
+
+    task =
+        PeriodicTask.every("critical_service_reaper", timers, PERIOD, this::deregisterCritical)
+            .on(blockingExecutor);
   }
 
   public static CriticalServiceReaper start(
       LocalState state, Registrations registrations, Timers timers, Executor blockingExecutor) {
     CriticalServiceReaper reaper =
         new CriticalServiceReaper(state, registrations, timers, blockingExecutor);
-    reaper.scheduleNext();
+    reaper.task.startAfter(PERIOD);
     return reaper;
-  }
-
-  private synchronized void scheduleNext() {
-    if (!closed) {
-      next = timers.after(PERIOD, () -> blockingExecutor.execute(this::deregisterCritical));
-    }
   }
 
   private void deregisterCritical() {
@@ -60,14 +52,10 @@ public final class CriticalServiceReaper implements AutoCloseable {
             .log("failed to deregister the service, will retry");
       }
     }
-    scheduleNext();
   }
 
   @Override
-  public synchronized void close() {
-    closed = true;
-    if (next != null) {
-      next.cancel();
-    }
+  public void close() {
+    task.close();
   }
 }

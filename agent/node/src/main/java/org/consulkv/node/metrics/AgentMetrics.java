@@ -23,6 +23,7 @@ import org.consulkv.node.metrics.MetricsDump.Gauge;
 import org.consulkv.node.metrics.MetricsDump.Summary;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.Timers;
+import org.consulkv.ports.loop.PeriodicTask;
 import org.jspecify.annotations.Nullable;
 
 /// Collects metrics in intervals of ten seconds, as Consul does.
@@ -53,7 +54,7 @@ public final class AgentMetrics implements Metrics, AutoCloseable {
   /// Created at the end of the first interval, so that it does not delay the start.
   private @Nullable HistoryRecorder history;
 
-  private Timers.Scheduled tick;
+  private final PeriodicTask tick;
   private final @Nullable StatsdExporter exporter;
   private volatile boolean closed;
 
@@ -64,7 +65,8 @@ public final class AgentMetrics implements Metrics, AutoCloseable {
     this.clock = clock;
     this.timers = timers;
     this.started = clock.now();
-    this.tick = timers.after(INTERVAL, this::startInterval);
+    tick = PeriodicTask.every("metrics_interval", timers, INTERVAL, this::startInterval);
+    tick.startAfter(INTERVAL);
     this.exporter =
         config.collectors().isEnabled() ? new StatsdExporter(config.collectors()) : null;
     if (exporter != null) {
@@ -119,7 +121,7 @@ public final class AgentMetrics implements Metrics, AutoCloseable {
   @Override
   public synchronized void close() {
     closed = true;
-    tick.cancel();
+    tick.close();
     if (exporter != null) {
       exporter.close();
     }
@@ -200,7 +202,6 @@ public final class AgentMetrics implements Metrics, AutoCloseable {
     }
     history.record(clock.now(), INTERVAL, counters, samples, gauges);
     started = clock.now();
-    tick = timers.after(INTERVAL, this::startInterval);
   }
 
   private MetricsDump present(boolean reset) {

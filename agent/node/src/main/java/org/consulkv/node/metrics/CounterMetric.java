@@ -29,6 +29,11 @@ public enum CounterMetric implements Metric {
       "acl.token.cache_miss",
       "tokens",
       "Tokens whose permissions this server computed because they were not cached."),
+  AGENT_TASK_FAILED(
+      "agent.task.failed",
+      "failures",
+      "Failed rounds of background tasks, such as watches and the leader's duties.",
+      "task"),
   AUDIT_DROPPED(
       "audit.dropped",
       "events",

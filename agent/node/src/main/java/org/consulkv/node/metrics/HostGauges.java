@@ -56,7 +56,7 @@ public final class HostGauges {
       set(GaugeMetric.HOST_UPTIME, uptimeSeconds());
       disk();
       failing = false;
-    } catch (IOException | NumberFormatException e) {
+    } catch (IOException | RuntimeException e) {
       if (!failing) {
         LOG.atWarn().addKeyValue("error", e.toString()).log("failed to measure the host");
       }

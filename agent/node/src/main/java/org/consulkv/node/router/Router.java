@@ -25,6 +25,7 @@ import org.consulkv.ports.Clock;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.Timers.Scheduled;
+import org.consulkv.ports.loop.Backoff;
 import org.consulkv.ports.rpc.RpcClient;
 import org.consulkv.server.log.LeaderRetryPause;
 
@@ -311,8 +312,8 @@ public final class Router implements AutoCloseable {
       Duration shuffleInterval,
       int maxWaiting,
       IntSupplier agents) {
-    private static final Duration FIRST_PAUSE = Duration.ofMillis(20);
-    private static final int DOUBLINGS = 4;
+    private static final Backoff BACKOFF =
+        Backoff.doubling(Duration.ofMillis(20), Duration.ofMillis(320));
     private static final int AGENTS_PER_FACTOR = 500;
 
     /// Leaves room for several attempts within the default `rpc_hold_timeout`.
@@ -325,7 +326,7 @@ public final class Router implements AutoCloseable {
     /// The approximate pause after this number of attempts.
     Duration pause(int tries) {
       long factor = Math.clamp(agents.getAsInt() / AGENTS_PER_FACTOR, 1, MAX_FACTOR);
-      return Durations.multiply(FIRST_PAUSE, factor << Math.min(tries, DOUBLINGS));
+      return Durations.multiply(BACKOFF.pause(tries + 1), factor);
     }
   }
 }

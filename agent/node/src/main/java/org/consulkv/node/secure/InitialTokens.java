@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Timers;
+import org.consulkv.ports.loop.Backoff;
+import org.consulkv.ports.loop.PeriodicTask;
 import org.consulkv.server.Server;
 import org.consulkv.server.access.Caller;
 import org.consulkv.server.acl.NewGrants;
@@ -29,7 +31,7 @@ import org.slf4j.LoggerFactory;
 final class InitialTokens {
   private static final Logger LOG = LoggerFactory.getLogger("agent");
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
-  private static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
+  private static final Duration DONE_INTERVAL = Duration.ofSeconds(1);
   private static final String POLICY = "secure-agents";
   private static final String RULES =
       """
@@ -55,7 +57,7 @@ final class InitialTokens {
 
   void start() {
     reserveBootstrap(server, managementSecret);
-    step();
+    new PeriodicTask("initial_tokens", timers, Backoff.EVERY_SECOND, _ -> step()).start();
   }
 
   /// See [TokenWrites.ReserveBootstrap].
@@ -63,29 +65,28 @@ final class InitialTokens {
     server.operations().run(Caller.SYSTEM, new TokenWrites.ReserveBootstrap(secret)).join();
   }
 
-  private void step() {
+  private CompletableFuture<Duration> step() {
     if (read(new TokenReads.IsBootstrapped())) {
       done.run();
-      timers.after(RETRY_PAUSE, this::step);
-    } else if (server.leads()) {
-      var _ =
-          server
-              .operations()
-              .barrier(Consistency.DEFAULT)
-              .thenCompose(_ -> writeNext())
-              .whenComplete((_, failure) -> stepEnded(failure));
-    } else {
-      timers.after(POLL_INTERVAL, this::step);
+      return CompletableFuture.completedFuture(DONE_INTERVAL);
     }
+    if (!server.leads()) {
+      return CompletableFuture.completedFuture(POLL_INTERVAL);
+    }
+    return server
+        .operations()
+        .barrier(Consistency.DEFAULT)
+        .thenCompose(_ -> writeNext())
+        .handle((_, failure) -> stepEnded(failure));
   }
 
-  private void stepEnded(@Nullable Throwable failure) {
+  private static Duration stepEnded(@Nullable Throwable failure) {
     if (failure != null) {
       LOG.atWarn()
           .addKeyValue("error", AsyncErrors.cause(failure).getMessage())
           .log("failed to create the tokens of -secure, will retry");
     }
-    timers.after(failure == null ? POLL_INTERVAL : RETRY_PAUSE, this::step);
+    return failure == null ? POLL_INTERVAL : Backoff.EVERY_SECOND.pause(1);
   }
 
   private CompletableFuture<?> writeNext() {

@@ -24,8 +24,7 @@ import org.consulkv.base.file.DurableFiles;
 import org.consulkv.config.RaftConfig.SnapshotSchedule;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.Timers;
-import org.consulkv.ports.Timers.Scheduled;
-import org.consulkv.server.error.ApiException;
+import org.consulkv.ports.loop.PeriodicTask;
 import org.consulkv.server.operator.ScheduleStatus;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -55,10 +54,7 @@ public final class ScheduledSnapshots implements AutoCloseable {
   private final Source source;
   private final BooleanSupplier leads;
   private final Clock clock;
-  private final Timers timers;
-  private final Executor blockingExecutor;
-  private boolean closed;
-  private @Nullable Scheduled next;
+  private final PeriodicTask task;
   private ScheduleStatus.@Nullable Attempt last;
   private List<ScheduleStatus.File> saved = List.of();
 
@@ -81,8 +77,11 @@ public final class ScheduledSnapshots implements AutoCloseable {
     this.source = source;
     this.leads = leads;
     this.clock = clock;
-    this.timers = timers;
-    this.blockingExecutor = blockingExecutor;
+
+    task =
+        PeriodicTask.every("scheduled_snapshots", timers, schedule.interval(), this::saveIfLeader)
+            .on(blockingExecutor)
+            .onFailure((cause, _) -> failed(cause));
   }
 
   /// Starts the schedule, unless its interval is zero.
@@ -99,7 +98,8 @@ public final class ScheduledSnapshots implements AutoCloseable {
     var snapshots =
         new ScheduledSnapshots(schedule, directory, source, leads, clock, timers, blockingExecutor);
     if (!schedule.interval().isZero()) {
-      blockingExecutor.execute(() -> snapshots.endInterval(null));
+      blockingExecutor.execute(() -> snapshots.publish(null));
+      snapshots.task.startAfter(schedule.interval());
     }
     return snapshots;
   }
@@ -117,14 +117,13 @@ public final class ScheduledSnapshots implements AutoCloseable {
     return last != null && !last.error().isEmpty();
   }
 
-  /// Publishes an attempt, if there was one, together with the files, and starts the next interval.
-  private void endInterval(ScheduleStatus.@Nullable Attempt attempt) {
+  /// Publishes an attempt, if there was one, together with the files.
+  private void publish(ScheduleStatus.@Nullable Attempt attempt) {
     List<ScheduleStatus.File> found = newestFiles();
     synchronized (this) {
       saved = found;
       last = attempt == null ? last : attempt;
     }
-    scheduleNext();
   }
 
   private List<ScheduleStatus.File> newestFiles() {
@@ -147,32 +146,31 @@ public final class ScheduledSnapshots implements AutoCloseable {
   }
 
   /// The message of some errors of the file system is only the path.
-  private static String describe(Exception e) {
+  private static String describe(Throwable e) {
     boolean isBare = e instanceof FileSystemException failed && failed.getReason() == null;
-    return isBare || e.getMessage() == null ? e.toString() : e.getMessage();
-  }
-
-  private synchronized void scheduleNext() {
-    if (!closed) {
-      next = timers.after(schedule.interval(), () -> blockingExecutor.execute(this::saveIfLeader));
-    }
+    return isBare || e.getMessage() == null || e.getMessage().isEmpty()
+        ? e.toString()
+        : e.getMessage();
   }
 
   private void saveIfLeader() {
-    ScheduleStatus.Attempt attempt = null;
-    try {
-      if (leads.getAsBoolean()) {
-        save(clock.now());
-        attempt = new ScheduleStatus.Attempt(clock.now(), "");
-      }
-    } catch (IOException | UncheckedIOException | ApiException e) {
-      attempt = new ScheduleStatus.Attempt(clock.now(), describe(e));
-      LOG.atError()
-          .addKeyValue("error", attempt.error())
-          .log("failed to save a scheduled snapshot, will retry at the next interval");
-    } finally {
-      endInterval(attempt);
+    if (!leads.getAsBoolean()) {
+      publish(null);
+      return;
     }
+    try {
+      save(clock.now());
+    } catch (IOException e) {
+      throw new UncheckedIOException(describe(e), e);
+    }
+    publish(new ScheduleStatus.Attempt(clock.now(), ""));
+  }
+
+  private void failed(Throwable cause) {
+    LOG.atError()
+        .addKeyValue("error", describe(cause))
+        .log("failed to save a scheduled snapshot, will retry at the next interval");
+    publish(new ScheduleStatus.Attempt(clock.now(), describe(cause)));
   }
 
   private void save(Instant now) throws IOException {
@@ -222,11 +220,7 @@ public final class ScheduledSnapshots implements AutoCloseable {
   }
 
   @Override
-  public synchronized void close() {
-    closed = true;
-    if (next != null) {
-      next.cancel();
-      next = null;
-    }
+  public void close() {
+    task.close();
   }
 }

@@ -135,16 +135,17 @@ public final class AntiEntropy implements AutoCloseable {
 
   private void runRound(boolean full) {
     if (!full) {
-      var _ = syncChanges().whenComplete((_, failure) -> roundEnded(Optional.empty(), failure));
+      AsyncErrors.whenDone(
+          AsyncErrors.attempt(this::syncChanges),
+          (_, failure) -> roundEnded(Optional.empty(), failure));
       return;
     }
-    var _ =
-        catalog
-            .view(state.node().name())
+    AsyncErrors.whenDone(
+        AsyncErrors.attempt(() -> catalog.view(state.node().name()))
             .thenApply(state::compare)
             .thenCompose(takenOver ->
-                syncChanges().thenApply(_ -> takenOver ? AFTER_TAKEOVER : untilNextFullSync()))
-            .whenComplete((next, failure) -> roundEnded(Optional.ofNullable(next), failure));
+                syncChanges().thenApply(_ -> takenOver ? AFTER_TAKEOVER : untilNextFullSync())),
+        (next, failure) -> roundEnded(Optional.ofNullable(next), failure));
   }
 
   private Duration untilNextFullSync() {

@@ -1,11 +1,13 @@
 package org.consulkv.node.sync;
 
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.time.Durations;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.Timers.Scheduled;
+import org.consulkv.ports.loop.Backoff;
+import org.consulkv.ports.loop.PeriodicTask;
+import org.consulkv.ports.loop.WatchLoop;
 import org.jspecify.annotations.Nullable;
 
 /// Watches this agent's entry in the catalog and starts a full sync soon after it changed. The
@@ -15,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threading: guarded by its own lock.
 public final class CatalogEntryWatch implements AutoCloseable {
-  private static final Duration MIN_PAUSE = Duration.ofSeconds(1);
 
   /// Number of changes without a longer pause; several are normal when an agent starts.
   private static final int CHANGES_WITHOUT_BACKOFF = 5;
@@ -27,19 +28,13 @@ public final class CatalogEntryWatch implements AutoCloseable {
   /// Combines several changes in a row.
   private static final Duration MIN_QUERY_INTERVAL = Duration.ofMillis(200);
 
-  /// Minimum pause after a failed request.
-  private static final Duration RETRY_PAUSE = Duration.ofSeconds(10);
-
-  private final CatalogClient catalog;
-  private final String node;
   private final Timers timers;
+  private final PeriodicTask task;
   private final RandomSource randomSource;
   private final Runnable syncAll;
   private int changes;
   private long seenIndex = -1;
   private boolean syncDue;
-  private boolean closed;
-  private @Nullable CompletableFuture<Long> pending;
   private @Nullable Scheduled pauseReset;
 
   private CatalogEntryWatch(
@@ -48,11 +43,16 @@ public final class CatalogEntryWatch implements AutoCloseable {
       Timers timers,
       RandomSource randomSource,
       Runnable syncAll) {
-    this.catalog = catalog;
-    this.node = node;
     this.timers = timers;
     this.randomSource = randomSource;
     this.syncAll = syncAll;
+    task =
+        WatchLoop.of(
+            "catalog_entry_watch",
+            timers,
+            Backoff.slow(randomSource),
+            index -> catalog.awaitEntryChange(node, index),
+            this::received);
   }
 
   /// @param syncAll starts a full sync of this agent's services and checks
@@ -63,30 +63,11 @@ public final class CatalogEntryWatch implements AutoCloseable {
       RandomSource randomSource,
       Runnable syncAll) {
     CatalogEntryWatch watch = new CatalogEntryWatch(catalog, node, timers, randomSource, syncAll);
-    watch.query(0);
+    watch.task.start();
     return watch;
   }
 
-  private void query(long index) {
-    CompletableFuture<Long> answer;
-    synchronized (this) {
-      if (closed) {
-        return;
-      }
-      answer = catalog.awaitEntryChange(node, index);
-      pending = answer;
-    }
-    var _ = answer.whenComplete((found, failure) -> received(found, failure));
-  }
-
-  private synchronized void received(@Nullable Long index, @Nullable Throwable failure) {
-    if (closed) {
-      return;
-    }
-    if (index == null || failure != null) {
-      timers.after(RETRY_PAUSE.plus(randomUpTo(RETRY_PAUSE)), () -> query(0));
-      return;
-    }
+  private synchronized WatchLoop.Next received(long index) {
     // The first answer counts, too, because an earlier registration may have failed.
     if (index != seenIndex && !syncDue) {
       syncDue = true;
@@ -97,13 +78,13 @@ public final class CatalogEntryWatch implements AutoCloseable {
       pauseReset = timers.after(Durations.multiply(MAX_PAUSE, 2), this::resetPause);
     }
     seenIndex = index;
-    timers.after(MIN_QUERY_INTERVAL, () -> query(index));
+    return new WatchLoop.Next(index, MIN_QUERY_INTERVAL);
   }
 
   private void changed() {
     synchronized (this) {
       syncDue = false;
-      if (closed) {
+      if (!task.isStarted()) {
         return;
       }
     }
@@ -115,9 +96,8 @@ public final class CatalogEntryWatch implements AutoCloseable {
   }
 
   private static Duration pause(int changes) {
-    int doublings = Math.clamp(changes - CHANGES_WITHOUT_BACKOFF, 0, 6);
-    Duration pause = Durations.multiply(MIN_PAUSE, 1L << doublings);
-    return pause.compareTo(MAX_PAUSE) < 0 ? pause : MAX_PAUSE;
+    return Backoff.doubling(Duration.ofSeconds(1), MAX_PAUSE)
+        .pause(1 + Math.max(0, changes - CHANGES_WITHOUT_BACKOFF));
   }
 
   private Duration randomUpTo(Duration limit) {
@@ -126,16 +106,11 @@ public final class CatalogEntryWatch implements AutoCloseable {
 
   @Override
   public void close() {
-    CompletableFuture<Long> open;
+    task.close();
     synchronized (this) {
-      closed = true;
-      open = pending;
       if (pauseReset != null) {
         pauseReset.cancel();
       }
-    }
-    if (open != null) {
-      open.cancel(false);
     }
   }
 }

@@ -51,10 +51,12 @@ final class SyncRound {
   private void runSteps() {
     for (SyncStep step = nextStep(); step != null; step = nextStep()) {
       SyncStep current = step;
-      CompletableFuture<Void> answer = catalog.change(step.command(), step.token());
+      CompletableFuture<Void> answer =
+          AsyncErrors.attempt(() -> catalog.change(current.command(), current.token()));
       if (!answer.isDone()) {
-        var _ =
-            answer.whenComplete((_, error) -> {
+        AsyncErrors.whenDone(
+            answer,
+            (_, error) -> {
               completed(current, error);
               runSteps();
             });

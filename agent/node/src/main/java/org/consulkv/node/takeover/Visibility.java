@@ -23,6 +23,7 @@ import org.consulkv.node.cluster.ClusterMembership;
 import org.consulkv.node.cluster.MemberTags;
 import org.consulkv.node.cluster.ServerDirectory;
 import org.consulkv.node.lifecycle.AgentException;
+import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.Timers.Scheduled;
 import org.consulkv.rpc.RpcTls;
@@ -232,7 +233,7 @@ public final class Visibility implements AutoCloseable {
     if (!contested) {
       conflicts = List.of();
     } else if (!probing.getAndSet(true)) {
-      var _ = probe(Optional.empty()).thenAccept(this::probed);
+      AsyncErrors.report(probe(Optional.empty()).thenAccept(this::probed));
     }
   }
 

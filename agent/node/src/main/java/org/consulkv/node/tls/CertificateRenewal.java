@@ -8,6 +8,7 @@ import org.consulkv.ports.Clock;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.Timers.Scheduled;
+import org.consulkv.ports.loop.Backoff;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,7 +20,7 @@ import org.slf4j.LoggerFactory;
 final class CertificateRenewal implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("agent.auto_encrypt");
   private static final Duration MIN_PAUSE = Duration.ofSeconds(1);
-  private static final Duration MAX_RETRY_PAUSE = Duration.ofSeconds(30);
+  private static final Backoff BACKOFF = Backoff.doubling(MIN_PAUSE, Duration.ofSeconds(30));
 
   private final Supplier<Duration> request;
   private final Clock clock;
@@ -100,8 +101,7 @@ final class CertificateRenewal implements AutoCloseable {
 
   private synchronized void failed() {
     running = false;
-    long pauseNanos =
-        Math.min(MAX_RETRY_PAUSE.toNanos(), MIN_PAUSE.toNanos() << Math.min(failures++, 10));
+    long pauseNanos = BACKOFF.pause(++failures).toNanos();
     schedule(
         changedWhileRunning
             ? Duration.ZERO

@@ -61,6 +61,7 @@ class KeyCheckRunnerTest {
   @Test
   void startsTheChecksOfAllPagesAndReportsNothingBeforeTheirFirstProbe() {
     client.query.complete(new AssignmentPage(true, List.of(tcp("a")), "b"));
+    time.advance(Duration.ZERO);
     assertThat(client.from).isEqualTo("b");
     client.query.complete(new AssignmentPage(true, List.of(tcp("b")), ""));
     assertThat(runner.size()).isEqualTo(2);

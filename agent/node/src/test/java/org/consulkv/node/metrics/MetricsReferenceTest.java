@@ -67,6 +67,10 @@ class MetricsReferenceTest {
               "Access control and certificates",
               "acl|audit|agent\\.tls|mesh|leaf-certs",
               "The agent that receives an HTTP request measures its duration."),
+          new Topic(
+              "Background tasks",
+              "agent\\.task",
+              "A failed task is retried. Failures are normal while there is no leader."),
           new Topic("Gossip", "memberlist|serf", "The label `network` is `lan` or `wan`."),
           new Topic(
               "Machine",

@@ -25,6 +25,7 @@ class ScheduledSnapshotsTest {
   private final VirtualTime time = new VirtualTime();
   private boolean leads = true;
   private boolean diskFull;
+  private Runnable whileWriting = () -> {};
 
   @Test
   void savesOnceInEachInterval() throws IOException {
@@ -66,6 +67,27 @@ class ScheduledSnapshotsTest {
     start(HOUR, 1);
     time.advance(Duration.ofHours(2));
     assertThat(names()).hasSize(2).contains("consul-manual.snap");
+  }
+
+  @Test
+  void reportsEveryKindOfFailureAndContinues() {
+    ScheduledSnapshots snapshots = start(HOUR, 2);
+    for (Runnable bug :
+        List.<Runnable>of(
+            () -> {
+              throw new IllegalStateException("a bug");
+            },
+            () -> {
+              throw new StackOverflowError();
+            })) {
+      whileWriting = bug;
+      time.advance(HOUR);
+      assertThat(snapshots.isFailing()).isTrue();
+
+      whileWriting = () -> {};
+      time.advance(HOUR);
+      assertThat(snapshots.isFailing()).isFalse();
+    }
   }
 
   @Test
@@ -146,6 +168,7 @@ class ScheduledSnapshotsTest {
 
   private void write(OutputStream out) throws IOException {
     out.write("the state".getBytes(java.nio.charset.StandardCharsets.UTF_8));
+    whileWriting.run();
     if (diskFull) {
       throw new IOException("no space left on device");
     }

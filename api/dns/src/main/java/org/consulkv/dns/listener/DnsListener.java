@@ -111,7 +111,7 @@ public final class DnsListener implements AutoCloseable {
         }
       }
       return listener;
-    } catch (IOException e) {
+    } catch (IOException | RuntimeException | Error e) {
       listener.close();
       throw e;
     }

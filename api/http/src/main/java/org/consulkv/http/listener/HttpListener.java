@@ -128,7 +128,7 @@ public final class HttpListener implements AutoCloseable {
         listener.bind(address, true);
       }
       return listener;
-    } catch (IOException e) {
+    } catch (IOException | RuntimeException | Error e) {
       listener.close();
       throw e;
     }
