@@ -12,6 +12,7 @@ import java.util.function.LongSupplier;
 import org.consulkv.consulrpc.api.ApiClient;
 import org.consulkv.consulrpc.api.ApiRequest;
 import org.consulkv.consulrpc.subscribe.SubscribeRequest.Query;
+import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.WorkerThreads;
 import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.ports.rpc.RunningCall;
@@ -79,7 +80,7 @@ final class Feeds {
   }
 
   /// @param source keeps the view available to other feeds
-  private record Result(Views.Shared source, View view) {}
+  private record Result(Views.Shared source, View view, long restoredBefore) {}
 
   /// Threading: the worker.
   private final class Feed {
@@ -138,46 +139,50 @@ final class Feeds {
     }
 
     private void startRead() {
-      ApiRequest request = query.read();
-      if (joining.isEmpty() && latest != null) {
-        blocks = true;
-        request.with("index", Long.toString(latest.view.index())).with("wait", WAIT);
-      }
+      blocks = joining.isEmpty() && latest != null;
       members.addAll(joining);
       joining.clear();
       var call = new RunningCall();
       reading = call;
       running++;
       call.whenIdle(() -> worker.execute(Feeds.this::startNext));
-      long restoredBefore = restoreIndex.getAsLong();
-      var _ =
-          send(request, call)
-              .whenCompleteAsync(
-                  (result, failure) -> {
-                    call.beginWait();
-                    if (call.equals(reading)) {
-                      onAnswer(result, failure, restoredBefore);
-                    }
-                  },
-                  worker);
+      AsyncErrors.whenDone(
+          AsyncErrors.attempt(() -> send(call)),
+          (result, failure) ->
+              worker.execute(() -> {
+                call.beginWait();
+                if (call.equals(reading)) {
+                  onAnswer(result, failure);
+                }
+              }));
     }
 
     /// The answer is compared with known ones at once, so that its copies do not wait in a queue.
-    private CompletableFuture<Result> send(ApiRequest request, RunningCall call) {
-      return CompletableFuture.completedFuture(members.getLast().peer())
-          .thenCompose(peer -> api.send(request, peer, call))
+    private CompletableFuture<Result> send(RunningCall call) {
+      ApiRequest request = query.read();
+      if (blocks && latest != null) {
+        request.with("index", Long.toString(latest.view.index())).with("wait", WAIT);
+      }
+      long restoredBefore = restoreIndex.getAsLong();
+      return api.send(request, members.getLast().peer(), call)
           .thenApply(response -> views.of(response.index(), response.requireOk().body()))
-          .thenCompose(shared -> shared.view().thenApply(view -> new Result(shared, view)));
+          .thenCompose(
+              shared -> shared.view().thenApply(view -> new Result(shared, view, restoredBefore)));
     }
 
-    private void onAnswer(@Nullable Result result, Throwable failure, long restoredBefore) {
-      if (result == null) {
-        endAll(members, GrpcStatus.of(failure));
-      } else if (latest != null && latestRestoreIndex != restoreIndex.getAsLong()) {
-        reset();
-      } else {
-        latestRestoreIndex = restoredBefore;
-        accept(result);
+    /// Any failure ends the subscriptions, so that their agents subscribe again.
+    private void onAnswer(@Nullable Result result, Throwable failure) {
+      try {
+        if (result == null) {
+          endAll(members, GrpcStatus.of(failure));
+        } else if (latest != null && latestRestoreIndex != restoreIndex.getAsLong()) {
+          reset();
+        } else {
+          latestRestoreIndex = result.restoredBefore;
+          accept(result);
+        }
+      } catch (RuntimeException | StackOverflowError e) {
+        endAll(members, GrpcStatus.of(e));
       }
       read();
     }
@@ -202,7 +207,7 @@ final class Feeds {
     }
 
     private void endAll(Set<Subscriber> ended, GrpcStatus status) {
-      ended.forEach(subscriber -> subscriber.end(status));
+      ended.forEach(it -> AsyncErrors.reporting(() -> it.end(status)).run());
       members.removeAll(Set.copyOf(ended));
       started.clear();
       latest = null;

@@ -1,0 +1,79 @@
+package org.consulkv.consulrpc.subscribe;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.consulkv.consulrpc.api.ApiClient;
+import org.consulkv.consulrpc.subscribe.SubscribeRequest.Query;
+import org.consulkv.http.forward.ApiCalls;
+import org.consulkv.ports.rpc.RpcException;
+import org.consulkv.ports.rpc.RpcMethods;
+import org.consulkv.ports.rpc.RpcPeer;
+import org.junit.jupiter.api.Test;
+
+class FeedsTest {
+  private static final Query WEB = new Query("web", false, "dc1", "");
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+  private final ApiClient refusing =
+      new ApiClient(
+          new RpcMethods()
+              .on(
+                  ApiCalls.API.name(),
+                  _ ->
+                      CompletableFuture.failedFuture(
+                          new RpcException(RpcException.Reason.REFUSED, "refused")))
+              .onStream(ApiCalls.API_STREAM.name(), (_, _) -> {}),
+          "dc1");
+
+  @Test
+  void servesOthersAfterASubscriberThrew() {
+    var feeds = new Feeds(refusing, () -> 1);
+
+    assertThat(
+            join(
+                feeds,
+                () -> {
+                  throw new IllegalStateException("a bug");
+                }))
+        .succeedsWithin(TIMEOUT);
+    assertThat(join(feeds, () -> {})).succeedsWithin(TIMEOUT);
+  }
+
+  @Test
+  void aReadThatCannotStartEndsItsSubscribersAndFreesItsTurn() {
+    var feeds =
+        new Feeds(
+            refusing,
+            () -> {
+              throw new IllegalStateException("a bug");
+            });
+
+    for (int i = 0; i < 40; i++) {
+      assertThat(join(feeds, () -> {})).succeedsWithin(TIMEOUT);
+    }
+  }
+
+  private static CompletableFuture<GrpcStatus> join(Feeds feeds, Runnable atEnd) {
+    var ended = new CompletableFuture<GrpcStatus>();
+    feeds.join(
+        WEB,
+        new Feeds.Subscriber() {
+          @Override
+          public RpcPeer peer() {
+            return RpcPeer.SELF;
+          }
+
+          @Override
+          public void update(View view) {}
+
+          @Override
+          public void end(GrpcStatus status) {
+            ended.complete(status);
+            atEnd.run();
+          }
+        });
+    return ended;
+  }
+}
