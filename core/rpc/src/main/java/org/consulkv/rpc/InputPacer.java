@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
+import org.consulkv.ports.AsyncErrors;
 
 /// Passes input on in small pieces, and takes turns with the other connections of the event loop,
 /// which include those of Raft. One read can contain thousands of frames that each cause work and a
@@ -62,7 +63,10 @@ final class InputPacer extends ChannelDuplexHandler {
     context.channel().config().setAutoRead(wanted && waiting.isEmpty());
     if (wanted && !waiting.isEmpty() && !scheduled) {
       scheduled = true;
-      var _ = context.executor().schedule(() -> nextTurn(context), 0, TimeUnit.NANOSECONDS);
+      var _ =
+          context
+              .executor()
+              .schedule(AsyncErrors.reporting(() -> nextTurn(context)), 0, TimeUnit.NANOSECONDS);
     }
   }
 

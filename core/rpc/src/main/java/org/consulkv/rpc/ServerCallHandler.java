@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.MemoryBudget;
 import org.consulkv.ports.OutputBudget;
@@ -242,7 +243,10 @@ final class ServerCallHandler extends SimpleChannelInboundHandler<CallMessage.In
       answering = false;
       busyNanos += System.nanoTime() - startNanos;
       if (busyNanos >= SLICE_NANOS) {
-        var _ = context.executor().schedule(() -> nextTurn(context), 0, TimeUnit.NANOSECONDS);
+        var _ =
+            context
+                .executor()
+                .schedule(AsyncErrors.reporting(() -> nextTurn(context)), 0, TimeUnit.NANOSECONDS);
       }
     }
     // Running calls may take seconds, and the caller's cancellations should arrive meanwhile.

@@ -67,6 +67,23 @@ class CustomChecksTest {
         """);
   }
 
+  @Test
+  void reportsDiscardedFuturesThatContinueALoop() throws IOException {
+    assertReportsMarkedLines(
+        "DiscardedLoopFuture",
+        """
+        class Loop {
+          void poll(CompletableFuture<String> answer, ScheduledExecutorService pool) {
+            var _ = answer.thenAccept(log::info);
+            var _ = answer.whenComplete((_, _) -> poll(answer, pool)); // violation
+            var unused = answer.thenRun(this::again).thenRun(() -> {}); // violation
+            pool.submit(new Loop()::again); // violation
+            var _ = pool.submit(org.consulkv.ports.AsyncErrors.reporting(this::again));
+            org.consulkv.ports.AsyncErrors.report(answer.thenRun(this::again));
+          } void again() { poll(null, null); } }
+        """);
+  }
+
   private void assertReportsMarkedLines(String check, String statements) throws IOException {
     Path source = Files.createDirectories(directory.resolve("src/main")).resolve("Sample.java");
     Files.writeString(

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.concurrent.TimeUnit;
 import org.consulkv.consulrpc.transport.RequestReader.Received;
+import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.HeapShare;
 import org.consulkv.ports.msgpack.MalformedException;
 import org.jspecify.annotations.Nullable;
@@ -293,7 +294,11 @@ final class YamuxCodec extends CallCodec {
   private void scheduleTurn(ChannelHandlerContext context) {
     if (!scheduled && !ready.isEmpty()) {
       scheduled = true;
-      var _ = context.executor().schedule(() -> advanceReady(context), 0, TimeUnit.NANOSECONDS);
+      var _ =
+          context
+              .executor()
+              .schedule(
+                  AsyncErrors.reporting(() -> advanceReady(context)), 0, TimeUnit.NANOSECONDS);
     }
   }
 

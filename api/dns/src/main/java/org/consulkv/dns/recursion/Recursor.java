@@ -14,6 +14,7 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.consulkv.config.DnsConfig;
 import org.consulkv.dns.limit.DnsLimits;
+import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Bytes;
 import org.consulkv.rpc.SocketTransport;
 import org.slf4j.Logger;
@@ -75,7 +76,7 @@ public final class Recursor {
       end(query, Optional.empty());
       return;
     }
-    var _ =
+    AsyncErrors.report(
         addresses
             .find(server)
             .completeOnTimeout(Optional.empty(), query.timeout().toMillis(), TimeUnit.MILLISECONDS)
@@ -88,7 +89,7 @@ public final class Recursor {
                     next(query, servers);
                   }
                 },
-                loop);
+                loop));
   }
 
   private void exchange(

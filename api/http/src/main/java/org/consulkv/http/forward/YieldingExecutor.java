@@ -7,6 +7,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.consulkv.ports.AsyncErrors;
 
 /// Runs tasks in order on an event loop. After a millisecond, the loop serves its connections and
 /// its other tasks, so that a backlog does not delay them (ADR 0190).
@@ -47,7 +48,9 @@ final class YieldingExecutor implements Executor {
       }
     } finally {
       if (more) {
-        var _ = loop.schedule(() -> loop.execute(this::turn), 0, TimeUnit.NANOSECONDS);
+        var _ =
+            loop.schedule(
+                AsyncErrors.reporting(() -> loop.execute(this::turn)), 0, TimeUnit.NANOSECONDS);
       }
     }
   }

@@ -31,6 +31,7 @@ import org.consulkv.gossip.wire.StreamMessage.ProbeAnswer;
 import org.consulkv.gossip.wire.StreamMessage.Refused;
 import org.consulkv.gossip.wire.StreamMessage.State;
 import org.consulkv.gossip.wire.StreamMessage.UserMessage;
+import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.WorkerThreads;
@@ -194,9 +195,13 @@ final class GossipLoop {
       case SerfEffect.MemberChanged _ -> {} // Applied in `publish`.
       case SerfEffect.StreamPing(var to, var ping, var limit) -> {
         if (exchanges != null) {
-          exchanges
-              .exchange(to, new Probe(ping), limit)
-              .thenAccept(answer -> streamAcked(ping, answer));
+          AsyncErrors.whenDone(
+              exchanges.exchange(to, new Probe(ping), limit),
+              (answer, failure) -> {
+                if (failure == null) {
+                  streamAcked(ping, answer);
+                }
+              });
         }
       }
       case SerfEffect.ExchangeState(var with) ->

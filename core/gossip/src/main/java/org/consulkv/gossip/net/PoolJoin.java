@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.gossip.serf.SerfInput;
 import org.consulkv.gossip.swim.Address;
+import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.RandomSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -88,8 +89,9 @@ final class PoolJoin {
     }
     Address next = remaining.removeFirst();
     logRejoin("serf: attempting re-join to previously known node", next);
-    loop.exchangeState(next, true, ignoreOld)
-        .whenComplete((_, failure) -> {
+    AsyncErrors.whenDone(
+        loop.exchangeState(next, true, ignoreOld),
+        (_, failure) -> {
           if (failure == null) {
             reached++;
             logRejoin("serf: re-joined to previously known node", next);
