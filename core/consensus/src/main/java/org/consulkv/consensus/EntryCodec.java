@@ -29,7 +29,9 @@ final class EntryCodec {
     return entry;
   }
 
+  /// @throws Invariant.Broken if the entry is malformed: a server must not skip commands
   static List<Bytes> decode(ByteBuffer entry) {
+    Invariant.check(entry.hasRemaining(), "log entry is empty");
     int version = entry.get();
     Invariant.check(
         version == VERSION,
@@ -60,14 +62,17 @@ final class EntryCodec {
   }
 
   private static int readLength(ByteBuffer entry) {
-    int length = 0;
-    int shift = 0;
-    byte next = entry.get();
-    while (next < 0) {
-      length |= (next & 0x7f) << shift;
-      shift += 7;
-      next = entry.get();
+    long length = 0;
+    for (int shift = 0; shift < Integer.SIZE && entry.hasRemaining(); shift += 7) {
+      byte next = entry.get();
+      length |= (next & 0x7fL) << shift;
+      if (length > entry.remaining()) {
+        break;
+      }
+      if (next >= 0) {
+        return (int) length;
+      }
     }
-    return length | next << shift;
+    throw new Invariant.Broken("log entry has a command with an invalid length");
   }
 }
