@@ -6,6 +6,7 @@ import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
+import io.netty.handler.codec.CorruptedFrameException;
 import java.time.Duration;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.rpc.RpcException;
@@ -33,6 +34,9 @@ final class CallFrameCodec extends ChannelDuplexHandler {
     }
     frameReceived = true;
     try {
+      if (!frame.isReadable(Frame.HEADER_BYTES)) {
+        throw new CorruptedFrameException("the frame ends within its header");
+      }
       byte type = frame.readByte();
       long call = frame.readLong();
       switch (type) {

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.CorruptedFrameException;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
@@ -63,7 +64,11 @@ final class Frame {
   }
 
   static String method(ByteBuf frame) {
-    return frame.readCharSequence(frame.readByte(), UTF_8).toString();
+    int length = frame.isReadable() ? frame.readByte() : -1;
+    if (length < 0 || length > frame.readableBytes()) {
+      throw new CorruptedFrameException("the method of a request has an invalid length");
+    }
+    return frame.readCharSequence(length, UTF_8).toString();
   }
 
   static ByteBuf response(ByteBufAllocator allocator, long call, Bytes response) {
