@@ -108,9 +108,14 @@ public final class Issuer {
 
   /// Parses the first certificate of a text in PEM.
   public static X509Certificate parse(String pem) throws CertificateException {
-    return (X509Certificate)
-        CertificateFactory.getInstance("X.509")
-            .generateCertificate(new ByteArrayInputStream(pem.getBytes(UTF_8)));
+    try {
+      return (X509Certificate)
+          CertificateFactory.getInstance("X.509")
+              .generateCertificate(new ByteArrayInputStream(pem.getBytes(UTF_8)));
+    } catch (RuntimeException e) {
+      // The JDK throws it for some keys, such as an empty one of Ed25519.
+      throw new CertificateException("malformed certificate", e);
+    }
   }
 
   /// Encodes a private key as PEM.

@@ -45,6 +45,19 @@ public final class KeyPairs {
     return generator.generateKeyPair();
   }
 
+  /// Decodes a public key in its X.509 encoding.
+  ///
+  /// @throws GeneralSecurityException if it is malformed or of another type
+  public static PublicKey decodePublic(String type, byte[] encoded)
+      throws GeneralSecurityException {
+    try {
+      return KeyFactory.getInstance(type).generatePublic(new X509EncodedKeySpec(encoded));
+    } catch (RuntimeException e) {
+      // The JDK throws it for some keys, such as an empty one of Ed25519.
+      throw new InvalidKeyException("malformed public key", e);
+    }
+  }
+
   /// `ec` or `rsa`.
   public static String type(PublicKey key) {
     return key.getAlgorithm().toLowerCase(Locale.ROOT);

@@ -94,7 +94,13 @@ public final class SigningRequest {
   ///
   /// @throws GeneralSecurityException if it has not, or if the key is weak or unsupported
   public PublicKey verifiedKey() throws GeneralSecurityException {
-    PublicKey key = new JcaPKCS10CertificationRequest(request).getPublicKey();
+    PublicKey key;
+    try {
+      key = new JcaPKCS10CertificationRequest(request).getPublicKey();
+    } catch (RuntimeException e) {
+      // The JDK throws it for some keys, such as an empty one of Ed25519.
+      throw new GeneralSecurityException("malformed public key", e);
+    }
     KeyPairs.requireSupported(key);
     int bits = KeyPairs.bits(key);
     if (KeyPairs.type(key).equals("rsa") && (bits < MIN_RSA_BITS || bits > MAX_RSA_BITS)) {

@@ -132,8 +132,14 @@ public final class PemStores {
 
   private static Collection<? extends Certificate> parse(PemBlock block)
       throws CertificateException {
-    return CertificateFactory.getInstance("X.509")
-        .generateCertificates(new ByteArrayInputStream(block.bytes()));
+    byte[] der = block.bytes();
+    try {
+      return CertificateFactory.getInstance("X.509")
+          .generateCertificates(new ByteArrayInputStream(der));
+    } catch (RuntimeException e) {
+      // The JDK throws it for some keys, such as an empty one of Ed25519.
+      throw new CertificateException("malformed certificate", e);
+    }
   }
 
   /// Reads a file. Java's exception for a directory would not name it.

@@ -6,7 +6,6 @@ import java.security.KeyPair;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.spec.PKCS8EncodedKeySpec;
-import java.security.spec.X509EncodedKeySpec;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -18,6 +17,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.consulkv.pki.CertificateRequest;
 import org.consulkv.pki.Issuer;
+import org.consulkv.pki.KeyPairs;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.Clock;
 import org.consulkv.server.access.Access;
@@ -104,9 +104,7 @@ public final class CertificateAuthority {
     private Signed signWith(CertificateAuthority authority) {
       PublicKey key;
       try {
-        key =
-            KeyFactory.getInstance("EC")
-                .generatePublic(new X509EncodedKeySpec(publicKey.toArray()));
+        key = KeyPairs.decodePublic("EC", publicKey.toArray());
       } catch (GeneralSecurityException e) {
         throw new ApiException(ErrorKind.REFUSED, "the public key is not an elliptic curve key", e);
       }

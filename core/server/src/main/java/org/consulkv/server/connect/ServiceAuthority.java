@@ -1,12 +1,10 @@
 package org.consulkv.server.connect;
 
 import java.security.GeneralSecurityException;
-import java.security.KeyFactory;
 import java.security.KeyPair;
 import java.security.PublicKey;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
-import java.security.spec.X509EncodedKeySpec;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -302,7 +300,7 @@ public final class ServiceAuthority {
   }
 
   private static PublicKey decode(String keyType, Bytes key) throws GeneralSecurityException {
-    return KeyFactory.getInstance(keyType).generatePublic(new X509EncodedKeySpec(key.toArray()));
+    return KeyPairs.decodePublic(keyType, key.toArray());
   }
 
   private Signed sign(ServiceCa ca, CertificateRequest request, PublicKey subject)

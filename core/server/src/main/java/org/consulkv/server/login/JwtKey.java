@@ -1,7 +1,5 @@
 package org.consulkv.server.login;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JWSAlgorithm;
@@ -13,13 +11,9 @@ import com.nimbusds.jose.jwk.JWK;
 import com.nimbusds.jose.jwk.OctetKeyPair;
 import com.nimbusds.jose.util.Base64URL;
 import com.nimbusds.jose.util.ByteUtils;
-import java.io.ByteArrayInputStream;
 import java.security.GeneralSecurityException;
-import java.security.KeyFactory;
 import java.security.PublicKey;
 import java.security.Signature;
-import java.security.cert.CertificateFactory;
-import java.security.spec.X509EncodedKeySpec;
 import java.text.ParseException;
 import java.util.Base64;
 import java.util.HashMap;
@@ -28,6 +22,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.consulkv.pki.Issuer;
+import org.consulkv.pki.KeyPairs;
 
 /// A public key that verifies the signatures of JWTs, with Nimbus JOSE+JWT (ADR 0232). Ed25519 uses
 /// the JDK, because Nimbus needs another library for it.
@@ -71,10 +67,7 @@ record JwtKey(String id, PublicKey key) {
     String pem = text.strip();
     try {
       if (pem.startsWith(CERTIFICATE)) {
-        var in = new ByteArrayInputStream(pem.getBytes(UTF_8));
-        PublicKey key =
-            CertificateFactory.getInstance("X.509").generateCertificate(in).getPublicKey();
-        return Optional.of(new JwtKey("", key));
+        return Optional.of(new JwtKey("", Issuer.parse(pem).getPublicKey()));
       }
       if (!pem.startsWith(PUBLIC_KEY)) {
         return Optional.empty();
@@ -124,8 +117,7 @@ record JwtKey(String id, PublicKey key) {
   /// Decodes a key in its X.509 encoding; empty if it is malformed or of another type.
   private static Optional<PublicKey> decode(String type, byte[] encoded) {
     try {
-      return Optional.of(
-          KeyFactory.getInstance(type).generatePublic(new X509EncodedKeySpec(encoded)));
+      return Optional.of(KeyPairs.decodePublic(type, encoded));
     } catch (GeneralSecurityException _) {
       return Optional.empty();
     }
