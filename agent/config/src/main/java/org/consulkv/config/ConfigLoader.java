@@ -1,5 +1,6 @@
 package org.consulkv.config;
 
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -89,7 +90,12 @@ public final class ConfigLoader {
     }
     settings.addAll(given);
     ConfigValues values = new ConfigValues(settings, input.dev());
-    AgentConfig config = AgentConfig.of(values, host, host);
+    AgentConfig config;
+    try {
+      config = AgentConfig.of(values, host, host);
+    } catch (InvalidPathException e) {
+      throw new ConfigException("invalid path: " + e.getMessage());
+    }
     return new LoadedConfig(
         config,
         warningsAbout(config, values),

@@ -2,6 +2,7 @@ package org.consulkv.config.address;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
@@ -22,6 +23,11 @@ final class GoTemplate {
       Pattern.compile("\\G(\"(?:[^\"\\\\]|\\\\.)*+\"|`[^`]*`|:=|[|(),]|[^\\s\"`|(),:]+)\\s*");
   private static final String MALFORMED = "expected functions separated by |";
 
+  /// Bounds the nesting of blocks, and the search for actions, which takes quadratic time.
+  private static final int MAX_CHARACTERS = 4096;
+
+  private static final int MAX_PARENTHESES = 100;
+
   private final BiFunction<String, List<Object>, Object> functions;
   private final StringBuilder output = new StringBuilder();
 
@@ -41,6 +47,9 @@ final class GoTemplate {
   /// @param functions calls a function by its name; `.` outside of blocks is one without arguments
   /// @throws AddressException if the template is invalid
   static String evaluate(String text, BiFunction<String, List<Object>, Object> functions) {
+    if (text.length() > MAX_CHARACTERS) {
+      throw new AddressException("longer than " + MAX_CHARACTERS + " characters");
+    }
     Deque<Node> flat = new ArrayDeque<>();
     Matcher action = ACTION.matcher(text);
     int end = 0;
@@ -71,6 +80,9 @@ final class GoTemplate {
     }
     if (tokens.isEmpty() || end < action.length()) {
       throw new AddressException(MALFORMED);
+    }
+    if (Collections.frequency(tokens, "(") > MAX_PARENTHESES) {
+      throw new AddressException("more than " + MAX_PARENTHESES + " parentheses in one action");
     }
     return tokens;
   }

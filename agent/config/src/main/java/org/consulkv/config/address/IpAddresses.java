@@ -1,7 +1,6 @@
 package org.consulkv.config.address;
 
 import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -10,7 +9,7 @@ import java.util.regex.Pattern;
 public final class IpAddresses {
   private static final Pattern V4 =
       Pattern.compile("(25[0-5]|2[0-4]\\d|1?\\d?\\d)(\\.(25[0-5]|2[0-4]\\d|1?\\d?\\d)){3}");
-  private static final Pattern V6 = Pattern.compile("[0-9a-fA-F:.]*:[0-9a-fA-F:.]*");
+  private static final Pattern V6 = Pattern.compile("[0-9a-fA-F.]*:[0-9a-fA-F:.]*");
 
   private IpAddresses() {}
 
@@ -20,8 +19,8 @@ public final class IpAddresses {
       return Optional.empty();
     }
     try {
-      return Optional.of(InetAddress.getByName(text));
-    } catch (UnknownHostException _) {
+      return Optional.of(InetAddress.ofLiteral(text));
+    } catch (IllegalArgumentException _) {
       return Optional.empty();
     }
   }
