@@ -75,6 +75,7 @@ nav:
       - Defects of Ratis: internals/ratis.md
       - Web interface: internals/web-interface.md
       - Fault tests: internals/faults.md
+      - Fuzzing: internals/fuzzing.md
       - Benchmarks: internals/benchmarks.md
       - Releasing: internals/releasing.md
       - Compatibility ledger: internals/compatibility-ledger.md

@@ -1,0 +1,4 @@
+@NullMarked
+package org.consulkv.rpc;
+
+import org.jspecify.annotations.NullMarked;
