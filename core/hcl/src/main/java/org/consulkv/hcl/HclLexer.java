@@ -35,7 +35,7 @@ final class HclLexer {
     if (c == '"') {
       return new HclToken(Kind.STRING, new HclStringParser(this).read(), tokenLine, column);
     }
-    if (text.startsWith("<<", position)) {
+    if (c == '<' && text.startsWith("<<", position)) {
       return new HclToken(Kind.STRING, heredoc(), tokenLine, column);
     }
     read();
@@ -83,9 +83,9 @@ final class HclLexer {
   private void skipSpaceAndComments() throws SyntaxException {
     for (; ; ) {
       int c = peek();
-      if (c == '#' || text.startsWith("//", position)) {
+      if (c == '#' || (c == '/' && text.startsWith("//", position))) {
         skipLine();
-      } else if (text.startsWith("/*", position)) {
+      } else if (c == '/' && text.startsWith("/*", position)) {
         int end = text.indexOf("*/", position + 2);
         if (end < 0) {
           throw error("comment not terminated");
