@@ -179,6 +179,8 @@ class SubscriptionLimitsTest {
 
   @Test
   void startsFewReadsAtATimeAndCountsLongNames() throws Exception {
+    // Calls that wait for the connection could be overtaken by the last one.
+    Await.until(() -> client.channel.getState(true) == ConnectivityState.READY);
     held = new CompletableFuture<>();
     List<Call> calls = new ArrayList<>();
     for (int i = 0; i < MAX_STREAMS - 2; i++) {
