@@ -5,6 +5,7 @@ import com.google.re2j.Pattern;
 import java.lang.ref.SoftReference;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /// A valid regular expression in the syntax of RE2. The library that compiles it never sees the
@@ -56,16 +57,28 @@ public final class Regex {
 
   /// Whether any part of the text matches.
   public boolean find(String text) {
-    return matcher(text).find();
+    return search(text, Matcher::find);
   }
 
   /// Returns the first match, followed by its groups; nothing if no part of the text matches. A
   /// group that is not part of the match is empty.
   public List<String> groups(String text) {
-    Matcher match = matcher(text);
+    return search(text, Regex::groupsOf);
+  }
+
+  private static List<String> groupsOf(Matcher match) {
     return IntStream.range(0, match.find() ? match.groupCount() + 1 : 0)
         .mapToObj(group -> Objects.requireNonNullElse(match.group(group), ""))
         .toList();
+  }
+
+  /// The limits only estimate how deep the library recurses, and an [Error] would stop the agent.
+  private <T> T search(String text, Function<Matcher, T> search) {
+    try {
+      return search.apply(matcher(text));
+    } catch (StackOverflowError _) {
+      throw new Invalid("expression nests too deeply");
+    }
   }
 
   private Matcher matcher(String text) {

@@ -20,6 +20,16 @@ final class RegexParser {
   /// RE2/J needs quadratic time to merge alternatives of these.
   private static final int MAX_UNICODE_CLASSES = 64;
 
+  /// Limits the members of all classes together, for the same reason.
+  private static final int MAX_CLASS_MEMBERS = 2048;
+
+  /// Only one of several alternatives may have more items. RE2/J recurses for each item of a common
+  /// prefix.
+  private static final int MAX_ALTERNATIVE = 512;
+
+  /// RE2/J compiles each repetition one level deeper, and each group around it two.
+  private static final int MAX_LEVELS = 1100;
+
   /// An alternative costs more than a character, because the matcher recurses for it.
   private static final int CHOICE = 8;
 
@@ -55,9 +65,27 @@ final class RegexParser {
     private final int flagsBefore;
     private int repeats = 1;
 
+    /// The number of items in the current alternative.
+    private int length;
+
+    /// The number of items in the longest earlier alternative.
+    private int longest;
+
     Group(long costBefore, int flagsBefore) {
       this.costBefore = costBefore;
       this.flagsBefore = flagsBefore;
+    }
+
+    void extend(int items) {
+      length += items;
+      if (Math.min(length, longest) > MAX_ALTERNATIVE) {
+        throw tooLarge();
+      }
+    }
+
+    void endAlternative() {
+      longest = Math.max(longest, length);
+      length = 0;
     }
   }
 
@@ -67,6 +95,7 @@ final class RegexParser {
   private int flags;
   private int printedFlags;
   private int unicodeClasses;
+  private int classMembers;
   private long cost;
 
   /// The cost of tables, which repetitions share.
@@ -104,7 +133,10 @@ final class RegexParser {
       case '*', '+', '?' -> repeat(Character.toString(c), 1, start);
       case '^', '$' -> item(Character.toString(c), ANCHOR);
       case '.' -> item(".", 1);
-      case '|' -> operator("|", CHOICE);
+      case '|' -> {
+        groups.element().endAlternative();
+        operator("|", CHOICE);
+      }
       case '\\' -> {
         in.rewind(start);
         escape();
@@ -152,6 +184,7 @@ final class RegexParser {
 
   private void item(String printed, int itemCost) {
     operator(printed, itemCost);
+    groups.element().extend(1);
     ended(new Item(itemCost, 1));
   }
 
@@ -236,6 +269,8 @@ final class RegexParser {
       throw in.invalid("unexpected )", 0);
     }
     Group closed = groups.pop();
+    closed.endAlternative();
+    groups.element().extend(Math.max(1, closed.longest));
     out.append(')');
     flags = closed.flagsBefore;
     printedFlags = flags;
@@ -274,6 +309,8 @@ final class RegexParser {
       throw in.invalid("invalid nested repetition operator", repeatedAt);
     } else if (count * operand.repeats() > MAX_REPEAT) {
       throw in.invalid("invalid repeat count", start);
+    } else if (count + 2 * groups.size() > MAX_LEVELS) {
+      throw tooLarge();
     }
     var repeated = new Item(count * (operand.cost() + CHOICE), count * operand.repeats());
     charge(repeated.cost() - operand.cost());
@@ -291,7 +328,9 @@ final class RegexParser {
           .or(this::escapedClass)
           .ifPresentOrElse(names::add, () -> ranges.add(range(start)));
       tables++;
-      charge(0);
+      if (++classMembers > MAX_CLASS_MEMBERS) {
+        throw tooLarge();
+      }
     } while (!in.skip("]"));
     names.forEach(printed::append);
     ranges.forEach(

@@ -86,6 +86,43 @@ class RegexTest {
     }
   }
 
+  @Test
+  void refusesAlternativesWhoseCommonPrefixWouldOverflowTheStack() {
+    String prefix = ("(?:" + ".".repeat(400) + ")").repeat(10);
+
+    assertThatThrownBy(() -> Regex.parse(prefix + "a|" + prefix + "b"))
+        .isInstanceOf(Regex.Invalid.class);
+  }
+
+  @Test
+  void acceptsLongListsOfNames() {
+    String names = "^(" + "web-1|".repeat(500) + "db)$";
+
+    assertThat(Regex.parse(names + "|" + names).find("db")).isTrue();
+  }
+
+  @Test
+  void refusesALongRepetitionInDeepGroups() {
+    assertThatThrownBy(() -> Regex.parse("(".repeat(499) + "a{0,1000}" + "b|c)*".repeat(499)))
+        .isInstanceOf(Regex.Invalid.class);
+  }
+
+  @Test
+  void refusesClassesThatTakeLongToMerge() {
+    var members = new StringBuilder();
+    IntStream.range(0, 16_000).forEach(i -> members.appendCodePoint(0x20000 + 2 * i));
+
+    assertThatThrownBy(() -> Regex.parse("[" + members + "]|[" + members + "a]"))
+        .isInstanceOf(Regex.Invalid.class);
+  }
+
+  @Test
+  void anOverflowOfTheStackFailsOnlyTheSearch() {
+    var unchecked = new Regex("(?:^){1000}".repeat(200), 1);
+
+    assertThatThrownBy(() -> unchecked.find("b")).isInstanceOf(Regex.Invalid.class);
+  }
+
   /// Each hides its cost from a guard that reads it differently from the library.
   @ParameterizedTest
   @ValueSource(
