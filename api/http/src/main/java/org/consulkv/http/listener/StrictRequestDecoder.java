@@ -3,6 +3,7 @@ package org.consulkv.http.listener;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.HttpDecoderConfig;
+import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMessage;
 import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpRequestDecoder;
@@ -28,6 +29,11 @@ class StrictRequestDecoder extends HttpRequestDecoder {
 
   /// Header fields of the current request.
   private int fields;
+
+  private boolean http10;
+
+  /// `Content-Length` fields of the current request, if it uses HTTP/1.0.
+  private int lengths;
 
   /// Lines that were read since the last part of a request was decoded.
   private int lines;
@@ -74,7 +80,12 @@ class StrictRequestDecoder extends HttpRequestDecoder {
     if (++fields > HttpLimits.HEADER_FIELDS) {
       throw new TooLongHttpHeaderException("too many header fields");
     }
-    return super.splitHeaderName(line, start, length);
+    AsciiString name = super.splitHeaderName(line, start, length);
+    if (http10 && HttpHeaderNames.CONTENT_LENGTH.contentEqualsIgnoreCase(name) && ++lengths > 1) {
+      // For this version, Netty takes the first without comparing them.
+      throw new IllegalArgumentException("the request has several lengths");
+    }
+    return name;
   }
 
   private void checkFirstByte(ByteBuf in) {
@@ -97,7 +108,10 @@ class StrictRequestDecoder extends HttpRequestDecoder {
       throw malformed("begins with a control character or space");
     }
     fields = 0;
-    return super.createMessage(initialLine);
+    lengths = 0;
+    HttpMessage message = super.createMessage(initialLine);
+    http10 = message.protocolVersion().minorVersion() == 0;
+    return message;
   }
 
   @Override

@@ -170,6 +170,14 @@ class StrictRequestDecoderTest {
     assertThat(handled).hasValue(before);
   }
 
+  @Test
+  void refusesDifferentLengthsAlsoInHttp10() throws IOException {
+    try (RawClient client = RawClient.to(listener.addresses().getFirst())) {
+      String request = "PUT /a HTTP/1.0\r\nContent-Length: 1\r\nContent-Length: 2\r\n\r\nab";
+      assertThat(client.send(request).answer().status()).isEqualTo(400);
+    }
+  }
+
   /// Proxies disagree on where such a chunk ends.
   @ParameterizedTest
   @ValueSource(strings = {"1\na\r\n", "1;x\na\r\n", "1\r\na\n", "1\r\nabc\r\n"})
