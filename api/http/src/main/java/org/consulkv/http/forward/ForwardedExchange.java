@@ -31,6 +31,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threading: its event loop, except [#send].
 final class ForwardedExchange implements Exchange {
+  private static final int MAX_ADDRESS_LENGTH = 64;
+
   /// A long response in one message is copied several times, so one is encoded at a time.
   private static final Semaphore ENCODING = new Semaphore(1, true);
 
@@ -77,6 +79,10 @@ final class ForwardedExchange implements Exchange {
   }
 
   static SocketAddress address(RequestOrigin origin) {
+    // The JDK accepts any number of leading zeros, and a pending login keeps the text.
+    if (origin.client().length() > MAX_ADDRESS_LENGTH) {
+      throw new RpcException(Reason.REFUSED, "malformed address of the client");
+    }
     try {
       return new InetSocketAddress(
           origin.client().isEmpty()

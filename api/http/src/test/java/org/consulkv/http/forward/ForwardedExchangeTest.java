@@ -44,4 +44,13 @@ class ForwardedExchangeTest {
     assertThatThrownBy(() -> exchange.stream(Response.text(200, "")))
         .isInstanceOf(ApiException.class);
   }
+
+  @Test
+  void refusesAPaddedAddressOfTheClient() {
+    var settings = new ResponseSettings(false, "", Duration.ZERO);
+    var origin = new RequestOrigin("n1", "::1%" + "0".repeat(100_000), settings, false, 1, "dc1");
+
+    assertThatThrownBy(() -> ForwardedExchange.address(origin))
+        .hasMessageContaining("malformed address");
+  }
 }
