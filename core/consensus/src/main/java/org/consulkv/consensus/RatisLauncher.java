@@ -82,7 +82,7 @@ final class RatisLauncher<R> {
     try {
       directory.segments().truncateAfter(keep);
       return true;
-    } catch (IOException e) {
+    } catch (IOException | RuntimeException e) {
       LOG.atWarn()
           .addKeyValue("directory", config.directory())
           .setCause(e)

@@ -234,9 +234,7 @@ final class RatisSupervisor<R> {
     boolean alone = outage != null && outage.soleVoter();
     launcher.close(failed);
     if (!failed.isClosed()) { // Ratis is still closing it
-      var _ =
-          thread.schedule(
-              AsyncErrors.reporting(() -> replace(failed)), RETRY_SECONDS, TimeUnit.SECONDS);
+      retry(() -> replace(failed));
       return;
     }
     retired = null;
@@ -283,10 +281,15 @@ final class RatisSupervisor<R> {
           .addKeyValue("directory", config.directory())
           .setCause(notYet)
           .log("still cannot write the log");
-      var _ =
-          thread.schedule(
-              AsyncErrors.reporting(() -> restart(keep)), RETRY_SECONDS, TimeUnit.SECONDS);
+      retry(() -> restart(keep));
+    } catch (OutOfMemoryError e) { // of threads or direct buffers, which may be free later
+      AsyncErrors.report(e);
+      retry(() -> restart(keep));
     }
+  }
+
+  private void retry(Runnable step) {
+    var _ = thread.schedule(AsyncErrors.reporting(step), RETRY_SECONDS, TimeUnit.SECONDS);
   }
 
   /// Handles the events of one server.

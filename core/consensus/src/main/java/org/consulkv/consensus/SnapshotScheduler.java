@@ -163,7 +163,7 @@ final class SnapshotScheduler<R> {
     if (isDue()) {
       attempted = true;
       var _ =
-          onWriter(this::writeIfDue)
+          AsyncErrors.attempt(() -> onWriter(this::writeIfDue))
               .thenRun(() -> attempted = false)
               .exceptionally(failure -> {
                 LOG.warn("failed to take snapshot; the log keeps growing", failure);
