@@ -30,6 +30,7 @@ final class AssignmentWatch implements AutoCloseable {
   private final PeriodicTask task;
   private final Listener listener;
 
+  private boolean closed;
   private long digest;
   private long restoreIndex = 1;
   private Position position = Position.START;
@@ -76,7 +77,7 @@ final class AssignmentWatch implements AutoCloseable {
 
   /// The digest is that of what was received, so a change between two pages ends the next wait.
   private synchronized WatchLoop.Next received(AssignmentPage page) {
-    if (!task.isStarted()) {
+    if (closed) {
       return new WatchLoop.Next(0, PAUSE);
     }
     long sum = position.sum() + page.checks().stream().mapToLong(Assignment::digest).sum();
@@ -98,7 +99,10 @@ final class AssignmentWatch implements AutoCloseable {
   }
 
   @Override
-  public synchronized void close() {
-    task.close();
+  public void close() {
+    synchronized (this) {
+      closed = true;
+    }
+    task.close(); // without the lock, because it cancels the client's call
   }
 }
