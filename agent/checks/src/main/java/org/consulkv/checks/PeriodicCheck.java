@@ -105,15 +105,17 @@ final class PeriodicCheck implements RunningCheck {
 
   private void timedOut(Run run) {
     if (markEnded(run)) { // first, because a cancelled probe may still report a result
-      CheckResult result = run.timedOut(prober.timedOut(timeout));
-      run.cancel();
-      report(result);
+      finish(() -> {
+        CheckResult result = run.timedOut(prober.timedOut(timeout));
+        run.cancel();
+        report(result);
+      });
     }
   }
 
   private void end(Run run, CheckResult result) {
     if (markEnded(run)) {
-      report(result);
+      finish(() -> report(result));
     }
   }
 
@@ -142,6 +144,15 @@ final class PeriodicCheck implements RunningCheck {
         status = thresholds.on(result.status());
       }
       status.ifPresent(it -> reporter.report(check, it, output));
+    }
+  }
+
+  /// Schedules the next run, even if the last step of this one throws.
+  private void finish(Runnable lastStep) {
+    try {
+      lastStep.run();
+    } catch (RuntimeException | Error e) {
+      timers.taskFailed("health_check", e);
     }
     synchronized (lock) {
       dueNanos = Math.max(dueNanos + intervalNanos, clock.nanos());

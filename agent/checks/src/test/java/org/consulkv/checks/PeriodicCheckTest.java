@@ -47,6 +47,19 @@ class PeriodicCheckTest {
   }
 
   @Test
+  void continuesIfItsListenerThrows() {
+    CheckListener broken =
+        (_, _, _) -> {
+          throw new IllegalStateException("a bug");
+        };
+    var random = new SeededRandomSource(1);
+    new CheckRunners(CheckSettings.DEFAULT, time, time, random, AliasSource.NONE, broken, probers)
+        .start(check().build());
+    time.advance(ofSeconds(30));
+    assertThat(probers.starts()).hasSize(3);
+  }
+
+  @Test
   void spreadsTheFirstRunsOfAThousandChecks() {
     for (int i = 0; i < 1000; i++) {
       runners.start(check().id("web" + i).build());

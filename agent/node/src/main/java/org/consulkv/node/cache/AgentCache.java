@@ -183,12 +183,7 @@ public final class AgentCache<A> implements AutoCloseable {
 
   private void sendRequest(CacheEntry<A> entry, long index) {
     long sinceNanos = clock.nanos();
-    CompletableFuture<Bytes> request;
-    try {
-      request = entry.fetch.from(index);
-    } catch (RuntimeException e) {
-      request = CompletableFuture.failedFuture(e);
-    }
+    CompletableFuture<Bytes> request = AsyncErrors.attempt(() -> entry.fetch.from(index));
     synchronized (this) {
       entry.open = request;
       if (entry.closed) {

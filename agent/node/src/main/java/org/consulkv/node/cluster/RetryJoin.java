@@ -146,6 +146,8 @@ final class RetryJoin implements AutoCloseable {
       }
     } catch (AgentException e) {
       reasons.add(String.valueOf(e.getMessage()).strip());
+    } catch (RuntimeException e) {
+      failedUnexpectedly(e, reasons);
     }
   }
 
@@ -165,7 +167,14 @@ final class RetryJoin implements AutoCloseable {
       }
     } catch (AgentException e) {
       reasons.add(String.valueOf(e.getMessage()));
+    } catch (RuntimeException e) {
+      failedUnexpectedly(e, reasons);
     }
+  }
+
+  private void failedUnexpectedly(RuntimeException cause, List<String> reasons) {
+    timers.taskFailed("retry_join", cause);
+    reasons.add(String.valueOf(cause.getMessage()));
   }
 
   private synchronized void finish(List<String> reasons) {

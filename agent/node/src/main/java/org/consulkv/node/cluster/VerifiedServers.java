@@ -238,8 +238,7 @@ public final class VerifiedServers implements ServerDirectory, AddressBook, Auto
       return CompletableFuture.completedFuture(Optional.empty());
     }
     InetSocketAddress address = addresses.getFirst();
-    return describe
-        .apply(address)
+    return AsyncErrors.attempt(() -> describe.apply(address))
         .handle((server, _) -> Optional.ofNullable(server))
         .thenApply(answer ->
             answer.filter(server ->

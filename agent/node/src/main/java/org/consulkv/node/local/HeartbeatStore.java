@@ -86,6 +86,8 @@ final class HeartbeatStore {
       }
     } catch (UncheckedIOException e) {
       LOG.atWarn().addKeyValue("error", e.getMessage()).log("failed to save check state");
+    } catch (RuntimeException e) {
+      timers.taskFailed("heartbeat_store", e);
     }
     timers.after(PAUSE, () -> blockingExecutor.execute(this::write));
   }

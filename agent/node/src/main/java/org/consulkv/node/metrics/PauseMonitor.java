@@ -1,6 +1,7 @@
 package org.consulkv.node.metrics;
 
 import java.time.Duration;
+import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.Heap;
 import org.consulkv.ports.Timers;
@@ -44,7 +45,12 @@ public final class PauseMonitor {
 
   private void schedule() {
     dueNanos = clock.nanos() + INTERVAL.toNanos();
-    timers.after(INTERVAL, this::check);
+    timers.after(
+        INTERVAL,
+        () -> {
+          AsyncErrors.reporting(this::check).run();
+          schedule();
+        });
   }
 
   private void check() {
@@ -58,6 +64,5 @@ public final class PauseMonitor {
           .addKeyValue("garbage_collection_ms", heap.pausedDuring(pause.plus(INTERVAL)).toMillis())
           .log("the process was paused: check its heap, CPU limit and swapping");
     }
-    schedule();
   }
 }

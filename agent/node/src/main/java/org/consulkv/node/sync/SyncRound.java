@@ -78,12 +78,12 @@ final class SyncRound {
   private void completed(SyncStep step, @Nullable Throwable error) {
     boolean denied = error != null && isKind(error, ErrorKind.FORBIDDEN);
     if (error == null) {
-      state.markSynced(step);
+      markSynced(step);
       for (CatalogItem item : step.covers().keySet()) {
         LOG.atDebug().addKeyValue(item.kind(), item.id()).log("Synced {}", item.kind());
       }
     } else if (denied) {
-      state.markSynced(step);
+      markSynced(step);
       warning(step, error).log("sync blocked by access control");
     } else {
       warning(step, error).log("sync failed");
@@ -97,6 +97,11 @@ final class SyncRound {
         }
       }
     }
+  }
+
+  /// An exception must not leave the step in flight, because the round would never end.
+  private void markSynced(SyncStep step) {
+    AsyncErrors.reporting(() -> state.markSynced(step)).run();
   }
 
   private static boolean isKind(Throwable error, ErrorKind kind) {

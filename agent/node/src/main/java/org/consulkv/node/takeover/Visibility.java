@@ -233,7 +233,16 @@ public final class Visibility implements AutoCloseable {
     if (!contested) {
       conflicts = List.of();
     } else if (!probing.getAndSet(true)) {
-      AsyncErrors.report(probe(Optional.empty()).thenAccept(this::probed));
+      AsyncErrors.whenDone(
+          AsyncErrors.attempt(() -> probe(Optional.empty())),
+          (found, failure) -> {
+            if (failure == null) {
+              probed(found);
+            } else {
+              probing.set(false);
+              timers.taskFailed("consul_server_probe", AsyncErrors.cause(failure));
+            }
+          });
     }
   }
 

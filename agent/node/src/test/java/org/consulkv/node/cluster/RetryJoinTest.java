@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 
 class RetryJoinTest {
   private static final String SELF = "self";
+  private static final String BROKEN = "broken";
 
   private final VirtualTime time = new VirtualTime();
   private final Set<String> up = new HashSet<>();
@@ -47,6 +48,15 @@ class RetryJoinTest {
           return new UUID(0, 0);
         }
       };
+
+  @Test
+  void retriesAfterAnUnexpectedException() {
+    up.add("a");
+    start(0, BROKEN, "a");
+    time.advance(ofMillis(125));
+    assertThat(tried).containsExactly(BROKEN, "a", BROKEN);
+    assertThat(time.failedTasks()).containsExactly("retry_join", "retry_join");
+  }
 
   @Test
   void spreadsTheAttemptsOfAgentsThatStartedTogether() {
@@ -235,6 +245,9 @@ class RetryJoinTest {
 
   private int join(String address) {
     tried.add(address);
+    if (address.equals(BROKEN)) {
+      throw new IllegalStateException("a bug");
+    }
     if (address.equals(SELF)) {
       return 0;
     }
