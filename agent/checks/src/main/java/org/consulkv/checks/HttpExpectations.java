@@ -96,6 +96,14 @@ public record HttpExpectations(
 
   /// Why a body fails; empty if it passes. This can take long, and must not run on an event loop.
   Optional<String> bodyProblem(BodySample body) {
+    try {
+      return search(body);
+    } catch (Regex.Invalid e) {
+      return Optional.ofNullable(e.getMessage());
+    }
+  }
+
+  private Optional<String> search(BodySample body) {
     String text = body.text();
     Optional<String> shortfall = body.shortfall().map(reason -> "body " + reason);
     if (!rejectBody.isEmpty() && matches(rejectBody, text)) {

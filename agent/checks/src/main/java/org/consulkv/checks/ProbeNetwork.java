@@ -141,7 +141,7 @@ final class ProbeNetwork implements AutoCloseable {
         0,
         TimeUnit.SECONDS,
         new LinkedBlockingQueue<>(),
-        new DefaultThreadFactory(name, true),
+        Thread.ofPlatform().daemon().name(name + "-", 0).factory(),
         new ThreadPoolExecutor.DiscardPolicy());
   }
 

@@ -99,6 +99,11 @@ class ArchitectureTest {
         "org.consulkv.gossip.net..");
   }
 
+  @Test
+  void onlyItsParserCallsTheLibraryForRegularExpressions() {
+    onlyIn("com.google.re2j..", "org.consulkv.ports.regex..");
+  }
+
   /// Only one package of the agent uses gossip; the others see members and servers.
   @Test
   void onlyTheClusterPackageOfTheAgentUsesGossip() {

@@ -14,6 +14,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.RandomSource;
+import org.consulkv.ports.regex.Regex;
 import org.consulkv.server.error.ApiException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -106,7 +107,7 @@ public final class UserEvents {
   private boolean matchesThisNode(UserEvent event) {
     try {
       return EventFilter.of(event).matches(node, services.get());
-    } catch (ApiException e) {
+    } catch (ApiException | Regex.Invalid e) {
       LOG.atDebug()
           .addKeyValue("name", event.name())
           .addKeyValue("error", e.getMessage())

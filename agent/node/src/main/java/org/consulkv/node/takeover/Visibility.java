@@ -48,7 +48,7 @@ public final class Visibility implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("agent.server");
   private static final String FILE = "consul-clients-mode";
 
-  /// A file of its own, because release 1.0.0 accepts only an operator's decision in the other.
+  /// A file of its own, because the other holds only decisions of an operator.
   private static final String SETTLED_FILE = "consul-clients-settled";
 
   private static final Decision CONFIGURED_TO_SERVE = new Decision(0, Mode.SERVING);

@@ -56,6 +56,8 @@ public final class Regex {
   }
 
   /// Whether any part of the text matches.
+  ///
+  /// @throws Invalid if the thread's stack is too small for the expression
   public boolean find(String text) {
     return search(text, Matcher::find);
   }
