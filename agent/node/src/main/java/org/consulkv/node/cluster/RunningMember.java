@@ -23,7 +23,8 @@ public record RunningMember(String address, boolean ofConsul, @Nullable Bytes st
   /// Whether it may have sent a request for this key in our protocol. An agent of 1.0.0 cannot say,
   /// and must be able to restart.
   public boolean mayHaveRequested(Bytes publicKey) {
-    return statementOf(publicKey).equals(statement) || (!ofConsul && Bytes.EMPTY.equals(statement));
+    return statement != null
+        && (statement.equals(statementOf(publicKey)) || (!ofConsul && statement.isEmpty()));
   }
 
   /// Whether it may have sent a request in Consul's protocol.

@@ -394,13 +394,12 @@ final class GossipLoop {
   }
 
   private void match(SerfEffect.MatchFilters filters) {
-    // If the loop has stopped meanwhile, it refuses the result.
-    var _ =
+    AsyncErrors.report(
         CompletableFuture.supplyAsync(filters::evaluate, MATCHER)
             .exceptionally(failure -> {
               LOG.atError().setCause(failure).log("failed to evaluate the filters of a query");
               return new SerfInput.FiltersMatched(filters.handle(), false);
             })
-            .thenAcceptAsync(this::step, loop);
+            .thenAcceptAsync(this::step, loop));
   }
 }
