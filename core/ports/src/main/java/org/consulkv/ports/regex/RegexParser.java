@@ -30,6 +30,13 @@ final class RegexParser {
   /// RE2/J compiles each repetition one level deeper, and each group around it two.
   private static final int MAX_LEVELS = 1100;
 
+  /// RE2/J copies a literal for each character that it appends, and recurses for each item with
+  /// which two alternatives both start. An empty group after this many items ends both.
+  private static final int MAX_RUN = 128;
+
+  /// RE2/J copies the rest of the expression at each escape, class, range, group and count.
+  private static final long MAX_COPIED_CHARACTERS = 1L << 28;
+
   /// An alternative costs more than a character, because the matcher recurses for it.
   private static final int CHOICE = 8;
 
@@ -96,6 +103,7 @@ final class RegexParser {
   private int printedFlags;
   private int unicodeClasses;
   private int classMembers;
+  private int items;
   private long cost;
 
   /// The cost of tables, which repetitions share.
@@ -118,6 +126,10 @@ final class RegexParser {
     }
     if (groups.size() > 1) {
       throw in.invalid("missing closing )", 0);
+    }
+    long copies = out.chars().filter(c -> "\\[-(,".indexOf(c) >= 0).count();
+    if (copies * out.length() > MAX_COPIED_CHARACTERS) {
+      throw tooLarge();
     }
     return new Regex(out.toString(), (int) (cost + tables));
   }
@@ -183,6 +195,9 @@ final class RegexParser {
   }
 
   private void item(String printed, int itemCost) {
+    if (++items % MAX_RUN == 0) {
+      out.append("(?:)");
+    }
     operator(printed, itemCost);
     groups.element().extend(1);
     ended(new Item(itemCost, 1));

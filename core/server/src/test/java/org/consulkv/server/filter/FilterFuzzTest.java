@@ -42,9 +42,9 @@ public class FilterFuzzTest extends FuzzTarget {
     }
   }
 
-  /// Compiles an expression of the greatest cost twice.
+  /// The target compiles twice, and RE2/J makes as many short-lived copies as our parser permits.
   @Override
   protected long baseAllocationBytes() {
-    return 64 << 20;
+    return 768 << 20;
   }
 }
