@@ -9,6 +9,7 @@ import org.consulkv.node.metrics.Metrics.Counter;
 import org.consulkv.node.metrics.Metrics.Sample;
 import org.consulkv.node.metrics.SampleMetric;
 import org.consulkv.ports.Bytes;
+import org.consulkv.ports.LogHealth;
 import org.consulkv.ports.LogMembership;
 import org.consulkv.ports.LogStatus;
 import org.consulkv.ports.ReplicatedLog;
@@ -92,6 +93,11 @@ final class InstrumentedLog<R> implements ReplicatedLog<R> {
   @Override
   public CompletableFuture<Void> reached(long index) {
     return log.reached(index);
+  }
+
+  @Override
+  public LogHealth health() {
+    return log.health();
   }
 
   @Override

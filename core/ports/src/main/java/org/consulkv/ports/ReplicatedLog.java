@@ -56,6 +56,11 @@ public interface ReplicatedLog<R> extends AutoCloseable {
     return LogMembership.fixed("the servers of this log cannot be changed");
   }
 
+  /// Says whether this server and the others make progress.
+  default LogHealth health() {
+    return LogHealth.ALWAYS_HEALTHY;
+  }
+
   /// Registers a listener that is called on the log's thread, in order, whenever this server gains
   /// or loses leadership. A new leader has applied all entries of earlier terms when it is called.
   void onLeadership(LeadershipListener listener);

@@ -11,6 +11,7 @@ import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.LogException;
 import org.consulkv.ports.LogException.Reason;
+import org.consulkv.ports.LogHealth;
 import org.consulkv.ports.LogMembership;
 import org.consulkv.ports.LogStatus;
 import org.consulkv.ports.LogStatus.Peer;
@@ -141,6 +142,11 @@ public final class BootstrapLog<R> implements ReplicatedLog<R> {
   @Override
   public CompletableFuture<Void> compact() {
     return log.compact();
+  }
+
+  @Override
+  public LogHealth health() {
+    return log.health();
   }
 
   @Override
