@@ -1,12 +1,16 @@
 package org.consulkv.node;
 
 import java.time.Instant;
+import java.util.EnumSet;
 import org.consulkv.node.cluster.ClusterMembership;
 import org.consulkv.node.metrics.GaugeMetric;
 import org.consulkv.node.metrics.Metrics;
 import org.consulkv.ports.LogStatus;
+import org.consulkv.ports.ServerCondition.Cause;
 import org.consulkv.server.Server;
 import org.consulkv.server.acl.AclReplicator;
+import org.consulkv.server.condition.ConditionReport;
+import org.consulkv.server.condition.ServerConditions;
 
 /// Gauges for the health and capacity of the servers. The leader knows the health of all servers; a
 /// follower only reports whether there is a leader.
@@ -31,8 +35,29 @@ final class ServerHealthGauges {
     metrics.gauge(GaugeMetric.STATE_STORE_BYTES, () -> server.capacity().used());
     metrics.gauge(GaugeMetric.STATE_STORE_CAPACITY_BYTES, () -> server.capacity().known());
     metrics.gauge(GaugeMetric.SESSION_TTL_ACTIVE, () -> server.sessions().timed());
+    registerConditions(metrics, server.conditions());
     if (server.config().acl().secondary().isPresent()) {
       registerReplication(metrics, server.aclReplicator(), server.config().acl().storesTokens());
+    }
+  }
+
+  /// Each server also counts the others, because a damaged one may be unable to check the token of
+  /// a scraper.
+  static void registerConditions(Metrics metrics, ServerConditions conditions) {
+    metrics.gauge(
+        GaugeMetric.SERVER_SICK, () -> conditions.health().condition().isHealthy() ? 0 : 1);
+    metrics.gauge(
+        GaugeMetric.RAFT_AWAITED_VOTERS,
+        () ->
+            conditions.all().values().stream()
+                .flatMap(it -> it.awaited().stream())
+                .distinct()
+                .count());
+    for (Cause cause : EnumSet.complementOf(EnumSet.of(Cause.NONE))) {
+      metrics.gauge(
+          GaugeMetric.RAFT_SICK_SERVERS,
+          () -> conditions.all().values().stream().filter(it -> it.cause() == cause).count(),
+          ConditionReport.word(cause));
     }
   }
 

@@ -174,6 +174,7 @@ final class ServerNode implements AutoCloseable {
         new LanMembers(cluster, servers, config, reloadable::nodeMeta, dependencies.timers());
     Server server = server(config, dependencies, metrics, pool, store, log, clusterRpc);
     rollback.add(server::close);
+    ConditionLog.start(server.conditions(), WorkerThreads.of("condition-log", 1));
     visibility.ifPresent(it -> {
       server.writes().pauseWhile(() -> it.mode() == Mode.PAUSED);
       it.onHandover(server.sessions()::suspendExpiry);

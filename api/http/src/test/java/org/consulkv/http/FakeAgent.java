@@ -196,14 +196,22 @@ final class FakeAgent implements Agent {
             0,
             1,
             new VitalsCalls.Protection("", false, false, false, false),
-            new VitalsCalls.Disk("", 0, 0, 0, ""),
+            new VitalsCalls.Disk("", 0, 0, 0, "", 0),
             new VitalsCalls.Replica(true, true, 1, 0, 0, 0, 0, false, List.of()),
             new VitalsCalls.Backups(0, 0, "", 0),
             List.of(),
             List.of(),
             "",
-            "");
+            "",
+            List.of(),
+            "",
+            List.of());
     return new Vitals() {
+      @Override
+      public List<String> faults() {
+        return List.of();
+      }
+
       @Override
       public CompletableFuture<VitalsCalls.AgentVitals> ofAgent() {
         return CompletableFuture.completedFuture(own);

@@ -26,6 +26,7 @@ import org.consulkv.server.blocking.QueryEvaluator;
 import org.consulkv.server.ca.CertificateAuthority;
 import org.consulkv.server.call.CallExecutor;
 import org.consulkv.server.call.ServerTokens;
+import org.consulkv.server.condition.ServerConditions;
 import org.consulkv.server.coordinate.CoordinateBatcher;
 import org.consulkv.server.error.LogErrors;
 import org.consulkv.server.keycheck.KeyCheckMaintenance;
@@ -97,6 +98,7 @@ public final class Server implements AutoCloseable {
   private final AutopilotConfigStore autopilotConfig;
   private final ReplicaComparison replicas;
   private final Autopilot autopilot;
+  private final ServerConditions conditions;
   private final RaftOperations raft;
   private final LeaderDuties duties;
   private final TombstoneReaper reaper;
@@ -198,6 +200,7 @@ public final class Server implements AutoCloseable {
             () -> log.status().peers(),
             store.checksums(),
             timers);
+    conditions = ServerConditions.of(config.nodeId(), log, context.pool(), store::snapshot);
     autopilot =
         new Autopilot(
             members,
@@ -207,6 +210,7 @@ public final class Server implements AutoCloseable {
             autopilotConfig::current,
             new Autopilot.Identity(config.nodeId(), context.cluster(), context.heartbeat()),
             replicas,
+            conditions,
             memory::others,
             clock,
             timers);
@@ -216,6 +220,7 @@ public final class Server implements AutoCloseable {
             () -> !store.snapshot().isNew(),
             context.membership(),
             context.pool(),
+            conditions,
             autopilot::keepOut);
     var syncs = new SyncProposer(randomSource);
     var keyChecks =
@@ -428,6 +433,10 @@ public final class Server implements AutoCloseable {
 
   public RaftOperations raft() {
     return raft;
+  }
+
+  public ServerConditions conditions() {
+    return conditions;
   }
 
   public Autopilot autopilot() {

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -37,6 +38,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threading: thread-safe.
 public final class ClusterMembership implements AutoCloseable {
+  private static final int MAX_JOIN_ERRORS = 8;
+
   private final GossipServerDirectory servers;
   private final MemberEventPublisher events;
   private final String datacenter;
@@ -47,6 +50,7 @@ public final class ClusterMembership implements AutoCloseable {
   private final String name;
   private final RandomSource randomSource;
   private final Clock clock;
+  private final Map<String, String> joinErrors = new ConcurrentSkipListMap<>();
 
   private ClusterMembership(
       AgentConfig config, AgentDependencies parts, AgentNetwork network, Metrics metrics) {
@@ -190,7 +194,30 @@ public final class ClusterMembership implements AutoCloseable {
     if (inWan && wan.isEmpty()) {
       throw new AgentException("Must be a server to join WAN cluster");
     }
-    return JoinAttempt.join((inWan ? wan.get() : lan).await(), List.of(address));
+    return join(inWan ? wan.get() : lan, address);
+  }
+
+  private int join(Pool pool, String address) {
+    try {
+      int joined = JoinAttempt.join(pool.await(), List.of(address));
+      if (joined > 0 && pool.equals(lan)) {
+        joinErrors.clear();
+      }
+      return joined;
+    } catch (AgentException e) {
+      if (pool.equals(lan)) {
+        if (joinErrors.size() >= MAX_JOIN_ERRORS) {
+          joinErrors.clear();
+        }
+        joinErrors.put(address, String.valueOf(e.getMessage()).replaceAll("\\s+", " ").strip());
+      }
+      throw e;
+    }
+  }
+
+  /// The latest errors of joining the LAN pool; empty while another member is alive.
+  public String joinError() {
+    return joinErrors.isEmpty() || hasOthers() ? "" : String.join("; ", joinErrors.values());
   }
 
   /// Marks a failed member as left. A server that is removed from the LAN pool is removed from the
@@ -345,7 +372,7 @@ public final class ClusterMembership implements AutoCloseable {
         new RetryJoin(
             label,
             retry,
-            address -> JoinAttempt.join(pool.await(), List.of(address)),
+            address -> join(pool, address),
             entry -> new AddressDiscovery(System.getenv(), clock).addresses(entry),
             lostServers,
             timers,

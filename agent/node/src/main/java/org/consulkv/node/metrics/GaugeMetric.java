@@ -108,6 +108,10 @@ public enum GaugeMetric implements Metric {
       "Time until the certificate that signs for services expires; absent without one."),
   RAFT_APPLIED_INDEX(
       "raft.applied_index", "index", "Index up to which this server has applied the log."),
+  RAFT_AWAITED_VOTERS(
+      "raft.awaited_voters",
+      "servers",
+      "Absent voters that damaged servers wait for. Not in Consul."),
   RAFT_COMMIT_INDEX(
       "raft.commitIndex", "index", "Index up to which this server knows the log to be committed."),
   RAFT_COMMIT_NUM_LOGS(
@@ -126,6 +130,11 @@ public enum GaugeMetric implements Metric {
       "Time that the last loading of a snapshot of the log took."),
   RAFT_LAST_INDEX("raft.last_index", "index", "Index of the last entry in this server's log."),
   RAFT_PEERS("raft.peers", "servers", "Servers in the Raft group, with or without a vote."),
+  RAFT_SICK_SERVERS(
+      "raft.sick_servers",
+      "servers",
+      "Sick or damaged servers with this cause, including this server. Not in Consul.",
+      "cause"),
   RAFT_TERM("raft.term", "term", "Current term, which each election raises. Not in Consul."),
   RPC_QUERIES_BLOCKING(
       "rpc.queries_blocking", "queries", "Blocking queries that wait on this server."),
@@ -149,6 +158,7 @@ public enum GaugeMetric implements Metric {
   RUNTIME_TOTAL_GC_RUNS(
       "runtime.total_gc_runs", "collections", "Garbage collections since the start."),
   SERVER_IS_LEADER("server.isLeader", "0 or 1", "1 if this server is the leader."),
+  SERVER_SICK("server.sick", "0 or 1", "1 if this server is sick or damaged. Not in Consul."),
   SESSION_TTL_ACTIVE(
       "session_ttl.active", "sessions", "Sessions whose TTL the leader monitors; 0 on followers."),
   SNAPSHOT_AGENT_FAILING(

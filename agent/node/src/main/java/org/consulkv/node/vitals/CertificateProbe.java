@@ -10,6 +10,7 @@ import java.util.LongSummaryStatistics;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
+import org.consulkv.base.file.FileErrors;
 import org.consulkv.base.pem.PemStores;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.node.vitals.VitalsCalls.Certificate;
@@ -61,7 +62,7 @@ public record CertificateProbe(
           ? new Certificate(purpose, 0, false, "the file has no certificate")
           : new Certificate(purpose, decisive.applyAsLong(ends), false, "");
     } catch (IOException e) {
-      return new Certificate(purpose, 0, false, e.toString());
+      return new Certificate(purpose, 0, false, FileErrors.describe(e));
     }
   }
 }

@@ -8,7 +8,9 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.stream.Stream;
 import org.consulkv.base.file.DurableFiles;
+import org.consulkv.base.file.FileErrors;
 import org.consulkv.node.vitals.VitalsCalls.Disk;
 import org.consulkv.ports.Clock;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +51,7 @@ final class DiskProbe {
   }
 
   Disk failed(String error) {
-    return new Disk(directory.toString(), 0, 0, 0, error);
+    return new Disk(directory.toString(), 0, 0, 0, error, 0);
   }
 
   private Disk read() {
@@ -57,9 +59,24 @@ final class DiskProbe {
       FileStore store = Files.getFileStore(directory);
       long syncMicros = syncs ? medianSyncNanos() / 1000 : 0;
       return new Disk(
-          directory.toString(), store.getTotalSpace(), store.getUsableSpace(), syncMicros, "");
+          directory.toString(),
+          store.getTotalSpace(),
+          store.getUsableSpace(),
+          syncMicros,
+          "",
+          repairedMillis());
     } catch (IOException e) {
-      return failed(e.toString());
+      return failed(FileErrors.describe(e));
+    }
+  }
+
+  private long repairedMillis() throws IOException {
+    Path damaged = directory.resolve("raft").resolve("damaged");
+    if (!Files.isDirectory(damaged)) {
+      return 0;
+    }
+    try (Stream<Path> repairs = Files.list(damaged)) {
+      return repairs.mapToLong(repair -> repair.toFile().lastModified()).max().orElse(0);
     }
   }
 

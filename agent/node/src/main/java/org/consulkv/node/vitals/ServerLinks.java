@@ -124,7 +124,7 @@ public record ServerLinks(
 
   private static String reason(Throwable failure) {
     Throwable cause = AsyncErrors.cause(failure);
-    return Objects.requireNonNullElse(cause.getMessage(), cause.toString());
+    return Objects.requireNonNullElse(cause.getMessage(), "the connection failed");
   }
 
   private static <T> CompletableFuture<List<T>> all(List<CompletableFuture<T>> futures) {

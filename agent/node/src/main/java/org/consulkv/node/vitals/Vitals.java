@@ -12,6 +12,11 @@ public interface Vitals {
   /// Examines this agent.
   CompletableFuture<AgentVitals> ofAgent();
 
+  /// Names the faults that can keep this agent from checking tokens: `gossip-key`, `no-servers`,
+  /// `certificate-expired`, `awaits-voters`, or the cause of a server's condition. Everybody may
+  /// read them, so they are fixed words. Does not block.
+  List<String> faults();
+
   /// Lets each server of the datacenter examine itself.
   ///
   /// @param token needs `operator:read`, which each server checks

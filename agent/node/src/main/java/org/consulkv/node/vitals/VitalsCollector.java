@@ -5,17 +5,21 @@ import static org.consulkv.node.vitals.VitalsCalls.EXAMINE;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.node.router.RpcErrors;
 import org.consulkv.node.vitals.VitalsCalls.AgentVitals;
 import org.consulkv.node.vitals.VitalsCalls.Backups;
+import org.consulkv.node.vitals.VitalsCalls.Certificate;
+import org.consulkv.node.vitals.VitalsCalls.Condition;
 import org.consulkv.node.vitals.VitalsCalls.Disk;
 import org.consulkv.node.vitals.VitalsCalls.Link;
 import org.consulkv.node.vitals.VitalsCalls.Protection;
@@ -24,10 +28,13 @@ import org.consulkv.ports.AuditTrail;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.LogStatus;
+import org.consulkv.ports.ServerCondition;
+import org.consulkv.ports.WorkerThreads;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.server.Server;
 import org.consulkv.server.access.Caller;
 import org.consulkv.server.access.Permission;
+import org.consulkv.server.condition.ConditionReport;
 import org.consulkv.server.operator.ScheduleStatus;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +46,10 @@ public final class VitalsCollector implements Vitals {
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(8);
   private static final Executor MAY_BLOCK = Thread::startVirtualThread;
 
+  /// The gossip protocol reports errors only as text.
+  private static final Pattern OTHER_GOSSIP_KEY =
+      Pattern.compile("could decrypt|state is (not )?encrypted");
+
   private final Supplier<AgentConfig> config;
   private final Optional<Server> server;
   private final Supplier<List<String>> conflicts;
@@ -46,6 +57,11 @@ public final class VitalsCollector implements Vitals {
   private final TokenProbe tokens;
   private final CertificateProbe certificates;
   private final Optional<DiskProbe> disk;
+
+  /// A disk that hangs would pin the carrier of a virtual thread.
+  private final Executor files = WorkerThreads.of("vitals-files", 2);
+
+  private CompletableFuture<List<Certificate>> listed = completedFuture(List.of());
   private final Clock clock;
   private final long startedNanos;
   private @Nullable CompletableFuture<AgentVitals> latest;
@@ -72,8 +88,7 @@ public final class VitalsCollector implements Vitals {
             .get()
             .process()
             .dataDir()
-            .map(directory ->
-                new DiskProbe(directory, server.isPresent(), links.clock(), MAY_BLOCK));
+            .map(directory -> new DiskProbe(directory, server.isPresent(), links.clock(), files));
   }
 
   /// Lets other agents examine this one, if it is a server.
@@ -112,13 +127,36 @@ public final class VitalsCollector implements Vitals {
         .thenCombine(others, (own, rest) -> Stream.concat(Stream.of(own), rest.stream()).toList());
   }
 
+  @Override
+  public List<String> faults() {
+    List<String> faults = new ArrayList<>();
+    if (OTHER_GOSSIP_KEY.matcher(links.cluster().joinError()).find()) {
+      faults.add("gossip-key");
+    }
+    if (server.isEmpty() && links.verified().servers().isEmpty()) {
+      faults.add("no-servers");
+    }
+    if (certificates.calls().get().filter(clock.now()::isAfter).isPresent()) {
+      faults.add("certificate-expired");
+    }
+    ServerCondition own =
+        server.map(it -> it.conditions().health().condition()).orElse(ServerCondition.HEALTHY);
+    if (!own.isHealthy()) {
+      faults.add(ConditionReport.word(own.cause()));
+    }
+    if (!own.awaited().isEmpty()) {
+      faults.add("awaits-voters");
+    }
+    return faults;
+  }
+
   private AgentVitals examine() {
     AgentConfig now = config.get();
     CompletableFuture<List<Link>> reached = links.probe(PROBE_TIMEOUT);
     String hangs = "no answer within " + PROBE_TIMEOUT.toSeconds() + " s";
     CompletableFuture<Disk> measured =
         disk.map(probe -> inTime(probe.measure(), probe.failed(hangs)))
-            .orElseGet(() -> completedFuture(new Disk("", 0, 0, 0, "")));
+            .orElseGet(() -> completedFuture(new Disk("", 0, 0, 0, "", 0)));
     CompletableFuture<String> agentToken =
         inTime(tokens.agent(now.node().name()), TokenProbe.UNCONFIRMED);
     CompletableFuture<String> dnsToken =
@@ -126,7 +164,8 @@ public final class VitalsCollector implements Vitals {
             ? inTime(tokens.dns(), TokenProbe.UNCONFIRMED)
             : completedFuture(TokenProbe.UNUSED);
     CompletableFuture<Boolean> open = inTime(tokens.isOpenWithoutToken(), false);
-    CompletableFuture.allOf(reached, measured, agentToken, dnsToken, open).join();
+    CompletableFuture<List<Certificate>> expiries = inTime(listCertificates(now), List.of());
+    CompletableFuture.allOf(expiries, reached, measured, agentToken, dnsToken, open).join();
     return new AgentVitals(
         now.node().name(),
         server.isPresent(),
@@ -139,10 +178,28 @@ public final class VitalsCollector implements Vitals {
             .map(own -> replica(own, now))
             .orElse(new Replica(false, false, 0, 0, 0, 0, 0, false, List.of())),
         server.map(VitalsCollector::backups).orElse(new Backups(0, 0, "", 0)),
-        certificates.list(now),
+        expiries.join(),
         reached.join(),
         agentToken.join(),
-        dnsToken.join());
+        dnsToken.join(),
+        server.map(VitalsCollector::conditions).orElse(List.of()),
+        links.cluster().joinError(),
+        faults());
+  }
+
+  /// Starts no second read while one hangs.
+  private synchronized CompletableFuture<List<Certificate>> listCertificates(AgentConfig now) {
+    if (listed.isDone()) {
+      listed = CompletableFuture.supplyAsync(() -> certificates.list(now), files);
+    }
+    return listed.copy();
+  }
+
+  private static List<Condition> conditions(Server server) {
+    return server.conditions().sick().values().stream()
+        .map(it ->
+            new Condition(it.node(), ConditionReport.word(it.cause()), it.detail(), it.awaited()))
+        .toList();
   }
 
   private static <T> CompletableFuture<T> inTime(CompletableFuture<T> probe, T otherwise) {

@@ -153,7 +153,7 @@ public final class AgentRoutes {
         new Readiness.Probe(agent.awaitsInitialTokens()),
         readiness ->
             call.send(
-                call.reply(readiness == Readiness.READY ? 200 : 503)
+                call.reply(readiness.ready() ? 200 : 503)
                     .header(Response.CONTENT_TYPE, Response.PLAIN_TEXT)
                     .body(readiness.description().getBytes(UTF_8))));
   }

@@ -1,5 +1,7 @@
 package org.consulkv.http.diagnostics;
 
+import static org.consulkv.server.json.JsonTypes.TEXTS;
+
 import org.consulkv.http.call.ApiCall;
 import org.consulkv.http.call.Guard;
 import org.consulkv.http.call.Route;
@@ -9,6 +11,7 @@ import org.consulkv.node.vitals.Vitals.ServerVitals;
 import org.consulkv.node.vitals.VitalsCalls.AgentVitals;
 import org.consulkv.node.vitals.VitalsCalls.Backups;
 import org.consulkv.node.vitals.VitalsCalls.Certificate;
+import org.consulkv.node.vitals.VitalsCalls.Condition;
 import org.consulkv.node.vitals.VitalsCalls.Disk;
 import org.consulkv.node.vitals.VitalsCalls.Link;
 import org.consulkv.node.vitals.VitalsCalls.Protection;
@@ -16,8 +19,9 @@ import org.consulkv.node.vitals.VitalsCalls.Replica;
 import org.consulkv.server.json.FieldOption;
 import org.consulkv.server.json.JsonMapping;
 
-/// `GET /v1/agent/vitals` and `/v1/operator/vitals`, for `consul doctor`. The agent that receives a
-/// request answers it, so both work without a leader. Consul has neither.
+/// `GET /v1/agent/vitals`, `/v1/operator/vitals` and `/v1/internal/faults`, for `consul doctor`.
+/// The agent that receives a request answers it, so they work without a leader. Consul has none of
+/// them.
 public record VitalsRoutes(Vitals vitals) {
   private static final JsonMapping<Protection> PROTECTION =
       JsonMapping.of(Protection.class)
@@ -32,6 +36,7 @@ public record VitalsRoutes(Vitals vitals) {
           .field("TotalBytes")
           .field("FreeBytes")
           .field("SyncMicros")
+          .field("RepairedMillis")
           .field("Error");
   private static final JsonMapping<Replica> REPLICA =
       JsonMapping.of(Replica.class)
@@ -64,6 +69,9 @@ public record VitalsRoutes(Vitals vitals) {
           .field("ServerError")
           .field("GossipAddress")
           .field("GossipError");
+  private static final JsonMapping<Condition> CONDITION =
+      JsonMapping.of(Condition.class).field("Node").field("Cause").field("Detail").field("Awaited");
+
   private static final JsonMapping<AgentVitals> AGENT =
       JsonMapping.of(AgentVitals.class)
           .field("Node")
@@ -78,7 +86,10 @@ public record VitalsRoutes(Vitals vitals) {
           .field("Certificates", CERTIFICATE.list())
           .field("Links", LINK.list())
           .field("AgentToken")
-          .field("DNSToken");
+          .field("DNSToken")
+          .field("Conditions", CONDITION.list())
+          .field("JoinError")
+          .field("Faults");
   private static final JsonMapping<ServerVitals> SERVER =
       JsonMapping.of(ServerVitals.class)
           .field("Node")
@@ -92,6 +103,14 @@ public record VitalsRoutes(Vitals vitals) {
         .at("/v1/operator/vitals")
         .on("GET", Guard.OPERATOR_READ, this::servers)
         .answeredBy(Route.Scope.AGENT);
+    routes
+        .at("/v1/internal/faults")
+        .on("GET", Guard.NONE, this::faults)
+        .answeredBy(Route.Scope.AGENT);
+  }
+
+  private void faults(ApiCall call) {
+    call.json(json -> TEXTS.write(json, vitals.faults()));
   }
 
   private void agent(ApiCall call) {

@@ -19,6 +19,7 @@ import org.consulkv.server.catalog.GatewayJson;
 import org.consulkv.server.catalog.HealthDetails;
 import org.consulkv.server.catalog.InstanceJson;
 import org.consulkv.server.catalog.ProxyJson;
+import org.consulkv.server.condition.ConditionReport;
 import org.consulkv.server.connect.CaJson;
 import org.consulkv.server.coordinate.CoordinateJson;
 import org.consulkv.server.intention.Decision;
@@ -107,6 +108,7 @@ final class ApiObjects {
     add("RaftConfiguration", RaftConfiguration.JSON);
     add("RaftServer", RaftConfiguration.Server.JSON);
     add("AutopilotConfiguration", AutopilotJson.CONFIG);
+    add("ServerCondition", ConditionReport.JSON);
     add("ClusterHealth", AutopilotJson.HEALTH);
     add("ServerHealth", AutopilotJson.SERVER_HEALTH);
     add("AutopilotState", AutopilotJson.STATE);

@@ -22,6 +22,8 @@ import org.consulkv.ports.Timers.Scheduled;
 import org.consulkv.ports.loop.Backoff;
 import org.consulkv.ports.loop.PeriodicTask;
 import org.consulkv.server.autopilot.ClusterHealth.ServerHealth;
+import org.consulkv.server.condition.ConditionReport;
+import org.consulkv.server.condition.ServerConditions;
 import org.consulkv.server.error.LogErrors;
 import org.consulkv.server.peer.ClusterMember;
 import org.consulkv.server.peer.ClusterMember.Status;
@@ -57,6 +59,7 @@ public final class Autopilot {
   private final Supplier<AutopilotConfig> config;
   private final Identity identity;
   private final ReplicaComparison replicas;
+  private final ServerConditions conditions;
   private final Consumer<Map<String, Long>> storeCapacities;
   private final Clock clock;
   private final Timers timers;
@@ -84,6 +87,7 @@ public final class Autopilot {
       Supplier<AutopilotConfig> config,
       Identity identity,
       ReplicaComparison replicas,
+      ServerConditions conditions,
       Consumer<Map<String, Long>> storeCapacities,
       Clock clock,
       Timers timers) {
@@ -94,6 +98,7 @@ public final class Autopilot {
     this.config = config;
     this.identity = identity;
     this.replicas = replicas;
+    this.conditions = conditions;
     this.storeCapacities = storeCapacities;
     this.clock = clock;
     this.timers = timers;
@@ -130,6 +135,7 @@ public final class Autopilot {
     if (own != null) {
       own.answered(ownReport(), false, clock.nanos());
     }
+    observeConditions(instant);
     List<ServerHealth> all = new ArrayList<>();
     for (ObservedServer server : observed.values()) {
       if (server.member().status() != Status.LEFT && server.member().status() != Status.REAPED) {
@@ -254,11 +260,12 @@ public final class Autopilot {
         return PERIOD;
       }
       Instant now = clock.now();
+      observeConditions(now);
       for (ObservedServer server : observed.values()) {
         // The leader cannot be behind itself.
         boolean leader = server.member().id().equals(identity.self());
         boolean differs = replicas.differs(server.member().id());
-        server.healthy(leader || (server.isWithin(limits) && !differs), now);
+        server.keepsUp(leader || (server.isWithin(limits) && !differs), now);
       }
       storeCapacities.accept(storeCapacitiesOfVoters());
       if (!changing) {
@@ -270,6 +277,22 @@ public final class Autopilot {
     step.ifPresent(change -> perform(change, startedIn));
     // A server without others waits for a change of the pool.
     return alone ? PeriodicTask.UNTIL_WOKEN : PERIOD;
+  }
+
+  private void observeConditions(Instant now) {
+    Map<String, ConditionReport> sick = conditions.sick();
+    observed.forEach((id, server) -> {
+      ConditionReport report = sick.get(id);
+      boolean changed = server.condition(report, now, clock.nanos());
+      if (changed && report != null && !id.equals(identity.self())) {
+        LOG.atWarn()
+            .addKeyValue("node", report.node())
+            .addKeyValue("condition", ConditionReport.word(report.cause()))
+            .addKeyValue("detail", report.detail())
+            .addKeyValue("advice", report.advice())
+            .log("another server is sick");
+      }
+    });
   }
 
   private Map<String, Long> storeCapacitiesOfVoters() {

@@ -17,6 +17,8 @@ import org.consulkv.base.text.GoDuration;
 import org.consulkv.server.autopilot.AutopilotOperations.ClusterState;
 import org.consulkv.server.autopilot.AutopilotOperations.ServerState;
 import org.consulkv.server.autopilot.ClusterHealth.ServerHealth;
+import org.consulkv.server.condition.ConditionReport;
+import org.consulkv.server.json.FieldOption;
 import org.consulkv.server.json.JsonDecodeException;
 import org.consulkv.server.json.JsonMapping;
 import org.consulkv.server.json.JsonType;
@@ -56,7 +58,8 @@ public final class AutopilotJson {
           .field("LastIndex")
           .field("Healthy")
           .field("Voter")
-          .field("StableSince", TIME.<Instant>from(it -> it.truncatedTo(ChronoUnit.SECONDS)));
+          .field("StableSince", TIME.<Instant>from(it -> it.truncatedTo(ChronoUnit.SECONDS)))
+          .field("Condition", ConditionReport.JSON, FieldOption.OMIT_NULL);
 
   public static final JsonMapping<ClusterHealth> HEALTH =
       JsonMapping.of(ClusterHealth.class)

@@ -3,7 +3,9 @@ package org.consulkv.server.autopilot;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import org.consulkv.server.condition.ConditionReport;
 import org.consulkv.server.peer.ClusterMember;
+import org.jspecify.annotations.Nullable;
 
 /// The health of all servers.
 ///
@@ -15,6 +17,7 @@ public record ClusterHealth(boolean healthy, int failureTolerance, List<ServerHe
   /// @param host host and port of its server address, such as `10.0.0.1:8300`
   /// @param lastContact time since it heard from the leader; negative if it did not answer
   /// @param stableSince when `healthy` last changed
+  /// @param condition null unless the server reports that it is sick
   public record ServerHealth(
       String id,
       String name,
@@ -28,7 +31,8 @@ public record ClusterHealth(boolean healthy, int failureTolerance, List<ServerHe
       long lastTerm,
       long lastIndex,
       boolean healthy,
-      Instant stableSince) {}
+      Instant stableSince,
+      @Nullable ConditionReport condition) {}
 
   public ClusterHealth {
     servers = List.copyOf(servers);

@@ -3,7 +3,9 @@ package org.consulkv.server.autopilot;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.OptionalLong;
+import org.consulkv.ports.ServerCondition.Cause;
 import org.consulkv.server.autopilot.ClusterHealth.ServerHealth;
+import org.consulkv.server.condition.ConditionReport;
 import org.consulkv.server.peer.ClusterMember;
 import org.consulkv.server.peer.ClusterMember.ServerPart;
 import org.consulkv.server.peer.ServerReport;
@@ -17,6 +19,8 @@ final class ObservedServer {
   private boolean answers;
   private boolean answeredBefore;
   private long sinceNanos;
+  private boolean keepsUp;
+  private @Nullable ConditionReport condition;
   private boolean healthy;
   private @Nullable Instant stableSince;
   private @Nullable ServerReport last;
@@ -59,7 +63,31 @@ final class ObservedServer {
     }
   }
 
-  void healthy(boolean now, Instant at) {
+  /// Records the server's own report. Its stabilization time starts again when it recovers.
+  ///
+  /// @param report null unless the server is sick
+  /// @return whether the cause has changed
+  boolean condition(@Nullable ConditionReport report, Instant at, long nowNanos) {
+    boolean changed = cause(report) != cause(condition);
+    condition = report;
+    if (changed) {
+      sinceNanos = nowNanos;
+      updateHealth(at);
+    }
+    return changed;
+  }
+
+  private static Cause cause(@Nullable ConditionReport report) {
+    return report == null ? Cause.NONE : report.cause();
+  }
+
+  void keepsUp(boolean now, Instant at) {
+    keepsUp = now;
+    updateHealth(at);
+  }
+
+  private void updateHealth(Instant at) {
+    boolean now = keepsUp && condition == null;
     if (stableSince == null || now != healthy) {
       healthy = now;
       stableSince = at;
@@ -95,7 +123,7 @@ final class ObservedServer {
         part.host(),
         member.status(),
         part.voter(),
-        answers && !(keptOut && keptOutUntilNanos - nowNanos > 0),
+        answers && condition == null && !(keptOut && keptOutUntilNanos - nowNanos > 0),
         Duration.ofNanos(nowNanos - sinceNanos));
   }
 
@@ -115,7 +143,8 @@ final class ObservedServer {
         report == null ? 0 : report.lastTerm(),
         report == null ? 0 : report.lastIndex(),
         healthy,
-        stableSince == null ? now : stableSince);
+        stableSince == null ? now : stableSince,
+        condition);
   }
 
   ClusterMember member() {

@@ -28,12 +28,12 @@ final class VoterPlan {
   /// A server in the pool or in the Raft group.
   ///
   /// @param voter false for a read replica
-  /// @param answers whether it answered the last call and does not belong to another cluster
-  /// @param unchanged time since it last started or stopped answering
+  /// @param usable whether it answered the last call, is not sick, and belongs to no other cluster
+  /// @param unchanged time since it last started or stopped answering, or its condition changed
   record Candidate(
-      String id, String host, Status status, boolean voter, boolean answers, Duration unchanged) {
+      String id, String host, Status status, boolean voter, boolean usable, Duration unchanged) {
     private boolean alive() {
-      return status == Status.ALIVE && answers;
+      return status == Status.ALIVE && usable;
     }
   }
 

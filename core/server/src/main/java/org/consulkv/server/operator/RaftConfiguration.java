@@ -3,7 +3,10 @@ package org.consulkv.server.operator;
 import static org.consulkv.server.json.JsonTypes.TEXT;
 
 import java.util.List;
+import org.consulkv.server.condition.ConditionReport;
+import org.consulkv.server.json.FieldOption;
 import org.consulkv.server.json.JsonMapping;
+import org.jspecify.annotations.Nullable;
 
 /// The members of the Raft group, as `GET /v1/operator/raft/configuration` returns them.
 ///
@@ -11,7 +14,14 @@ import org.consulkv.server.json.JsonMapping;
 public record RaftConfiguration(List<Server> servers, long index) {
   /// @param node the node's name; `(unknown)` if it is not in the pool
   /// @param address host and port of its server address
-  public record Server(String id, String node, String address, boolean leader, boolean voter) {
+  /// @param condition null unless the server reports that it is sick
+  public record Server(
+      String id,
+      String node,
+      String address,
+      boolean leader,
+      boolean voter,
+      @Nullable ConditionReport condition) {
     public static final JsonMapping<Server> JSON =
         JsonMapping.of(Server.class)
             .field("ID")
@@ -19,7 +29,8 @@ public record RaftConfiguration(List<Server> servers, long index) {
             .field("Address")
             .field("Leader")
             .computed("ProtocolVersion", TEXT, _ -> "3")
-            .field("Voter");
+            .field("Voter")
+            .field("Condition", ConditionReport.JSON, FieldOption.OMIT_NULL);
   }
 
   public static final JsonMapping<RaftConfiguration> JSON =

@@ -14,6 +14,8 @@ import org.consulkv.ports.LogMembership;
 import org.consulkv.ports.LogStatus;
 import org.consulkv.ports.LogStatus.Peer;
 import org.consulkv.server.access.Permission;
+import org.consulkv.server.condition.ConditionReport;
+import org.consulkv.server.condition.ServerConditions;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
 import org.consulkv.server.error.LogErrors;
@@ -33,6 +35,7 @@ public final class RaftOperations {
   private final BooleanSupplier hasState;
   private final LogMembership membership;
   private final ClusterMembers pool;
+  private final ServerConditions conditions;
   private final Consumer<String> removing;
 
   /// @param hasState whether this server has applied a command
@@ -42,11 +45,13 @@ public final class RaftOperations {
       BooleanSupplier hasState,
       LogMembership membership,
       ClusterMembers pool,
+      ServerConditions conditions,
       Consumer<String> removing) {
     this.log = log;
     this.hasState = hasState;
     this.membership = membership;
     this.pool = pool;
+    this.conditions = conditions;
     this.removing = removing;
   }
 
@@ -148,6 +153,7 @@ public final class RaftOperations {
   RaftConfiguration configuration() {
     LogStatus status = log.get();
     Map<String, ClusterMember> known = known();
+    Map<String, ConditionReport> sick = conditions.sick();
     List<RaftConfiguration.Server> servers =
         status.peers().stream()
             .map(peer -> {
@@ -157,7 +163,8 @@ public final class RaftOperations {
                   member == null ? "(unknown)" : member.name(),
                   host(peer, member),
                   status.leader().filter(peer.id()::equals).isPresent(),
-                  peer.voter());
+                  peer.voter(),
+                  sick.get(peer.id()));
             })
             .toList();
     return new RaftConfiguration(servers, status.peersIndex());
@@ -186,7 +193,7 @@ public final class RaftOperations {
             .flatMap(ClusterMember::server)
             .filter(server -> !server.voter())
             .isPresent();
-    return Readiness.of(status, readReplica, barrier);
+    return Readiness.of(status, readReplica, conditions.health(), barrier);
   }
 
   /// Removes a server from the Raft group.
@@ -236,6 +243,12 @@ public final class RaftOperations {
     if (status.peers().stream().filter(Peer::voter).count() < 2) {
       throw new ApiException(
           ErrorKind.REFUSED, "cannot find peer: there is no other server with a vote");
+    }
+    ConditionReport sick = conditions.sick().get(id);
+    if (sick != null) {
+      throw new ApiException(
+          ErrorKind.REFUSED,
+          "the server with id \"" + id + "\" is sick: " + ConditionReport.word(sick.cause()));
     }
     return translated(membership.transferLeadership(id));
   }

@@ -5,9 +5,12 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.consulkv.ports.LogHealth;
 import org.consulkv.ports.LogStatus;
 import org.consulkv.ports.LogStatus.Peer;
+import org.consulkv.ports.ServerCondition;
 import org.consulkv.server.access.Permission;
+import org.consulkv.server.condition.ConditionReport;
 import org.consulkv.server.log.Consistency;
 import org.consulkv.server.log.ReadBarrier;
 import org.consulkv.server.operation.Action;
@@ -15,22 +18,19 @@ import org.consulkv.server.operation.Context;
 
 /// Whether a server has its place in the Raft group and all acknowledged writes, so that a rolling
 /// restart may stop the next one.
-public enum Readiness {
-  READY("ready"),
-  NOT_A_MEMBER("this server is not a member of the Raft group"),
-  NO_VOTE("this server has no vote yet"),
-  NO_LEADER("this server knows no leader"),
-  NOT_CURRENT("this server is behind the leader, or no majority confirms the leader"),
-  NO_TOKENS("the tokens of the new cluster do not exist yet");
+///
+/// @param description has no names or paths, because everybody may read it
+public record Readiness(boolean ready, String description) {
+  static final Readiness READY = new Readiness(true, "ready");
+  static final Readiness NOT_A_MEMBER = not("this server is not a member of the Raft group");
+  static final Readiness NO_VOTE = not("this server has no vote yet");
+  static final Readiness NO_LEADER = not("this server knows no leader");
+  static final Readiness NOT_CURRENT =
+      not("this server is behind the leader, or no majority confirms the leader");
+  static final Readiness NO_TOKENS = not("the tokens of the new cluster do not exist yet");
 
-  private final String description;
-
-  Readiness(String description) {
-    this.description = description;
-  }
-
-  public String description() {
-    return description;
+  private static Readiness not(String reason) {
+    return new Readiness(false, reason);
   }
 
   /// The readiness of this server. It is public, because probes have no token.
@@ -49,16 +49,33 @@ public enum Readiness {
       return context
           .component(RaftOperations.class)
           .readiness(() -> reads.barrier(Consistency.CONSISTENT))
-          .thenApply(readiness -> readiness == READY && awaitsTokens ? NO_TOKENS : readiness);
+          .thenApply(readiness -> readiness.ready() && awaitsTokens ? NO_TOKENS : readiness);
     }
   }
 
   /// A server that has just started knows only an old commit index, so its own status cannot show
   /// that it is current. A read barrier does.
   ///
+  /// A sick leader stays ready while no other server is healthy. Otherwise load balancers would
+  /// turn a cluster that still answers, or a sole server, into an outage.
+  ///
   /// @param readReplica whether the server is configured to have no vote
   static CompletableFuture<Readiness> of(
-      LogStatus status, boolean readReplica, Supplier<CompletableFuture<Void>> barrier) {
+      LogStatus status,
+      boolean readReplica,
+      LogHealth health,
+      Supplier<CompletableFuture<Void>> barrier) {
+    ServerCondition own = health.condition();
+    if (!own.isHealthy()) {
+      String reason = "this server is sick: " + ConditionReport.word(own.cause());
+      boolean lastResort =
+          status.leads()
+              && own.hasValidState()
+              && health.peers().values().stream().noneMatch(ServerCondition::isHealthy);
+      return lastResort
+          ? barrier.get().handle((_, failure) -> new Readiness(failure == null, reason))
+          : completedFuture(not(reason));
+    }
     Optional<Peer> self =
         status.peers().stream().filter(peer -> peer.id().equals(status.id())).findFirst();
     if (self.isEmpty()) {

@@ -1,5 +1,6 @@
 package org.consulkv.server.autopilot;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -7,7 +8,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import org.consulkv.ports.LogStatus.Peer;
+import org.consulkv.ports.ServerCondition;
 import org.consulkv.server.autopilot.ClusterHealth.ServerHealth;
+import org.consulkv.server.condition.ServerConditions;
 import org.consulkv.server.membership.FakeClusterMembers;
 import org.consulkv.server.peer.ClusterMember;
 import org.consulkv.server.peer.ClusterMember.Status;
@@ -15,14 +18,18 @@ import org.consulkv.state.Checksum;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.autopilot.AutopilotConfig;
 import org.consulkv.state.store.Store;
+import org.consulkv.testkit.log.ScriptedHealth;
 import org.consulkv.testkit.time.VirtualTime;
 import org.junit.jupiter.api.Test;
 
 class AutopilotTest {
   private static final Duration STABLE = Duration.ofSeconds(13);
+  private static final ServerCondition SICK =
+      new ServerCondition(ServerCondition.Cause.HUNG_DISK, "for 2s");
 
   private final VirtualTime time = new VirtualTime();
   private final FakeClusterMembers pool = new FakeClusterMembers();
+  private final ScriptedHealth conditions = new ScriptedHealth();
   private final Store store = new Store();
   private FakeServers servers = new FakeServers("a");
   private AutopilotConfig rules = AutopilotConfig.DEFAULT;
@@ -329,6 +336,72 @@ class AutopilotTest {
     assertThat(capacities.get()).as("after the end of leadership").isEmpty();
   }
 
+  @Test
+  void aSickLeaderIsUnhealthyAtOnceAndLowersTheFailureTolerance() {
+    servers = new FakeServers("a", "b", "c");
+    lead(3, "a", "b", "c");
+
+    conditions.set(SICK);
+    assertThat(pilot.health().servers())
+        .extracting(ServerHealth::healthy)
+        .containsExactly(false, true, true);
+    assertThat(pilot.health().failureTolerance()).isZero();
+    assertThat(AutopilotJson.HEALTH.bytes(pilot.health()))
+        .asString(UTF_8)
+        .containsOnlyOnce("Condition")
+        .contains("\"Cause\":\"hung-disk\"");
+
+    conditions.set(ServerCondition.HEALTHY);
+    assertThat(pilot.health().healthy()).isTrue();
+  }
+
+  @Test
+  void promotesASickServerOnlyAfterItWasHealthyForTheStabilizationTime() {
+    servers = new FakeServers("a", "b", "c");
+    servers.peers.put("d", new Peer("d", "d:8300", false));
+    conditions.setPeer("d", SICK);
+    lead(3, "a", "b", "c", "d");
+    time.advance(Duration.ofMinutes(1));
+
+    conditions.setPeer("d", ServerCondition.HEALTHY);
+    time.advance(Duration.ofSeconds(8));
+    assertThat(servers.changes).isEmpty();
+    time.advance(STABLE);
+    assertThat(servers.changes).containsExactly("+d");
+  }
+
+  @Test
+  void transfersLeadershipToNoSickServer() {
+    servers = new FakeServers("a", "b", "c", "d");
+    pool.put(FakeClusterMembers.server("a", 0, false));
+    conditions.setPeer("b", SICK);
+    lead(3, "b", "c", "d");
+
+    assertThat(servers.changes).startsWith("^c");
+  }
+
+  @Test
+  void aSickServerReplacesNoFailedOne() {
+    servers = new FakeServers("a", "b", "c", "d");
+    conditions.setPeer("d", SICK);
+    lead(3, "a", "b", "c", "d");
+    fails("c");
+    time.advance(Duration.ofMinutes(1));
+
+    assertThat(servers.changes).isEmpty();
+  }
+
+  @Test
+  void keepsAServerThatLeftIfTheMajorityWouldNeedASickOne() {
+    servers = new FakeServers("a", "b", "c");
+    conditions.setPeer("b", SICK);
+    lead(3, "a", "b", "c");
+    pool.is("c", Status.LEFT);
+    time.advance(Duration.ofMinutes(1));
+
+    assertThat(servers.changes).isEmpty();
+  }
+
   private Autopilot pilot() {
     var replicas =
         new ReplicaComparison(
@@ -341,6 +414,7 @@ class AutopilotTest {
         () -> rules,
         new Autopilot.Identity("a", () -> "ours", Duration.ofMillis(50)),
         replicas,
+        new ServerConditions("a", conditions, id -> id),
         capacities::set,
         time,
         time);

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.consulkv.ports.LogHealth;
 import org.consulkv.ports.LogMembership;
 import org.consulkv.ports.LogStatus;
 import org.consulkv.server.ClusterContext;
+import org.consulkv.server.condition.ServerConditions;
 import org.consulkv.server.settings.ServerConfig;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -31,7 +33,12 @@ class RaftOperationsTest {
 
     var raft =
         new RaftOperations(
-            () -> status, () -> hasState, LogMembership.fixed("unused"), pool, _ -> {});
+            () -> status,
+            () -> hasState,
+            LogMembership.fixed("unused"),
+            pool,
+            new ServerConditions(id, LogHealth.ALWAYS_HEALTHY, name -> name),
+            _ -> {});
 
     assertThat(raft.leader()).isEqualTo(expected);
   }

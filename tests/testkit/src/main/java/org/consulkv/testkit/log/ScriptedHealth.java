@@ -1,0 +1,50 @@
+package org.consulkv.testkit.log;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.consulkv.ports.LogHealth;
+import org.consulkv.ports.ServerCondition;
+
+/// Conditions that a test sets.
+///
+/// Threading: confined to the thread of the test.
+public final class ScriptedHealth implements LogHealth {
+  private final Map<String, ServerCondition> peers = new HashMap<>();
+  private final List<Consumer<ServerCondition>> listeners = new ArrayList<>();
+  private ServerCondition own = ServerCondition.HEALTHY;
+
+  public void set(ServerCondition condition) {
+    own = condition;
+    listeners.forEach(listener -> listener.accept(condition));
+  }
+
+  public void setPeer(String id, ServerCondition condition) {
+    peers.put(id, condition);
+  }
+
+  @Override
+  public ServerCondition condition() {
+    return own;
+  }
+
+  @Override
+  public Map<String, ServerCondition> peers() {
+    return Map.copyOf(peers);
+  }
+
+  @Override
+  public void onChange(Consumer<ServerCondition> listener) {
+    listeners.add(listener);
+    if (!own.isHealthy()) {
+      listener.accept(own);
+    }
+  }
+
+  @Override
+  public void diverged(String detail) {
+    set(new ServerCondition(ServerCondition.Cause.DIVERGED_STATE, detail));
+  }
+}
