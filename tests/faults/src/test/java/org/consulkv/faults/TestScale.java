@@ -93,6 +93,7 @@ record TestScale(
     TestScale base = isLong() ? LONG_FORM : SHORT_FORM;
     String sequence = System.getProperty("faults.sequence", "");
     String change = System.getProperty("faults.change", "");
+    Long seconds = Long.getLong("faults.seconds");
     String agents = System.getProperty("faults.agent", "");
     return new TestScale(
         Integer.getInteger("faults.kills", base.kills()),
@@ -100,8 +101,8 @@ record TestScale(
         Integer.getInteger("faults.failovers", base.failovers()),
         base.losses(),
         Integer.getInteger("faults.restarts", base.restarts()),
-        base.faultFrom(),
-        base.faultTo(),
+        seconds == null ? base.faultFrom() : Duration.ofSeconds(seconds),
+        seconds == null ? base.faultTo() : Duration.ofSeconds(seconds + 1),
         sequence.isEmpty() ? base.faultSequences() : List.of(named(sequence)),
         change.isEmpty() ? base.membershipFaults() : times(3, changeNamed(change)),
         agents.isEmpty() ? base.clientAgents() : agentsNamed(agents),

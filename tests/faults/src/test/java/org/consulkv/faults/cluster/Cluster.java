@@ -166,9 +166,10 @@ public final class Cluster implements AutoCloseable {
 
   private Node server(Machine machine) {
     return new Node(
-        settings.apply(
-            NodeSettings.member(
-                machine.name(), machine.host(), folder, bootstrapExpect, addresses())));
+            settings.apply(
+                NodeSettings.member(
+                    machine.name(), machine.host(), folder, bootstrapExpect, addresses())))
+        .withFaultyClock();
   }
 
   /// Kills a server and removes it from the list of servers.

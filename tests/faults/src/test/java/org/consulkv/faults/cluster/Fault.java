@@ -3,9 +3,13 @@ package org.consulkv.faults.cluster;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import org.consulkv.faults.network.Link;
 import org.consulkv.faults.network.Machine;
+import org.consulkv.faults.network.Network;
 import org.consulkv.faults.node.Node;
+import org.consulkv.testkit.machine.Await;
 
 /// Faults that can be injected into a cluster and healed.
 public enum Fault {
@@ -22,6 +26,26 @@ public enum Fault {
   /// The messages of the leader are lost, but it receives those of others.
   LEADER_MUTE,
   FOLLOWER_DEAF,
+  FOLLOWER_MUTE,
+  /// Only the packets from the leader to one follower are lost.
+  LINK_FROM_LEADER_CUT,
+  /// Only the packets from one follower to the leader are lost.
+  LINK_TO_LEADER_CUT,
+  /// The leader reaches only one follower, and all followers reach each other.
+  LEADER_REACHES_ONE,
+  /// The server that leads at first is cut off and connected in turns.
+  LEADER_FLAPS,
+  FOLLOWER_FLAPS,
+  /// The wall clock jumps forward, and back when the fault is healed.
+  LEADER_CLOCK_AHEAD,
+  LEADER_CLOCK_BEHIND,
+  FOLLOWER_CLOCK_AHEAD,
+  FOLLOWER_CLOCK_BEHIND,
+  /// All clocks and timeouts of the process run at another rate.
+  LEADER_CLOCK_FAST,
+  LEADER_CLOCK_SLOW,
+  FOLLOWER_CLOCK_FAST,
+  FOLLOWER_CLOCK_SLOW,
   /// The leader and a minority are separated from the others.
   HALVES,
   /// Each server reaches only its two neighbours: with five servers, each sees a different
@@ -29,9 +53,15 @@ public enum Fault {
   RING,
   ALL_APART,
   LOSS,
+  HEAVY_LOSS,
   DELAY;
 
   private static final double LOST = 0.2;
+  private static final double HEAVILY_LOST = 0.3;
+  private static final long FLAP_MILLIS = 2_000;
+  private static final Duration JUMP = Duration.ofDays(1);
+  private static final int FAST_PERCENT = 200;
+  private static final int SLOW_PERCENT = 50;
   private static final Duration DELAYED = Duration.ofMillis(40);
 
   /// Injects the fault.
@@ -56,10 +86,25 @@ public enum Fault {
       case LEADER_DEAF -> oneWay(cluster, followers, List.of(leader));
       case LEADER_MUTE -> oneWay(cluster, List.of(leader), followers);
       case FOLLOWER_DEAF -> oneWay(cluster, cluster.others(follower), List.of(follower));
+      case FOLLOWER_MUTE -> oneWay(cluster, List.of(follower), cluster.others(follower));
+      case LINK_FROM_LEADER_CUT -> oneWay(cluster, List.of(leader), List.of(follower));
+      case LINK_TO_LEADER_CUT -> oneWay(cluster, List.of(follower), List.of(leader));
+      case LEADER_REACHES_ONE -> split(cluster, List.of(leader), cluster.others(leader, follower));
+      case LEADER_FLAPS -> flapping(cluster, leader);
+      case FOLLOWER_FLAPS -> flapping(cluster, follower);
+      case LEADER_CLOCK_AHEAD -> ClockFaults.jump(leader, JUMP);
+      case LEADER_CLOCK_BEHIND -> ClockFaults.jump(leader, JUMP.negated());
+      case LEADER_CLOCK_FAST -> ClockFaults.rate(leader, FAST_PERCENT);
+      case LEADER_CLOCK_SLOW -> ClockFaults.rate(leader, SLOW_PERCENT);
+      case FOLLOWER_CLOCK_AHEAD -> ClockFaults.jump(follower, JUMP);
+      case FOLLOWER_CLOCK_BEHIND -> ClockFaults.jump(follower, JUMP.negated());
+      case FOLLOWER_CLOCK_FAST -> ClockFaults.rate(follower, FAST_PERCENT);
+      case FOLLOWER_CLOCK_SLOW -> ClockFaults.rate(follower, SLOW_PERCENT);
       case HALVES -> split(cluster, leaderAndMinority);
       case RING -> ring(cluster, leader);
       case ALL_APART -> everywhere(cluster, Link.CUT);
       case LOSS -> everywhere(cluster, Link.lossy(LOST));
+      case HEAVY_LOSS -> everywhere(cluster, Link.lossy(HEAVILY_LOST));
       case DELAY -> everywhere(cluster, Link.slow(DELAYED, DELAYED));
     };
   }
@@ -78,16 +123,50 @@ public enum Fault {
   }
 
   private static Runnable split(Cluster cluster, List<Node> some) {
-    List<Node> others = cluster.others(some.toArray(Node[]::new));
+    return split(cluster, some, cluster.others(some.toArray(Node[]::new)));
+  }
+
+  private static Runnable split(Cluster cluster, List<Node> some, List<Node> others) {
     cluster.network().split(cluster.machines(some), cluster.machines(others));
-    return cluster.network()::heal;
+    return healAfterLoss(cluster);
+  }
+
+  private static Runnable flapping(Cluster cluster, Node node) {
+    Network network = cluster.network();
+    List<Machine> one = List.of(cluster.machine(node));
+    List<Machine> others = cluster.machines(cluster.others(node));
+    Runnable heal = healAfterLoss(cluster);
+    var timer = Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform().daemon().factory());
+    var _ =
+        timer.scheduleAtFixedRate(
+            () -> network.split(one, others), 0, 2 * FLAP_MILLIS, TimeUnit.MILLISECONDS);
+    var _ =
+        timer.scheduleAtFixedRate(
+            network::heal, FLAP_MILLIS, 2 * FLAP_MILLIS, TimeUnit.MILLISECONDS);
+    return () -> {
+      timer.close();
+      heal.run();
+    };
+  }
+
+  /// The returned action fails if the fault never costs a packet.
+  private static Runnable healAfterLoss(Cluster cluster) {
+    Network network = cluster.network();
+    long before = network.droppedPackets();
+    return () -> {
+      Await.until(
+          Duration.ofSeconds(30),
+          () -> network.droppedPackets() > before,
+          () -> "the fault loses a packet");
+      network.heal();
+    };
   }
 
   private static Runnable oneWay(Cluster cluster, List<Node> from, List<Node> to) {
     for (Machine sender : cluster.machines(from)) {
       cluster.machines(to).forEach(hearer -> cluster.network().link(sender, hearer, Link.CUT));
     }
-    return cluster.network()::heal;
+    return healAfterLoss(cluster);
   }
 
   private static Runnable ring(Cluster cluster, Node leader) {
@@ -102,11 +181,11 @@ public enum Fault {
         cluster.network().cut(machines.get(i), machines.get((i + distance) % machines.size()));
       }
     }
-    return cluster.network()::heal;
+    return healAfterLoss(cluster);
   }
 
   private static Runnable everywhere(Cluster cluster, Link link) {
     cluster.network().everywhere(link);
-    return cluster.network()::heal;
+    return link.loss() > 0 ? healAfterLoss(cluster) : cluster.network()::heal;
   }
 }

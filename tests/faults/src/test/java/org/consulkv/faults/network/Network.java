@@ -17,6 +17,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 
 /// A virtual network: a switch and its hosts. The process that creates it is one of the hosts and
 /// always reaches all others.
@@ -41,6 +42,7 @@ public final class Network implements AutoCloseable {
   private final ConcurrentMap<Pair, Link> links = new ConcurrentHashMap<>();
   private final ScheduledExecutorService delayed =
       Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform().daemon().factory());
+  private final AtomicLong dropped = new AtomicLong();
   private final Machine testHost;
   private volatile boolean closed;
   private int addressRound;
@@ -97,6 +99,11 @@ public final class Network implements AutoCloseable {
   /// Sets the quality of all links between hosts, except those of this process.
   public void everywhere(Link link) {
     machines.forEach(from -> machines.forEach(to -> link(from, to, link)));
+  }
+
+  /// The number of packets that faulty links have lost.
+  public long droppedPackets() {
+    return dropped.get();
   }
 
   /// Restores all links.
@@ -168,6 +175,7 @@ public final class Network implements AutoCloseable {
     }
     Link link = links.getOrDefault(new Pair(from, to), Link.CLEAR);
     if (link.loss() > 0 && ThreadLocalRandom.current().nextDouble() < link.loss()) {
+      dropped.incrementAndGet();
       return;
     }
     long delayNanos =

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
@@ -31,6 +32,7 @@ public final class Node implements Endpoint, AutoCloseable {
   private boolean ready;
   private boolean closed;
   private volatile NodeSettings settings;
+  private volatile @Nullable FaultyClock clock;
 
   public Node(NodeSettings settings) {
     this.settings = settings;
@@ -43,6 +45,16 @@ public final class Node implements Endpoint, AutoCloseable {
   /// Changes the settings for the next start; the process must not be running.
   public void change(NodeSettings other) {
     settings = other;
+  }
+
+  /// Makes [#clock] control the processes that start from now on.
+  public Node withFaultyClock() {
+    clock = new FaultyClock();
+    return this;
+  }
+
+  public FaultyClock clock() {
+    return Objects.requireNonNull(clock, "the node has the clock of the machine");
   }
 
   private String httpAddress() {
@@ -94,6 +106,7 @@ public final class Node implements Endpoint, AutoCloseable {
     builder.environment().keySet().removeIf(name -> name.startsWith("CONSUL_"));
     builder.environment().put("CONSUL_JAVA_OPTS", javaOptions());
     builder.environment().putAll(settings.distribution().environment());
+    Optional.ofNullable(clock).ifPresent(faulty -> faulty.addTo(builder.environment()));
     lock.lock();
     try {
       if (process != null && process.isAlive()) {
