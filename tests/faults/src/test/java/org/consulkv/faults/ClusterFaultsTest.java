@@ -73,7 +73,9 @@ class ClusterFaultsTest {
   private void runWithFaults(TestScale.FaultSequence sequence, Cluster cluster, List<Node> agents) {
     List<Node> own = agents.stream().filter(Node::hasAdditions).toList();
     List<Node> ofConsul = agents.stream().filter(agent -> !agent.hasAdditions()).toList();
-    try (Load load = Load.startWithHistoryOn(agents, CLIENTS, scale.seed());
+    try (Load load =
+            Load.startWithHistoryOn(
+                agents, CLIENTS, scale.seed(), Fault.fastestClockPercent(sequence.faults()));
         WatchedKeys watched = WatchedKeys.start(agents, WATCHERS, scale.seed());
         CheckedKeys checked = CheckedKeys.start(own, scale.seed())) {
       RandomDelays delays = new RandomDelays(scale.seed());

@@ -64,6 +64,13 @@ public enum Fault {
   private static final int SLOW_PERCENT = 50;
   private static final Duration DELAYED = Duration.ofMillis(40);
 
+  /// The rate of the fastest clock during these faults.
+  public static int fastestClockPercent(List<Fault> faults) {
+    return faults.contains(LEADER_CLOCK_FAST) || faults.contains(FOLLOWER_CLOCK_FAST)
+        ? FAST_PERCENT
+        : 100;
+  }
+
   /// Injects the fault.
   ///
   /// @return heals the fault

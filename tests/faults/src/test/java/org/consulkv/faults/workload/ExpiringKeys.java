@@ -16,13 +16,15 @@ final class ExpiringKeys implements AdditionWorkload {
   private static final int KEYS = 4;
 
   private final String prefix;
+  private final long shortestNanos;
 
   /// For each key that was not yet seen missing, the earliest time at which it may expire.
   private final Map<String, Long> earliestNanos = new HashMap<>();
 
   private final int[] generations = new int[KEYS];
 
-  ExpiringKeys(String caller) {
+  ExpiringKeys(String caller, int clockPercent) {
+    shortestNanos = TTL.toNanos() * 100 / clockPercent;
     prefix = "expiring/" + caller + "/";
   }
 
@@ -31,7 +33,7 @@ final class ExpiringKeys implements AdditionWorkload {
     int slot = caller.random().nextInt(KEYS);
     String key = prefix + slot + "-" + generations[slot];
     var kv = new Kv(caller.client());
-    long deadlineNanos = System.nanoTime() + TTL.toNanos();
+    long deadlineNanos = System.nanoTime() + shortestNanos;
     Long earliest = earliestNanos.get(key);
     if (earliest == null) {
       if (caller.record(kv.put(key, caller.uniqueValue(), TTL)).done().isPresent()) {

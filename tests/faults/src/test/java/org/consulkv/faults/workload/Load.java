@@ -88,6 +88,12 @@ public final class Load implements AutoCloseable {
   /// Like [#startOn], and also with expiring keys, atomic syncs and reads of the history, which
   /// must be configured. Only the nodes with these additions are asked for them.
   public static Load startWithHistoryOn(List<? extends Endpoint> nodes, int clients, long seed) {
+    return startWithHistoryOn(nodes, clients, seed, 100);
+  }
+
+  /// @param clockPercent the rate of the fastest clock, which shortens the TTLs of keys
+  public static Load startWithHistoryOn(
+      List<? extends Endpoint> nodes, int clients, long seed, int clockPercent) {
     Await.until(
         Duration.ofSeconds(60),
         () ->
@@ -99,7 +105,7 @@ public final class Load implements AutoCloseable {
         clients,
         seed,
         List.of(new KeyVersions(), new PurgedKeys(), new SyncedTree()),
-        name -> List.of(new ExpiringKeys(name)));
+        name -> List.of(new ExpiringKeys(name, clockPercent), new AgentServices(name)));
   }
 
   private static List<Workload> concat(List<Workload> some, Workload... others) {
