@@ -70,6 +70,19 @@ public enum DiskFault {
     };
   }
 
+  /// Whether the server keeps running with intact files, but cannot write as it should.
+  public boolean hindersWrites() {
+    return switch (this) {
+      case HUNG_SYNCS, HUNG, SLOW, VERY_SLOW, FULL, READ_ONLY, WRITE_ERRORS, SYNC_ERRORS -> true;
+      default -> false;
+    };
+  }
+
+  /// Whether the server may not notice the fault until it next verifies its files.
+  public boolean isLatent() {
+    return this == READ_ERRORS || this == ROTTEN_LOG_MIDDLE || this == ROTTEN_CLOSED_SEGMENT;
+  }
+
   /// Injects the fault until [FaultyDisk#heal]. If that kills the server, launches it again without
   /// waiting.
   public void inject(Node server, Random random) {
@@ -106,6 +119,19 @@ public enum DiskFault {
         REACH_LIMIT,
         () -> FaultyDisk.of(server).hits() > 0,
         () -> server.settings().name() + " reaches the fault " + this + server.tail());
+  }
+
+  /// Waits until the log no longer has the segment that a `ROTTEN` fault has damaged. Returns at
+  /// once for other faults.
+  public void awaitRewritten(Node server) {
+    if (isLatent() && !files().isEmpty()) {
+      Await.until(
+          REACH_LIMIT,
+          () ->
+              server.files("raft/[^/]+/current/log_.*").stream()
+                  .noneMatch(FaultyDisk.of(server)::isWatched),
+          () -> server.settings().name() + " replaces the damaged segment" + server.tail());
+    }
   }
 
   private void flipBits(Node server, Random random, Call... reachedBy) {

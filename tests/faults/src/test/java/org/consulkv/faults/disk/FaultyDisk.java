@@ -9,6 +9,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
@@ -30,6 +31,8 @@ public final class FaultyDisk {
   static final int EIO = 5;
   static final int ENOSPC = 28;
   static final int EROFS = 30;
+
+  private static final String WATCHED = "watched";
 
   // The layout of `struct control`.
   private static final int HITS_OFFSET = 8;
@@ -112,6 +115,23 @@ public final class FaultyDisk {
   /// Only counts these calls on a file.
   void watch(Path file, Call... calls) {
     set(file.toString(), 0, Duration.ZERO, calls);
+    try {
+      Files.deleteIfExists(state.resolve(WATCHED));
+      Files.createLink(state.resolve(WATCHED), file);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /// Whether this is the file that was last watched, which may have been renamed since.
+  boolean isWatched(Path file) {
+    try {
+      return Files.isSameFile(file, state.resolve(WATCHED));
+    } catch (NoSuchFileException deleted) {
+      return false;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /// Ends the fault. Calls that hang continue.

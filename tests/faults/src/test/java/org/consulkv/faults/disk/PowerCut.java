@@ -28,11 +28,14 @@ public enum PowerCut {
         () -> holdWrites(servers),
         () -> "each server has an unsynced write in its log" + servers.getFirst().tail());
     servers.forEach(Node::kill);
-    for (Node server : servers) {
-      FaultyDisk disk = FaultyDisk.of(server);
-      disk.heal();
-      disk.unsyncedWrites().lose(this, random);
-    }
+    servers.forEach(server -> damage(server, random));
+  }
+
+  /// Damages the unsynced writes of a server that was killed, and ends the fault of its disk.
+  public void damage(Node server, Random random) {
+    FaultyDisk disk = FaultyDisk.of(server);
+    disk.heal();
+    disk.unsyncedWrites().lose(this, random);
   }
 
   /// Lets the syncs hang, and writes a key. Gives up soon, because a server that waits for the sync

@@ -166,6 +166,16 @@ public final class Kv {
     return outcome(answer, reply -> KvJson.transactionResults(reply.body()));
   }
 
+  /// Sets all keys in one transaction, if other entries are unchanged.
+  ///
+  /// @param expected a ModifyIndex of 0 means that the key must not exist
+  public Outcome<Boolean> setAllIf(List<Entry> expected, Map<String, String> values) {
+    Answer answer = client.put("/v1/txn", KvJson.conditionalSets(expected, values));
+    return answer instanceof Reply reply && reply.status() == 409
+        ? new Outcome.Done<>(false)
+        : outcome(answer, _ -> true);
+  }
+
   private static Outcome<ReadResult> found(Answer answer) {
     return answer instanceof Reply reply && reply.status() == 404 && reply.index() > 0
         ? new Outcome.Done<>(new ReadResult(List.of(), reply.index()))

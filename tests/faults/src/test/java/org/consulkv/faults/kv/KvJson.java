@@ -47,6 +47,17 @@ public final class KvJson {
     return operations.toString();
   }
 
+  static String conditionalSets(List<Entry> expected, Map<String, String> values) {
+    ArrayNode operations = MAPPER.createArrayNode();
+    for (Entry entry : expected) {
+      String verb = entry.modifyIndex() == 0 ? "check-not-exists" : "check-index";
+      operation(operations, verb, entry.key()).put("Index", entry.modifyIndex());
+    }
+    values.forEach(
+        (key, value) -> operation(operations, "set", key).put("Value", value.getBytes(UTF_8)));
+    return operations.toString();
+  }
+
   static String boundSet(String key, String value, String binding) {
     ArrayNode operations = MAPPER.createArrayNode();
     operation(operations, "set", key)

@@ -241,6 +241,10 @@ public final class Node implements Endpoint, AutoCloseable {
     }
   }
 
+  public boolean isRunning() {
+    return running().isAlive();
+  }
+
   public long pid() {
     return running().pid();
   }

@@ -39,6 +39,7 @@ final class FaultyFakeServer implements Endpoint, AutoCloseable {
     APPLIES_A_WRITE_AGAIN_LATER,
     ACCEPTS_AN_OUTDATED_CHECK_AND_SET,
     APPLIES_HALF_A_TRANSACTION,
+    IGNORES_THE_CONDITIONS_OF_TRANSACTIONS,
     DECREASES_THE_INDEX,
     RESTORES_DELETED_KEYS
   }
@@ -168,11 +169,20 @@ final class FaultyFakeServer implements Endpoint, AutoCloseable {
   }
 
   private Response transaction(String body) {
+    List<JsonNode> sets = new ArrayList<>();
+    for (JsonNode kv : tree(body).findValues("KV")) {
+      Entry present = entries.get(kv.path("Key").asText());
+      if (kv.path("Verb").asText().equals("set")) {
+        sets.add(kv);
+      } else if (kv.path("Index").asLong() != (present == null ? 0 : present.modifyIndex())
+          && fault != Fault.IGNORES_THE_CONDITIONS_OF_TRANSACTIONS) {
+        return new Response(409, 0, "{}");
+      }
+    }
     keepOldState();
     index++;
     boolean half = occurs(Fault.APPLIES_HALF_A_TRANSACTION);
-    for (JsonNode operation : tree(body)) {
-      JsonNode kv = operation.path("KV");
+    for (JsonNode kv : sets) {
       store(
           kv.path("Key").asText(),
           new String(Base64.getDecoder().decode(kv.path("Value").asText()), UTF_8));

@@ -15,6 +15,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.consulkv.faults.kv.Kv.ReadConsistency;
 import org.consulkv.faults.node.Answer;
 import org.consulkv.faults.node.Endpoint;
 import org.consulkv.testkit.machine.Await;
@@ -53,7 +54,7 @@ public final class Load implements AutoCloseable {
     load.start(
         clients,
         seed,
-        List.of(new Counters(COUNTERS), new Registers(REGISTERS)),
+        List.of(new Counters(COUNTERS), new Registers(REGISTERS), transactions()),
         name -> List.of(new AppendedKeys(name), new TransactionPairs(name), new Deletions(name)));
     return load;
   }
@@ -61,7 +62,7 @@ public final class Load implements AutoCloseable {
   /// Starts clients that use keys, locks and the catalog of a cluster; each client uses one of the
   /// nodes.
   public static Load startOn(List<? extends Endpoint> nodes, int clients, long seed) {
-    return startOn(nodes, clients, seed, List.of(), _ -> List.of());
+    return startOn(nodes, clients, seed, List.of(transactions()), _ -> List.of());
   }
 
   private static Load startOn(
@@ -104,8 +105,22 @@ public final class Load implements AutoCloseable {
         nodes,
         clients,
         seed,
-        List.of(new KeyVersions(), new PurgedKeys(), new SyncedTree()),
+        List.of(new KeyVersions(), new PurgedKeys(), new SyncedTree(), transactions()),
         name -> List.of(new ExpiringKeys(name, clockPercent), new AgentServices(name)));
+  }
+
+  /// Like [#startOn], and also with stale reads, which must return a state that once existed.
+  public static Load startWithStaleReadsOn(List<? extends Endpoint> nodes, int clients, long seed) {
+    return startOn(
+        nodes,
+        clients,
+        seed,
+        List.of(new ConditionalTransactions(ReadConsistency.values())),
+        _ -> List.of());
+  }
+
+  private static Workload transactions() {
+    return new ConditionalTransactions(ReadConsistency.DEFAULT, ReadConsistency.CONSISTENT);
   }
 
   private static List<Workload> concat(List<Workload> some, Workload... others) {
