@@ -81,6 +81,7 @@ class RpcPermissionsTest {
           "cluster.leave",
           "cluster.checksums",
           "cluster.identity",
+          "key-checks.server-assigned",
           "key-checks.server-report",
           "maintenance.server-redeem");
 

@@ -6,7 +6,7 @@ import org.consulkv.ports.Timers;
 import org.consulkv.ports.Timers.Scheduled;
 import org.consulkv.ports.rpc.RequestGate;
 import org.consulkv.server.Server;
-import org.consulkv.server.log.Consistency;
+import org.consulkv.server.error.UnusableStateException;
 
 /// Rejects requests of other agents until a server that has just started has caught up with the
 /// leader. Without a leader it accepts requests after a few seconds, because it can answer stale
@@ -25,6 +25,7 @@ final class CatchUpGate {
   private final RequestGate gate;
   private final Timers timers;
   private volatile boolean opened;
+  private volatile boolean sick;
 
   private CatchUpGate(Server server, RequestGate gate, Timers timers) {
     this.server = server;
@@ -37,6 +38,12 @@ final class CatchUpGate {
     CatchUpGate catchUp = new CatchUpGate(server, gate, timers);
     catchUp.openWithoutLeader(NO_LEADER_TIMEOUT, true);
     catchUp.awaitBarrier(MAX_RETRIES);
+    gate.divertWhile(catchUp::diverts);
+  }
+
+  private boolean diverts() {
+    return server.operations().divertsAgents()
+        || (sick && !opened && !server.operations().prefersLeader());
   }
 
   /// Checks again until the gate is open: the leader may be lost before this server has caught up.
@@ -64,10 +71,16 @@ final class CatchUpGate {
   /// One attempt takes up to `rpc_hold_timeout` while there is no leader.
   private void awaitBarrier(int retries) {
     AsyncErrors.whenDone(
-        AsyncErrors.attempt(() -> server.operations().barrier(Consistency.DEFAULT)),
+        AsyncErrors.attempt(() -> server.operations().catchUp()),
         (_, failure) -> {
           if (failure == null || retries == 0) {
             open();
+          } else if (UnusableStateException.caused(failure)) {
+            // A sick server must answer calls about itself. It diverts the others until it has
+            // caught up.
+            sick = true;
+            gate.open();
+            Scheduled _ = timers.after(RETRY_PAUSE, () -> awaitBarrier(retries));
           } else {
             Scheduled _ = timers.after(RETRY_PAUSE, () -> awaitBarrier(retries - 1));
           }

@@ -136,7 +136,8 @@ record ClusterNode(
             metrics);
     RequestLimiter limiter =
         new RequestLimiter(() -> reloadable.limits().requests(), dependencies.clock(), metrics);
-    var catalog = new ServerCatalogClient(server, router, node.rpcMethods().audit());
+    var catalog = new ServerCatalogClient(server, router, node.rpcMethods().audit(), tokens::agent);
+    server.tokens().connect(RemoteTokens.forSickServer(router));
     new CatalogRpcHandler(server, catalog, limiter).addTo(node.rpcMethods());
     var claims = new NodeClaims(server, node.servers(), cluster);
     var keyChecks = new ServerKeyCheckClient(server, router, claims);
@@ -159,7 +160,11 @@ record ClusterNode(
         router,
         limiter,
         catalog,
-        CatalogCheckSource.of(server, dependencies.timers(), dependencies.randomSource()),
+        CatalogCheckSource.of(
+            server,
+            new RemoteCheckSource(router, dependencies.timers(), dependencies.randomSource()),
+            dependencies.timers(),
+            dependencies.randomSource()),
         keyChecks,
         reloadable,
         tokens);

@@ -51,7 +51,15 @@ final class InstrumentedLog<R> implements ReplicatedLog<R> {
 
   @Override
   public CompletableFuture<Void> readBarrier() {
-    CompletableFuture<Void> barrier = log.readBarrier();
+    return measured(log.readBarrier());
+  }
+
+  @Override
+  public CompletableFuture<Boolean> tryReadBarrier() {
+    return measured(log.tryReadBarrier());
+  }
+
+  private <T> CompletableFuture<T> measured(CompletableFuture<T> barrier) {
     if (!barrier.isDone()) { // waits for other servers
       leaderChecks.add(1);
       long start = System.nanoTime();

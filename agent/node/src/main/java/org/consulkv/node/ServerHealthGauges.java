@@ -19,7 +19,7 @@ final class ServerHealthGauges {
 
   static void register(
       Metrics metrics, Server server, ClusterMembership cluster, String datacenter) {
-    StateGauges.register(metrics, server.reads()::snapshot, datacenter);
+    StateGauges.register(metrics, server.reads()::uncheckedSnapshot, datacenter);
     metrics.gauge(GaugeMetric.RAFT_APPLIED_INDEX, () -> server.status().appliedIndex());
     metrics.gauge(GaugeMetric.RAFT_LAST_INDEX, () -> server.status().lastLogIndex());
     metrics.gauge(GaugeMetric.RAFT_COMMIT_INDEX, () -> server.status().commitIndex());

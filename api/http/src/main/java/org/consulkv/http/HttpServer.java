@@ -164,7 +164,7 @@ public final class HttpServer implements AutoCloseable {
                 api.openForwarded(method, target, headers, verified(origin, agent)),
             config.http().maxHeaderBytes(),
             listener::loop,
-            new ReadYourWrites(agent.server()))
+            new ReadYourWrites(agent.server(), agent.router().timers()))
         .addTo(
             agent.rpc(),
             Math.max(

@@ -6,6 +6,7 @@ import java.util.Optional;
 import org.consulkv.config.ListenAddress;
 import org.consulkv.http.listener.RawClient;
 import org.consulkv.http.listener.RawHttp2Client;
+import org.consulkv.node.acl.RemoteTokens;
 import org.consulkv.node.router.Router;
 import org.consulkv.node.router.Router.Leadership;
 import org.consulkv.ports.SystemClock;
@@ -28,7 +29,7 @@ final class ForwardingCluster implements AutoCloseable {
   /// The log of the follower.
   final DirectLog<Outcome> log = new DirectLog<>(new Store());
 
-  private final Server following = follower(log, timers);
+  final Server following;
   private final HttpServer follower;
   private final HttpServer client;
 
@@ -39,24 +40,30 @@ final class ForwardingCluster implements AutoCloseable {
 
   /// @param acl of the leader
   ForwardingCluster(AclSettings acl, String... settings) {
+    this(acl, AclSettings.DISABLED, settings);
+  }
+
+  ForwardingCluster(AclSettings acl, AclSettings followerAcl, String... settings) {
+    following = follower(log, timers, followerAcl);
     leader = new RunningApi(network, "leader", "dc1", acl);
     follower = start("follower", Optional.of(following), TestNetwork.led("leader"), settings);
     client = start("client", Optional.empty(), Leadership.NONE, settings);
   }
 
-  private static Server follower(DirectLog<Outcome> log, SystemTimers timers) {
+  private static Server follower(DirectLog<Outcome> log, SystemTimers timers, AclSettings acl) {
     return Server.start(
         log,
         new Store(),
         new SystemClock(),
         timers,
         new SystemRandomSource(),
-        ServerConfig.of("follower", "id-of-the-follower", "dc1", "127.0.0.1"));
+        ServerConfig.of("follower", "id-of-the-follower", "dc1", "127.0.0.1", acl));
   }
 
   private HttpServer start(
       String name, Optional<Server> server, Leadership leadership, String... settings) {
     Router router = network.router("dc1", leadership, timers);
+    server.ifPresent(it -> it.tokens().connect(RemoteTokens.forSickServer(router)));
     FakeAgent agent =
         new FakeAgent(RunningApi.config(name, "dc1", settings), server, router, timers);
     try {

@@ -155,6 +155,11 @@ public final class RatisLog<R> implements ReplicatedLog<R> {
   }
 
   @Override
+  public CompletableFuture<Boolean> tryReadBarrier() {
+    return leads() ? readBarrier().thenApply(_ -> true) : readIndex.tryBarrier();
+  }
+
+  @Override
   public LogMembership membership() {
     return membership;
   }

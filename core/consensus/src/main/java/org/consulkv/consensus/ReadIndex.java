@@ -10,6 +10,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.consulkv.base.time.Durations;
+import org.consulkv.ports.ApplyWait;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.LogException;
@@ -32,11 +33,14 @@ final class ReadIndex {
   /// Reads fail if this server takes longer to apply committed entries.
   static final Duration APPLY_TIMEOUT = Duration.ofSeconds(10);
 
+  /// A follower that takes longer passes reads to the leader.
+  static final Duration PROMPT_TIMEOUT = Duration.ofMillis(200);
+
   private final Supplier<? extends @Nullable RaftState> state;
   private final PeerCalls peers;
   private final RaftPeerFilter peerFilter;
-  private final LongFunction<CompletableFuture<Void>> applied;
-  private final Timers timers;
+  private final ApplyWait fullWait;
+  private final ApplyWait promptWait;
   private final Duration timeout;
   private final RequestCoalescer<ReadPoint> confirmed;
   private final RequestCoalescer<ReadPoint> fetched;
@@ -48,7 +52,9 @@ final class ReadIndex {
 
   /// @param index the entry that reads must wait for
   /// @param applied completes when this server has applied it
-  private record ReadPoint(long index, CompletableFuture<Void> applied) {}
+  /// @param usable the result of [ReadIndex#tryBarrier]
+  private record ReadPoint(
+      long index, CompletableFuture<Void> applied, CompletableFuture<Boolean> usable) {}
 
   /// @param state returns null while the log is not open
   /// @param peerFilter decides whose confirmations count
@@ -65,8 +71,8 @@ final class ReadIndex {
     this.state = state;
     this.peers = peers;
     this.peerFilter = peerFilter;
-    this.applied = applied;
-    this.timers = timers;
+    fullWait = new ApplyWait(applied, timers, APPLY_TIMEOUT);
+    promptWait = new ApplyWait(applied, timers, PROMPT_TIMEOUT);
     this.timeout = timeout;
     this.confirmed =
         new RequestCoalescer<>(
@@ -97,9 +103,18 @@ final class ReadIndex {
   /// Completes when the state of this server has everything that was acknowledged to any client
   /// before the call.
   CompletableFuture<Void> barrier() {
+    return nextReadPoint().thenCompose(ReadPoint::applied);
+  }
+
+  /// Like [#barrier], but completes with false if a follower needs more than [#PROMPT_TIMEOUT].
+  CompletableFuture<Boolean> tryBarrier() {
+    return nextReadPoint().thenCompose(ReadPoint::usable);
+  }
+
+  private CompletableFuture<ReadPoint> nextReadPoint() {
     RaftState current = state.get();
     boolean leads = current != null && current.leads();
-    return (leads ? confirmed : fetched).join().thenCompose(ReadPoint::applied);
+    return (leads ? confirmed : fetched).join();
   }
 
   /// Checks the id because the leader counts answers per server, and this one may have the former
@@ -128,7 +143,10 @@ final class ReadIndex {
     long index = leader.commitIndex();
     return new Confirmation(leader.voters(), term)
         .start(leader.id())
-        .thenApply(_ -> readPoint(index));
+        .thenApply(_ -> {
+          CompletableFuture<Void> applied = applied(index);
+          return new ReadPoint(index, applied, applied.thenApply(_ -> true));
+        });
   }
 
   private CompletableFuture<ReadPoint> fetch() {
@@ -140,18 +158,19 @@ final class ReadIndex {
             throw noLeader(
                 "the leader cannot be reached: " + AsyncErrors.cause(failure).getMessage());
           }
-          return readPoint(toLong(answer));
+          long index = toLong(answer);
+          return new ReadPoint(index, applied(index), promptWait.await(index));
         });
   }
 
-  private ReadPoint readPoint(long index) {
-    CompletableFuture<Void> reached = applied.apply(index).copy();
-    RequestCoalescer.setTimeout(
-        reached,
-        timers,
-        APPLY_TIMEOUT,
-        () -> noLeader("timed out waiting until this server has applied all committed entries"));
-    return new ReadPoint(index, reached);
+  private CompletableFuture<Void> applied(long index) {
+    return fullWait
+        .await(index)
+        .thenAccept(inTime -> {
+          if (!inTime) {
+            throw noLeader("timed out waiting until this server has applied all committed entries");
+          }
+        });
   }
 
   private RaftState requireOpen() {

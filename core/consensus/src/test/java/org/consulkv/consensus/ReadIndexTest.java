@@ -162,6 +162,25 @@ class ReadIndexTest {
   }
 
   @Test
+  void followerThatIsBehindStopsWaitingUntilItHasAppliedTheLateEntry() {
+    leader.following("b");
+    var first = readIndex.tryBarrier();
+    calls.getLast().answerNumber(43);
+    time.advance(ReadIndex.PROMPT_TIMEOUT);
+    assertThat(first).isCompletedWithValue(false);
+
+    var second = readIndex.tryBarrier();
+    calls.getLast().answerNumber(44);
+    assertThat(second).isCompletedWithValue(false);
+
+    appliedIndex = 43;
+    var third = readIndex.tryBarrier();
+    calls.getLast().answerNumber(44);
+    nextApplied.complete(null);
+    assertThat(third).isCompletedWithValue(true);
+  }
+
+  @Test
   void failsAtOnceWithoutAKnownLeader() {
     leader.leader = Optional.empty();
     leader.leads = false;

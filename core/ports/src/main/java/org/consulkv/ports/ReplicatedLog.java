@@ -21,6 +21,13 @@ public interface ReplicatedLog<R> extends AutoCloseable {
   /// to be asked. Fails with a [LogException] if there is no leader.
   CompletableFuture<Void> readBarrier();
 
+  /// Like [#readBarrier], but a follower waits only briefly for the entries that it lacks.
+  ///
+  /// @return false if it still lacks them, so that the leader has to answer the read
+  default CompletableFuture<Boolean> tryReadBarrier() {
+    return readBarrier().thenApply(_ -> true);
+  }
+
   /// The current status of this server and its peers. May be slightly outdated.
   LogStatus status();
 

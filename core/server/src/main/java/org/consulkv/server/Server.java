@@ -14,6 +14,7 @@ import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.ReplicatedLog;
 import org.consulkv.ports.SystemHeap;
 import org.consulkv.ports.Timers;
+import org.consulkv.ports.loop.PeriodicTask;
 import org.consulkv.server.acl.AclMaintenance;
 import org.consulkv.server.acl.AclReplicator;
 import org.consulkv.server.acl.AclResolver;
@@ -81,6 +82,7 @@ public final class Server implements AutoCloseable {
   private final MemoryGuard memory;
   private final CommandProposer writes;
   private final BlockingQueries blockingQueries;
+  private final PeriodicTask eviction;
   private final Clock clock;
   private final Components components = new Components();
   private final OperationExecutor operations;
@@ -132,7 +134,8 @@ public final class Server implements AutoCloseable {
     writes = new CommandProposer(log, store::snapshot, memory, upgrade, stamper, leaderWait);
     blockingQueries =
         new BlockingQueries(
-            store::snapshot, timers, QueryEvaluator.newWorkers(), config.limits().parked());
+            reads::snapshot, timers, QueryEvaluator.newWorkers(), config.limits().parked());
+    eviction = BlockingQueryEviction.start(log.health(), reads, blockingQueries, timers);
     this.clock = clock;
     operations = new OperationExecutor(reads, blockingQueries, components);
     coordinates = new CoordinateBatcher(writes.automatic(), timers);
@@ -345,7 +348,7 @@ public final class Server implements AutoCloseable {
     var authority =
         new CertificateAuthority(writes, store::snapshot, log::leads, clock, generation);
     components.install(CertificateAuthority.class, authority);
-    return authority::trustedRoot;
+    return () -> reads.hasValidState() ? authority.trustedRoot() : Optional.empty();
   }
 
   /// Runs operations for the token of a call between agents.
@@ -456,6 +459,7 @@ public final class Server implements AutoCloseable {
   /// Stops the leader's tasks. Does not close the log.
   @Override
   public void close() {
+    eviction.close();
     coordinates.close();
     aclResolver.disconnect();
     duties.stop();

@@ -13,11 +13,13 @@ import org.consulkv.config.AclConfig;
 import org.consulkv.node.acl.AclCalls.Resolution;
 import org.consulkv.node.acl.AclCalls.TokenSecret;
 import org.consulkv.node.router.RoutedCall;
+import org.consulkv.node.router.Router;
 import org.consulkv.ports.Bytes;
 import org.consulkv.server.access.Authorizer;
 import org.consulkv.server.access.ResolvedToken;
 import org.consulkv.server.access.TokenSource;
 import org.consulkv.server.acl.AclResolver;
+import org.consulkv.server.call.ServerTokens;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
 import org.jspecify.annotations.Nullable;
@@ -105,10 +107,52 @@ public final class RemoteTokens implements TokenSource {
       Function<RoutedCall, CompletableFuture<Bytes>> servers,
       LongSupplier clock,
       AclConfig config) {
+    this(servers, clock, config.downPolicy(), config.tokenTtl());
+  }
+
+  private RemoteTokens(
+      Function<RoutedCall, CompletableFuture<Bytes>> servers,
+      LongSupplier clock,
+      String downPolicy,
+      Duration ttl) {
     this.servers = servers;
     this.clock = clock;
-    downPolicy = config.downPolicy();
-    ttlNanos = Math.max(SHORTEST_TTL.toNanos(), config.tokenTtl().toNanos());
+    this.downPolicy = downPolicy;
+    ttlNanos = Math.max(SHORTEST_TTL.toNanos(), ttl.toNanos());
+  }
+
+  /// Creates the source of a sick server. It keeps answers only for a second, and has no down
+  /// policy.
+  public static ServerTokens.OtherServers forSickServer(Router router) {
+    return new RemoteTokens(router::toServer, router::nanos, "deny", SHORTEST_TTL)
+    .new RecentAnswers();
+  }
+
+  private final class RecentAnswers implements ServerTokens.OtherServers {
+    @Override
+    public CompletableFuture<Void> ask(String secret) {
+      return refresh(secret).orElseGet(() -> CompletableFuture.completedFuture(null));
+    }
+
+    @Override
+    public Optional<ResolvedToken> recent(String secret) {
+      if (secret.length() > AclResolver.MAX_SECRET_LENGTH) {
+        throw notFound();
+      }
+      synchronized (RemoteTokens.this) {
+        Known token = lookUp(secret);
+        return Optional.ofNullable(token != null && isFresh(token) ? token.answer : null)
+            .map(answer -> answer.token().orElseThrow(RemoteTokens::notFound));
+      }
+    }
+
+    @Override
+    public boolean areDown(String secret) {
+      synchronized (RemoteTokens.this) {
+        Known token = known.get(secret);
+        return token != null && isDown(token);
+      }
+    }
   }
 
   @Override

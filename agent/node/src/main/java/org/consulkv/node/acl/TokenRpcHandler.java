@@ -9,6 +9,7 @@ import org.consulkv.server.access.ResolvedToken;
 import org.consulkv.server.call.ServerTokens;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
+import org.consulkv.server.error.UnusableStateException;
 import org.jspecify.annotations.Nullable;
 
 /// Answers the [RemoteTokens] of client agents, with the permissions that the leader knows.
@@ -34,6 +35,8 @@ public record TokenRpcHandler(ServerTokens tokens) {
           Optional.of(AclMessages.permissions(token.authorizer())),
           token.accessor(),
           tokens.lifeLeft(token).map(left -> Math.max(1, left.toMillis())).orElse(0L));
+    } catch (UnusableStateException e) {
+      throw new RpcException(Reason.NO_LEADER, String.valueOf(e.getMessage()), e);
     } catch (ApiException e) {
       // A policy that cannot be read may be one that denies.
       return e.kind() == ErrorKind.FORBIDDEN

@@ -78,6 +78,11 @@ public final class BootstrapLog<R> implements ReplicatedLog<R> {
     return serves ? log.readBarrier() : rejected();
   }
 
+  @Override
+  public CompletableFuture<Boolean> tryReadBarrier() {
+    return serves ? log.tryReadBarrier() : rejected();
+  }
+
   private static <T> CompletableFuture<T> rejected() {
     return CompletableFuture.failedFuture(
         new LogException(Reason.NO_LEADER, "the cluster is being bootstrapped"));

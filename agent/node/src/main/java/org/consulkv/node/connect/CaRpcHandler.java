@@ -22,6 +22,7 @@ import org.consulkv.server.connect.CaClient;
 import org.consulkv.server.connect.CaOperations;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
+import org.consulkv.server.error.UnusableStateException;
 import org.consulkv.server.log.Consistency;
 import org.consulkv.server.operation.Action;
 import org.consulkv.server.operation.OperationExecutor;
@@ -84,7 +85,7 @@ final class CaRpcHandler {
 
   private static Bytes refusal(Throwable failure) {
     Throwable cause = AsyncErrors.cause(failure);
-    if (cause instanceof ApiException error) {
+    if (cause instanceof ApiException error && !(error instanceof UnusableStateException)) {
       return CaMessages.refusal(error);
     }
     throw new CompletionException(cause);

@@ -24,6 +24,7 @@ import org.consulkv.server.connect.CaMaintenance;
 import org.consulkv.server.connect.CaMaintenance.Creation;
 import org.consulkv.server.connect.PublicCertificate;
 import org.consulkv.server.connect.ServiceAuthority;
+import org.consulkv.server.error.UnusableStateException;
 import org.consulkv.state.connect.ServiceCa;
 import org.jspecify.annotations.Nullable;
 
@@ -83,7 +84,12 @@ public final class ServiceIdentities implements AutoCloseable {
               connect.enabled(),
               methods.audit());
       handler.addTo(methods);
-      client = new CaRpcClient(call -> handler.answer(call.method(), call.request()), router);
+      client =
+          new CaRpcClient(
+              call ->
+                  UnusableStateException.orElse(
+                      handler.answer(call.method(), call.request()), () -> router.toServer(call)),
+              router);
     }
     leaves =
         new LeafCache(

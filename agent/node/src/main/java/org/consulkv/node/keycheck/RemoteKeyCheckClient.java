@@ -26,8 +26,13 @@ public record RemoteKeyCheckClient(Router router, String node, Supplier<String> 
 
   @Override
   public CompletableFuture<AssignmentPage> awaitAssigned(long digest, String from) {
-    var method = KeyCheckCalls.ASSIGNED;
-    Bytes request = method.encodeRequest(new AssignmentQuery(node, digest, from, token.get()));
+    return awaitAssigned(
+        router, KeyCheckCalls.ASSIGNED, new AssignmentQuery(node, digest, from, token.get()));
+  }
+
+  static CompletableFuture<AssignmentPage> awaitAssigned(
+      Router router, CallMethod<AssignmentQuery, AssignmentPage> method, AssignmentQuery query) {
+    Bytes request = method.encodeRequest(query);
     CompletableFuture<Bytes> answer =
         router.toServer(
             new RoutedCall(method.name(), request, true, MAX_WAIT.plus(TIMEOUT), router.nanos()));

@@ -21,6 +21,7 @@ import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.server.Server;
 import org.consulkv.server.access.Caller;
+import org.consulkv.server.error.UnusableStateException;
 import org.consulkv.server.keycheck.AssignmentPage;
 import org.consulkv.server.keycheck.KeyCheckOperations;
 import org.consulkv.server.log.Consistency;
@@ -56,7 +57,13 @@ public final class ServerKeyCheckClient implements KeyCheckClient {
     var started = start(Caller.SYSTEM, new KeyCheckOperations.Assigned(node, digest, from));
     var page = started.thenCompose(query -> query).thenApply(Indexed::value);
     var _ = started.thenAccept(query -> page.whenComplete((_, _) -> query.cancel(false)));
-    return page;
+    return UnusableStateException.orElse(
+        page,
+        () ->
+            RemoteKeyCheckClient.awaitAssigned(
+                router,
+                KeyCheckCalls.SERVER_ASSIGNED,
+                new AssignmentQuery(node, digest, from, "")));
   }
 
   @Override
@@ -79,6 +86,17 @@ public final class ServerKeyCheckClient implements KeyCheckClient {
           return agentReport(methods.audit(), batch);
         });
     onReport(methods.openTo(CallerRole.SERVER), KeyCheckCalls.SERVER_REPORT, this::serverReport);
+    methods
+        .openTo(CallerRole.SERVER)
+        .on(KeyCheckCalls.SERVER_ASSIGNED.name(), this::serverAssigned);
+  }
+
+  private CompletableFuture<Bytes> serverAssigned(Bytes request) {
+    AssignmentQuery query = KeyCheckCalls.SERVER_ASSIGNED.decodeRequest(request);
+    var read = new KeyCheckOperations.Assigned(query.node(), query.digest(), query.from());
+    return RpcErrors.translateWhenStarted(
+        start(Caller.SYSTEM, read),
+        page -> KeyCheckCalls.SERVER_ASSIGNED.encodeResponse(page.value()));
   }
 
   private static void onReport(

@@ -3,6 +3,7 @@ package org.consulkv.node.local;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -15,6 +16,8 @@ import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
 import org.consulkv.server.Server;
 import org.consulkv.server.catalog.AliasTarget;
+import org.consulkv.server.error.UnusableStateException;
+import org.consulkv.state.Indexed;
 import org.consulkv.state.catalog.Check;
 
 /// Watches the checks of other nodes in the catalog.
@@ -32,14 +35,30 @@ public interface CatalogCheckSource {
   AliasWatch watch(
       Probe.Alias target, Supplier<String> token, Consumer<Optional<List<Aliased>>> changed);
 
-  /// Reads the catalog of this server.
-  static CatalogCheckSource of(Server server, Timers timers, RandomSource randomSource) {
+  /// One blocking query on another server, which can be cancelled.
+  @FunctionalInterface
+  interface RemoteQuery {
+    CompletableFuture<Indexed<Optional<List<Aliased>>>> await(
+        Probe.Alias target, long index, String token);
+  }
+
+  /// Reads the catalog of this server or, while it is sick, that of another one.
+  static CatalogCheckSource of(
+      Server server, RemoteQuery remote, Timers timers, RandomSource randomSource) {
     Executor watchers = Thread::startVirtualThread;
     return (target, token, changed) -> {
       var read = new AliasTarget(target.node(), target.serviceId());
       return CatalogAliasWatch.start(
-          index -> server.calls().await(token.get(), read, index, MAX_WAIT, watchers),
-          found -> found.map(checks -> checks.map(CatalogCheckSource::aliased)),
+          index -> {
+            var query = server.calls().await(token.get(), read, index, MAX_WAIT, watchers);
+            var local =
+                query.thenApply(
+                    found -> found.map(checks -> checks.map(CatalogCheckSource::aliased)));
+            var _ = local.whenComplete((_, _) -> query.cancel(false));
+            return UnusableStateException.orElse(
+                local, () -> remote.await(target, index, token.get()));
+          },
+          found -> found,
           target.node(),
           timers,
           randomSource,

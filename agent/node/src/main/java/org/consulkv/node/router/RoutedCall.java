@@ -1,6 +1,7 @@
 package org.consulkv.node.router;
 
 import java.time.Duration;
+import java.util.function.Predicate;
 import org.consulkv.ports.Bytes;
 
 /// A call to another agent.
@@ -9,12 +10,26 @@ import org.consulkv.ports.Bytes;
 /// @param repeatable whether the call is idempotent, so that it may be repeated after a lost answer
 /// @param maxWait the timeout for an answer
 /// @param sinceNanos when the caller started to wait, on the router's clock
+/// @param expectedPromptly tests an answer that took long: true if the server had no reason to
+///   wait, so that later calls should prefer another one
 public record RoutedCall(
-    String method, Bytes request, boolean repeatable, Duration maxWait, long sinceNanos) {
+    String method,
+    Bytes request,
+    boolean repeatable,
+    Duration maxWait,
+    long sinceNanos,
+    Predicate<Bytes> expectedPromptly) {
   private static final long LONG_AGO = Duration.ofHours(1).toNanos();
+
+  /// A call that may take long on a healthy server.
+  public RoutedCall(
+      String method, Bytes request, boolean repeatable, Duration maxWait, long sinceNanos) {
+    this(method, request, repeatable, maxWait, sinceNanos, _ -> false);
+  }
 
   /// The same call, which fails instead of waiting if no server can answer now.
   public RoutedCall withoutWaiting() {
-    return new RoutedCall(method, request, repeatable, maxWait, sinceNanos - LONG_AGO);
+    return new RoutedCall(
+        method, request, repeatable, maxWait, sinceNanos - LONG_AGO, expectedPromptly);
   }
 }

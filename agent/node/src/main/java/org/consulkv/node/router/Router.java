@@ -116,6 +116,10 @@ public final class Router implements AutoCloseable {
     return clock.nanos();
   }
 
+  public Timers timers() {
+    return timers;
+  }
+
   /// Creates a cache for answers of other agents, which is closed with this router.
   ///
   /// @param reader decodes an answer

@@ -2,6 +2,7 @@ package org.consulkv.node.router;
 
 import static org.consulkv.ports.rpc.RpcException.Reason.REFUSED;
 
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -16,6 +17,9 @@ import org.consulkv.server.error.ErrorKind;
 /// once. After all have failed, the call waits before it is retried.
 final class ServerCall extends RetryingCall<Bytes> {
   static final String NO_SERVERS = "No known Consul servers";
+
+  /// A server that takes longer without a reason becomes the last choice.
+  private static final Duration SLOW = Duration.ofSeconds(1);
 
   private final ServerSelector selector;
   private final RpcClient rpc;
@@ -54,11 +58,15 @@ final class ServerCall extends RetryingCall<Bytes> {
   }
 
   private void send(CompletableFuture<Bytes> call, Choice choice) {
+    long sentNanos = router.nanos();
     var _ =
-        call.whenComplete((_, failure) -> {
-          if (failure != null
-              && !call.isCancelled()
-              && toRpcException(failure).reason() != REFUSED) {
+        call.whenComplete((answer, failure) -> {
+          boolean avoid =
+              failure == null
+                  ? router.nanos() - sentNanos > SLOW.toNanos()
+                      && routedCall.expectedPromptly().test(answer)
+                  : !call.isCancelled() && toRpcException(failure).reason() != REFUSED;
+          if (avoid) {
             selector.failed(choice.id());
           }
         });

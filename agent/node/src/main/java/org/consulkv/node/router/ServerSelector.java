@@ -50,7 +50,7 @@ final class ServerSelector {
     }
   }
 
-  /// Moves a server that did not answer to the end.
+  /// Moves a server that failed or was slow to the end.
   synchronized void failed(String id) {
     if (order.remove(id)) {
       order.add(id);

@@ -42,6 +42,7 @@ import org.consulkv.server.catalog.CatalogView;
 import org.consulkv.server.catalog.SyncReads;
 import org.consulkv.server.configentry.ProxyDefaultsRead;
 import org.consulkv.server.error.ApiException;
+import org.consulkv.server.error.UnusableStateException;
 import org.consulkv.server.log.Consistency;
 import org.consulkv.server.operation.Read;
 import org.consulkv.state.Command;
@@ -153,6 +154,8 @@ public final class CatalogRpcHandler {
     Caller caller;
     try {
       caller = server.calls().authenticate(call.token(), AuditTrail.NONE);
+    } catch (UnusableStateException e) {
+      throw e;
     } catch (ApiException _) {
       return CatalogView.EMPTY; // An unknown token counts as one without permissions.
     }

@@ -21,7 +21,7 @@ import org.consulkv.state.Indexed;
 
 /// Watches the checks of other nodes for a client agent, with blocking queries on a server.
 public record RemoteCheckSource(Router router, Timers timers, RandomSource randomSource)
-    implements CatalogCheckSource {
+    implements CatalogCheckSource, CatalogCheckSource.RemoteQuery {
   @Override
   public AliasWatch watch(
       Probe.Alias target, Supplier<String> token, Consumer<Optional<List<Aliased>>> changed) {
@@ -32,6 +32,15 @@ public record RemoteCheckSource(Router router, Timers timers, RandomSource rando
         timers,
         randomSource,
         changed);
+  }
+
+  @Override
+  public CompletableFuture<Indexed<Optional<List<Aliased>>>> await(
+      Probe.Alias target, long index, String token) {
+    var call = query(new NodeQuery(target.node(), target.serviceId(), index, token));
+    var decoded = call.thenApply(RemoteCheckSource::decode);
+    var _ = decoded.whenComplete((_, _) -> call.cancel(false));
+    return decoded;
   }
 
   private CompletableFuture<Bytes> query(NodeQuery query) {

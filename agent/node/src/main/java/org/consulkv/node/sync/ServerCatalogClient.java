@@ -2,6 +2,7 @@ package org.consulkv.node.sync;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.consulkv.node.router.Router;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.ports.rpc.CallAudit;
@@ -9,6 +10,7 @@ import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.server.Server;
 import org.consulkv.server.catalog.CatalogResources;
 import org.consulkv.server.catalog.CatalogView;
+import org.consulkv.server.error.UnusableStateException;
 import org.consulkv.state.Command;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.catalog.CatalogCommand;
@@ -16,16 +18,20 @@ import org.consulkv.state.configentry.ConfigEntry;
 import org.consulkv.state.coordinate.CoordinateCommand;
 import org.consulkv.state.coordinate.NodeCoordinate;
 
-/// Accesses the catalog of a cluster from one of its servers: reads are local, changes go to the
-/// leader.
+/// Accesses the catalog of a cluster from one of its servers: reads are local unless it is sick,
+/// changes go to the leader.
 ///
 /// Threading: thread-safe.
 public final class ServerCatalogClient implements CatalogClient {
   private final LeaderCatalogClient local;
+  private final RemoteCatalogClient remote;
   private final Router router;
   private final CallAudit audit;
 
-  public ServerCatalogClient(Server server, Router router, CallAudit audit) {
+  /// @param token returns the secret of the agent's token, for reads on other servers
+  public ServerCatalogClient(
+      Server server, Router router, CallAudit audit, Supplier<String> token) {
+    remote = new RemoteCatalogClient(router, token);
     this.audit = audit;
     local = new LeaderCatalogClient(server);
     this.router = router;
@@ -33,12 +39,13 @@ public final class ServerCatalogClient implements CatalogClient {
 
   @Override
   public CompletableFuture<CatalogView> view(String node) {
-    return local.view(node);
+    return UnusableStateException.orElse(local.view(node), () -> remote.view(node));
   }
 
   @Override
   public CompletableFuture<Long> awaitEntryChange(String node, long index) {
-    return local.awaitEntryChange(node, index);
+    return UnusableStateException.orElse(
+        local.awaitEntryChange(node, index), () -> remote.awaitEntryChange(node, index));
   }
 
   @Override

@@ -98,7 +98,11 @@ class LocalAliasSourceTest {
     AliasSource source =
         new LocalAliasSource(
             agent.state,
-            CatalogCheckSource.of(agent.server, agent.time, new SeededRandomSource(1)),
+            CatalogCheckSource.of(
+                agent.server,
+                (_, _, _) -> new CompletableFuture<>(),
+                agent.time,
+                new SeededRandomSource(1)),
             Optional.empty(),
             () -> "",
             agent.time);

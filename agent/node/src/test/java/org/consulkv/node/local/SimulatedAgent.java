@@ -79,7 +79,8 @@ public final class SimulatedAgent {
             randomSource,
             new LocalAliasSource(
                 state,
-                CatalogCheckSource.of(server, time, randomSource),
+                CatalogCheckSource.of(
+                    server, (_, _, _) -> new CompletableFuture<>(), time, randomSource),
                 Optional.empty(),
                 () -> "",
                 time),

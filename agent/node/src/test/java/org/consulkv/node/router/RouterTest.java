@@ -17,6 +17,8 @@ import org.consulkv.server.error.ErrorKind;
 import org.consulkv.testkit.seed.Gen;
 import org.consulkv.testkit.seed.SeededTest;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RouterTest {
   private final FakeCluster cluster = new FakeCluster();
@@ -63,6 +65,26 @@ class RouterTest {
     cluster.time.advance(FakeCluster.HOLD);
     assertThat(answer).isCompletedExceptionally();
     return cluster.asked.size();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void leavesASlowServerUnlessTheCallWasMeantToWait(boolean waits) {
+    cluster.server("s1", "dc1");
+    cluster.server("s2", "dc1");
+    Bytes first = router.toServer(cluster.routedCall(true)).join();
+    var late = new CompletableFuture<Bytes>();
+    cluster.answers.put(first.toUtf8(), () -> late);
+    var slow =
+        router.toServer(
+            new RoutedCall(
+                "api", Bytes.EMPTY, true, Duration.ofMinutes(1), router.nanos(), _ -> !waits));
+
+    cluster.time.advance(Duration.ofSeconds(2));
+    late.complete(first);
+
+    assertThat(slow).isCompletedWithValue(first);
+    assertThat(router.toServer(cluster.routedCall(true)).join().equals(first)).isEqualTo(waits);
   }
 
   @Test

@@ -142,7 +142,8 @@ public final class RemoteServers {
   /// Returns the encoded response of the call.
   CompletableFuture<Bytes> ask(Optional<String> datacenter, ForwardedQuestion question) {
     RoutedCall routedCall =
-        new RoutedCall(ASK.name(), ASK.encodeRequest(question), true, TIMEOUT, router.nanos());
+        new RoutedCall(
+            ASK.name(), ASK.encodeRequest(question), true, TIMEOUT, router.nanos(), _ -> true);
     return datacenter.isEmpty()
         ? router.toServer(routedCall)
         : router.toDatacenter(datacenter.get(), routedCall);

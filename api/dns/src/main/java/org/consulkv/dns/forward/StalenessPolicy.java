@@ -20,6 +20,6 @@ public final class StalenessPolicy {
         allowsAnyAge(config)
             || (config.allowStale()
                 && operations.contact().last().compareTo(config.maxStale()) <= 0);
-    return operations.barrier(stale ? Consistency.STALE : Consistency.DEFAULT);
+    return operations.barrierOrRefusal(stale ? Consistency.STALE : Consistency.DEFAULT);
   }
 }

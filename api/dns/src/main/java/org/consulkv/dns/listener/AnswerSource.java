@@ -14,6 +14,7 @@ import org.consulkv.ports.AuditTrail;
 import org.consulkv.server.Server;
 import org.consulkv.server.access.Caller;
 import org.consulkv.server.error.ApiException;
+import org.consulkv.server.error.UnusableStateException;
 
 /// Where the answers of an agent come from.
 public sealed interface AnswerSource {
@@ -22,7 +23,7 @@ public sealed interface AnswerSource {
   /// @param config returns the agent's current configuration
   /// @param token returns the secret of the agent's token for DNS
   /// @param serial returns the current serial number of the zone
-  /// @param servers of other datacenters, to which questions about them are forwarded
+  /// @param servers answer questions about other datacenters, and all while this server is sick
   record Local(
       Supplier<AgentConfig> config,
       Server server,
@@ -38,6 +39,8 @@ public sealed interface AnswerSource {
     Caller caller() {
       try {
         return server.calls().authenticate(token.get(), AuditTrail.NONE);
+      } catch (UnusableStateException e) {
+        throw e;
       } catch (ApiException _) {
         return UNKNOWN_TOKEN;
       }

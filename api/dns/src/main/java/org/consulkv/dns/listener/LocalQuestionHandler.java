@@ -2,10 +2,12 @@ package org.consulkv.dns.listener;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.EventLoop;
 import java.net.InetAddress;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.random.RandomGenerator;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.config.DnsConfig;
@@ -24,6 +26,7 @@ import org.consulkv.rpc.SocketTransport;
 import org.consulkv.server.access.Caller;
 import org.consulkv.server.catalog.CatalogLookup;
 import org.consulkv.server.error.ApiException;
+import org.consulkv.server.error.UnusableStateException;
 import org.consulkv.server.operation.OperationExecutor;
 import org.consulkv.state.Indexed;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +55,9 @@ final class LocalQuestionHandler implements QuestionHandler {
   /// The index of the state in which `lastChange` was read.
   private long stateIndex = -1;
 
+  /// Answers the questions that this server cannot serve promptly.
+  private final Optional<QuestionHandler> otherServers;
+
   LocalQuestionHandler(
       AnswerSource.Local source,
       EventLoop loop,
@@ -63,6 +69,12 @@ final class LocalQuestionHandler implements QuestionHandler {
     recursion = new RecursionHandler(recursor);
     aliases = new ExternalAliasResolver(recursor, random);
     forwarded = new ForwardedAnswers(aliases);
+    otherServers =
+        source
+            .servers()
+            .map(servers ->
+                new RemoteQuestionHandler(
+                    new AnswerSource.Remote(source.config(), servers), loop, transport, random));
     config = source.config().get();
     zone = Zone.of(config);
   }
@@ -75,9 +87,17 @@ final class LocalQuestionHandler implements QuestionHandler {
     }
     AgentConfig current = source.config().get();
     updateConfig(current);
+    if (source.server().operations().needsOtherServer()) {
+      askOtherServers(message, sender, tcp, responder);
+      return;
+    }
     CompletableFuture<Void> barrier = source.barrier(current.dns());
     if (barrier.isDone() && !barrier.isCompletedExceptionally()) {
-      answerNow(message, sender, tcp, responder);
+      try {
+        answerNow(message, sender, tcp, responder);
+      } catch (UnusableStateException _) {
+        askOtherServers(message, sender, tcp, responder);
+      }
     } else {
       answerAfter(barrier, ByteBufUtil.getBytes(message), sender, tcp, responder);
     }
@@ -106,7 +126,7 @@ final class LocalQuestionHandler implements QuestionHandler {
   private Indexed<Long> lastChange(Caller caller) {
     OperationExecutor operations = source.server().operations();
     long index = operations.index();
-    if (index != stateIndex) {
+    if (index != stateIndex || operations.generation() != lastChange.value()) {
       lastChange = operations.read(caller, new CatalogLookup.LastChange());
       stateIndex = index;
     }
@@ -125,15 +145,27 @@ final class LocalQuestionHandler implements QuestionHandler {
             WaitingQuestions.LOCAL,
             () -> barrier,
             passed -> {
-              if (passed.isCompletedExceptionally()) {
-                fail(message, tcp, responder);
-              } else {
+              try {
+                passed.join();
                 answer(source.caller(), message, sender, tcp, responder);
+              } catch (CompletionException | UnusableStateException e) {
+                if (UnusableStateException.caused(e)) {
+                  askOtherServers(Unpooled.wrappedBuffer(message), sender, tcp, responder);
+                } else {
+                  fail(message, tcp, responder);
+                }
               }
             });
     if (!waits) {
       fail(message, tcp, responder);
     }
+  }
+
+  private void askOtherServers(
+      ByteBuf message, InetAddress sender, boolean tcp, Responder responder) {
+    otherServers.ifPresentOrElse(
+        servers -> servers.handle(message, sender, tcp, responder),
+        () -> fail(ByteBufUtil.getBytes(message), tcp, responder));
   }
 
   private void fail(byte[] message, boolean tcp, Responder responder) {

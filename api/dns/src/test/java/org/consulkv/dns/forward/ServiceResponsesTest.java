@@ -2,6 +2,8 @@ package org.consulkv.dns.forward;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.Objects;
 import org.consulkv.config.DnsConfig;
@@ -100,6 +102,18 @@ class ServiceResponsesTest {
     ask(1, Caller.SYSTEM);
 
     assertThat(built).isEqualTo(2);
+  }
+
+  @Test
+  void buildsItAgainAfterARepairThatChangesNoIndex() throws IOException {
+    ask(1, Caller.SYSTEM);
+    var correct = new TestCatalog().node("a", "10.0.0.9").instance("a", "web", 80);
+    var image = new ByteArrayOutputStream();
+    correct.server().store().capture().writeTo(image);
+
+    catalog.server().store().restore(new ByteArrayInputStream(image.toByteArray()));
+
+    assertThat(ask(1, Caller.SYSTEM).toString()).contains("10.0.0.9");
   }
 
   private void grow(int from, int to) {

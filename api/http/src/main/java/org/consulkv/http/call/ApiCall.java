@@ -20,6 +20,7 @@ import org.consulkv.server.access.Caller;
 import org.consulkv.server.access.PermissionDeniedException;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
+import org.consulkv.server.error.UnusableStateException;
 import org.consulkv.server.json.Json;
 import org.consulkv.server.json.JsonDecodeException;
 import org.consulkv.server.json.JsonType;
@@ -141,8 +142,9 @@ public final class ApiCall {
     } catch (RequestRouting.RemoteDatacenterException e) {
       api.routing().forwardTo(this, e);
     } catch (ApiException e) {
+      boolean outdated = e.kind() == ErrorKind.FORBIDDEN || e instanceof UnusableStateException;
       Optional<CompletableFuture<Void>> refreshed =
-          mayRefresh && api.access().isEnabled() && e.kind() == ErrorKind.FORBIDDEN
+          mayRefresh && api.access().isEnabled() && outdated
               ? api.access().refresh(effectiveToken())
               : Optional.empty();
       if (refreshed.isEmpty()) {
@@ -454,7 +456,7 @@ public final class ApiCall {
   public void fail(Throwable problem) {
     ApiException error = ApiErrors.asApi(problem);
     boolean leaderless = method != null && error.kind() == ErrorKind.NO_LEADER;
-    if (!leaderless || !(exchange().returnForRetry() || api.routing().scheduleRetry(this))) {
+    if (!leaderless || !(exchange().returnForRetry() || api.routing().scheduleRetry(this, error))) {
       sendError(error);
     }
   }

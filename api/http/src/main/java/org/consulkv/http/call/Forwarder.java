@@ -16,6 +16,9 @@ public interface Forwarder {
   /// Forwards the request to the leader, or answers it if this server has become the leader.
   void toLeader(ApiCall call);
 
+  /// Forwards a read to the leader, or answers it here if the first attempt fails.
+  void preferLeader(ApiCall call);
+
   /// Forwards the request to any server of this datacenter.
   void toServer(ApiCall call);
 

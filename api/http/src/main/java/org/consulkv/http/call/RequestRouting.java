@@ -2,6 +2,7 @@ package org.consulkv.http.call;
 
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
+import org.consulkv.server.error.UnusableStateException;
 
 /// Decides where a request is answered: on this agent, by the leader, by any server, or in another
 /// datacenter.
@@ -43,6 +44,12 @@ public final class RequestRouting {
     }
     if (isRemote) {
       return forwarder.knows(requested) && forwardsToDatacenter(call, requested);
+    }
+    if (scope == Route.Scope.SERVER
+        && call.api().operations().prefersLeader()
+        && !call.route().has(Route.Trait.DESCRIBES_SERVER)) {
+      forwarder.preferLeader(call);
+      return true;
     }
     return scope == Route.Scope.LEADER && forwardsToLeader(call);
   }
@@ -94,10 +101,16 @@ public final class RequestRouting {
     forwarder.toDatacenter(call, primary);
   }
 
-  /// Schedules a retry of a request that failed because there is no leader.
+  /// Schedules a retry of a request that failed because there is no leader, or forwards a read that
+  /// this server cannot serve.
   ///
   /// @return false if it may not be retried, or `rpc_hold_timeout` has passed
-  boolean scheduleRetry(ApiCall call) {
+  boolean scheduleRetry(ApiCall call, ApiException error) {
+    if (call.scope() == Route.Scope.SERVER && forwarder.isServer()) {
+      return (error instanceof UnusableStateException || call.api().operations().prefersLeader())
+          && !call.route().has(Route.Trait.DESCRIBES_SERVER)
+          && forwardsToLeader(call);
+    }
     return call.scope() == Route.Scope.LEADER && forwarder.retry(call);
   }
 

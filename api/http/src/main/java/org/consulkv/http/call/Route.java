@@ -34,6 +34,8 @@ public final class Route {
     OPTIONS_RETURNS_JSON,
     /// The request body of a PUT and the response body of a GET are streamed.
     STREAMS_BODY,
+    /// The response is about the server that answers, so a sick one does not ask the leader.
+    DESCRIBES_SERVER,
     /// With `?cached`, client agents cache responses and keep them up to date with blocking
     /// queries.
     CACHED_AND_REFRESHED,

@@ -137,11 +137,13 @@ final class ForwardedExchange implements Exchange {
     throw noStream();
   }
 
-  /// An error response to a read may be caused by the shutdown of this server. The other agent then
-  /// retries on another server.
+  /// An error response to a read may be caused by the shutdown or sickness of this server. The
+  /// other agent then retries on another server.
   @Override
   public void send(Response reply) {
-    if (gate.isStopping() && reply.status() >= 500 && request.method().equals("GET")) {
+    if (reply.status() >= 500
+        && (gate.isStopping() || gate.isDiverting())
+        && request.method().equals("GET")) {
       reply.release();
       rejectRetryable();
       return;
@@ -236,6 +238,9 @@ final class ForwardedExchange implements Exchange {
   }
 
   private void rejectRetryable() {
-    answer.completeExceptionally(new RpcException(Reason.UNREACHABLE, "this server is stopping"));
+    answer.completeExceptionally(
+        new RpcException(
+            Reason.UNREACHABLE,
+            gate.isStopping() ? "this server is stopping" : "this server is not healthy"));
   }
 }

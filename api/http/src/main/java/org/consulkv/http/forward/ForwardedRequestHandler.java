@@ -70,6 +70,9 @@ public final class ForwardedRequestHandler {
   }
 
   private CompletableFuture<Bytes> answer(Bytes encoded, RequestGate gate) {
+    if (gate.isDiverting()) {
+      throw new RpcException(RpcException.Reason.UNREACHABLE, "this server is not healthy");
+    }
     ForwardedRequest request = ApiCalls.API.decodeRequest(encoded);
     if (encoded.length() - request.body().length() > maxHeadBytes) {
       throw new RpcException(

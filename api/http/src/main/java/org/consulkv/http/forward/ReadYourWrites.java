@@ -3,7 +3,8 @@ package org.consulkv.http.forward;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
+import org.consulkv.ports.ApplyWait;
+import org.consulkv.ports.Timers;
 import org.consulkv.server.Server;
 
 /// Lets clients read their own writes: after another server has executed a write, its response is
@@ -16,13 +17,15 @@ public final class ReadYourWrites {
   private static final Duration TIMEOUT = Duration.ofMillis(500);
 
   private final Optional<Server> server;
-  private volatile Wait latest = new Wait(0, CompletableFuture.completedFuture(null));
+  private final Optional<ApplyWait> applies;
+  private volatile Wait latest = new Wait(0, CompletableFuture.completedFuture(true));
 
-  private record Wait(long index, CompletableFuture<Void> reached) {}
+  private record Wait(long index, CompletableFuture<Boolean> reached) {}
 
   /// @param server empty on a client agent
-  public ReadYourWrites(Optional<Server> server) {
+  public ReadYourWrites(Optional<Server> server, Timers timers) {
     this.server = server;
+    applies = server.map(it -> new ApplyWait(it::reached, timers, TIMEOUT));
   }
 
   /// Index of the last log entry that was applied; 0 on a client agent.
@@ -32,7 +35,7 @@ public final class ReadYourWrites {
 
   /// Completes when the entry was applied, or after the timeout. The writes of one entry share the
   /// future and its timer.
-  CompletableFuture<Void> reached(long index) {
+  CompletableFuture<Boolean> reached(long index) {
     Wait known = latest;
     if (known.index() != index) {
       known = new Wait(index, startWaiting(index));
@@ -41,13 +44,10 @@ public final class ReadYourWrites {
     return known.reached();
   }
 
-  private CompletableFuture<Void> startWaiting(long index) {
-    CompletableFuture<Void> applied =
-        server
-            .map(it -> it.reached(index))
-            .orElseGet(() -> CompletableFuture.completedFuture(null));
-    return applied.isDone()
-        ? applied
-        : applied.copy().completeOnTimeout(null, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+  /// A sick server does not wait: the leader answers its reads.
+  private CompletableFuture<Boolean> startWaiting(long index) {
+    return applies.isEmpty() || server.orElseThrow().operations().needsOtherServer()
+        ? CompletableFuture.completedFuture(false)
+        : applies.get().await(index);
   }
 }

@@ -6,6 +6,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.consulkv.config.CacheConfig;
 import org.consulkv.http.call.ApiCall;
+import org.consulkv.http.call.ApiErrors;
 import org.consulkv.http.call.Forwarder;
 import org.consulkv.http.call.RequestOrigin;
 import org.consulkv.http.call.Route;
@@ -19,6 +20,7 @@ import org.consulkv.ports.HeapShare;
 import org.consulkv.server.Server;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
+import org.consulkv.server.operation.OperationExecutor;
 import org.jspecify.annotations.Nullable;
 
 /// Forwards requests to other agents and relays their responses.
@@ -47,7 +49,7 @@ public final class RequestForwarder implements Forwarder {
     this.router = router;
     this.server = server.isPresent();
     this.timeouts = timeouts;
-    readYourWrites = new ReadYourWrites(server);
+    readYourWrites = new ReadYourWrites(server, router.timers());
     streams = new StreamingForwarder(router, readYourWrites, mayBlock);
     caching = new CachingForwarder(router, timeouts, CacheLimits.of(cache, HeapShare.AGENT_CACHE));
   }
@@ -69,6 +71,15 @@ public final class RequestForwarder implements Forwarder {
 
   @Override
   public void toLeader(ApiCall call) {
+    sendToLeader(call, false);
+  }
+
+  @Override
+  public void preferLeader(ApiCall call) {
+    sendToLeader(call, true);
+  }
+
+  private void sendToLeader(ApiCall call, boolean mayAnswerHere) {
     if (call.exchange().returnForRetry() || refuseLoop(call)) {
       return;
     }
@@ -76,21 +87,32 @@ public final class RequestForwarder implements Forwarder {
       streams.send(call, new Destination.Leader(), request(call, true));
       return;
     }
-    CompletableFuture<Optional<Bytes>> answer = router.toLeader(routedCall(call, true));
+    RoutedCall routed = routedCall(call, true);
+    CompletableFuture<Optional<Bytes>> answer =
+        router.toLeader(mayAnswerHere ? routed.withoutWaiting() : routed);
     cancelOnDisconnect(call, answer);
     var _ =
         answer.whenComplete((found, failure) -> {
           if (answer.isCancelled()) {
             return; // the client has disconnected
           }
-          if (failure != null) {
-            call.sendError(failure);
-          } else if (found.isPresent()) {
+          if (failure == null && found.isPresent()) {
             relayWhenApplied(call, new Destination.Leader(), found.get());
-          } else {
+          } else if (failure != null && ApiErrors.asApi(failure).kind() != ErrorKind.NO_LEADER) {
+            call.sendError(failure);
+          } else if (failure == null || mayAnswerHere) {
             call.exchange().loop().execute(call::answerHere);
+          } else {
+            OperationExecutor operations = call.api().operations();
+            call.sendError(
+                isLocalRead(call) && !operations.hasValidState() ? operations.refusal() : failure);
           }
         });
+  }
+
+  /// Whether a healthy follower would answer the request itself.
+  private static boolean isLocalRead(ApiCall call) {
+    return call.scope() == Route.Scope.SERVER;
   }
 
   @Override
@@ -155,12 +177,15 @@ public final class RequestForwarder implements Forwarder {
 
   private RoutedCall routedCall(ApiCall call, boolean onlyLeader) {
     boolean read = call.methodName().equals("GET");
+    boolean immediate = read && !call.query().has("index");
     return new RoutedCall(
         ApiCalls.API.name(),
         ApiCalls.API.encodeRequest(request(call, onlyLeader)),
         read,
         read ? timeouts.of(call.query()) : timeouts.ofWrites(),
-        call.startNanos());
+        // A read may have been blocking on the previous leader for minutes.
+        onlyLeader && isLocalRead(call) ? router.nanos() : call.startNanos(),
+        answer -> immediate || ForwardedResponse.decode(answer).status() >= 500);
   }
 
   private static ForwardedRequest request(ApiCall call, boolean onlyLeader) {
@@ -210,7 +235,7 @@ public final class RequestForwarder implements Forwarder {
       return;
     }
     Runnable relay = () -> relay(call, response, (_, _) -> relayFrom(leader, call, response));
-    if (call.methodName().equals("GET")) {
+    if (call.methodName().equals("GET") || isLocalRead(call)) {
       relay.run();
     } else {
       var _ = readYourWrites.reached(response.applied()).thenRun(relay);

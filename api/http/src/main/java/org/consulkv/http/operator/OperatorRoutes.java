@@ -49,7 +49,8 @@ public record OperatorRoutes(ReadHandler reading) {
         .on("GET", Guard.NONE, call -> call.send(Response.of(404).outsideRoutes()));
     routes
         .at("/v1/operator/raft/checksums")
-        .on("GET", READ, call -> call.respond(new RaftOperations.Checksums(), CHECKSUM.list()));
+        .on("GET", READ, call -> call.respond(new RaftOperations.Checksums(), CHECKSUM.list()))
+        .with(Route.Trait.DESCRIBES_SERVER);
     routes
         .at("/v1/operator/autopilot/configuration")
         .on(

@@ -19,6 +19,7 @@ import org.consulkv.ports.RandomSource;
 import org.consulkv.server.access.Caller;
 import org.consulkv.server.blocking.QueryEvaluator.Place;
 import org.consulkv.server.error.ErrorKind;
+import org.consulkv.server.error.UnusableStateException;
 import org.consulkv.server.log.Consistency;
 import org.consulkv.server.log.ReadBarrier;
 import org.consulkv.server.operation.PreparedRead;
@@ -224,7 +225,8 @@ public final class ReadHandler {
   }
 
   private static boolean isLeaderMissing(Throwable failure) {
-    return ApiErrors.asApi(failure).kind() == ErrorKind.NO_LEADER;
+    return ApiErrors.asApi(failure).kind() == ErrorKind.NO_LEADER
+        && !UnusableStateException.caused(failure);
   }
 
   /// Whether the current state may be returned without a leader. A server that was never up to date

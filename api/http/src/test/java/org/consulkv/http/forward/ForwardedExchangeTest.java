@@ -12,6 +12,7 @@ import org.consulkv.http.listener.Response;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.rpc.RequestGate;
 import org.consulkv.server.error.ApiException;
+import org.consulkv.testkit.time.VirtualTime;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -39,7 +40,10 @@ class ForwardedExchangeTest {
             false);
     var exchange =
         new ForwardedExchange(
-            request, loop, new ReadYourWrites(Optional.empty()), RequestGate.opened());
+            request,
+            loop,
+            new ReadYourWrites(Optional.empty(), new VirtualTime()),
+            RequestGate.opened());
     assertThatThrownBy(exchange::bodyStream).isInstanceOf(ApiException.class);
     assertThatThrownBy(() -> exchange.stream(Response.text(200, "")))
         .isInstanceOf(ApiException.class);

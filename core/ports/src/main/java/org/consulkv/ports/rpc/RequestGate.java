@@ -2,6 +2,7 @@ package org.consulkv.ports.rpc;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import org.consulkv.ports.rpc.RpcException.Reason;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +15,7 @@ public final class RequestGate {
   private final CompletableFuture<Void> drained = new CompletableFuture<>();
   private volatile @Nullable String refusal;
   private volatile boolean stopping;
+  private volatile BooleanSupplier diverting = () -> false;
 
   /// @param refusal error message for requests before [#open]
   public RequestGate(String refusal) {
@@ -50,6 +52,18 @@ public final class RequestGate {
   /// error.
   public boolean isStopping() {
     return stopping;
+  }
+
+  /// Sets the condition of [#isDiverting].
+  public void divertWhile(BooleanSupplier condition) {
+    diverting = condition;
+  }
+
+  /// Whether this server is sick, so that agents should send the requests of their clients to
+  /// another one. The gate stays open for calls about this server, such as those of `consul
+  /// doctor`.
+  public boolean isDiverting() {
+    return diverting.getAsBoolean();
   }
 
   /// Whether requests are accepted now.

@@ -171,6 +171,10 @@ public final class AclResolver {
     return resolved;
   }
 
+  public boolean isEnabled() {
+    return settings.enabled();
+  }
+
   /// The time until a token expires; empty if it does not.
   public Optional<Duration> lifeLeft(ResolvedToken token) {
     return token.token().map(Token::expirationTime).map(end -> Duration.between(clock.now(), end));

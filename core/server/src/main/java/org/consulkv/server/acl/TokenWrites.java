@@ -126,6 +126,11 @@ public final class TokenWrites {
   /// precede the agent.
   public record ReserveBootstrap(String secret) implements Action<Void> {
     @Override
+    public boolean usesState() {
+      return false;
+    }
+
+    @Override
     public Permission permission(Context context) {
       return Permission.ACL_WRITE;
     }

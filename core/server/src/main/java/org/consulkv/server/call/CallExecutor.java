@@ -73,7 +73,7 @@ public final class CallExecutor {
   public <T> CompletableFuture<Indexed<T>> read(
       String secret, Consistency consistency, Read<T> read, Executor executor) {
     return operations
-        .barrier(consistency)
+        .barrierOrRefusal(consistency)
         .thenCompose(_ ->
             asCaller(
                 secret,
@@ -98,6 +98,9 @@ public final class CallExecutor {
   /// @param executor evaluates the read after a change, and completes the future
   public <T> CompletableFuture<Indexed<T>> await(
       Caller caller, Read<T> read, long index, Duration maxWait, Executor executor) {
+    if (operations.needsOtherServer()) {
+      return CompletableFuture.failedFuture(operations.refusal());
+    }
     var wait = new Wait<>(operations, caller, read, executor, new CompletableFuture<>());
     try {
       ParkedQuery parked = operations.prepare(caller, read).await(index, 0, wait);

@@ -8,16 +8,34 @@ import org.consulkv.server.access.ResolvedToken;
 import org.consulkv.server.access.TokenSource;
 import org.consulkv.server.acl.AclResolver;
 import org.consulkv.server.error.ApiException;
+import org.consulkv.server.error.UnusableStateException;
 import org.consulkv.server.log.Consistency;
 import org.consulkv.server.log.ReadBarrier;
+import org.jspecify.annotations.Nullable;
 
-/// Resolves tokens with this server's state, which may be behind that of the leader.
+/// Resolves tokens with this server's state, which may be behind that of the leader. A sick server
+/// asks the others.
 ///
 /// Threading: thread-safe.
 public final class ServerTokens implements TokenSource {
   private final AclResolver resolver;
   private final ReadBarrier reads;
   private final BooleanSupplier leads;
+  private volatile @Nullable OtherServers others;
+
+  /// The recent answers of other servers about tokens.
+  public interface OtherServers {
+    /// Completes when a server has answered or none could. Never fails.
+    CompletableFuture<Void> ask(String secret);
+
+    /// Returns empty if there is no recent answer.
+    ///
+    /// @throws ApiException if the answer was that the token does not exist
+    Optional<ResolvedToken> recent(String secret);
+
+    /// Whether no server has answered the last question, a moment ago.
+    boolean areDown(String secret);
+  }
 
   public ServerTokens(AclResolver resolver, ReadBarrier reads, BooleanSupplier leads) {
     this.resolver = resolver;
@@ -25,9 +43,26 @@ public final class ServerTokens implements TokenSource {
     this.leads = leads;
   }
 
+  /// Sets the source of tokens for the time in which this server is sick.
+  public void connect(OtherServers servers) {
+    others = servers;
+  }
+
+  /// Null while this server's own state decides.
+  private @Nullable OtherServers remote() {
+    return resolver.isEnabled() && reads.needsOtherServer() ? others : null;
+  }
+
+  /// @throws UnusableStateException if another server has to be asked first, or none can answer for
+  ///   a server without a valid state
   @Override
   public ResolvedToken resolve(String secret) {
-    return resolver.resolve(reads.snapshot(), secret);
+    OtherServers remote = remote();
+    if (remote != null && !remote.areDown(secret)) {
+      return remote.recent(secret).orElseThrow(reads::refusal);
+    }
+    return resolver.resolve(
+        resolver.isEnabled() ? reads.snapshot() : reads.uncheckedSnapshot(), secret);
   }
 
   /// True for every token that is not valid here, because an expired token is removed.
@@ -48,7 +83,8 @@ public final class ServerTokens implements TokenSource {
 
   /// As [AclResolver#load].
   CompletableFuture<Void> load(String secret) {
-    return resolver.load(reads.snapshot(), secret);
+    OtherServers remote = remote();
+    return remote == null ? resolver.load(reads.uncheckedSnapshot(), secret) : remote.ask(secret);
   }
 
   /// Completes when [#resolve] knows the token as the leader does. Bypasses the cache of the
@@ -68,15 +104,32 @@ public final class ServerTokens implements TokenSource {
 
   @Override
   public Optional<CompletableFuture<Void>> refresh(String secret) {
+    if (remote() != null) {
+      return Optional.of(askOthers(secret));
+    }
     if (usesPrimary()) {
       return Optional.of(resolver.reload(secret));
     }
     return leads.getAsBoolean()
         ? Optional.empty()
-        : Optional.of(reads.barrier(Consistency.DEFAULT));
+        : Optional.of(UnusableStateException.orElse(reads.catchUp(), () -> askOthers(secret)));
+  }
+
+  private CompletableFuture<Void> askOthers(String secret) {
+    OtherServers remote = others;
+    if (remote == null) {
+      return CompletableFuture.failedFuture(reads.refusal());
+    }
+    return remote
+        .ask(secret)
+        .thenRun(() -> {
+          if (remote.areDown(secret)) {
+            throw reads.refusal();
+          }
+        });
   }
 
   private boolean usesPrimary() {
-    return resolver.usesPrimary(reads.snapshot());
+    return resolver.usesPrimary(reads.uncheckedSnapshot());
   }
 }

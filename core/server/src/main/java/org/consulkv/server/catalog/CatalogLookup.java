@@ -11,6 +11,7 @@ import org.consulkv.state.Snapshot;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.configentry.ConfigTable;
 import org.consulkv.state.query.QueryTable;
+import org.consulkv.state.store.Store;
 
 /// Several reads of one state that depend on each other, such as those for a DNS question with
 /// aliases. The front end decides what to read, and sees only what its caller may read.
@@ -34,8 +35,8 @@ public record CatalogLookup<T>(Function<CatalogReader, T> lookup) implements Rea
     return new Indexed<>(reader.index(), found);
   }
 
-  /// The index of the last change of anything that lookups and prepared queries read, with that of
-  /// the last restore as the value. Equal results mean that cached answers are still valid.
+  /// The index of the last change of anything that lookups and prepared queries read, with
+  /// [Store#generation] as the value. Equal results mean that cached answers are still valid.
   public record LastChange() implements Read<Long> {
     @Override
     public Permission permission(Context context) {
@@ -55,7 +56,7 @@ public record CatalogLookup<T>(Function<CatalogReader, T> lookup) implements Rea
       index = Math.max(index, state.lastIndex(CatalogTables.CHECKS));
       index = Math.max(index, state.lastIndex(QueryTable.TABLE));
       index = Math.max(index, state.lastIndex(ConfigTable.TABLE));
-      return new Indexed<>(index, state.restoreIndex());
+      return new Indexed<>(index, context.component(Store.class).generation());
     }
   }
 }

@@ -88,7 +88,9 @@ public final class ServiceAuthority {
 
   /// The authority in this server's state.
   public Optional<ServiceCa> stored() {
-    return ServiceCaTable.get(local.reads().snapshot(), WatchSet.NONE).value();
+    return local.reads().hasValidState()
+        ? ServiceCaTable.get(local.reads().snapshot(), WatchSet.NONE).value()
+        : Optional.empty();
   }
 
   /// Returns the authority, and creates it if there is none.

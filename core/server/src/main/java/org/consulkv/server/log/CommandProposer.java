@@ -7,7 +7,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.consulkv.ports.Bytes;
-import org.consulkv.ports.LogStatus;
 import org.consulkv.ports.ReplicatedLog;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
@@ -90,8 +89,7 @@ public final class CommandProposer {
 
   /// Whether another server leads, so that waiting for this one to lead is useless.
   private static boolean othersLead(ReplicatedLog<Outcome> log) {
-    LogStatus status = log.status();
-    return status.leader().filter(leader -> !leader.equals(status.id())).isPresent();
+    return log.leader().filter(leader -> !leader.equals(log.status().id())).isPresent();
   }
 
   /// Proposes a client's command. The future completes on the log's thread when the command is

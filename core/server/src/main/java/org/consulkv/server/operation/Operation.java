@@ -21,4 +21,9 @@ public sealed interface Operation permits Read, Action {
   default List<String> resources() {
     return List.of();
   }
+
+  /// False if the operation concerns only this server, and so also runs without a valid state.
+  default boolean usesState() {
+    return true;
+  }
 }

@@ -8,6 +8,7 @@ import org.consulkv.server.blocking.BlockingQueries;
 import org.consulkv.server.blocking.BlockingQuery;
 import org.consulkv.server.blocking.QueryEvaluator;
 import org.consulkv.server.error.ApiException;
+import org.consulkv.server.error.UnusableStateException;
 import org.consulkv.server.log.Consistency;
 import org.consulkv.server.log.ReadBarrier;
 import org.consulkv.state.Indexed;
@@ -35,7 +36,7 @@ public final class OperationExecutor {
   /// Runs an action. The future may complete on a thread of the log, which must not be blocked.
   public <R extends @Nullable Object> CompletableFuture<R> run(Caller caller, Action<R> action) {
     validate(caller, action);
-    if (action.needsCurrentState(context(caller))) {
+    if (action.needsCurrentState(context(caller, action))) {
       CompletableFuture<Void> barrier = reads.barrier(Consistency.DEFAULT);
       if (!barrier.isDone() || barrier.isCompletedExceptionally()) {
         // Parsing a large policy on a thread of the log would delay heartbeats and all writes.
@@ -73,18 +74,54 @@ public final class OperationExecutor {
   }
 
   private Context authorize(Caller caller, Operation operation) {
-    Context context = context(caller);
+    Context context = context(caller, operation);
     caller.require(operation.permission(context));
     return context;
   }
 
-  private Context context(Caller caller) {
-    return new Context(caller, reads.snapshot(), components);
+  private Context context(Caller caller, Operation operation) {
+    return new Context(
+        caller, operation.usesState() ? reads.snapshot() : reads.uncheckedSnapshot(), components);
   }
 
   /// As [ReadBarrier#barrier].
   public CompletableFuture<Void> barrier(Consistency consistency) {
     return reads.barrier(consistency);
+  }
+
+  /// Like [#barrier], for a caller that tries other servers: a sick one refuses stale reads, too.
+  public CompletableFuture<Void> barrierOrRefusal(Consistency consistency) {
+    return needsOtherServer() ? CompletableFuture.failedFuture(refusal()) : barrier(consistency);
+  }
+
+  /// As [ReadBarrier#catchUp].
+  public CompletableFuture<Void> catchUp() {
+    return reads.catchUp();
+  }
+
+  /// As [ReadBarrier#divertsAgents].
+  public boolean divertsAgents() {
+    return reads.divertsAgents();
+  }
+
+  /// As [ReadBarrier#prefersLeader].
+  public boolean prefersLeader() {
+    return reads.prefersLeader();
+  }
+
+  /// As [ReadBarrier#needsOtherServer].
+  public boolean needsOtherServer() {
+    return reads.needsOtherServer();
+  }
+
+  /// As [ReadBarrier#hasValidState].
+  public boolean hasValidState() {
+    return reads.hasValidState();
+  }
+
+  /// As [ReadBarrier#refusal].
+  public UnusableStateException refusal() {
+    return reads.refusal();
   }
 
   /// As [ReadBarrier#contact].
@@ -94,12 +131,17 @@ public final class OperationExecutor {
 
   /// The index of this server's state.
   public long index() {
-    return reads.snapshot().index();
+    return reads.uncheckedSnapshot().index();
   }
 
   /// As [Snapshot#restoreIndex], of this server's state.
   public long restoreIndex() {
-    return reads.snapshot().restoreIndex();
+    return reads.uncheckedSnapshot().restoreIndex();
+  }
+
+  /// As [ReadBarrier#generation].
+  public long generation() {
+    return reads.generation();
   }
 
   /// The number of blocking queries that wait.

@@ -57,6 +57,11 @@ public final class RaftOperations {
 
   public record Configuration() implements Action<RaftConfiguration> {
     @Override
+    public boolean usesState() {
+      return false;
+    }
+
+    @Override
     public Permission permission(Context context) {
       return Permission.OPERATOR_READ;
     }
@@ -70,6 +75,11 @@ public final class RaftOperations {
   /// The address of the leader as in [RaftOperations#leader]. It is public, as in Consul.
   public record Leader() implements Action<String> {
     @Override
+    public boolean usesState() {
+      return false;
+    }
+
+    @Override
     public Permission permission(Context context) {
       return Permission.NONE;
     }
@@ -82,6 +92,11 @@ public final class RaftOperations {
 
   /// The addresses of all members. They are public, as in Consul.
   public record Peers() implements Action<List<String>> {
+    @Override
+    public boolean usesState() {
+      return false;
+    }
+
     @Override
     public Permission permission(Context context) {
       return Permission.NONE;
@@ -138,6 +153,11 @@ public final class RaftOperations {
   /// The latest checksums of this server's state, newest first. If two servers have different
   /// checksums at the same index, their data differs.
   public record Checksums() implements Action<List<Checksum>> {
+    @Override
+    public boolean usesState() {
+      return false;
+    }
+
     @Override
     public Permission permission(Context context) {
       return Permission.OPERATOR_READ;

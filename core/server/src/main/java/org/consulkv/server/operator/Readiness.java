@@ -11,7 +11,6 @@ import org.consulkv.ports.LogStatus.Peer;
 import org.consulkv.ports.ServerCondition;
 import org.consulkv.server.access.Permission;
 import org.consulkv.server.condition.ConditionReport;
-import org.consulkv.server.log.Consistency;
 import org.consulkv.server.log.ReadBarrier;
 import org.consulkv.server.operation.Action;
 import org.consulkv.server.operation.Context;
@@ -39,6 +38,11 @@ public record Readiness(boolean ready, String description) {
   ///   tokens
   public record Probe(boolean awaitsTokens) implements Action<Readiness> {
     @Override
+    public boolean usesState() {
+      return false;
+    }
+
+    @Override
     public Permission permission(Context context) {
       return Permission.NONE;
     }
@@ -48,7 +52,7 @@ public record Readiness(boolean ready, String description) {
       ReadBarrier reads = context.component(ReadBarrier.class);
       return context
           .component(RaftOperations.class)
-          .readiness(() -> reads.barrier(Consistency.CONSISTENT))
+          .readiness(reads::catchUp)
           .thenApply(readiness -> readiness.ready() && awaitsTokens ? NO_TOKENS : readiness);
     }
   }

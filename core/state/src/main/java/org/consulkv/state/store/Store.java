@@ -50,6 +50,7 @@ public final class Store implements StateMachine<Outcome> {
   private final Database database;
   private final HistoryUsage historyUsage = new HistoryUsage();
   private final TextPool texts = new TextPool();
+  private final AtomicLong loads = new AtomicLong();
 
   /// Replaced by a restore, so that trees from before it are not subtracted.
   private volatile AtomicLong keys = new AtomicLong();
@@ -200,6 +201,13 @@ public final class Store implements StateMachine<Outcome> {
     StateImage image = StateImage.read(Tables.SCHEMA, in);
     historyUsage.clear();
     publish(database.begin(image));
+    loads.incrementAndGet();
+  }
+
+  /// A number that grows whenever the whole state is replaced. Caches need it because a repair can
+  /// change the state without changing any index.
+  public long generation() {
+    return snapshot().restoreIndex() + loads.get();
   }
 
   private void publish(Transaction txn) {

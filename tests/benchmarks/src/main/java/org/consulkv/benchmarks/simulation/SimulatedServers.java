@@ -88,7 +88,7 @@ final class SimulatedServers implements RpcClient {
     var metrics = new AgentMetrics(TelemetryConfig.DEFAULT, "", network.time, network.time);
     new CatalogRpcHandler(
             server,
-            new ServerCatalogClient(server, router, methods.audit()),
+            new ServerCatalogClient(server, router, methods.audit(), () -> ""),
             new RequestLimiter(() -> RequestLimitConfig.DEFAULT, network.time, metrics))
         .addTo(methods);
     methods.on(ServiceWatch.METHOD, request -> ServiceWatch.answer(server, request));

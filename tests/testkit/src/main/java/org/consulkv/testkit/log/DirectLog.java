@@ -28,6 +28,9 @@ public final class DirectLog<R> implements ReplicatedLog<R> {
   private long entries;
   private long term;
   private long awaited;
+  private final ScriptedHealth health = new ScriptedHealth();
+  private Optional<String> otherLeader = Optional.empty();
+  private volatile boolean behind;
 
   public DirectLog(StateMachine<R> machine) {
     this.machine = machine;
@@ -50,6 +53,26 @@ public final class DirectLog<R> implements ReplicatedLog<R> {
   public synchronized void follow(Duration lastContact) {
     lead(false);
     sinceContact = lastContact;
+  }
+
+  /// Sets the leader that this log names while it follows.
+  public synchronized void nameLeader(@Nullable String id) {
+    otherLeader = Optional.ofNullable(id);
+  }
+
+  /// Makes [#tryReadBarrier] report that entries are missing.
+  public void fallBehind() {
+    behind = true;
+  }
+
+  @Override
+  public CompletableFuture<Boolean> tryReadBarrier() {
+    return readBarrier().thenApply(_ -> !behind);
+  }
+
+  @Override
+  public ScriptedHealth health() {
+    return health;
   }
 
   /// Adds a member to the status; nothing is sent to it.
@@ -92,7 +115,7 @@ public final class DirectLog<R> implements ReplicatedLog<R> {
     return new LogStatus(
         "node",
         leader ? LogStatus.Role.LEADER : LogStatus.Role.FOLLOWER,
-        leader ? Optional.of("node") : Optional.empty(),
+        leader ? Optional.of("node") : otherLeader,
         List.copyOf(peers),
         0,
         term,

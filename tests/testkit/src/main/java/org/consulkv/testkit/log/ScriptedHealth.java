@@ -1,20 +1,20 @@
 package org.consulkv.testkit.log;
 
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.consulkv.ports.LogHealth;
 import org.consulkv.ports.ServerCondition;
 
 /// Conditions that a test sets.
 ///
-/// Threading: confined to the thread of the test.
+/// Threading: set by the thread of the test, and read by any.
 public final class ScriptedHealth implements LogHealth {
-  private final Map<String, ServerCondition> peers = new HashMap<>();
+  private final Map<String, ServerCondition> peers = new ConcurrentHashMap<>();
   private final List<Consumer<ServerCondition>> listeners = new ArrayList<>();
-  private ServerCondition own = ServerCondition.HEALTHY;
+  private volatile ServerCondition own = ServerCondition.HEALTHY;
 
   public void set(ServerCondition condition) {
     own = condition;

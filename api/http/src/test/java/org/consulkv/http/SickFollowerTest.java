@@ -1,0 +1,130 @@
+package org.consulkv.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import org.consulkv.http.listener.RawClient;
+import org.consulkv.ports.ServerCondition;
+import org.consulkv.ports.ServerCondition.Cause;
+import org.consulkv.server.settings.AclSettings;
+import org.consulkv.testkit.machine.Await;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/// The follower's store stays empty, so an answer with the key comes from the leader.
+class SickFollowerTest {
+  private final ForwardingCluster agents = new ForwardingCluster();
+
+  @BeforeEach
+  void follow() {
+    agents.log.follow(Duration.ZERO);
+    agents.log.nameLeader("leader");
+    agents.leader.send("", "PUT", "/v1/kv/a", "v");
+  }
+
+  @AfterEach
+  void close() {
+    agents.close();
+  }
+
+  private RawClient.Answer get(String target) throws IOException {
+    try (RawClient client = agents.toFollower()) {
+      return client.get(target).answer();
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"SLOW_DISK", "DIVERGED_STATE"})
+  void passesReadsToTheLeaderUntilItIsHealthy(Cause cause) throws IOException {
+    agents.log.health().set(new ServerCondition(cause, ""));
+    for (String mode : List.of("", "&stale", "&consistent")) {
+      assertThat(get("/v1/kv/a?raw" + mode).text()).isEqualTo("v");
+    }
+
+    agents.log.health().set(new ServerCondition(Cause.NONE, ""));
+    assertThat(get("/v1/kv/a").status()).isEqualTo(404);
+  }
+
+  @Test
+  void passesOnlyCurrentReadsToTheLeaderIfItIsHealthyButBehind() throws IOException {
+    agents.log.fallBehind();
+
+    assertThat(get("/v1/kv/a?raw").text()).isEqualTo("v");
+    assertThat(get("/v1/kv/a?stale").status()).isEqualTo(404);
+  }
+
+  @Test
+  void answersStaleReadsItselfIfTheLeaderCannotBeReached() throws IOException {
+    agents.log.health().set(new ServerCondition(Cause.FULL_DISK, ""));
+    agents.network.disconnect("leader");
+
+    assertThat(get("/v1/kv/a?stale").status()).isEqualTo(404);
+  }
+
+  @Test
+  void neverAnswersFromAnInvalidState() throws IOException {
+    agents.log.health().set(new ServerCondition(Cause.DAMAGED_FILES, ""));
+    agents.log.nameLeader(null);
+
+    // The router finds the leader, as it would after an election.
+    assertThat(get("/v1/kv/a?stale&raw").text()).isEqualTo("v");
+    assertThat(get("/v1/catalog/nodes?stale").text()).contains("leader");
+    assertThat(get("/v1/agent/ready").status()).isEqualTo(503);
+  }
+
+  @Test
+  void endsBlockingQueriesOnceALeaderIsKnown() throws IOException {
+    agents.log.nameLeader(null);
+    agents.log.health().set(new ServerCondition(Cause.HUNG_DISK, ""));
+    try (RawClient client = agents.toFollower()) {
+      client.get("/v1/kv/a?stale&index=1");
+      Await.until(() -> agents.following.blockingQueries().parked() == 1);
+
+      agents.log.nameLeader("leader");
+
+      assertThat(client.answer().status()).isEqualTo(404);
+      assertThat(client.get("/v1/kv/a?stale&index=1&raw").answer().text()).isEqualTo("v");
+    }
+  }
+
+  @Test
+  void doesNotWaitUntilItHasAppliedAWrite() throws IOException {
+    agents.log.health().set(new ServerCondition(Cause.HUNG_DISK, ""));
+    try (RawClient client = agents.toFollower()) {
+      assertThat(client.put("/v1/kv/b", "v").answer().status()).isEqualTo(200);
+    }
+    assertThat(agents.log.awaited()).isZero();
+  }
+
+  @Test
+  void divertsAgentsOnlyIfAnotherServerIsHealthy() {
+    agents.log.health().set(new ServerCondition(Cause.HUNG_DISK, ""));
+    agents.log.health().setPeer("leader", new ServerCondition(Cause.HUNG_DISK, ""));
+    assertThat(agents.following.reads().divertsAgents()).isFalse();
+
+    agents.log.health().setPeer("leader", new ServerCondition(Cause.NONE, ""));
+    assertThat(agents.following.reads().divertsAgents()).isTrue();
+  }
+
+  @Test
+  void authorizesItsOwnEndpointsThroughOtherServers() throws IOException {
+    var acl = new AclSettings(true, false, "dc1", RunningApi.MANAGEMENT);
+    try (var secured =
+            new ForwardingCluster(acl, acl, "acl { tokens { agent_recovery = \"recovery\" } }");
+        RawClient client = secured.toFollower()) {
+      String path = "/v1/agent/metrics?token=";
+      secured.log.health().set(new ServerCondition(Cause.DAMAGED_FILES, ""));
+      assertThat(client.get(path + RunningApi.MANAGEMENT).answer().status()).isEqualTo(200);
+      assertThat(client.get(path + "unknown").answer().text()).isEqualTo("ACL not found");
+
+      secured.network.disconnect("leader");
+      assertThat(client.get(path).answer().text()).contains("no valid state (damaged files)");
+      assertThat(client.get(path + "recovery").answer().status()).isEqualTo(200);
+    }
+  }
+}
