@@ -201,7 +201,7 @@ final class ServerNode implements AutoCloseable {
                 server.capacity().measure()),
         vote,
         log.file(),
-        store.checksums(),
+        server.replicas()::sample,
         id -> server.raft().removePeer(id));
     Optional<ClusterBootstrap> bootstrap =
         log.bootstrap()

@@ -200,7 +200,8 @@ public final class Server implements AutoCloseable {
             config.nodeId(),
             context.pool(),
             context.calls(),
-            () -> log.status().peers(),
+            log::status,
+            log.health(),
             store.checksums(),
             timers);
     conditions = ServerConditions.of(config.nodeId(), log, context.pool(), store::snapshot);
@@ -305,6 +306,7 @@ public final class Server implements AutoCloseable {
       ClusterContext context) {
     Server server = new Server(log, store, clock, timers, randomSource, heap, config, context);
     server.members.start();
+    server.replicas.start();
     server.reaper.start();
     log.onLeadership(server.duties);
     return server;
@@ -446,7 +448,7 @@ public final class Server implements AutoCloseable {
     return autopilot;
   }
 
-  /// Compares the data of the servers. Only the leader has results.
+  /// Compares the data of the servers.
   public ReplicaComparison replicas() {
     return replicas;
   }
@@ -465,6 +467,7 @@ public final class Server implements AutoCloseable {
     duties.stop();
     reaper.stop();
     members.close();
+    replicas.stop();
   }
 
   private void reap(long upToIndex) {

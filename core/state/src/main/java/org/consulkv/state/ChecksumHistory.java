@@ -1,6 +1,7 @@
 package org.consulkv.state;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.locks.ReentrantLock;
@@ -18,6 +19,8 @@ public final class ChecksumHistory {
 
   /// Number of checksums that were ever added; the newest one is at `(added - 1) % SIZE`.
   private long added;
+
+  private long generation;
 
   ChecksumHistory() {}
 
@@ -38,6 +41,18 @@ public final class ChecksumHistory {
     lock.lock();
     try {
       added = 0;
+      generation++;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Counts how often the state was replaced. A new state may have another checksum at the same
+  /// index.
+  public long generation() {
+    lock.lock();
+    try {
+      return generation;
     } finally {
       lock.unlock();
     }
@@ -48,24 +63,29 @@ public final class ChecksumHistory {
   public OptionalLong at(long index) {
     lock.lock();
     try {
-      long low = Math.max(0, added - SIZE);
-      long high = added - 1;
-      while (low <= high) {
-        long middle = (low + high) >>> 1;
-        int slot = (int) (middle % SIZE);
-        if (indexes[slot] == index) {
-          return OptionalLong.of(values[slot]);
-        }
-        if (indexes[slot] < index) {
-          low = middle + 1;
-        } else {
-          high = middle - 1;
-        }
-      }
-      return OptionalLong.empty();
+      int slot = latestUpTo(index);
+      return slot >= 0 && indexes[slot] == index
+          ? OptionalLong.of(values[slot])
+          : OptionalLong.empty();
     } finally {
       lock.unlock();
     }
+  }
+
+  /// Returns the slot of the latest checksum at or before the index; -1 if there is none.
+  private int latestUpTo(long index) {
+    long oldest = Math.max(0, added - SIZE);
+    long low = oldest;
+    long high = added - 1;
+    while (low <= high) {
+      long middle = (low + high) >>> 1;
+      if (indexes[(int) (middle % SIZE)] <= index) {
+        low = middle + 1;
+      } else {
+        high = middle - 1;
+      }
+    }
+    return high < oldest ? -1 : (int) (high % SIZE);
   }
 
   /// Returns the newest checksum and older ones at doubling distances, so that another server that
@@ -79,6 +99,29 @@ public final class ChecksumHistory {
         sample.add(new Checksum(indexes[slot], values[slot]));
       }
       return sample;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Returns [#sample] and the latest checksum up to the last multiple of each power of two, the
+  /// newest first. Servers that have applied different numbers of entries choose the same
+  /// multiples, so the samples of several servers usually have an index in common.
+  public List<Checksum> alignedSample() {
+    lock.lock();
+    try {
+      List<Checksum> sample = new ArrayList<>(sample());
+      long newest = sample.isEmpty() ? 0 : sample.getFirst().index();
+      for (long multiple = newest; multiple > 0; multiple -= Long.lowestOneBit(multiple)) {
+        int slot = latestUpTo(multiple);
+        if (slot >= 0) {
+          sample.add(new Checksum(indexes[slot], values[slot]));
+        }
+      }
+      return sample.stream()
+          .distinct()
+          .sorted(Comparator.comparingLong(Checksum::index).reversed())
+          .toList();
     } finally {
       lock.unlock();
     }

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.consulkv.base.release.Release;
 import org.consulkv.node.bootstrap.ClusterCalls.ChecksumSample;
 import org.consulkv.node.bootstrap.ClusterCalls.Decision;
 import org.consulkv.node.bootstrap.ClusterCalls.Identity;
@@ -25,11 +26,11 @@ import org.consulkv.ports.Bytes;
 import org.consulkv.ports.rpc.RpcClient;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcMethods;
+import org.consulkv.server.peer.ChecksumReport;
 import org.consulkv.server.peer.ClusterMember;
 import org.consulkv.server.peer.ServerClient;
 import org.consulkv.server.peer.ServerReport;
 import org.consulkv.state.Checksum;
-import org.consulkv.state.ChecksumHistory;
 import org.consulkv.state.codec.CallMethod;
 
 /// The methods `cluster.*` for calls between servers: client and handlers.
@@ -64,11 +65,17 @@ public final class ClusterRpc implements BootstrapClient, ServerClient, ClusterI
       Supplier<ServerReport> report,
       BootstrapVote vote,
       ClusterStateFile file,
-      ChecksumHistory checksums,
+      Supplier<List<Checksum>> checksums,
       Function<String, CompletableFuture<Void>> leave) {
     rpcMethods
         .on(REPORT.name(), _ -> answer(REPORT, report.get()))
-        .on(CHECKSUMS.name(), _ -> answer(CHECKSUMS, new ChecksumSample(checksums.sample())))
+        .on(
+            CHECKSUMS.name(),
+            _ ->
+                answer(
+                    CHECKSUMS,
+                    new ChecksumSample(
+                        checksums.get(), Release.current().description(), file.cluster())))
         .on(
             VOTE.name(),
             request -> {
@@ -85,7 +92,10 @@ public final class ClusterRpc implements BootstrapClient, ServerClient, ClusterI
             ADOPT.name(),
             request -> {
               ClusterIdentity cluster = identity(ADOPT.decodeRequest(request));
-              return answer(ADOPT, new Decision(file.adopt(cluster.toString())));
+              // Writes a file, which must not block the event loop.
+              return CompletableFuture.supplyAsync(
+                      () -> file.adopt(cluster.toString()), Thread::startVirtualThread)
+                  .thenCompose(adopted -> answer(ADOPT, new Decision(adopted)));
             })
         .on(
             LEAVE.name(),
@@ -162,10 +172,18 @@ public final class ClusterRpc implements BootstrapClient, ServerClient, ClusterI
   }
 
   @Override
-  public CompletableFuture<List<Checksum>> checksums(ClusterMember server) {
+  public CompletableFuture<ChecksumReport> checksums(ClusterMember server) {
     return address(server)
         .thenCompose(address -> call(address, CHECKSUMS, new Empty(), TIMEOUT))
-        .thenApply(ChecksumSample::checksums);
+        .thenApply(this::comparable);
+  }
+
+  /// Ignores the checksums of another cluster, whose indexes stand for other commands.
+  private ChecksumReport comparable(ChecksumSample sample) {
+    boolean foreign = !sample.cluster().isEmpty() && !sample.cluster().equals(file.cluster());
+    return new ChecksumReport(
+        foreign ? List.of() : sample.checksums(),
+        sample.release().equals(Release.current().description()));
   }
 
   @Override

@@ -75,8 +75,7 @@ public final class Autopilot {
   /// @param heartbeat interval of the leader's heartbeats
   public record Identity(String self, Supplier<String> cluster, Duration heartbeat) {}
 
-  /// @param replicas runs while this server is the leader; a server with different data is
-  ///   unhealthy
+  /// @param replicas a server with different data is unhealthy
   /// @param storeCapacities receives the capacities of the other voters in bytes, by node name,
   ///   after each round
   public Autopilot(
@@ -115,13 +114,11 @@ public final class Autopilot {
       changing = false;
       observed.clear();
     }
-    replicas.start();
     task.start();
   }
 
   /// Stops when another server leads.
   public synchronized void stop() {
-    replicas.stop();
     storeCapacities.accept(Map.of()); // the voters may have changed when this server leads again
     task.stop();
     term++;

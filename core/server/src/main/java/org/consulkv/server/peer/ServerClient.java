@@ -1,8 +1,6 @@
 package org.consulkv.server.peer;
 
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.consulkv.state.Checksum;
 
 /// Calls from one server to another.
 ///
@@ -15,7 +13,7 @@ public interface ServerClient {
   CompletableFuture<Void> adopt(ClusterMember server);
 
   /// Requests the latest checksums of a server's state.
-  CompletableFuture<List<Checksum>> checksums(ClusterMember server);
+  CompletableFuture<ChecksumReport> checksums(ClusterMember server);
 
   /// A client without connections: all calls fail.
   static ServerClient none() {
@@ -27,7 +25,7 @@ public interface ServerClient {
       }
 
       @Override
-      public CompletableFuture<List<Checksum>> checksums(ClusterMember server) {
+      public CompletableFuture<ChecksumReport> checksums(ClusterMember server) {
         return CompletableFuture.failedFuture(
             new IllegalStateException("cannot call server " + server.name()));
       }

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
+import org.consulkv.ports.LogHealth;
 import org.consulkv.ports.LogStatus.Peer;
 import org.consulkv.ports.ServerCondition;
 import org.consulkv.server.autopilot.ClusterHealth.ServerHealth;
@@ -405,7 +406,8 @@ class AutopilotTest {
   private Autopilot pilot() {
     var replicas =
         new ReplicaComparison(
-            "a", pool, servers, () -> servers.status().peers(), store.checksums(), time);
+            "a", pool, servers, servers::status, LogHealth.ALWAYS_HEALTHY, store.checksums(), time);
+    replicas.start();
     return new Autopilot(
         pool,
         servers,

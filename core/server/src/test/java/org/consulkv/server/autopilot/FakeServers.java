@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import org.consulkv.ports.LogMembership;
 import org.consulkv.ports.LogStatus;
 import org.consulkv.ports.LogStatus.Peer;
+import org.consulkv.server.peer.ChecksumReport;
 import org.consulkv.server.peer.ClusterMember;
 import org.consulkv.server.peer.ServerClient;
 import org.consulkv.server.peer.ServerReport;
@@ -26,11 +27,14 @@ final class FakeServers implements LogMembership, ServerClient {
   final Map<String, String> clusters = new LinkedHashMap<>();
   final Map<String, List<Checksum>> checksums = new LinkedHashMap<>();
   final Map<String, Long> storeCapacities = new LinkedHashMap<>();
+  final Map<String, CompletableFuture<Void>> delays = new LinkedHashMap<>();
+  final Set<String> otherRelease = new TreeSet<>();
   final Set<String> silent = new TreeSet<>();
   final List<String> changes = new ArrayList<>();
   final Set<String> adopted = new TreeSet<>();
   Duration lastContact = Duration.ofMillis(20);
   long lag;
+  LogStatus.Role role = LogStatus.Role.LEADER;
   boolean refusesChanges;
   private final String leader;
 
@@ -45,7 +49,7 @@ final class FakeServers implements LogMembership, ServerClient {
   LogStatus status() {
     return new LogStatus(
         leader,
-        LogStatus.Role.LEADER,
+        role,
         Optional.of(leader),
         List.copyOf(peers.values()),
         0,
@@ -81,9 +85,14 @@ final class FakeServers implements LogMembership, ServerClient {
   }
 
   @Override
-  public CompletableFuture<List<Checksum>> checksums(ClusterMember server) {
+  public CompletableFuture<ChecksumReport> checksums(ClusterMember server) {
     return checksums.containsKey(server.name())
-        ? CompletableFuture.completedFuture(checksums.get(server.name()))
+        ? CompletableFuture.completedFuture(
+                new ChecksumReport(
+                    checksums.get(server.name()), !otherRelease.contains(server.name())))
+            .thenCombine(
+                delays.getOrDefault(server.name(), CompletableFuture.completedFuture(null)),
+                (report, _) -> report)
         : CompletableFuture.failedFuture(new IllegalStateException("no answer"));
   }
 

@@ -22,13 +22,13 @@ import org.consulkv.server.access.Caller;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.membership.FakeClusterMembers;
 import org.consulkv.server.operator.SnapshotOperations;
+import org.consulkv.server.peer.ChecksumReport;
 import org.consulkv.server.peer.ClusterMember;
 import org.consulkv.server.peer.ClusterMember.Status;
 import org.consulkv.server.peer.ServerClient;
 import org.consulkv.server.peer.ServerReport;
 import org.consulkv.server.settings.ServerConfig;
 import org.consulkv.server.settings.ServerObserver;
-import org.consulkv.state.Checksum;
 import org.consulkv.state.Command;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.StateVersion;
@@ -234,8 +234,8 @@ class StateUpgradeTest {
     }
 
     @Override
-    public CompletableFuture<List<Checksum>> checksums(ClusterMember server) {
-      return CompletableFuture.completedFuture(List.of());
+    public CompletableFuture<ChecksumReport> checksums(ClusterMember server) {
+      return CompletableFuture.completedFuture(new ChecksumReport(List.of(), true));
     }
   }
 }
