@@ -8,6 +8,7 @@ import java.io.PrintStream;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.consulkv.config.AgentConfig;
@@ -48,7 +49,8 @@ final class AgentProgram {
   static int run(SecureMode secure, OutputStream out, OutputStream err) {
     PrintStream stdout = new PrintStream(out, true, UTF_8);
     PrintStream stderr = new PrintStream(err, true, UTF_8);
-    LoadedConfig loaded = secure.load();
+    List<Runnable> earlyMessages = new ArrayList<>();
+    LoadedConfig loaded = secure.load(earlyMessages::add);
     AgentConfig config = loaded.config();
     configureJdk();
     configureNetty();
@@ -56,7 +58,7 @@ final class AgentProgram {
     SystemRandomSource randomSource = new SystemRandomSource();
     AgentIdentity identity;
     try {
-      identity = AgentIdentity.acquire(config, randomSource);
+      identity = AgentIdentity.acquire(config, randomSource, earlyMessages::add);
     } catch (AgentException e) {
       stderr.println("==> " + e.getMessage());
       return FAILED;
@@ -69,6 +71,7 @@ final class AgentProgram {
       stdout.print(StartupBanner.of(config, identity.nodeId()));
       stdout.flush();
       AgentShutdown shutdown = AgentShutdown.watch(SystemdNotifier.of(System.getenv()), stderr);
+      earlyMessages.forEach(Runnable::run);
       loaded.warnings().forEach(LOG::warn);
       AgentDependencies dependencies =
           new AgentDependencies(

@@ -230,7 +230,7 @@ public final class RunningAgent implements Agent {
     ProcessGauges.register(metrics);
     if (config().telemetry().hostMetrics()) {
       Path disk = config().process().dataDir().orElse(Path.of("/"));
-      new HostGauges(metrics, Path.of("/proc"), disk, Thread::startVirtualThread).start();
+      new HostGauges(metrics, Path.of("/proc"), disk, WorkerThreads.of("host-gauges", 1)).start();
     }
     metrics.gauge(GaugeMetric.VERSION, () -> 1, Version.NUMBER, "");
     metrics.gauge(GaugeMetric.CACHE_ENTRIES_COUNT, node.router()::cachedAnswers);
@@ -245,7 +245,7 @@ public final class RunningAgent implements Agent {
         .ifPresent(server -> ServerHealthGauges.register(metrics, server, cluster, datacenter));
     if (node.server().isPresent() && config().process().dataDir().isPresent()) {
       Path raft = config().process().dataDir().get().resolve("raft");
-      var disk = new DirectoryGauges(raft, Thread::startVirtualThread);
+      var disk = new DirectoryGauges(raft, WorkerThreads.of("disk-gauges", 1));
       metrics.gauge(GaugeMetric.RAFT_DISK_BYTES, disk::usedBytes);
       metrics.gauge(GaugeMetric.RAFT_DISK_AVAILABLE_BYTES, disk::availableBytes);
     }

@@ -81,6 +81,7 @@ import org.consulkv.node.metrics.SampleMetric;
 import org.consulkv.ports.MemoryBudget;
 import org.consulkv.ports.SystemClock;
 import org.consulkv.ports.SystemRandomSource;
+import org.consulkv.ports.WorkerThreads;
 import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.server.Server;
 import org.consulkv.server.access.TokenSource;
@@ -329,7 +330,9 @@ public final class HttpServer implements AutoCloseable {
     addLocal(agent, config, filters, mayBlock, routes);
     new OpenApiRoute(mayBlock).addTo(routes);
     new MonitorRoute(agent.logs()).addTo(routes);
-    new DiagnosticsRoutes(() -> agent.config().process().enableDebug(), mayBlock).addTo(routes);
+    new DiagnosticsRoutes(
+            () -> agent.config().process().enableDebug(), WorkerThreads.of("diagnostics", 8))
+        .addTo(routes);
     new VitalsRoutes(agent.vitals()).addTo(routes);
     new TakeoverRoutes(agent.takeover()).addTo(routes);
     new MetricsHistoryRoute(agent.metrics()).addTo(routes);

@@ -73,6 +73,7 @@ class AgentTokensTest {
     assertThat(restarted.secret(Kind.AGENT)).isEqualTo("a");
     assertThat(new AgentTokens(CONFIGURED, Optional.empty()).secret(Kind.DEFAULT)).isEqualTo("d");
     Files.writeString(file, "{");
+    Files.delete(folder.resolve(AgentTokens.FILE + ".copy"));
     assertThatThrownBy(() -> new AgentTokens(CONFIGURED, Optional.of(file)))
         .isInstanceOf(AgentException.class)
         .hasMessageContaining(file.toString());

@@ -4,14 +4,12 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
 import java.io.StringWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.consulkv.base.file.DurableFiles;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.config.AclConfig;
 import org.consulkv.config.AclTokensConfig;
@@ -20,6 +18,7 @@ import org.consulkv.hcl.JsonSyntaxParser;
 import org.consulkv.hcl.SyntaxException;
 import org.consulkv.hcl.SyntaxNode;
 import org.consulkv.node.lifecycle.AgentException;
+import org.consulkv.node.lifecycle.MirroredFile;
 
 /// The secrets of the agent's own tokens: from the configuration, unless they are replaced through
 /// the API. With `acl.enable_token_persistence`, replacements are saved in a file that only the
@@ -79,7 +78,7 @@ public final class AgentTokens {
     this.file = file;
     configured = byKind(config.tokens());
     Map<Kind, String> all = new EnumMap<>(configured);
-    file.filter(Files::exists).ifPresent(this::read);
+    file.ifPresent(this::read);
     all.putAll(persisted);
     secrets = all;
   }
@@ -132,16 +131,25 @@ public final class AgentTokens {
 
   private void read(Path from) {
     try {
-      for (SyntaxNode.Field field : JsonSyntaxParser.parse(Files.readString(from)).entries()) {
-        if (!(field.value() instanceof SyntaxNode.Text(var secret, _))) {
-          throw new AgentException(
-              "cannot read the tokens in " + from + ": " + field.name() + " is not a text");
-        }
-        Kind.parse(field.name()).ifPresent(kind -> persisted.put(kind, secret));
-      }
-    } catch (IOException | SyntaxException e) {
+      MirroredFile.secret(from).read(AgentTokens::parse).ifPresent(persisted::putAll);
+    } catch (IOException e) {
       throw new AgentException("cannot read the tokens in " + from + ": " + e.getMessage(), e);
     }
+  }
+
+  private static Map<Kind, String> parse(String text) throws IOException {
+    Map<Kind, String> tokens = new EnumMap<>(Kind.class);
+    try {
+      for (SyntaxNode.Field field : JsonSyntaxParser.parse(text).entries()) {
+        if (!(field.value() instanceof SyntaxNode.Text(var secret, _))) {
+          throw new IOException(field.name() + " is not a text");
+        }
+        Kind.parse(field.name()).ifPresent(kind -> tokens.put(kind, secret));
+      }
+    } catch (SyntaxException e) {
+      throw new IOException(e.getMessage(), e);
+    }
+    return tokens;
   }
 
   /// The secret; empty if there is none, and while access control is disabled.
@@ -218,7 +226,7 @@ public final class AgentTokens {
         }
         json.writeEndObject();
       }
-      DurableFiles.writeSecret(to, text.toString());
+      MirroredFile.secret(to).write(text.toString());
     } catch (IOException e) {
       throw new AgentException("cannot write the tokens to " + to + ": " + e.getMessage(), e);
     }

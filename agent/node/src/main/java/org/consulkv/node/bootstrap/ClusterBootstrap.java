@@ -272,12 +272,14 @@ public final class ClusterBootstrap implements AutoCloseable {
     for (ServerInfo server : alive()) {
       if (isEligible(server) && !members.contains(server.id()) && !refused.contains(server.id())) {
         return addServer(server)
-            .thenCompose(added -> {
-              if (!added) {
-                refused.add(server.id());
-              }
-              return addServers(refused);
-            });
+            .thenComposeAsync(
+                added -> {
+                  if (!added) {
+                    refused.add(server.id());
+                  }
+                  return addServers(refused); // may write the cluster's identity
+                },
+                blockingExecutor);
       }
     }
     logProgress(

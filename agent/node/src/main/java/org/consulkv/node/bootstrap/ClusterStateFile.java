@@ -2,13 +2,13 @@ package org.consulkv.node.bootstrap;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.consulkv.base.file.DurableFiles;
 import org.consulkv.node.lifecycle.AgentException;
+import org.consulkv.node.lifecycle.MirroredFile;
 import org.consulkv.ports.LogStatus.Peer;
 
 /// The file `cluster` next to the log, with the identity of this server's cluster. A server belongs
@@ -83,9 +83,7 @@ public final class ClusterStateFile {
     ClusterStateFile file = new ClusterStateFile(Optional.of(path));
     try {
       DurableFiles.createDirectories(directory);
-      if (Files.exists(path)) {
-        file.content = Content.parse(Files.readString(path));
-      }
+      MirroredFile.of(path).read(Content::parse).ifPresent(content -> file.content = content);
     } catch (IOException | IllegalArgumentException e) {
       throw new AgentException("reading " + path + ": " + e.getMessage(), e);
     }
@@ -179,7 +177,7 @@ public final class ClusterStateFile {
 
   private static void store(Path path, String text) {
     try {
-      DurableFiles.write(path, text + "\n");
+      MirroredFile.of(path).write(text + "\n");
     } catch (IOException e) {
       throw new UncheckedIOException("writing " + path, e);
     }

@@ -1,7 +1,5 @@
 package org.consulkv.node.cluster;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
@@ -13,10 +11,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.consulkv.base.file.DurableFiles;
+import java.util.concurrent.Executor;
 import org.consulkv.config.GossipConfig;
 import org.consulkv.gossip.serf.Keyring;
 import org.consulkv.node.lifecycle.AgentException;
+import org.consulkv.node.lifecycle.MirroredFile;
 import org.consulkv.ports.Bytes;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,6 +26,9 @@ import org.slf4j.LoggerFactory;
 /// Threading: loaded once, by the thread that starts the pool; [#changed] from any thread.
 public final class KeyringFile {
   private static final Logger LOG = LoggerFactory.getLogger("agent");
+
+  /// A reload reads the file through another instance, while the pool may be writing it.
+  private static final Object FILES = new Object();
 
   private final Optional<Path> path;
   private volatile Keyring latest = Keyring.NONE;
@@ -45,8 +47,9 @@ public final class KeyringFile {
   }
 
   /// The primary key of the LAN pool that is stored in a data directory, in Base64.
-  public static Optional<String> primaryKey(GossipConfig.Encrypt config, Path directory) {
-    return of(config, Optional.of(directory), false).load("").keys().stream()
+  public static Optional<String> primaryKey(
+      GossipConfig.Encrypt config, Path directory, Executor logging) {
+    return of(config, Optional.of(directory), false).load("", logging).keys().stream()
         .findFirst()
         .map(Keyring::encoded);
   }
@@ -60,9 +63,13 @@ public final class KeyringFile {
   ///
   /// @throws AgentException if the file cannot be read or written
   Keyring load(String configured) {
+    return load(configured, Runnable::run);
+  }
+
+  private Keyring load(String configured, Executor logging) {
     try {
-      if (exists()) {
-        Keyring stored = read(path.get());
+      Keyring stored = read(logging).orElse(null);
+      if (stored != null) {
         if (!configured.isEmpty() && !stored.keys().contains(Keyring.decoded(configured))) {
           LOG.atWarn()
               .addKeyValue("file", path.get())
@@ -86,9 +93,18 @@ public final class KeyringFile {
     }
   }
 
-  private static Keyring read(Path file) throws IOException {
+  private Optional<Keyring> read(Executor logging) throws IOException {
+    if (path.isEmpty()) {
+      return Optional.empty();
+    }
+    synchronized (FILES) {
+      return MirroredFile.secret(path.get()).loggingOn(logging).read(KeyringFile::parse);
+    }
+  }
+
+  private static Keyring parse(String text) throws IOException {
     List<Bytes> keys = new ArrayList<>();
-    try (JsonParser in = new JsonFactory().createParser(Files.readString(file, UTF_8))) {
+    try (JsonParser in = new JsonFactory().createParser(text)) {
       if (in.nextToken() != JsonToken.START_ARRAY) {
         throw new IOException("not a JSON list of keys");
       }
@@ -131,6 +147,8 @@ public final class KeyringFile {
       }
       json.writeEndArray();
     }
-    DurableFiles.writeSecret(path.get(), text.toString());
+    synchronized (FILES) {
+      MirroredFile.secret(path.get()).write(text.toString());
+    }
   }
 }

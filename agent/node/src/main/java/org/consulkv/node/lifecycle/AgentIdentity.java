@@ -1,6 +1,7 @@
 package org.consulkv.node.lifecycle;
 
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.ports.RandomSource;
 
@@ -14,9 +15,16 @@ public record AgentIdentity(String nodeId, Optional<DataDirectory> directory)
   ///
   /// @throws org.consulkv.node.lifecycle.AgentException if the directory cannot be used
   public static AgentIdentity acquire(AgentConfig config, RandomSource randomSource) {
+    return acquire(config, randomSource, Runnable::run);
+  }
+
+  /// @param logging may defer log messages until the agent's log has started
+  public static AgentIdentity acquire(
+      AgentConfig config, RandomSource randomSource, Executor logging) {
     Optional<DataDirectory> directory = config.process().dataDir().map(DataDirectory::open);
     try {
-      return new AgentIdentity(NodeId.of(config.node(), directory, randomSource), directory);
+      return new AgentIdentity(
+          NodeId.of(config.node(), directory, randomSource, logging), directory);
     } catch (RuntimeException e) {
       directory.ifPresent(DataDirectory::close);
       throw e;

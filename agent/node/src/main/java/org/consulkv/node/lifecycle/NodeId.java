@@ -7,8 +7,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.Executor;
 import java.util.regex.Pattern;
-import org.consulkv.base.file.DurableFiles;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.config.NodeConfig;
 import org.consulkv.ports.RandomSource;
@@ -23,11 +23,15 @@ public final class NodeId {
   private NodeId() {}
 
   /// @param directory where to save it; empty in dev mode
+  /// @param logging runs the calls that write log messages
   /// @throws AgentException if the saved id cannot be read or is not a UUID
   public static String of(
-      NodeConfig config, Optional<DataDirectory> directory, RandomSource randomSource) {
+      NodeConfig config,
+      Optional<DataDirectory> directory,
+      RandomSource randomSource,
+      Executor logging) {
     Optional<Path> file = directory.map(dir -> dir.path().resolve("node-id"));
-    Optional<String> saved = file.flatMap(NodeId::read);
+    Optional<String> saved = file.flatMap(path -> read(path, logging));
     String id =
         config
             .id()
@@ -40,20 +44,21 @@ public final class NodeId {
     return id;
   }
 
-  private static Optional<String> read(Path file) {
-    if (!Files.exists(file)) {
-      return Optional.empty();
-    }
+  private static Optional<String> read(Path file, Executor logging) {
     try {
-      String id = Ascii.lower(Files.readString(file).strip());
-      if (!UUID_FORMAT.matcher(id).matches()) {
-        throw new AgentException(
-            "the node id in "
-                + file
-                + " is not a UUID; restore the file, or delete it to join as"
-                + " a new node");
-      }
-      return Optional.of(id);
+      return MirroredFile.of(file)
+          .loggingOn(logging)
+          .read(text -> {
+            String id = Ascii.lower(text.strip());
+            if (!UUID_FORMAT.matcher(id).matches()) {
+              throw new AgentException(
+                  "the node id in "
+                      + file
+                      + " is not a UUID; restore the file, or delete it to join as"
+                      + " a new node");
+            }
+            return id;
+          });
     } catch (IOException e) {
       throw new AgentException("reading the node id in " + file + ": " + e.getMessage(), e);
     }
@@ -62,7 +67,7 @@ public final class NodeId {
   /// Synced, because the log identifies its members by this id.
   private static void write(Path file, String id) {
     try {
-      DurableFiles.write(file, id);
+      MirroredFile.of(file).write(id);
     } catch (IOException e) {
       throw new AgentException("writing the node id to " + file + ": " + e.getMessage(), e);
     }

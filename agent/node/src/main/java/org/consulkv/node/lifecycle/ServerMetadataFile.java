@@ -1,17 +1,12 @@
 package org.consulkv.node.lifecycle;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.Executor;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.consulkv.base.file.DurableFiles;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.Timers;
@@ -60,19 +55,13 @@ public final class ServerMetadataFile implements AutoCloseable {
   /// @throws AgentException if the server was offline for too long, or the file is malformed
   public static void requireRecent(DataDirectory directory, Duration max, Instant now) {
     Path file = file(directory);
-    String text;
+    Instant last;
     try {
-      text = Files.readString(file, UTF_8);
-    } catch (NoSuchFileException first) {
-      return;
+      last = MirroredFile.of(file).read(text -> parse(file, text)).orElse(now);
     } catch (IOException e) {
       throw new AgentException("error reading server metadata: " + e, e);
     }
-    Matcher found = FORMAT.matcher(text);
-    if (!found.matches()) {
-      throw new AgentException("error reading server metadata: " + file + " is malformed");
-    }
-    Instant last = Instant.ofEpochSecond(Long.parseLong(found.group(1)));
+
     if (Duration.between(last, now).compareTo(max) > 0) {
       throw new AgentException(
           "refusing to rejoin cluster because server has been offline for more than the configured"
@@ -80,6 +69,14 @@ public final class ServerMetadataFile implements AutoCloseable {
               + GoDuration.format(max)
               + ") - consider wiping your data dir");
     }
+  }
+
+  private static Instant parse(Path file, String text) {
+    Matcher found = FORMAT.matcher(text);
+    if (!found.matches()) {
+      throw new AgentException("error reading server metadata: " + file + " is malformed");
+    }
+    return Instant.ofEpochSecond(Long.parseLong(found.group(1)));
   }
 
   private Scheduled schedule(Duration delay) {
@@ -92,7 +89,7 @@ public final class ServerMetadataFile implements AutoCloseable {
     }
     next = schedule(PERIOD);
     try {
-      DurableFiles.write(file, "{\"last_seen_unix\":" + clock.now().getEpochSecond() + "}");
+      MirroredFile.of(file).write("{\"last_seen_unix\":" + clock.now().getEpochSecond() + "}");
     } catch (IOException e) {
       LOG.atWarn()
           .addKeyValue("file", file)

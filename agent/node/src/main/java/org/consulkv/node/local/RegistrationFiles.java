@@ -73,7 +73,8 @@ final class RegistrationFiles {
   void save(Heartbeat heartbeat) {
     Path file = heartbeats.resolve(name(heartbeat.checkId()));
     try {
-      DurableFiles.writeUnsynced(file, out -> out.write(SavedJson.heartbeat(heartbeat)));
+      DurableFiles.writeUnsynced(
+          file, out -> out.write(SavedJson.withChecksum(SavedJson.heartbeat(heartbeat))));
     } catch (IOException e) {
       throw new UncheckedIOException("writing " + file, e);
     }
@@ -112,8 +113,8 @@ final class RegistrationFiles {
 
   private static <T> Optional<T> read(Path file, Reader<T> reader) {
     try {
-      return reader.read(Files.readAllBytes(file));
-    } catch (IOException | SyntaxException e) {
+      return reader.read(SavedJson.verified(Files.readAllBytes(file)));
+    } catch (IOException | SyntaxException | IllegalArgumentException e) {
       LOG.atError()
           .addKeyValue("file", file)
           .addKeyValue("error", e.getMessage())
@@ -125,7 +126,7 @@ final class RegistrationFiles {
   private static void write(Path directory, String id, byte[] content) {
     Path file = directory.resolve(name(id));
     try {
-      DurableFiles.writeSecret(file, out -> out.write(content));
+      DurableFiles.writeSecret(file, out -> out.write(SavedJson.withChecksum(content)));
     } catch (IOException e) {
       throw new UncheckedIOException("writing " + file, e);
     }

@@ -7,7 +7,11 @@ import static org.consulkv.server.json.FieldOption.OMIT_EMPTY;
 import static org.consulkv.server.json.FieldOption.readBy;
 import static org.consulkv.server.json.JsonTypes.TEXT;
 
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.HexFormat;
 import java.util.Optional;
+import java.util.zip.CRC32C;
 import org.consulkv.checks.CheckDefinition;
 import org.consulkv.checks.CheckSettings.Origin;
 import org.consulkv.checks.CheckStatus;
@@ -60,7 +64,36 @@ final class SavedJson {
           .field("Status", TEXT.as(CheckStatus::text, SavedJson::status))
           .field("Expires");
 
+  private static final String CHECKSUM_FIELD = ",\"FileCRC32C\":\"";
+  private static final int TRAILER_BYTES = trailer(new byte[0], 0).length();
+
   private SavedJson() {}
+
+  /// Adds a last field with the checksum of the bytes before it. Release 1.0.0 ignores the field.
+  static byte[] withChecksum(byte[] object) {
+    int length = object.length - 1;
+    return ByteBuffer.allocate(length + TRAILER_BYTES)
+        .put(object, 0, length)
+        .put(trailer(object, length).getBytes(UTF_8))
+        .array();
+  }
+
+  /// @throws IOException if the file has a checksum that is wrong
+  static byte[] verified(byte[] file) throws IOException {
+    int length = Math.max(0, file.length - TRAILER_BYTES);
+    String end = new String(file, length, file.length - length, UTF_8);
+    if (end.startsWith(CHECKSUM_FIELD) && !end.equals(trailer(file, length))) {
+      throw new IOException(
+          "wrong checksum; if you have edited the file, remove its field FileCRC32C");
+    }
+    return file;
+  }
+
+  private static String trailer(byte[] content, int length) {
+    var crc = new CRC32C();
+    crc.update(content, 0, length);
+    return CHECKSUM_FIELD + HexFormat.of().toHexDigits((int) crc.getValue()) + "\"}";
+  }
 
   private static CheckStatus status(String text) {
     return CheckStatus.of(text).orElse(CheckStatus.CRITICAL);

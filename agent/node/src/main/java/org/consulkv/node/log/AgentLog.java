@@ -9,11 +9,15 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.ZoneOffset;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TimeZone;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongFunction;
 import org.consulkv.config.LogConfig;
 import org.consulkv.config.LogLevel;
 import org.consulkv.ports.Clock;
@@ -24,7 +28,7 @@ import org.slf4j.LoggerFactory;
 /// syslog and live streams. Loggers are named after Consul's modules, as `agent.server`, or after
 /// classes, which are shown as the module that they belong to.
 ///
-/// Threading: thread-safe. Lines are written one at a time, under the log's lock.
+/// Threading: thread-safe. Logging never waits for an output: each has a queue and a thread.
 public final class AgentLog implements LogControl, AutoCloseable {
   /// The module of a class, by the start of its name; the first match counts.
   private static final Map<String, String> MODULES =
@@ -47,8 +51,10 @@ public final class AgentLog implements LogControl, AutoCloseable {
   /// Libraries whose messages below WARN rarely help operators.
   private static final List<String> LIBRARIES = List.of("org.apache.ratis", "io.netty");
 
+  private static final int FLUSH_SECONDS = 5;
+
   private final LoggerContext context;
-  private final PrintStream out;
+  private final List<LogQueue> queues = new ArrayList<>();
   private final boolean json;
   private final @Nullable LogFile file;
   private final @Nullable Syslog syslog;
@@ -63,11 +69,33 @@ public final class AgentLog implements LogControl, AutoCloseable {
   private AgentLog(LogConfig config, PrintStream out, Clock clock, Path syslogSocket)
       throws IOException {
     this.context = (LoggerContext) LoggerFactory.getILoggerFactory();
-    this.out = out;
     this.json = config.json();
     this.level = config.level();
     this.file = config.file().isEmpty() ? null : new LogFile(config, clock);
     this.syslog = config.syslog() ? new Syslog(syslogSocket, config.syslogFacilityNumber()) : null;
+    LongFunction<String> report = lines -> droppedLines(lines, clock);
+    queues.add(
+        new LogQueue(
+            line -> {
+              out.print(line);
+              out.flush();
+            },
+            report));
+    if (file != null) {
+      queues.add(new LogQueue(file::write, report));
+    }
+  }
+
+  private String droppedLines(long count, Clock clock) {
+    var line =
+        new LogLine(
+            clock.now(),
+            LogLevel.WARN,
+            "agent",
+            "dropped log lines because the output was too slow or failed",
+            List.of(Map.entry("lines", Long.toString(count))),
+            "");
+    return new FormattedLine(line).in(json);
   }
 
   /// Starts the log and sends all log messages of this process to it.
@@ -105,19 +133,27 @@ public final class AgentLog implements LogControl, AutoCloseable {
     };
   }
 
-  /// Stops logging and closes the file.
+  /// Waits until the queued lines are written; returns false if that takes too long.
+  boolean flush() {
+    return CompletableFuture.allOf(
+            queues.stream().map(LogQueue::flushed).toArray(CompletableFuture[]::new))
+        .thenApply(_ -> true)
+        .completeOnTimeout(false, FLUSH_SECONDS, TimeUnit.SECONDS)
+        .join();
+  }
+
+  /// Stops logging, writes the queued lines and closes the file.
   @Override
   public void close() throws IOException {
     root(context).setLevel(Level.OFF);
     root(context).detachAppender(appender);
     appender.stop();
+    boolean flushed = flush();
     if (syslog != null) {
       syslog.close();
     }
-    if (file != null) {
-      synchronized (appender) {
-        file.close();
-      }
+    if (flushed && file != null) {
+      file.close();
     }
   }
 
@@ -188,17 +224,9 @@ public final class AgentLog implements LogControl, AutoCloseable {
       }
     }
 
+    /// The lock gives all outputs the same order.
     private synchronized void write(String text) {
-      out.print(text);
-      out.flush();
-      if (file != null) {
-        try {
-          file.write(text);
-        } catch (IOException e) {
-          // The log cannot report its own failure; a full disk must not stop the agent.
-          addError("writing the log file", e);
-        }
-      }
+      queues.forEach(queue -> queue.add(text));
     }
   }
 }

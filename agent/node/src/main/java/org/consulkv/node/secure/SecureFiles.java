@@ -20,13 +20,16 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 import org.consulkv.base.file.DurableFiles;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.hcl.JsonSyntaxParser;
 import org.consulkv.hcl.SyntaxException;
 import org.consulkv.hcl.SyntaxNode;
+import org.consulkv.node.lifecycle.MirroredFile;
 import org.consulkv.node.tls.ServerNames;
 import org.consulkv.node.tls.TlsFiles;
 import org.consulkv.pki.CertificateRequest;
@@ -52,6 +55,11 @@ record SecureFiles(Path directory) {
   private static final List<String> OF_CLIENTS = List.of(CA, GOSSIP_KEY, AGENT_TOKEN, CLUSTER);
   private static final List<String> OF_SERVERS =
       List.of(CA, CA_KEY, GOSSIP_KEY, AGENT_TOKEN, MANAGEMENT_TOKEN, CLUSTER);
+
+  /// The other files are derived from these at every start.
+  private static final List<String> MIRRORED =
+      List.of(CA, CA_KEY, GOSSIP_KEY, AGENT_TOKEN, MANAGEMENT_TOKEN, CERTIFICATE, KEY, CLUSTER);
+
   private static final Duration LIFE = Duration.ofDays(3650);
   private static final int GOSSIP_KEY_BYTES = 32;
   private static final int MAX_JOIN_FILE_BYTES = 1 << 20;
@@ -64,8 +72,35 @@ record SecureFiles(Path directory) {
     return directory.resolve(name);
   }
 
+  /// An error of the disk does not count as a missing file.
   boolean has(String name) {
-    return Files.exists(path(name));
+    return Files.isDirectory(directory) && !Files.notExists(path(name));
+  }
+
+  /// Updates the copies of the files.
+  void mirror(Executor logging) throws IOException {
+    for (String name : MIRRORED) {
+      var _ = MirroredFile.secret(path(name)).loggingOn(logging).read(text -> text);
+    }
+  }
+
+  /// Restores damaged files from their copies.
+  void repair(Executor logging) throws IOException {
+    for (String name : MIRRORED) {
+      Optional<String> intact = MirroredFile.secret(path(name)).loggingOn(logging).repair();
+      // TLS reads these files by their names, so a repair only in memory is not enough.
+      if (intact.isPresent() && !contains(name, intact.get())) {
+        throw new IOException(path(name) + " is damaged, and cannot be rewritten from its copy");
+      }
+    }
+  }
+
+  private boolean contains(String name, String text) {
+    try {
+      return Files.readString(path(name)).equals(text);
+    } catch (IOException _) {
+      return false; // missing or damaged
+    }
   }
 
   /// @throws IOException also if the file is empty
@@ -80,7 +115,7 @@ record SecureFiles(Path directory) {
   /// Leaves a file with the same content untouched, so a restart works on a full disk.
   void write(String name, String content) throws IOException {
     String text = content.strip() + "\n";
-    if (!has(name) || !Files.readString(path(name)).equals(text)) {
+    if (!contains(name, text)) {
       DurableFiles.writeSecret(path(name), text);
     }
   }

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 import org.consulkv.base.file.FileErrors;
 import org.consulkv.base.text.AddressFormat;
@@ -78,6 +79,11 @@ public final class SecureMode {
   ///
   /// @throws ConfigException if the configuration or a file cannot be used
   public LoadedConfig load() {
+    return load(Runnable::run);
+  }
+
+  /// @param logging may defer log messages until the agent's log has started
+  public LoadedConfig load(Executor logging) {
     ConfigLoader sources = ConfigLoader.read(input);
     if (!sources.secure().enabled()) {
       return loadUnprotected(sources);
@@ -90,7 +96,7 @@ public final class SecureMode {
       throw new ConfigException("a reload cannot enable secure: it needs a new data directory");
     }
     try {
-      return loadSecure(sources);
+      return loadSecure(sources, logging);
     } catch (IOException e) {
       throw new ConfigException("-secure: " + FileErrors.describe(e));
     } catch (GeneralSecurityException | AgentException e) {
@@ -112,7 +118,7 @@ public final class SecureMode {
     return loaded;
   }
 
-  private static LoadedConfig loadSecure(ConfigLoader sources)
+  private static LoadedConfig loadSecure(ConfigLoader sources, Executor logging)
       throws IOException, GeneralSecurityException {
     // The first pass finds the data directory and the role.
     AgentConfig given = sources.loadOver(SecureSettings.withoutSecrets()).config();
@@ -123,7 +129,8 @@ public final class SecureMode {
         initialize(given, locked, files);
       }
     }
-    Optional<String> keyInUse = KeyringFile.primaryKey(given.gossip().encrypt(), data);
+    files.repair(logging);
+    Optional<String> keyInUse = KeyringFile.primaryKey(given.gossip().encrypt(), data, logging);
     if (keyInUse.isPresent()) {
       files.write(SecureFiles.GOSSIP_KEY, keyInUse.get());
     }
@@ -137,6 +144,8 @@ public final class SecureMode {
       files.writeJoinFile(false, SecureSettings.ofJoiningAgent(config, false));
       files.write(SecureFiles.CLI, environment(config, files));
     }
+    files.mirror(logging);
+
     return loaded;
   }
 

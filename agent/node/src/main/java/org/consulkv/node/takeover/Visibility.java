@@ -2,8 +2,6 @@ package org.consulkv.node.takeover;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
@@ -18,11 +16,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.consulkv.base.file.DurableFiles;
 import org.consulkv.node.cluster.ClusterMembership;
 import org.consulkv.node.cluster.MemberTags;
 import org.consulkv.node.cluster.ServerDirectory;
 import org.consulkv.node.lifecycle.AgentException;
+import org.consulkv.node.lifecycle.MirroredFile;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.Timers.Scheduled;
@@ -106,12 +104,9 @@ public final class Visibility implements AutoCloseable {
 
   private static <T> Optional<T> read(Path file, Function<String, Optional<T>> parser) {
     try {
-      return Optional.of(
-          parser
-              .apply(Files.readString(file).strip())
-              .orElseThrow(() -> new IOException("malformed content")));
-    } catch (NoSuchFileException _) {
-      return Optional.empty();
+      return MirroredFile.of(file)
+          .read(text ->
+              parser.apply(text.strip()).orElseThrow(() -> new IOException("malformed content")));
     } catch (IOException e) {
       throw new AgentException("failed to read " + file + ": " + e.getMessage(), e);
     }
@@ -249,7 +244,7 @@ public final class Visibility implements AutoCloseable {
   private void storeSettled() throws IOException {
     Mode mode = settled.get();
     if (mode != null && !settledIsStored && file.isPresent()) {
-      DurableFiles.write(file.get().resolveSibling(SETTLED_FILE), mode.text() + "\n");
+      MirroredFile.of(file.get().resolveSibling(SETTLED_FILE)).write(mode.text() + "\n");
       settledIsStored = true;
     }
   }
@@ -266,7 +261,7 @@ public final class Visibility implements AutoCloseable {
 
   private void adopt(Decision later) throws IOException {
     if (file.isPresent()) {
-      DurableFiles.write(file.get(), later.text() + "\n");
+      MirroredFile.of(file.get()).write(later.text() + "\n");
     }
     decision = later;
     LOG.atInfo()

@@ -16,6 +16,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 import org.consulkv.base.file.DurableFiles;
 import org.consulkv.base.file.FileErrors;
 import org.consulkv.config.AgentConfig;
@@ -46,6 +47,7 @@ import org.slf4j.LoggerFactory;
 public final class AutoEncryptClient {
   private static final Logger LOG = LoggerFactory.getLogger("agent.auto_encrypt");
   private static final Duration TIMEOUT = Duration.ofSeconds(15);
+  private static final int SAVE_SECONDS = 2;
 
   /// The root of the built-in authority, for clients of this agent's HTTPS listener.
   private static final String ROOT_FILE = "auto-encrypt-ca.pem";
@@ -56,6 +58,7 @@ public final class AutoEncryptClient {
   private final AgentTokens tokens;
   private final RandomSource randomSource;
   private final CertificateRenewal renewal;
+  private volatile CompletableFuture<Void> saving = CompletableFuture.completedFuture(null);
 
   public AutoEncryptClient(
       AgentConfig config,
@@ -113,8 +116,16 @@ public final class AutoEncryptClient {
     }
   }
 
-  /// A full disk must not disconnect the agent from the servers.
-  private static void saveRoot(Path directory, String root) {
+  /// A full or hung disk must not disconnect the agent from the servers.
+  private void saveRoot(Path directory, String root) {
+    if (saving.isDone()) {
+      saving =
+          CompletableFuture.runAsync(() -> writeRoot(directory, root), Thread::startVirtualThread);
+      saving.copy().completeOnTimeout(null, SAVE_SECONDS, TimeUnit.SECONDS).join();
+    }
+  }
+
+  private static void writeRoot(Path directory, String root) {
     try {
       DurableFiles.write(directory.resolve(ROOT_FILE), root);
     } catch (IOException e) {

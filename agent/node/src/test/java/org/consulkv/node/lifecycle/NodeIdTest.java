@@ -36,9 +36,18 @@ class NodeIdTest {
 
   @Test
   void isNewEachTimeWithoutADataDirectory() {
-    assertThat(NodeId.of(config(Optional.empty()), Optional.empty(), new SystemRandomSource()))
+    assertThat(
+            NodeId.of(
+                config(Optional.empty()),
+                Optional.empty(),
+                new SystemRandomSource(),
+                Runnable::run))
         .isNotEqualTo(
-            NodeId.of(config(Optional.empty()), Optional.empty(), new SystemRandomSource()));
+            NodeId.of(
+                config(Optional.empty()),
+                Optional.empty(),
+                new SystemRandomSource(),
+                Runnable::run));
   }
 
   @Test
@@ -49,9 +58,18 @@ class NodeIdTest {
         .hasMessageContaining("is not a UUID; restore the file");
   }
 
+  @Test
+  void acceptsTheCorrectionOfAMalformedId() throws IOException {
+    Files.writeString(folder.resolve("node-id"), GIVEN + "x");
+    assertThatThrownBy(() -> idOf(Optional.empty())).isInstanceOf(AgentException.class);
+    Files.writeString(folder.resolve("node-id"), GIVEN);
+    assertThat(idOf(Optional.empty())).isEqualTo(GIVEN);
+  }
+
   private String idOf(Optional<String> configured) {
     try (DataDirectory directory = DataDirectory.open(folder)) {
-      return NodeId.of(config(configured), Optional.of(directory), new SystemRandomSource());
+      return NodeId.of(
+          config(configured), Optional.of(directory), new SystemRandomSource(), Runnable::run);
     }
   }
 

@@ -115,6 +115,20 @@ class SavedStateTest {
     assertThat(restarted(Definitions.NONE).state.services()).hasSize(1);
   }
 
+  @Test
+  void ignoresAChangedServiceUnlessItHasNoChecksum() throws IOException {
+    agent().service("{\"Name\":\"web\",\"Port\":8080}");
+    Path file;
+    try (var files = Files.list(directory.resolve("services"))) {
+      file = files.findFirst().orElseThrow();
+    }
+    String changed = Files.readString(file).replace(":8080", ":8081");
+    Files.writeString(file, changed);
+    assertThat(restarted(Definitions.NONE).state.services()).isEmpty();
+    Files.writeString(file, changed.replaceFirst(",\"FileCRC32C\":\"\\w+\"", ""));
+    assertThat(restarted(Definitions.NONE).state.services()).hasSize(1);
+  }
+
   private SimulatedAgent agent() {
     return new SimulatedAgent(1, Duration.ZERO, Optional.of(directory));
   }

@@ -42,9 +42,7 @@ class AgentLogTest {
   void showsLinesOfItsLevelAndAbove() {
     LOG.debug("quiet");
     LOG.atWarn().addKeyValue("key", "value").log("loud");
-    assertThat(out.toString(UTF_8))
-        .endsWith("[WARN]  agent: loud: key=value\n")
-        .doesNotContain("quiet");
+    assertThat(written()).endsWith("[WARN]  agent: loud: key=value\n").doesNotContain("quiet");
   }
 
   @Test
@@ -53,7 +51,7 @@ class AgentLogTest {
     LOG.trace("now");
     log.setLevel(LogLevel.ERROR);
     LOG.warn("not any more");
-    assertThat(out.toString(UTF_8)).contains("[TRACE] agent: now").doesNotContain("any more");
+    assertThat(written()).contains("[TRACE] agent: now").doesNotContain("any more");
   }
 
   @Test
@@ -63,7 +61,7 @@ class AgentLogTest {
     }
     LOG.debug("for nobody");
     assertThat(streamed).singleElement().asString().contains("\"@message\":\"for the stream\"");
-    assertThat(out.toString(UTF_8)).isEmpty();
+    assertThat(written()).isEmpty();
     assertThat(LOG.isDebugEnabled()).isFalse();
   }
 
@@ -73,7 +71,7 @@ class AgentLogTest {
     LoggerFactory.getLogger("org.apache.ratis.server.impl.Election").warn("b");
     LoggerFactory.getLogger("org.consulkv.checks.CheckRunners").info("c");
     LoggerFactory.getLogger("org.consulkv.config.ConfigLoader").info("d");
-    assertThat(out.toString(UTF_8))
+    assertThat(written())
         .contains("agent.server: a", "agent.server.raft: b", " agent: c", " agent: d");
   }
 
@@ -81,8 +79,13 @@ class AgentLogTest {
   void hasTheStackTraceOfAnErrorAndTheMessageOfAWarning() {
     LOG.error("bug", new IllegalStateException("why"));
     LOG.warn("trouble", new IOException("disk"));
-    assertThat(out.toString(UTF_8))
+    assertThat(written())
         .contains("agent: bug: error=why\njava.lang.IllegalStateException: why\n\tat ")
         .endsWith("agent: trouble: error=disk\n");
+  }
+
+  private String written() {
+    assertThat(log.flush()).isTrue();
+    return out.toString(UTF_8);
   }
 }

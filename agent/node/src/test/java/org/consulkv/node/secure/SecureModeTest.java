@@ -68,7 +68,7 @@ class SecureModeTest {
 
     assertThat(first.role().canBootstrapAlone()).isTrue();
     assertThat(load("first", "server", "secure").acl()).isEqualTo(first.acl());
-    assertThat(contents()).isEqualTo(created).hasSize(11);
+    assertThat(contents()).isEqualTo(created).hasSize(19);
     for (Path file : created.keySet()) {
       assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
           .isEqualTo("rw-------");
@@ -167,6 +167,21 @@ class SecureModeTest {
             () -> SecureMode.check(ConfigFlags.input(flags("first", secure, "hcl=encrypt = \"\""))))
         .hasMessageStartingWith("-secure requires");
     assertThat(folder).isEmptyDirectory();
+  }
+
+  @Test
+  void repairsEachOfItsFiles() throws IOException {
+    load("first", "server", "secure");
+    Map<Path, String> created = contents();
+    for (Path file : created.keySet()) {
+      for (int bit : List.of(1, 0x80)) {
+        byte[] bytes = Files.readAllBytes(file);
+        bytes[15] = (byte) (bytes[15] ^ bit);
+        Files.write(file, bytes);
+        load("first", "server", "secure");
+        assertThat(contents()).as("%s", file).isEqualTo(created);
+      }
+    }
   }
 
   @Test

@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Optional;
+import org.consulkv.base.file.DurableFiles;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
 
@@ -40,7 +41,7 @@ record BootstrapReset(Optional<Path> dataDir) {
     }
     Path file = dataDir.get().resolve(FILE);
     try {
-      Files.deleteIfExists(file);
+      DurableFiles.delete(file);
     } catch (IOException e) {
       throw refused("cannot delete " + file + ": " + e.getMessage(), e);
     }

@@ -24,7 +24,8 @@ import java.util.Set;
 ///
 /// A file is written under a temporary name, synced and renamed; then its directory is synced.
 ///
-/// Threading: stateless. All methods may block. Only one thread may write a file at a time.
+/// Threading: stateless. All methods may block. Only one thread may write a file at a time. Except
+/// for [#createSecret], they never block the carrier of a virtual thread ([FileThreads]).
 public final class DurableFiles {
   /// Appended to the name of a file while it is written. A crash may leave such a file behind.
   public static final String TEMPORARY_SUFFIX = ".tmp";
@@ -90,17 +91,19 @@ public final class DurableFiles {
   public static void move(Path written, Path file) throws IOException {
     createDirectories(directory(file));
     sync(written);
-    Path _ =
+    FileThreads.run(() ->
         Files.move(
-            written, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            written, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING));
     syncDirectory(directory(file));
   }
 
   /// Deletes a file if it exists.
   public static void delete(Path file) throws IOException {
-    if (Files.deleteIfExists(file)) {
-      syncDirectory(directory(file));
-    }
+    FileThreads.run(() -> {
+      if (Files.deleteIfExists(file)) {
+        syncDirectory(directory(file));
+      }
+    });
   }
 
   /// Creates a directory and its missing parents.
@@ -111,7 +114,7 @@ public final class DurableFiles {
         at = at.getParent()) {
       missing.push(at);
     }
-    Files.createDirectories(directory);
+    FileThreads.run(() -> Files.createDirectories(directory));
     for (Path created : missing) {
       syncDirectory(directory(created));
     }
@@ -119,12 +122,15 @@ public final class DurableFiles {
 
   /// Makes the creation, renaming and deletion of files in a directory durable.
   public static void syncDirectory(Path directory) throws IOException {
-    try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-      channel.force(true);
-    }
+    force(directory, StandardOpenOption.READ);
   }
 
   private static void write(
+      Path file, Content content, boolean sync, FileAttribute<?>... attributes) throws IOException {
+    FileThreads.run(() -> replace(file, content, sync, attributes));
+  }
+
+  private static void replace(
       Path file, Content content, boolean sync, FileAttribute<?>... attributes) throws IOException {
     Path directory = directory(file);
     createDirectories(directory);
@@ -152,9 +158,15 @@ public final class DurableFiles {
 
   /// Makes the content of a file durable that was written without this class.
   public static void sync(Path file) throws IOException {
-    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
-      channel.force(true);
-    }
+    force(file, StandardOpenOption.WRITE);
+  }
+
+  private static void force(Path path, OpenOption mode) throws IOException {
+    FileThreads.run(() -> {
+      try (FileChannel channel = FileChannel.open(path, mode)) {
+        channel.force(true);
+      }
+    });
   }
 
   private static Path directory(Path file) {

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -72,5 +73,23 @@ class DurableFilesTest {
     DurableFiles.delete(file);
     DurableFiles.delete(file);
     assertThat(file).doesNotExist();
+  }
+
+  @Test
+  void writesForAVirtualThreadOnAPlatformThreadAndPassesOnItsFailure(@TempDir Path place) {
+    var write =
+        new FutureTask<>(() -> {
+          DurableFiles.write(
+              place.resolve("file"),
+              _ -> {
+                throw new IOException("virtual: " + Thread.currentThread().isVirtual());
+              });
+          return true;
+        });
+    Thread.startVirtualThread(write);
+    assertThatThrownBy(write::get)
+        .cause()
+        .isInstanceOf(IOException.class)
+        .hasMessage("virtual: false");
   }
 }

@@ -5,13 +5,15 @@ import static java.util.stream.Collectors.joining;
 
 import java.io.BufferedWriter;
 import java.io.IOException;
+import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.consulkv.base.file.DurableFiles;
 import org.consulkv.gossip.serf.SnapshotRecord;
@@ -20,7 +22,8 @@ import org.slf4j.LoggerFactory;
 
 /// The file from which a member rejoins its pool after a restart. Lines are appended, and a long
 /// file is replaced by a short one with the same content. Appended lines are not synced: if some
-/// are lost, the member only tries older addresses.
+/// are lost, the member only tries older addresses. For the same reason, no error of the disk stops
+/// the member.
 ///
 /// Threading: [#add] may be called by any thread; the file is written by one thread of its own.
 final class SnapshotFile implements AutoCloseable {
@@ -29,30 +32,57 @@ final class SnapshotFile implements AutoCloseable {
   /// How many lines are appended at least before the file is compacted.
   private static final int LINES_BEFORE_COMPACTION = 4096;
 
+  /// While the disk hangs, older lines than these are dropped.
+  private static final int MAX_QUEUED_LINES = 65_536;
+
   private final Path path;
   private final SnapshotRecord previous;
+
+  /// A platform thread, because a hung disk would block the carrier of a virtual one.
   private final ExecutorService writer =
-      Executors.newSingleThreadExecutor(Thread.ofVirtual().name("gossip-snapshot").factory());
+      new ThreadPoolExecutor(
+          0,
+          1,
+          1,
+          TimeUnit.SECONDS,
+          new LinkedBlockingQueue<>(MAX_QUEUED_LINES),
+          Thread.ofPlatform().daemon().name("gossip-snapshot").factory(),
+          new ThreadPoolExecutor.DiscardOldestPolicy());
+
   private final List<String> lines = new ArrayList<>();
-  private BufferedWriter out;
+  private Writer out = Writer.nullWriter();
+
+  /// Whether the file has all lines. Otherwise the next line replaces it as a whole.
+  private boolean complete;
+
   private int compactionSize;
 
-  private SnapshotFile(Path path, SnapshotRecord previous, BufferedWriter out) {
+  private SnapshotFile(Path path, SnapshotRecord previous) {
     this.path = path;
     this.previous = previous;
-    this.out = out;
   }
 
-  /// @throws IOException if the file can be neither read nor created
-  static SnapshotFile open(Path path) throws IOException {
-    if (path.getParent() != null) {
-      Files.createDirectories(path.getParent());
+  static SnapshotFile open(Path path) {
+    SnapshotFile file = new SnapshotFile(path, read(path));
+    file.setLines(file.previous);
+    try {
+      file.compact();
+    } catch (IOException e) {
+      file.writeFailed(e);
     }
-    SnapshotRecord previous =
-        Files.exists(path) ? SnapshotRecord.of(lines(path)) : SnapshotRecord.EMPTY;
-    SnapshotFile file = new SnapshotFile(path, previous, rewritten(path, previous));
-    file.setLines(previous);
     return file;
+  }
+
+  private static SnapshotRecord read(Path path) {
+    try {
+      return Files.exists(path) ? SnapshotRecord.of(lines(path)) : SnapshotRecord.EMPTY;
+    } catch (IOException e) {
+      LOG.atWarn()
+          .addKeyValue("file", path)
+          .addKeyValue("error", e.toString())
+          .log("serf: ignoring a snapshot file that cannot be read");
+      return SnapshotRecord.EMPTY;
+    }
   }
 
   /// The complete lines. A crash or a full disk may have cut the last one, even within a character.
@@ -73,25 +103,34 @@ final class SnapshotFile implements AutoCloseable {
   private void write(String line) {
     try {
       lines.add(line);
-      out.write(line + "\n");
-      out.flush();
-      if (lines.size() >= compactionSize) {
+      if (complete) {
+        complete = false;
+        out.write(line + "\n");
+        out.flush();
+        complete = true;
+      }
+      if (!complete || lines.size() >= compactionSize) {
         compact();
       }
     } catch (IOException e) {
-      LOG.atWarn()
-          .addKeyValue("file", path)
-          .addKeyValue("error", e.toString())
-          .log("serf: failed to write the snapshot file");
+      writeFailed(e);
     }
   }
 
-  /// If this fails, the old file is complete and remains in use.
+  private void writeFailed(IOException e) {
+    LOG.atWarn()
+        .addKeyValue("file", path)
+        .addKeyValue("error", e.toString())
+        .log("serf: failed to write the snapshot file");
+  }
+
+  /// If this fails, the old file remains in use.
   private void compact() throws IOException {
     SnapshotRecord record = SnapshotRecord.of(lines);
     setLines(record);
-    BufferedWriter previousOut = out;
+    Writer previousOut = out;
     out = rewritten(path, record);
+    complete = true;
     previousOut.close();
   }
 

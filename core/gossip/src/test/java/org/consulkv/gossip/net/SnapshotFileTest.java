@@ -59,6 +59,17 @@ class SnapshotFileTest {
         .contains("alive: n1 10.0.0.1:8301", "clock: 7");
   }
 
+  @Test
+  void opensWithoutAUsableFileAndWritesItLater() throws IOException {
+    Path path = Files.createDirectory(folder.resolve("local.snapshot"));
+    try (SnapshotFile file = SnapshotFile.open(path)) {
+      assertThat(file.previous().alive()).isEmpty();
+      Files.delete(path);
+      file.add("clock: 7");
+    }
+    assertThat(Files.readAllLines(path)).contains("clock: 7");
+  }
+
   private static void addMembers(SnapshotFile file) {
     for (int i = 1; i <= MANY; i++) {
       file.add("alive: n" + i + " 10.0." + i / 256 + "." + i % 256 + ":8301");
