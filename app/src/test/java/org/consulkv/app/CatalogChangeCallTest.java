@@ -135,7 +135,7 @@ class CatalogChangeCallTest {
   /// Returns the reason of a refusal; empty if the change was made.
   private String send(Bytes command) {
     Bytes request =
-        CatalogCalls.CHANGE.encodeRequest(new CatalogCalls.CatalogChange(command, false, token));
+        CatalogCalls.CHANGE.encodeRequest(new CatalogCalls.CatalogChange(command, false, token, 0));
     try {
       var handler = secured.agent.agent.rpc().handler("catalog.change").orElseThrow();
       return CatalogCalls.CHANGE.decodeResponse(handler.answer(request).join()).denial();

@@ -18,6 +18,7 @@ import org.consulkv.node.cluster.ClusterMembership;
 import org.consulkv.node.cluster.ServerDirectory;
 import org.consulkv.node.cluster.VerifiedServers;
 import org.consulkv.node.connect.ServiceIdentities;
+import org.consulkv.node.fence.LeaderFences;
 import org.consulkv.node.keycheck.KeyCheckClient;
 import org.consulkv.node.keycheck.RemoteKeyCheckClient;
 import org.consulkv.node.keycheck.ServerKeyCheckClient;
@@ -136,11 +137,14 @@ record ClusterNode(
             metrics);
     RequestLimiter limiter =
         new RequestLimiter(() -> reloadable.limits().requests(), dependencies.clock(), metrics);
-    var catalog = new ServerCatalogClient(server, router, node.rpcMethods().audit(), tokens::agent);
+    var claims = new NodeClaims(server, node.servers(), cluster);
+    var fences = new LeaderFences(() -> server.status().term(), dependencies.randomSource());
+    var keyChecks = new ServerKeyCheckClient(server, router, claims::requireClientAgent, fences);
+    var catalog =
+        new ServerCatalogClient(
+            server, router, node.rpcMethods().audit(), tokens::agent, fences, keyChecks.writer());
     server.tokens().connect(RemoteTokens.forSickServer(router));
     new CatalogRpcHandler(server, catalog, limiter).addTo(node.rpcMethods());
-    var claims = new NodeClaims(server, node.servers(), cluster);
-    var keyChecks = new ServerKeyCheckClient(server, router, claims);
     keyChecks.addTo(node.rpcMethods(), limiter);
     new AutoEncryptHandler(
             server, claims, reloadable.agentTls(), config.node(), dependencies.clock())
@@ -193,6 +197,7 @@ record ClusterNode(
         RpcRateLimiter.of(reloadable::limits, dependencies.clock(), metrics);
     Router router =
         router(config, dependencies, cluster, servers, rpc, Leadership.NONE, rateLimiter, metrics);
+    var keyChecks = new RemoteKeyCheckClient(router, config.node().name(), tokens::agent);
     return new ClusterNode(
         null,
         Optional.empty(),
@@ -201,9 +206,9 @@ record ClusterNode(
         new RpcMethods(),
         router,
         new RequestLimiter(() -> RequestLimitConfig.DEFAULT, dependencies.clock(), metrics),
-        new RemoteCatalogClient(router, tokens::agent),
+        new RemoteCatalogClient(router, tokens::agent, keyChecks.writer()),
         new RemoteCheckSource(router, dependencies.timers(), dependencies.randomSource()),
-        new RemoteKeyCheckClient(router, config.node().name(), tokens::agent),
+        keyChecks,
         reloadable,
         tokens);
   }

@@ -4,6 +4,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.consulkv.node.fence.FencedWriter;
+import org.consulkv.node.fence.LeaderFences;
+import org.consulkv.node.fence.StaleFenceException;
 import org.consulkv.node.keycheck.KeyCheckCalls.AssignmentQuery;
 import org.consulkv.node.keycheck.KeyCheckCalls.ResultBatch;
 import org.consulkv.node.keycheck.KeyCheckCalls.ResultsStored;
@@ -17,12 +20,27 @@ import org.consulkv.state.kv.ExtendedKvCommand.CheckResult;
 /// Calls the servers of a client agent.
 ///
 /// Threading: thread-safe.
-///
-/// @param token returns the secret of the agent's token
-public record RemoteKeyCheckClient(Router router, String node, Supplier<String> token)
-    implements KeyCheckClient {
+public final class RemoteKeyCheckClient implements KeyCheckClient {
   /// Limit for an answer, on top of the time that a blocking query may wait.
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
+
+  private final Router router;
+  private final String node;
+  private final Supplier<String> token;
+  private final FencedWriter writer;
+
+  /// @param token returns the secret of the agent's token
+  public RemoteKeyCheckClient(Router router, String node, Supplier<String> token) {
+    this.router = router;
+    this.node = node;
+    this.token = token;
+    writer = new FencedWriter(() -> send(List.of(), LeaderFences.NONE, true), router::nanos);
+  }
+
+  /// The writer for all writes of this agent, including those to the catalog.
+  public FencedWriter writer() {
+    return writer;
+  }
 
   @Override
   public CompletableFuture<AssignmentPage> awaitAssigned(long digest, String from) {
@@ -43,13 +61,34 @@ public record RemoteKeyCheckClient(Router router, String node, Supplier<String> 
 
   @Override
   public CompletableFuture<Void> report(List<CheckResult> results) {
-    var batch = new ResultBatch(node, results, false, token.get());
-    return router.toServer(call(router, KeyCheckCalls.REPORT, batch)).thenAccept(_ -> {});
+    return writer.write(fence -> send(results, fence, false).thenAccept(_ -> {}));
+  }
+
+  private CompletableFuture<Long> send(List<CheckResult> results, long fence, boolean renew) {
+    var batch = new ResultBatch(node, results, false, token.get(), fence, renew);
+    return router
+        .toServer(call(router, KeyCheckCalls.REPORT, batch))
+        .thenApply(RemoteKeyCheckClient::fenceOf);
+  }
+
+  /// Returns the new fence in a response, if one was requested.
+  ///
+  /// @throws StaleFenceException if the results were not stored
+  static long fenceOf(Bytes response) {
+    ResultsStored stored = KeyCheckCalls.REPORT.decodeResponse(response);
+    if (stored.staleFence()) {
+      throw new StaleFenceException();
+    }
+    return stored.fence();
   }
 
   static RoutedCall call(
       Router router, CallMethod<ResultBatch, ResultsStored> method, ResultBatch batch) {
     return new RoutedCall(
-        method.name(), method.encodeRequest(batch), true, TIMEOUT, router.nanos());
+        method.name(),
+        method.encodeRequest(batch),
+        batch.fence() == LeaderFences.NONE,
+        TIMEOUT,
+        router.nanos());
   }
 }

@@ -4,6 +4,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.consulkv.node.fence.FencedWriter;
+import org.consulkv.node.fence.LeaderFences;
+import org.consulkv.node.fence.StaleFenceException;
 import org.consulkv.node.keycheck.KeyCheckCalls.AssignmentQuery;
 import org.consulkv.node.keycheck.KeyCheckCalls.ResultBatch;
 import org.consulkv.node.keycheck.KeyCheckCalls.ResultsStored;
@@ -12,15 +15,17 @@ import org.consulkv.node.router.CallWorkers;
 import org.consulkv.node.router.Router;
 import org.consulkv.node.router.RpcErrors;
 import org.consulkv.node.tls.NodeClaims;
+import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.rpc.CallAudit;
 import org.consulkv.ports.rpc.CallerRole;
-import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.server.Server;
 import org.consulkv.server.access.Caller;
+import org.consulkv.server.error.ApiException;
+import org.consulkv.server.error.ErrorKind;
 import org.consulkv.server.error.UnusableStateException;
 import org.consulkv.server.keycheck.AssignmentPage;
 import org.consulkv.server.keycheck.KeyCheckOperations;
@@ -37,18 +42,33 @@ public final class ServerKeyCheckClient implements KeyCheckClient {
   /// Three bytes for each UTF-16 unit, and the ids and statuses.
   private static final int MAX_REPORT_BYTES = 4 * MAX_OUTPUTS_LENGTH;
 
-  private static final Bytes STORED = KeyCheckCalls.REPORT.encodeResponse(new ResultsStored());
-
   private final Server server;
   private final Router router;
-  private final NodeClaims claims;
+  private final ClaimCheck claims;
+  private final LeaderFences fences;
+  private final FencedWriter writer;
   private final String node;
 
-  public ServerKeyCheckClient(Server server, Router router, NodeClaims claims) {
+  /// See [NodeClaims#requireClientAgent].
+  @FunctionalInterface
+  public interface ClaimCheck {
+    void requireClientAgent(RpcPeer peer, String claimed, AuditTrail audit);
+  }
+
+  public ServerKeyCheckClient(
+      Server server, Router router, ClaimCheck claims, LeaderFences fences) {
     this.server = server;
     this.router = router;
     this.claims = claims;
+    this.fences = fences;
     node = server.config().nodeName();
+    var renewal = new ResultBatch(node, List.of(), false, "", LeaderFences.NONE, true);
+    writer = new FencedWriter(() -> serverReport(renewal), router::nanos);
+  }
+
+  /// The writer for all writes of this server's agent, including those to the catalog.
+  public FencedWriter writer() {
+    return writer;
   }
 
   @Override
@@ -68,7 +88,8 @@ public final class ServerKeyCheckClient implements KeyCheckClient {
 
   @Override
   public CompletableFuture<Void> report(List<CheckResult> results) {
-    return serverReport(new ResultBatch(node, results, false, ""));
+    return writer.write(fence ->
+        serverReport(new ResultBatch(node, results, false, "", fence, false)).thenAccept(_ -> {}));
   }
 
   public void addTo(RpcMethods methods, RequestLimiter limiter) {
@@ -79,11 +100,14 @@ public final class ServerKeyCheckClient implements KeyCheckClient {
         methods,
         KeyCheckCalls.REPORT,
         batch -> {
+          if (batch.renewFence()) { // Stores nothing, so it is neither limited nor audited.
+            return agentReport(RpcPeer.current(), batch, AuditTrail.NONE);
+          }
           limiter.admit(
               server.leads() ? RequestLimiter.Kind.LEADER_WRITE : RequestLimiter.Kind.WRITE,
               KeyCheckCalls.REPORT.name(),
               () -> "agent");
-          return agentReport(methods.audit(), batch);
+          return auditedReport(methods.audit(), batch);
         });
     onReport(methods.openTo(CallerRole.SERVER), KeyCheckCalls.SERVER_REPORT, this::serverReport);
     methods
@@ -102,14 +126,24 @@ public final class ServerKeyCheckClient implements KeyCheckClient {
   private static void onReport(
       RpcMethods methods,
       CallMethod<ResultBatch, ResultsStored> method,
-      Function<ResultBatch, CompletableFuture<Void>> store) {
+      Function<ResultBatch, CompletableFuture<Long>> store) {
     methods
         .accepting(MAX_REPORT_BYTES)
         .on(
             method.name(),
             request ->
-                RpcErrors.translate(
-                    () -> store.apply(method.decodeRequest(request)).thenApply(_ -> STORED)));
+                RpcErrors.translate(() ->
+                    store
+                        .apply(method.decodeRequest(request))
+                        .thenApply(fence -> new ResultsStored(fence, false))
+                        .exceptionallyCompose(ServerKeyCheckClient::stale)
+                        .thenApply(method::encodeResponse)));
+  }
+
+  private static CompletableFuture<ResultsStored> stale(Throwable failure) {
+    return AsyncErrors.cause(failure) instanceof StaleFenceException
+        ? CompletableFuture.completedFuture(new ResultsStored(LeaderFences.NONE, true))
+        : CompletableFuture.failedFuture(failure);
   }
 
   @SuppressWarnings("FutureReturnValueIgnored") // The inner future is awaited.
@@ -144,40 +178,72 @@ public final class ServerKeyCheckClient implements KeyCheckClient {
             CallWorkers::execute);
   }
 
-  private CompletableFuture<Void> agentReport(CallAudit audit, ResultBatch batch) {
-    var report = new KeyCheckOperations.Report(batch.node(), batch.results());
+  private CompletableFuture<Long> auditedReport(CallAudit audit, ResultBatch batch) {
     RpcPeer peer = RpcPeer.current();
     return audit.run(
         new CallAudit.Call(
-            KeyCheckCalls.REPORT.name(), "report", peer, batch.token(), report::resources),
-        trail -> {
-          claims.requireClientAgent(peer, batch.node(), trail);
-          return onLeader(
-              KeyCheckCalls.REPORT, batch, () -> server.calls().run(batch.token(), trail, report));
-        });
+            KeyCheckCalls.REPORT.name(),
+            "report",
+            peer,
+            batch.token(),
+            operation(batch)::resources),
+        trail -> agentReport(peer, batch, trail));
   }
 
-  private CompletableFuture<Void> serverReport(ResultBatch batch) {
-    var report = new KeyCheckOperations.Report(batch.node(), batch.results());
+  private CompletableFuture<Long> agentReport(RpcPeer peer, ResultBatch batch, AuditTrail trail) {
+    claims.requireClientAgent(peer, batch.node(), trail);
     return onLeader(
-        KeyCheckCalls.SERVER_REPORT, batch, () -> server.operations().run(Caller.SYSTEM, report));
+        KeyCheckCalls.REPORT,
+        batch,
+        () -> server.calls().run(batch.token(), trail, operation(batch)));
   }
 
-  private CompletableFuture<Void> onLeader(
+  private CompletableFuture<Long> serverReport(ResultBatch batch) {
+    return onLeader(
+        KeyCheckCalls.SERVER_REPORT,
+        batch,
+        () -> server.operations().run(Caller.SYSTEM, operation(batch)));
+  }
+
+  private static KeyCheckOperations.Report operation(ResultBatch batch) {
+    return new KeyCheckOperations.Report(
+        batch.node(), batch.renewFence() ? List.of() : batch.results());
+  }
+
+  /// Returns the new fence, if the batch requests one.
+  private CompletableFuture<Long> onLeader(
       CallMethod<ResultBatch, ResultsStored> method,
       ResultBatch batch,
-      Supplier<CompletableFuture<Void>> here) {
+      Supplier<CompletableFuture<Void>> report) {
     if (router.leads()) {
-      return here.get();
+      return here(batch, report);
     }
     if (batch.onlyLeader()) {
-      return CompletableFuture.failedFuture(
-          new RpcException(RpcException.Reason.NO_LEADER, "not the leader"));
+      return notLeader();
     }
-    var forwarded = new ResultBatch(batch.node(), batch.results(), true, batch.token());
+    var forwarded =
+        new ResultBatch(
+            batch.node(), batch.results(), true, batch.token(), batch.fence(), batch.renewFence());
     return router
         .toLeader(RemoteKeyCheckClient.call(router, method, forwarded))
-        .thenCompose(
-            answer -> answer.isPresent() ? CompletableFuture.completedFuture(null) : here.get());
+        .thenCompose(answer ->
+            answer.isPresent()
+                ? CompletableFuture.completedFuture(RemoteKeyCheckClient.fenceOf(answer.get()))
+                : here(batch, report));
+  }
+
+  private CompletableFuture<Long> here(
+      ResultBatch batch, Supplier<CompletableFuture<Void>> report) {
+    if (batch.renewFence()) {
+      // The empty report checks the permission, and its read barrier reveals a newer leader.
+      return report
+          .get()
+          .thenCompose(_ -> router.leads() ? fences.renew(batch.node()) : notLeader());
+    }
+    return fences.admit(batch.node(), batch.fence(), report).thenApply(_ -> LeaderFences.NONE);
+  }
+
+  private static CompletableFuture<Long> notLeader() {
+    return CompletableFuture.failedFuture(new ApiException(ErrorKind.NO_LEADER, "not the leader"));
   }
 }

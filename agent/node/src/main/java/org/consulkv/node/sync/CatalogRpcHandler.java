@@ -14,6 +14,7 @@ import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.consulkv.consensus.LogLimits;
+import org.consulkv.node.fence.StaleFenceException;
 import org.consulkv.node.limit.RequestLimiter;
 import org.consulkv.node.local.CatalogCheckSource;
 import org.consulkv.node.router.CallWorkers;
@@ -63,7 +64,8 @@ public final class CatalogRpcHandler {
 
   private static final int MAX_COORDINATE_BYTES = 2_048;
 
-  private static final Bytes CHANGED = CHANGE.encodeResponse(new ChangeResult(""));
+  private static final Bytes CHANGED = CHANGE.encodeResponse(new ChangeResult("", false));
+  private static final Bytes STALE = CHANGE.encodeResponse(new ChangeResult("", true));
 
   private static final Executor WORKERS = CallWorkers::execute;
 
@@ -198,7 +200,7 @@ public final class CatalogRpcHandler {
     return switch (command(request)) {
       case CatalogCommand change ->
           cluster
-              .change(peer, change, request.token(), request.onlyLeader())
+              .change(peer, change, request.token(), request.fence(), request.onlyLeader())
               .thenApply(_ -> CHANGED);
       case CoordinateCommand.Update(var coordinates) when coordinates.size() == 1 -> {
         CatalogClient client = request.onlyLeader() ? catalog : cluster;
@@ -209,13 +211,16 @@ public final class CatalogRpcHandler {
     };
   }
 
-  /// Returns a missing permission as the answer, because the caller handles it differently from
-  /// other failures.
+  /// Returns a missing permission or a stale fence as the answer, because the caller handles them
+  /// differently from other failures.
   private static CompletableFuture<Bytes> denied(Throwable failure) {
     Throwable cause = AsyncErrors.cause(failure);
+    if (cause instanceof StaleFenceException) {
+      return CompletableFuture.completedFuture(STALE);
+    }
     return PermissionDeniedException.isDenial(cause)
         ? CompletableFuture.completedFuture(
-            CHANGE.encodeResponse(new ChangeResult(String.valueOf(cause.getMessage()))))
+            CHANGE.encodeResponse(new ChangeResult(String.valueOf(cause.getMessage()), false)))
         : CompletableFuture.failedFuture(cause);
   }
 

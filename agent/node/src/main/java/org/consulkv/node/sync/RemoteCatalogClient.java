@@ -5,6 +5,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.consulkv.node.fence.FencedWriter;
+import org.consulkv.node.fence.LeaderFences;
+import org.consulkv.node.fence.StaleFenceException;
 import org.consulkv.node.local.CatalogCheckSource;
 import org.consulkv.node.router.RoutedCall;
 import org.consulkv.node.router.Router;
@@ -36,10 +39,12 @@ public final class RemoteCatalogClient implements CatalogClient {
   static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   private final Router router;
+  private final FencedWriter writer;
   private final Supplier<String> token;
 
   /// @param token returns the secret of the agent's token, which is used for reading
-  public RemoteCatalogClient(Router router, Supplier<String> token) {
+  public RemoteCatalogClient(Router router, Supplier<String> token, FencedWriter writer) {
+    this.writer = writer;
     this.router = router;
     this.token = token;
   }
@@ -47,8 +52,11 @@ public final class RemoteCatalogClient implements CatalogClient {
   @Override
   public CompletableFuture<CatalogView> view(String node) {
     Bytes request = CatalogCalls.VIEW.encodeRequest(new NodeQuery(node, "", 0, token.get()));
-    return router
-        .toServer(routedCall(router, CatalogCalls.VIEW.name(), request))
+    return writer
+        .settled()
+        .thenCompose(_ ->
+            router.toServer(
+                new RoutedCall(CatalogCalls.VIEW.name(), request, true, TIMEOUT, router.nanos())))
         .thenApply(CatalogCalls.VIEW::decodeResponse);
   }
 
@@ -85,13 +93,13 @@ public final class RemoteCatalogClient implements CatalogClient {
 
   @Override
   public CompletableFuture<Void> change(CatalogCommand command, String secret) {
-    return send(command, secret);
+    return writer.write(fence -> send(command, secret, fence));
   }
 
   @Override
   public void updateCoordinate(NodeCoordinate coordinate, String secret) {
     var _ =
-        send(new CoordinateCommand.Update(java.util.List.of(coordinate)), secret)
+        send(new CoordinateCommand.Update(java.util.List.of(coordinate)), secret, LeaderFences.NONE)
             .whenComplete((_, failure) -> {
               if (failure != null) {
                 LOG.debug("failed to send the network coordinate", failure);
@@ -99,29 +107,36 @@ public final class RemoteCatalogClient implements CatalogClient {
             });
   }
 
-  private CompletableFuture<Void> send(Command command, String secret) {
+  private CompletableFuture<Void> send(Command command, String secret, long fence) {
     return router
-        .toServer(changeCall(router, command, false, secret))
+        .toServer(changeCall(router, command, false, secret, fence))
         .thenAccept(RemoteCatalogClient::requireAllowed);
   }
 
+  /// Only [FencedWriter] may repeat a change with a fence, because the first one may still arrive.
+  ///
   /// @param onlyLeader whether the receiver must be the leader
-  static RoutedCall changeCall(Router router, Command command, boolean onlyLeader, String secret) {
-    var change = new CatalogChange(CommandCodec.encode(command), onlyLeader, secret);
-    return routedCall(
-        router, CatalogCalls.CHANGE.name(), CatalogCalls.CHANGE.encodeRequest(change));
+  static RoutedCall changeCall(
+      Router router, Command command, boolean onlyLeader, String secret, long fence) {
+    var change = new CatalogChange(CommandCodec.encode(command), onlyLeader, secret, fence);
+    return new RoutedCall(
+        CatalogCalls.CHANGE.name(),
+        CatalogCalls.CHANGE.encodeRequest(change),
+        fence == LeaderFences.NONE,
+        TIMEOUT,
+        router.nanos());
   }
 
   /// @throws ApiException if the response says that the token does not permit the change
+  /// @throws StaleFenceException if it says that the fence is not current
   static void requireAllowed(Bytes response) {
-    String denial = CatalogCalls.CHANGE.decodeResponse(response).denial();
+    CatalogCalls.ChangeResult result = CatalogCalls.CHANGE.decodeResponse(response);
+    if (result.staleFence()) {
+      throw new StaleFenceException();
+    }
+    String denial = result.denial();
     if (!denial.isEmpty()) {
       throw new ApiException(ErrorKind.FORBIDDEN, denial);
     }
-  }
-
-  /// All commands of the catalog are idempotent, so they can be retried.
-  private static RoutedCall routedCall(Router router, String method, Bytes request) {
-    return new RoutedCall(method, request, true, TIMEOUT, router.nanos());
   }
 }

@@ -3,6 +3,8 @@ package org.consulkv.node.sync;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.consulkv.node.fence.FencedWriter;
+import org.consulkv.node.fence.LeaderFences;
 import org.consulkv.node.router.Router;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.ports.rpc.CallAudit;
@@ -27,11 +29,20 @@ public final class ServerCatalogClient implements CatalogClient {
   private final RemoteCatalogClient remote;
   private final Router router;
   private final CallAudit audit;
+  private final LeaderFences fences;
+  private final FencedWriter writer;
 
   /// @param token returns the secret of the agent's token, for reads on other servers
   public ServerCatalogClient(
-      Server server, Router router, CallAudit audit, Supplier<String> token) {
-    remote = new RemoteCatalogClient(router, token);
+      Server server,
+      Router router,
+      CallAudit audit,
+      Supplier<String> token,
+      LeaderFences fences,
+      FencedWriter writer) {
+    remote = new RemoteCatalogClient(router, token, writer);
+    this.fences = fences;
+    this.writer = writer;
     this.audit = audit;
     local = new LeaderCatalogClient(server);
     this.router = router;
@@ -39,7 +50,9 @@ public final class ServerCatalogClient implements CatalogClient {
 
   @Override
   public CompletableFuture<CatalogView> view(String node) {
-    return UnusableStateException.orElse(local.view(node), () -> remote.view(node));
+    return writer
+        .settled()
+        .thenCompose(_ -> UnusableStateException.orElse(local.view(node), () -> remote.view(node)));
   }
 
   @Override
@@ -55,30 +68,41 @@ public final class ServerCatalogClient implements CatalogClient {
 
   @Override
   public CompletableFuture<Void> change(CatalogCommand command, String token) {
-    return change(RpcPeer.SELF, command, token, false);
+    return writer.write(fence -> change(RpcPeer.SELF, command, token, fence, false));
   }
 
   /// Makes a change for an agent, and records it in the audit log.
   ///
   /// @param onlyHere whether it must not be forwarded
   CompletableFuture<Void> change(
-      RpcPeer peer, CatalogCommand command, String token, boolean onlyHere) {
+      RpcPeer peer, CatalogCommand command, String token, long fence, boolean onlyHere) {
     String operation = command instanceof CatalogCommand.Register ? "register" : "deregister";
     return audit.run(
         new CallAudit.Call(
             CatalogCalls.CHANGE.name(), operation, peer, token, () -> CatalogResources.of(command)),
-        trail -> onlyHere ? local.change(command, token, trail) : onLeader(command, token, trail));
+        trail ->
+            onlyHere || router.leads()
+                ? here(command, token, fence, trail)
+                : forward(command, token, fence, trail));
   }
 
-  private CompletableFuture<Void> onLeader(CatalogCommand command, String token, AuditTrail trail) {
-    if (router.leads()) {
-      return local.change(command, token, trail);
-    }
-    return toLeader(command, token)
+  private CompletableFuture<Void> forward(
+      CatalogCommand command, String token, long fence, AuditTrail trail) {
+    return toLeader(command, token, fence)
         .thenCompose(answered ->
             answered
                 ? CompletableFuture.completedFuture(null)
-                : local.change(command, token, trail));
+                : here(command, token, fence, trail));
+  }
+
+  private CompletableFuture<Void> here(
+      CatalogCommand command, String token, long fence, AuditTrail trail) {
+    String node =
+        switch (command) {
+          case CatalogCommand.Register register -> register.node().name();
+          case CatalogCommand.Deregister deregister -> deregister.node();
+        };
+    return fences.admit(node, fence, () -> local.change(command, token, trail));
   }
 
   @Override
@@ -86,15 +110,19 @@ public final class ServerCatalogClient implements CatalogClient {
     if (router.leads()) {
       local.updateCoordinate(coordinate, token);
     } else {
-      var _ = toLeader(new CoordinateCommand.Update(java.util.List.of(coordinate)), token);
+      var _ =
+          toLeader(
+              new CoordinateCommand.Update(java.util.List.of(coordinate)),
+              token,
+              LeaderFences.NONE);
     }
   }
 
   /// Returns whether the leader made the change; false if this server has become the leader.
-  private CompletableFuture<Boolean> toLeader(Command command, String token) {
+  private CompletableFuture<Boolean> toLeader(Command command, String token, long fence) {
 
     return router
-        .toLeader(RemoteCatalogClient.changeCall(router, command, true, token))
+        .toLeader(RemoteCatalogClient.changeCall(router, command, true, token, fence))
         .thenApply(answer -> {
           answer.ifPresent(RemoteCatalogClient::requireAllowed);
           return answer.isPresent();

@@ -22,6 +22,7 @@ import org.consulkv.node.acl.AgentTokens;
 import org.consulkv.node.cache.CacheCounters;
 import org.consulkv.node.cluster.ServerDirectory;
 import org.consulkv.node.cluster.ServerInfo;
+import org.consulkv.node.keycheck.RemoteKeyCheckClient;
 import org.consulkv.node.local.DeferredOutputs;
 import org.consulkv.node.local.LocalAliasSource;
 import org.consulkv.node.local.LocalState;
@@ -106,7 +107,8 @@ final class SimulatedAgent {
             timers,
             Runnable::run);
     register(ServiceWatch.OLD_PORT);
-    var catalog = new RemoteCatalogClient(router, () -> "");
+    var keyChecks = new RemoteKeyCheckClient(router, machine.name(), () -> "");
+    var catalog = new RemoteCatalogClient(router, () -> "", keyChecks.writer());
     antiEntropy =
         AntiEntropy.start(
             state,

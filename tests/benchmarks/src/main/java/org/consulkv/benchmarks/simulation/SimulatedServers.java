@@ -12,6 +12,8 @@ import java.util.concurrent.CompletableFuture;
 import org.consulkv.config.RequestLimitConfig;
 import org.consulkv.config.TelemetryConfig;
 import org.consulkv.gossip.swim.Address;
+import org.consulkv.node.fence.LeaderFences;
+import org.consulkv.node.keycheck.ServerKeyCheckClient;
 import org.consulkv.node.limit.RequestLimiter;
 import org.consulkv.node.metrics.AgentMetrics;
 import org.consulkv.node.router.Router;
@@ -61,6 +63,7 @@ final class SimulatedServers implements RpcClient {
   private final ServerCpu cpu;
   private final DirectLog<Outcome> log = new DirectLog<>(store);
   private final RpcMethods methods = new RpcMethods();
+  private long term;
 
   /// The calls that each server is working on.
   private final List<Set<Call>> open = new ArrayList<>();
@@ -86,11 +89,14 @@ final class SimulatedServers implements RpcClient {
             ClusterContext.of(members));
     Router router = SimulatedAgent.router(network, self, this, _ -> false, ALWAYS);
     var metrics = new AgentMetrics(TelemetryConfig.DEFAULT, "", network.time, network.time);
-    new CatalogRpcHandler(
-            server,
-            new ServerCatalogClient(server, router, methods.audit(), () -> ""),
-            new RequestLimiter(() -> RequestLimitConfig.DEFAULT, network.time, metrics))
-        .addTo(methods);
+    var limiter = new RequestLimiter(() -> RequestLimitConfig.DEFAULT, network.time, metrics);
+    var fences = new LeaderFences(() -> term, network.random);
+    var keyChecks = new ServerKeyCheckClient(server, router, (_, _, _) -> {}, fences);
+    keyChecks.addTo(methods, limiter);
+    var catalog =
+        new ServerCatalogClient(
+            server, router, methods.audit(), () -> "", fences, keyChecks.writer());
+    new CatalogRpcHandler(server, catalog, limiter).addTo(methods);
     methods.on(ServiceWatch.METHOD, request -> ServiceWatch.answer(server, request));
     for (int i = 0; i < Machine.SERVERS; i++) {
       open.add(new LinkedHashSet<>());
@@ -98,6 +104,7 @@ final class SimulatedServers implements RpcClient {
   }
 
   void loseLeader() {
+    term++;
     log.lead(false);
   }
 

@@ -1,0 +1,4 @@
+@NullMarked
+package org.consulkv.node.fence;
+
+import org.jspecify.annotations.NullMarked;
